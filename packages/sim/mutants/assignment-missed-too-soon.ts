@@ -5,13 +5,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/members.ts',
-      anchor: 'number >= live.heartbeatSeen + 2) {',
-      replacement: 'number >= live.heartbeatSeen) {',
-    },
-    {
-      file: 'core/src/protocol/primary/members.ts',
-      anchor: 'const MISSES = 2;',
-      replacement: 'const MISSES = 1;',
+      anchor: 'const BEATS_TO_ARRIVE = 3;',
+      replacement: 'const BEATS_TO_ARRIVE = 1;',
     },
   ],
 };

@@ -5,8 +5,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/members.ts',
-      anchor: "if (!known || replica.status === 'lost' || replica.status === 'joining') {",
-      replacement: "if (!known || replica.status === 'joining') {",
+      anchor: "if (!known || replica.status === 'lost') {",
+      replacement: 'if (!known) {',
     },
   ],
 };

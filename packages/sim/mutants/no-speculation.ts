@@ -7,8 +7,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/placing.ts',
-      anchor: '  if (!isIdle && state.liveReduces === 0) return;',
-      replacement: '  if (state.offers.length >= 0) return;',
+      anchor: '  if (typical === 0) return [];',
+      replacement: '  if (typical >= 0) return [];',
     },
   ],
 };

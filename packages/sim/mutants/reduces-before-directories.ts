@@ -5,8 +5,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/placing.ts',
-      anchor: 'return job.reducesQueued > 0 && job.mapsQueued === 0 && job.prepared;',
-      replacement: 'return job.reducesQueued > 0 && job.mapsQueued === 0;',
+      anchor: 'return job.reducesQueued > 0 && job.prepared;',
+      replacement: 'return job.reducesQueued > 0;',
     },
   ],
 };

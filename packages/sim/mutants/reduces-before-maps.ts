@@ -5,11 +5,6 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/placing.ts',
-      anchor: 'return job.reducesQueued > 0 && job.mapsQueued === 0 && job.prepared;',
-      replacement: 'return job.reducesQueued > 0 && job.prepared;',
-    },
-    {
-      file: 'core/src/protocol/primary/placing.ts',
       anchor: `    if (hasMapToPlace(job)) {
       const task = takeFrom(state, job.mapQueue, replica);
       if (task !== undefined) return task;

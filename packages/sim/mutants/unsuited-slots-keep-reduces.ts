@@ -6,7 +6,7 @@ export const mutant: Mutant = {
     {
       file: 'core/src/protocol/primary/placing.ts',
       anchor: 'const mayYield = now - startedAt > patience;',
-      replacement: 'const mayYield = now - startedAt > patience && !isIdle;',
+      replacement: 'const mayYield = now - startedAt > patience && state.offers.length === 0;',
     },
   ],
 };

@@ -104,8 +104,25 @@ export class Workload {
     return this.planned.plan;
   }
 
-  /** `isOther`: the same pairs in other bytes, where the job leaves that open. */
+  /** `isOther`: the same pairs in other bytes, where the job leaves that open; of every second map only in the last partition. */
   map(task: number, attempt: number, isOther = false): MapMade {
+    const made = this.runMap(task, attempt, isOther);
+    if (!isOther || task % 2 === 0 || made.segments.length < 2) return made;
+    const usual = this.runMap(task, attempt, false);
+    if (usual.error !== null) return made;
+    const mixed = <T>(of: readonly T[], last: readonly T[]): T[] => [
+      ...of.slice(0, -1),
+      ...last.slice(-1),
+    ];
+    return {
+      ...made,
+      segments: mixed(usual.segments, made.segments),
+      sizes: mixed(usual.sizes, made.sizes),
+      checksums: mixed(usual.checksums, made.checksums),
+    };
+  }
+
+  private runMap(task: number, attempt: number, isOther: boolean): MapMade {
     const { reduces } = this.setting;
     const turns = isOther && reduces > 0;
     const [split] = this.splits.slice(task, task + 1);

@@ -71,7 +71,7 @@ npm run -s mutants:exhaustive -- --seconds 25 --keep
 \`\`\`
 
 Of ${rows.length} mutants ${killed.length} were killed: ${by[0]} without a fault, ${by[1]} by one, ${by[2]} by two. Of ${alive.length - missed.length}
-others the smallest schedule that the swarm knows takes three faults. **${missed.length} need no more than two, and were missed.** (${[...new Set(rows.map(({ machine }) => machine))].join('; ')}; seconds are those of one core, other work
+others the smallest schedule that the swarm knows takes three faults. **${missedWords(missed.length)}** (${[...new Set(rows.map(({ machine }) => machine))].join('; ')}; seconds are those of one core, other work
 beside it.)
 
 | mutant | faults | killed by | in | schedules | seconds |
@@ -84,6 +84,12 @@ ${killed.map(killedLine).join('\n')}
 | --- | ---: | --- |
 ${alive.map(({ name, schedules }) => `| ${name} | ${schedules} | ${needs(name) || '**nothing more**'} |`).join('\n')}
 `;
+}
+
+function missedWords(missed: number): string {
+  return missed === 0
+    ? 'None that needs no more than two was missed.'
+    : `${missed} need no more than two, and were missed.`;
 }
 
 function killedLine({ name, kill, schedules, seconds }: Exhausted): string {

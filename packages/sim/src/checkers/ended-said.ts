@@ -1,15 +1,29 @@
 /**
- * What a replica has done is said: a heartbeat does not call running what has ended, and a snapshot names every
- * attempt that has ended and that nobody has answered. Else its slot is lost for as long as the job lasts, or a
+ * What a replica has done is said: a heartbeat does not call running what has ended, what it does call ended is reported
+ * beside it, and a snapshot names every attempt that has ended and that nobody has answered. Else its slot is lost for as long as the job lasts, or a
  * part that lies in the store already is made again.
  */
 import { attemptName } from '@lisping/core';
-import type { AttemptId, Effect, JobId, Message, Microseconds, NodeId } from '@lisping/core';
+import type {
+  AttemptId,
+  Effect,
+  Heartbeat,
+  JobId,
+  Message,
+  Microseconds,
+  NodeId,
+} from '@lisping/core';
 import { nodeName } from '../address.ts';
 import type { EffectResult } from '../effect-result.ts';
 import type { Interest } from '../observe.ts';
 import { named } from '../named.ts';
 import { BaseChecker } from './base-checker.ts';
+
+interface Reports {
+  readonly at: Microseconds;
+  readonly from: NodeId | null;
+  readonly attempts: AttemptId[];
+}
 
 export class WhatEndedIsSaid extends BaseChecker {
   readonly name: string = 'what-ended-is-said';
@@ -24,6 +38,8 @@ export class WhatEndedIsSaid extends BaseChecker {
   private readonly unanswered: AttemptId[][] = [];
   /** By node: what has ended since its last heartbeat. */
   private readonly justEnded: AttemptId[][] = [];
+  /** What was reported last at one moment, and by whom. */
+  private reports: Reports = { at: -1, from: null, attempts: [] };
 
   processStarted(_now: Microseconds, node: NodeId): void {
     this.unanswered[node] = [];
@@ -36,10 +52,11 @@ export class WhatEndedIsSaid extends BaseChecker {
   }
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
-    if (message.kind === 'heartbeat') return this.onHeartbeat(now, from, message.running);
+    if (message.kind === 'heartbeat') return this.onHeartbeat(now, from, message);
     const unanswered = (this.unanswered[from] ??= []);
     if (message.kind === 'report') {
       const { attempt, outcome } = message;
+      this.noteReport(now, from, attempt);
       if (outcome.kind !== 'mapped' && !named(attempt, unanswered)) unanswered.push(attempt);
     } else if (message.kind === 'join' && message.page === 0) {
       const missing = unanswered.find((attempt) => !named(attempt, message.running));
@@ -49,7 +66,14 @@ export class WhatEndedIsSaid extends BaseChecker {
     }
   }
 
-  private onHeartbeat(now: Microseconds, node: NodeId, running: readonly AttemptId[]): void {
+  private noteReport(at: Microseconds, from: NodeId, attempt: AttemptId): void {
+    const { reports } = this;
+    if (reports.at === at && reports.from === from) reports.attempts.push(attempt);
+    else this.reports = { at, from, attempts: [attempt] };
+  }
+
+  private onHeartbeat(now: Microseconds, node: NodeId, { running, ended }: Heartbeat): void {
+    if (ended.length > 0) this.seeReported(now, node, ended);
     const justEnded = this.justEnded[node];
     if (justEnded === undefined || justEnded.length === 0) return;
     this.justEnded[node] = [];
@@ -57,6 +81,16 @@ export class WhatEndedIsSaid extends BaseChecker {
     if (wrong === undefined) return;
     const words = `${nodeName(node)} says that it runs ${attemptName(wrong)}`;
     this.breach.report(now, `${words}, which has ended`);
+  }
+
+  /** Answers are lost as well as reports: all of them are repeated until they come. */
+  private seeReported(now: Microseconds, node: NodeId, ended: readonly AttemptId[]): void {
+    const { at, from, attempts } = this.reports;
+    const reported = at === now && from === node ? attempts : [];
+    const silent = ended.find((attempt) => !named(attempt, reported));
+    if (silent === undefined) return;
+    const words = `${nodeName(node)} says that ${attemptName(silent)} has ended`;
+    this.breach.report(now, `${words}, and does not report it again`);
   }
 
   delivered(_now: Microseconds, node: NodeId, _from: NodeId, message: Message): void {

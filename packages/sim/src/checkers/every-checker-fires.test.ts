@@ -62,6 +62,7 @@ import { mutant as clientNotToldAtOnce } from '../../mutants/client-not-told-at-
 import { mutant as twinsBeforeAnythingFinished } from '../../mutants/twins-before-anything-finished.ts';
 import { mutant as doneMapsNotCounted } from '../../mutants/done-maps-not-counted.ts';
 import { mutant as olderSnapshotMixedIn } from '../../mutants/older-snapshot-mixed-in.ts';
+import { mutant as newJobWaitsForThePast } from '../../mutants/new-job-waits-for-the-past.ts';
 import { mutant as unclearSweepNotRepeated } from '../../mutants/unclear-sweep-not-repeated.ts';
 import { simulate } from '../simulate.ts';
 import { createCheckers } from './index.ts';
@@ -127,6 +128,7 @@ const FIRES: readonly (readonly [checker: string, mutant: Mutant, seed?: string]
   ['end-is-asked-for-again', unclearSweepNotRepeated, 'e'],
   ['scoreboard-is-true', digestNotCompared],
   ['silent-keep-their-work', whoCannotHearYields],
+  ['new-jobs-begin', newJobWaitsForThePast],
 ];
 
 const cases = FIRES.map(([checker, mutant, seed]) => ({

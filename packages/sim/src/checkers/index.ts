@@ -33,6 +33,7 @@ import { GoneAreLost } from './lost-in-time.ts';
 import { FaultsAreMasked } from './masked.ts';
 import { LogIsAskedFor } from './log-asked.ts';
 import { MembersAreHeeded } from './members.ts';
+import { NewJobsBegin } from './new-jobs.ts';
 import { NewsIsTold } from './news.ts';
 import { NothingLeft } from './nothing-left.ts';
 import { OutputEqualsOracle } from './output.ts';
@@ -171,6 +172,7 @@ function checkersOf(context: CheckContext): Pick<Checks, 'observers' | 'checkers
     new WorkGoesWhereItCan(context, journal, book),
     new TwinsCanHelp(context, journal, book, wanted),
     new DirectoriesFirst(context),
+    new NewJobsBegin(context, journal),
     new ProgressIsTrue(context, journal),
   );
   const ofPace: Observer[] = [];

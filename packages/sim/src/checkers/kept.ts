@@ -1,7 +1,8 @@
 /**
  * Nothing is thrown away without a reason. A replica stops work only when it is told to, when its lease
  * ends, or when what it read is superseded; news of another primary is no reason. And a new primary
- * keeps what an earlier one had planned and a replica goes on with (6.8).
+ * keeps what an earlier one had planned and a replica goes on with (6.8): until it may give anything away itself, a reduce that
+ * made room would make it for nobody.
  */
 import { attemptName, sameAttempt } from '@lisping/core';
 import type {
@@ -32,12 +33,15 @@ export class WorkIsKept extends BaseChecker {
       'assign',
       'report-answer',
       'current',
+      'fetch-trouble',
     ],
   };
   private readonly journal: StandingJournal;
   private readonly book: AttemptBook;
   /** By replica: the newest epoch that has lost it. */
   private readonly lostIn: Epoch[] = [];
+  /** The last epoch that gave anything away, or heard that somebody cannot read from another. */
+  private activeIn = 0;
   /** A cancelled job, or a disk that lost outputs which its replica still names: what is of use is not seen from outside. */
   private readonly isUseUnclear: boolean;
 
@@ -72,6 +76,7 @@ export class WorkIsKept extends BaseChecker {
     message: Message,
     effects: readonly Effect[],
   ): void {
+    if (message.kind === 'fetch-trouble') this.activeIn = Math.max(this.activeIn, message.epoch);
     if (effects.length === 0 || replicaIndex(node) < 0) return;
     for (const effect of effects) {
       if (effect.kind !== 'abandon' || isReason(message, effect.attempt)) continue;
@@ -83,11 +88,16 @@ export class WorkIsKept extends BaseChecker {
   // ------------------------------------------------------------------ at primaries
 
   sent(now: Microseconds, _from: NodeId, to: NodeId, message: Message): void {
+    if (message.kind === 'assign') this.activeIn = Math.max(this.activeIn, message.epoch);
     if (message.kind !== 'page-received' && message.kind !== 'heartbeat-answer') return;
     if (message.unwanted.length === 0 || message.epoch !== this.journal.newest) return;
     for (const attempt of message.unwanted) {
-      if (attempt.epoch < message.epoch) this.seeKept(now, to, attempt, message.epoch);
-      else if (message.kind === 'heartbeat-answer') this.seeResult(now, to, attempt);
+      if (attempt.epoch < message.epoch) {
+        if (attempt.kind === 'map') this.seeKept(now, to, attempt, message.epoch);
+        else if (message.kind === 'heartbeat-answer') {
+          this.seeAdopted(now, to, attempt, message.epoch);
+        }
+      } else if (message.kind === 'heartbeat-answer') this.seeResult(now, to, attempt);
     }
   }
 
@@ -107,20 +117,41 @@ export class WorkIsKept extends BaseChecker {
   }
 
   private seeKept(now: Microseconds, to: NodeId, attempt: AttemptId, epoch: Epoch): void {
-    const { journal, world, context } = this;
-    // A reduce may have to yield its slot, or to begin again, for reasons that are not seen from outside.
-    if (world === null || attempt.kind === 'reduce') return;
-    if (attempt.job !== context.job || this.isUseUnclear) return;
-    // Told before, it is told again until it is heard.
-    if ((this.book.page(attempt).revokedAt[epoch] ?? now) < now) return;
-    if (journal.outcome !== null || this.lostIn[to] === epoch) return;
-    const here = world.replica(replicaIndex(to));
-    if (!here.worksOn(attempt)) return;
-    if (here.working > context.slots || this.isNeedless(world, to, attempt)) return;
+    const { world } = this;
+    if (world === null || !this.isAtWork(now, world, to, attempt, epoch)) return;
+    if (this.isNeedless(world, to, attempt)) return;
     this.breach.report(
       now,
       `${nodeName(to)} works on ${attemptName(attempt)}, which is of use, and it is to stop`,
     );
+  }
+
+  /** A reduce may have to yield its slot, or to begin again, for reasons that are not seen from outside; not so early. */
+  private seeAdopted(now: Microseconds, to: NodeId, attempt: AttemptId, epoch: Epoch): void {
+    const { journal, world } = this;
+    if (this.activeIn === epoch || world === null) return;
+    if (!this.isAtWork(now, world, to, attempt, epoch) || this.wasRevokedBefore(attempt)) return;
+    if (journal.parts[attempt.task] !== undefined) return;
+    if (journal.failuresOf(attempt.kind, attempt.task).length > 0) return;
+    if (journal.maps.some((map) => map !== undefined && map.entry.version > 1)) return;
+    const words = `${nodeName(to)} is to stop ${attemptName(attempt)}`;
+    this.breach.report(now, `${words}, and epoch ${epoch} has given nothing away yet`);
+  }
+
+  /** It does what its job may still need, in a slot that it has, and has not been told to stop before. */
+  private isAtWork(
+    now: Microseconds,
+    world: WorldView,
+    at: NodeId,
+    attempt: AttemptId,
+    epoch: Epoch,
+  ): boolean {
+    if (attempt.job !== this.context.job || this.isUseUnclear) return false;
+    // Told before, it is told again until it is heard.
+    if ((this.book.page(attempt).revokedAt[epoch] ?? now) < now) return false;
+    if (this.journal.outcome !== null || this.lostIn[at] === epoch) return false;
+    const here = world.replica(replicaIndex(at));
+    return here.worksOn(attempt) && here.working <= this.context.slots;
   }
 
   /** It may be of no use: its task is done, or worked on elsewhere, or has failed or been told so. */

@@ -3,7 +3,15 @@
  * bounds how long the cut-off half of a cluster goes on in vain.
  */
 import { attemptName } from '@lisping/core';
-import type { Effect, Join, Message, Microseconds, NodeId } from '@lisping/core';
+import type {
+  AttemptId,
+  Effect,
+  Join,
+  Message,
+  Microseconds,
+  NodeId,
+  TimerId,
+} from '@lisping/core';
 import { nodeName, replicaIndex } from '../address.ts';
 import type { Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
@@ -91,18 +99,20 @@ export class LeaseEndsWork extends BaseChecker {
     const { until } = this.lease(node);
     if (now <= until + INEXACT || hasOwnTime(this.context, node)) return;
     for (const effect of effects) {
-      if (effect.kind !== 'run-map' && effect.kind !== 'run-reduce') continue;
-      const words = `${nodeName(node)} begins ${attemptName(effect.attempt)}`;
+      const attempt = begunBy(effect);
+      if (attempt === null) continue;
+      const words = `${nodeName(node)} begins or uploads ${attemptName(attempt)}`;
       return this.breach.report(now, `${words}, ${seconds(now - until)} s after its lease ended`);
     }
   }
 
   /** What it does at its next beat it ought to have done when the lease ended, for which it has a timer. */
-  timerFired(now: Microseconds, node: NodeId): void {
+  timerFired(now: Microseconds, node: NodeId, _timer: TimerId, effects: readonly Effect[]): void {
     const { until, resumedAt } = this.lease(node);
     if (now <= Math.max(until, resumedAt) + this.grain + INEXACT || hasOwnTime(this.context, node))
       return;
     this.seeWork(now, node, until);
+    this.seeBegun(now, node, effects);
   }
 
   private noteBeat(node: NodeId, number: number, now: Microseconds): void {
@@ -158,6 +168,13 @@ export class LeaseEndsWork extends BaseChecker {
   private lease(node: NodeId): Lease {
     return (this.leases[node] ??= newLease());
   }
+}
+
+/** The attempt at which work begins with this, or whose part goes to the store. */
+function begunBy(effect: Effect): AttemptId | null {
+  if (effect.kind === 'run-map' || effect.kind === 'run-reduce') return effect.attempt;
+  const isUpload = effect.kind === 'store' && effect.operation.kind === 'upload';
+  return isUpload ? effect.operation.attempt : null;
 }
 
 function newLease(): Lease {

@@ -1,5 +1,5 @@
 /**
- * Of the log that says where segments lie, every reduce hears the whole: as long as one waits for an answer
+ * Who begins a reduce asks at once for the log that says where segments lie, and every reduce hears the whole of it: as long as one waits for an answer
  * about a place in it, no heartbeat asks only for what comes later. Else it waits until the others are done. A
  * heartbeat asks once for each job, however many reduces wait, and what a page says is to follow is asked for at once. Before
  * that has come nothing is fetched: it may say that a segment lies elsewhere by now.
@@ -32,6 +32,8 @@ export class LogIsAskedFor extends BaseChecker {
   private readonly postponed: Map<JobId, number>[] = [];
   /** By node: up to where it has heard a job's log. */
   private readonly heardTo: Map<JobId, number>[] = [];
+  /** By node: jobs whose log was asked for without waiting for a heartbeat. */
+  private readonly begun: Set<JobId>[] = [];
   /** What was heard last, and when. */
   private last: { readonly now: Microseconds; readonly page: LocationPage } | null = null;
 
@@ -39,6 +41,7 @@ export class LogIsAskedFor extends BaseChecker {
     this.places[node] = new Map();
     this.postponed[node] = new Map();
     this.heardTo[node] = new Map();
+    this.begun[node] = new Set();
   }
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
@@ -46,6 +49,7 @@ export class LogIsAskedFor extends BaseChecker {
     if (asked === undefined) return;
     if (message.kind === 'locate') {
       const { job, cursor } = message;
+      this.begun[from]?.add(job);
       if (this.isJustHeard(now, job, cursor)) return;
       asked.set(job, Math.min(asked.get(job) ?? cursor, cursor));
     } else if (message.kind === 'heartbeat' && message.cursors.length > 0) {
@@ -68,6 +72,9 @@ export class LogIsAskedFor extends BaseChecker {
   ): void {
     for (const [i, { job, cursor }] of cursors.entries()) {
       const words = `${nodeName(node)} asks for the log of ${job} from ${cursor} on`;
+      if (this.begun[node]?.has(job) === false) {
+        this.breach.report(now, `${words}, and could have done so before`);
+      }
       const lacks = asked.get(job) ?? cursor;
       if (cursor > lacks) this.breach.report(now, `${words}, and lacks what comes after ${lacks}`);
       const isAgain = cursors.findIndex((other) => other.job === job) < i;

@@ -1,7 +1,7 @@
 /**
  * Who works for far too long gets a twin (6.12): in a free slot, or in that of a reduce that waits for just this
- * map. Nobody gets one sooner. And where a twin has been faster before no twin goes while another replica is idle: it
- * would wait again.
+ * map. Nobody gets one sooner, but where a twin has been faster before: the next one need not wait to see that again, and no
+ * twin goes there while another replica is idle.
  * Judged while slowness is all that goes wrong, so that who is slow, and who is free, is seen from outside.
  */
 import { attemptName, sameAttempt } from '@lisping/core';
@@ -33,7 +33,27 @@ class Course {
   /** The longest that an attempt took that was the first of its task to finish. */
   longest: Microseconds = 0;
   lastMapAt: Microseconds = 0;
+  /** How long such attempts work on the average. */
+  readonly usual: Record<AttemptId['kind'], Mean> = { map: new Mean(), reduce: new Mean() };
 }
+
+/** The mean of some durations. */
+class Mean {
+  /** No more than this, also while the last of them is still being written down; 0 before the first. */
+  least: Microseconds = 0;
+  private count = 0;
+  private sum: Microseconds = 0;
+
+  add(duration: Microseconds): void {
+    const before = this.count === 0 ? Number.POSITIVE_INFINITY : this.sum / this.count;
+    this.count++;
+    this.sum += duration;
+    this.least = Math.min(before, this.sum / this.count);
+  }
+}
+
+/** Of what the primary measures: it does so when a result is written down, a moment after it was heard. */
+const ALMOST = 0.9;
 
 export class SlowWorkGetsTwins extends BaseChecker {
   readonly name: string = 'slow-work-gets-a-twin';
@@ -52,6 +72,8 @@ export class SlowWorkGetsTwins extends BaseChecker {
   /** Where a twin was faster, and nothing has been finished since; when that twin was done. */
   private readonly outrun = new Map<NodeId, Microseconds>();
   private readonly everOutrun = new Set<NodeId>();
+  /** Of those the ones from which no report at all has come since. */
+  private readonly surelyOutrun = new Set<NodeId>();
 
   constructor(context: CheckContext) {
     super(context);
@@ -114,6 +136,7 @@ export class SlowWorkGetsTwins extends BaseChecker {
   delivered(now: Microseconds, _node: NodeId, from: NodeId, message: Message): void {
     if (!this.applies || message.kind !== 'report') return;
     const { attempt, outcome } = message;
+    this.surelyOutrun.delete(from);
     const course = this.courses.get(attempt.job);
     const work = this.running.find((other) => sameAttempt(other.attempt, attempt));
     this.take(now, from, attempt);
@@ -123,6 +146,8 @@ export class SlowWorkGetsTwins extends BaseChecker {
     if (done.has(attempt.task)) return;
     done.add(attempt.task);
     course.longest = Math.max(course.longest, now - work.at);
+    const worked = now - this.workingSince(work);
+    if (worked >= 0) course.usual[attempt.kind].add(worked);
     if (attempt.kind === 'map') course.lastMapAt = now;
     this.outrun.delete(from);
     for (const other of this.running) {
@@ -130,6 +155,7 @@ export class SlowWorkGetsTwins extends BaseChecker {
       if (other.at < work.at) {
         this.outrun.set(other.to, now);
         this.everOutrun.add(other.to);
+        this.surelyOutrun.add(other.to);
       }
       // Before that one of the two might still have been told to stop: then it was no twin.
       if (work.hastyBeside === other || other.hastyBeside === work) {
@@ -141,11 +167,19 @@ export class SlowWorkGetsTwins extends BaseChecker {
     }
   }
 
-  /** Not even the least time has passed after which a twin is given, and no twin was faster there before. */
+  /** It has not worked for much longer than others of its kind, and no twin was faster there before. */
   private isFresh(now: Microseconds, elder: Work): boolean {
     // What reads an older version of a map's bytes begins again, which is no twin.
     if (this.context.otherBytes || this.outrun.has(elder.to)) return false;
-    return now - this.workingSince(elder) <= this.context.timing.speculationDelay;
+    const { speculationDelay, speculationPercent } = this.context.timing;
+    const tooLong = ALMOST * this.usualFor(elder.attempt) * (speculationPercent / 100);
+    return now - this.workingSince(elder) <= Math.max(speculationDelay, tooLong);
+  }
+
+  /** Before any reduce has finished, the maps are what there is to compare with. */
+  private usualFor({ job, kind }: AttemptId): Microseconds {
+    const usual = this.courses.get(job)?.usual;
+    return usual === undefined ? 0 : usual[kind].least || usual.map.least;
   }
 
   /** A reduce is not slow while it waits for maps. */
@@ -211,7 +245,8 @@ export class SlowWorkGetsTwins extends BaseChecker {
     );
     const slow = running.find(
       (work) =>
-        (this.isTooSlow(now, work) && this.hasFreePlace(now, work)) ||
+        ((this.isTooSlow(now, work) || this.isOnTheOutrun(now, work)) &&
+          this.hasFreePlace(now, work)) ||
         (this.isTooSlow(now, work, 2) && this.hasPlace(now, work)),
     );
     if (slow === undefined) return;
@@ -226,6 +261,12 @@ export class SlowWorkGetsTwins extends BaseChecker {
     const { speculationDelay, speculationPercent, tick, heartbeat } = this.context.timing;
     const tooLong = Math.max(speculationDelay, (course.longest * speculationPercent) / 100);
     return now - this.workingSince(work) > times * tooLong + 2 * tick + 2 * heartbeat;
+  }
+
+  /** Somebody must have looked since it began where a twin was faster before. */
+  private isOnTheOutrun(now: Microseconds, work: Work): boolean {
+    const { tick, heartbeat } = this.context.timing;
+    return this.surelyOutrun.has(work.to) && now - this.workingSince(work) > 2 * (tick + heartbeat);
   }
 
   /** It is alone, and idle is somebody who was never slow, or everybody else. */

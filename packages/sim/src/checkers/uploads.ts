@@ -1,6 +1,6 @@
 /**
- * An upload that is not answered is tried again by the same attempt, a few times, and then given up: what
- * was computed is not thrown away for one lost packet, and a replica that cannot reach the store does not
+ * An upload that is not answered is tried again by the same attempt, a few times, one after the other, and then given up:
+ * what was computed is not thrown away for one lost packet, and a replica that cannot reach the store does not
  * keep a task for ever.
  */
 import { attemptName, sameAttempt } from '@lisping/core';
@@ -9,54 +9,73 @@ import { nodeName } from '../address.ts';
 import type { EffectResult } from '../effect-result.ts';
 import type { Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
+import { hasOwnTime } from './known/own-time.ts';
+
+/** Of the wait before the next try: clocks run apart. */
+const ALMOST = 0.9;
 
 /** A part that has not been answered for. */
 interface Upload {
   readonly attempt: AttemptId;
   tries: number;
-  answer: StoreAnswer;
+  /** To the last try; null: it is under way. */
+  answer: StoreAnswer | null;
+  answeredAt: Microseconds;
 }
 
 export class UploadsAreTried extends BaseChecker {
   readonly name: string = 'uploads-are-tried-again';
   readonly title: string = 'no upload was given up too soon, or too late';
   readonly interest: Interest = { of: 'replicas', messages: ['report'], effects: ['store'] };
-  /** By node: uploads of which the last answer was unclear. Most are answered at once. */
-  private readonly unclear: Upload[][] = [];
+  /** By node: until it is clear what became of them. */
+  private readonly uploads: Upload[][] = [];
 
   processStarted(_now: Microseconds, node: NodeId): void {
-    this.unclear[node] = [];
+    this.uploads[node] = [];
   }
 
-  completed(_now: Microseconds, node: NodeId, request: Effect, result: EffectResult): void {
-    if (request.kind !== 'store' || result.kind !== 'store') return;
-    const { operation } = request;
-    if (operation.kind !== 'upload' || operation.attempt.job !== this.context.job) return;
-    const { attempt } = operation;
-    const { answer } = result;
-    const uploads = (this.unclear[node] ??= []);
+  completed(now: Microseconds, node: NodeId, request: Effect, result: EffectResult): void {
+    const attempt = uploadedBy(request);
+    const uploads = this.uploads[node];
+    if (attempt === null || uploads === undefined || result.kind !== 'store') return;
     const one = find(uploads, attempt);
-    if (one !== undefined) one.answer = answer;
-    else if (answer === 'unclear') uploads.push({ attempt, tries: 1, answer });
+    if (one === undefined) return;
+    one.answer = result.answer;
+    one.answeredAt = now;
+    if (result.answer !== 'unclear') this.uploads[node] = uploads.filter((other) => other !== one);
   }
 
-  /** The first try of an upload found none that was unclear. */
   asked(now: Microseconds, node: NodeId, effect: Effect): void {
-    if (effect.kind !== 'store' || effect.operation.kind !== 'upload') return;
-    const one = find(this.unclear[node] ?? [], effect.operation.attempt);
-    if (one === undefined || ++one.tries <= this.context.timing.uploadTries) return;
-    const words = `${nodeName(node)} tries for the ${one.tries}th time`;
-    this.breach.report(now, `${words} to upload ${attemptName(one.attempt)}`);
+    const attempt = uploadedBy(effect);
+    if (attempt === null || attempt.job !== this.context.job) return;
+    const uploads = (this.uploads[node] ??= []);
+    const one = find(uploads, attempt);
+    if (one === undefined)
+      return void uploads.push({ attempt, tries: 1, answer: null, answeredAt: now });
+    const words = `${nodeName(node)} uploads ${attemptName(attempt)}`;
+    if (one.answer === null) this.breach.report(now, `${words} while it does so already`);
+    const isAtOnce = now - one.answeredAt < ALMOST * this.context.timing.storeRetry;
+    if (isAtOnce && !hasOwnTime(this.context, node))
+      this.breach.report(now, `${words} again at once`);
+    one.answer = null;
+    if (++one.tries <= this.context.timing.uploadTries) return;
+    this.breach.report(now, `${words} for the ${one.tries}th time`);
   }
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
     if (message.kind !== 'report' || message.outcome.kind !== 'gave-up') return;
     if (message.outcome.reason !== 'store') return;
-    const one = find(this.unclear[from] ?? [], message.attempt);
+    const one = find(this.uploads[from] ?? [], message.attempt);
     if (one?.answer !== 'unclear' || one.tries >= this.context.timing.uploadTries) return;
     const words = `${nodeName(from)} gives up ${attemptName(one.attempt)}`;
     this.breach.report(now, `${words} after ${one.tries} tries to upload it`);
   }
+}
+
+/** The attempt whose part is uploaded with this. */
+function uploadedBy(effect: Effect): AttemptId | null {
+  if (effect.kind !== 'store' || effect.operation.kind !== 'upload') return null;
+  return effect.operation.attempt;
 }
 
 function find(uploads: readonly Upload[], attempt: AttemptId): Upload | undefined {

@@ -313,6 +313,15 @@ export const VARIANTS: readonly Variant[] = [
     ],
   },
   {
+    name: 'shared',
+    title: 'the same on two replicas',
+    ...common,
+    job: wordCount,
+    inputs: linesFor(5),
+    timing: { ...SMALL_TIMING, page: 1 },
+    pairs: [['damage', 'damage']],
+  },
+  {
     name: 'lagging',
     title: '3 replicas, 8 long maps, 3 reduces that take longer still',
     ...common,

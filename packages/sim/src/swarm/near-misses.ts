@@ -98,6 +98,17 @@ export const NEAR_MISSES: readonly NearMiss[] = [
       { at, kind: 'journal-slow', target: 'primary', until: at + 100_000, by },
     ];
   },
+  // A primary dies and a replica with it, and the next one is given a job while it waits for what that replica has to say.
+  (draws) => {
+    const at = draws.between(400_000, 1_000_000);
+    const back = at + draws.between(50_000, 1_000_000);
+    const heard = back + draws.between(100_000, 1_500_000);
+    return [
+      { at: 0, kind: 'hold', target: 'client->primary', until: heard },
+      { at, kind: 'crash', target: 'primary', disk: 'kept', until: back },
+      { at, kind: 'crash', target: draws.replica(), disk: 'kept', until: null },
+    ];
+  },
   // What it was told to do comes once more, when that has ended long ago.
   (draws) => {
     const at = draws.pick(0, draws.at());

@@ -54,7 +54,6 @@ export function addLive(
     replica,
     startedAt: now,
     heartbeatSeen: replica.heartbeat,
-    misses: 0,
     ended: false,
     failing: false,
     troubles: null,

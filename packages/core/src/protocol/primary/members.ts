@@ -26,8 +26,8 @@ const NO_ATTEMPTS: readonly AttemptId[] = [];
 const NO_PAGES: readonly LocationPage[] = [];
 const NO_JOBS: readonly AttemptId['job'][] = [];
 
-/** Heartbeats that must miss an assignment before it is taken not to have arrived. */
-const MISSES = 2;
+/** An assignment that so late a heartbeat does not name has not arrived. The first one may have left before it came. */
+const BEATS_TO_ARRIVE = 3;
 
 /** How many heartbeats may go without an answer before a replica is taken not to hear. */
 const HEARS_WITHIN = 3;
@@ -40,10 +40,7 @@ export function onJoin(state: PrimaryState, now: Microseconds, from: NodeId, joi
   if (join.incarnation < replica.incarnation) return answerCurrent(state, from);
   if (join.incarnation > replica.incarnation) newLife(state, replica, join);
   if (join.snapshot < replica.snapshot) return;
-  if (join.snapshot > replica.snapshot) {
-    if (join.page > 0) return;
-    beginSnapshot(replica, join);
-  }
+  if (join.snapshot > replica.snapshot) beginSnapshot(replica, join);
   // Half a snapshot from before it was lost is of no use; the replica will begin another.
   if (replica.status === 'lost' || join.page > replica.snapshotPage) return;
   heard(state, now, replica);
@@ -75,7 +72,7 @@ function newLife(state: PrimaryState, replica: ReplicaRecord, join: Join): void 
 function beginSnapshot(replica: ReplicaRecord, join: Join): void {
   replica.status = 'joining';
   replica.hears = false;
-  replica.heartbeat = Math.max(replica.heartbeat, join.heartbeat);
+  replica.heartbeat = join.heartbeat;
   replica.joinedAt = join.heartbeat;
   replica.slots = join.slots;
   replica.snapshot = join.snapshot;
@@ -217,7 +214,7 @@ export function onHeartbeat(
   if (message.incarnation < replica.incarnation) return answerCurrent(state, from);
   const known = message.incarnation === replica.incarnation;
   if (known && message.number <= replica.heartbeat) return;
-  if (!known || replica.status === 'lost' || replica.status === 'joining') {
+  if (!known || replica.status === 'lost') {
     return answerHeartbeat(state, replica, message, true);
   }
   heard(state, now, replica);
@@ -240,11 +237,9 @@ function compareRunning(state: PrimaryState, replica: ReplicaRecord, message: He
   for (let i = replica.live.length - 1; i >= 0; i--) {
     const live = replica.live[i];
     if (live === undefined) continue;
-    if (named(live.attempt, ended)) {
-      endAttempt(state, live);
-    } else if (!named(live.attempt, running) && number >= live.heartbeatSeen + 2) {
-      if (!live.ended && !isCut && ++live.misses >= MISSES) revokeAndTell(state, live);
-    }
+    if (named(live.attempt, ended)) endAttempt(state, live);
+    else if (live.ended || isCut || named(live.attempt, running)) continue;
+    else if (number >= live.heartbeatSeen + BEATS_TO_ARRIVE) revokeAndTell(state, live);
   }
 }
 

@@ -66,7 +66,7 @@ function hasMapToPlace(job: Job): boolean {
 function hasReduceToPlace(job: Job): boolean {
   // What begins while a newer version of a map is being written down would have to begin again.
   if (job.mapsRising > 0) return false;
-  return job.reducesQueued > 0 && job.mapsQueued === 0 && job.prepared;
+  return job.reducesQueued > 0 && job.prepared;
 }
 
 /** The replica that has waited longest and can still take work. */
@@ -200,17 +200,12 @@ function youngestReduce(
 
 // -------------------------------------------------------------------- stragglers
 
-/** Gives a twin to whatever runs far longer than its like. */
+/** Gives a twin to whatever runs far longer than its like. What waits has been placed before, where it can be. */
 export function speculate(state: PrimaryState, now: Microseconds): void {
-  const isIdle = state.offers.length > 0 && !isAnythingToPlace(state);
-  if (!isIdle && state.liveReduces === 0) return;
   for (const job of state.jobs) {
     if (!mayPlace(state, job)) continue;
-    if (job.liveMaps > 0) speculateOn(state, now, job.running.map, typicalMap(job), isIdle);
-    // Nobody makes room for the twin of a reduce.
-    if (isIdle && job.liveReduces > 0) {
-      speculateOn(state, now, job.running.reduce, typicalReduce(job), isIdle);
-    }
+    speculateOn(state, now, job.running.map, typicalMap(job));
+    speculateOn(state, now, job.running.reduce, typicalReduce(job));
   }
 }
 
@@ -229,14 +224,13 @@ function speculateOn(
   now: Microseconds,
   running: ReadonlySet<LiveAttempt>,
   typical: Microseconds,
-  isIdle: boolean,
 ): void {
   // A slot that is about to be free is waited for, but not for ever: others may take it first.
   const patience = 2 * tooLongFor(state, typical);
   for (const { task, replica: elder, startedAt } of tooSlow(state, now, running, typical)) {
-    const free = isIdle ? takeOfferForTwin(state, elder) : undefined;
     const mayYield = now - startedAt > patience;
-    const replica = free ?? (mayYield ? takeFromReduce(state, task, elder) : undefined);
+    const replica =
+      takeOfferForTwin(state, elder) ?? (mayYield ? takeFromReduce(state, task, elder) : undefined);
     // What is free may suit the next one: each has its elder elsewhere.
     if (replica === undefined) continue;
     assign(state, now, task, replica);
@@ -253,6 +247,7 @@ function takeFromReduce(
   task: Task,
   elder: ReplicaRecord,
 ): ReplicaRecord | undefined {
+  // Nobody makes room for the twin of a reduce.
   if (task.kind === 'reduce') return undefined;
   const youngest = youngestReduce(state, task.job, task, elder);
   if (youngest === null) return undefined;

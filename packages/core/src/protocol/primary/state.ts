@@ -39,8 +39,6 @@ export interface LiveAttempt {
   readonly startedAt: Microseconds;
   /** The last heartbeat seen from the replica when the assignment was sent. */
   readonly heartbeatSeen: number;
-  /** Later heartbeats that named it neither as running nor as ended. */
-  misses: number;
   /** It has ended at the replica: its slot is free, and its report is here or on its way. */
   ended: boolean;
   /** Its failure is on its way into the journal. */
