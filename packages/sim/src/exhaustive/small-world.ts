@@ -333,6 +333,16 @@ export const VARIANTS: readonly Variant[] = [
     pairs: [['slow', 'slow']],
   },
   {
+    name: 'waves',
+    title: 'more long reduces than slots',
+    ...common,
+    job: wordCount,
+    inputs: linesFor(1),
+    reduces: 3,
+    slots: 1,
+    world: { ...SMALL_SETTING, reduce: { ...SMALL_SETTING.reduce, base: 4_000_000 } },
+  },
+  {
     name: 'twice',
     title: 'a second job soon after the first',
     ...common,
