@@ -1,20 +1,33 @@
 // Runs stretches of the swarm in a thread, and answers each with what came of it.
 import { parentPort } from 'node:worker_threads';
-import { FAULT_KINDS, Marks, noMarks, simulate, swarmFaults, swarmKnobs } from '@lisping/sim';
+import {
+  FAULT_KINDS,
+  Marks,
+  noMarks,
+  simulate,
+  swarmFaults,
+  swarmKnobs,
+  tuneForSimulation,
+} from '@lisping/sim';
 import { SWARM_GROUNDS } from './swarm-grounds.mjs';
 
 /** Counts what struck in each schedule, so that a blind generator is seen. */
-function counter({ struck, perSchedule }) {
-  let faults = 0;
-  return {
-    faultApplied(_now, { kind }) {
-      struck[kind]++;
-      faults++;
-    },
-    end() {
-      perSchedule[faults] = (perSchedule[faults] ?? 0) + 1;
-    },
-  };
+class Counter {
+  faults = 0;
+
+  constructor(sums) {
+    this.sums = sums;
+  }
+
+  faultApplied(_now, { kind }) {
+    this.sums.struck[kind]++;
+    this.faults++;
+  }
+
+  end() {
+    const { perSchedule } = this.sums;
+    perSchedule[this.faults] = (perSchedule[this.faults] ?? 0) + 1;
+  }
 }
 
 /** So many schedules on one ground; one that raises an alarm counts, and the others go on. */
@@ -41,7 +54,7 @@ function stretch({ ground: index, seed, schedules }) {
       faults: swarmFaults,
       knobs: swarmKnobs,
       parameters: {},
-      observe: () => [new Marks(sums.marks), counter(sums)],
+      observe: () => [new Marks(sums.marks), new Counter(sums)],
     });
     sums.schedules += result.schedules;
     sums.events += result.events;
@@ -61,4 +74,5 @@ function alarmOf(name, { checks, failing: { seed, faults, knobs } }) {
   return { name, seed, said, knobs, faults };
 }
 
+tuneForSimulation();
 parentPort.on('message', (wanted) => parentPort.postMessage(stretch(wanted)));

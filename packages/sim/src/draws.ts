@@ -7,6 +7,7 @@
  */
 import seedrandom from 'seedrandom';
 import { mix32 } from '@lisping/core';
+import { unboxed } from './unboxed.ts';
 
 /** Mixes one more field into a key. The order of fields matters. */
 export function mixKey(key: number, field: number): number {
@@ -58,12 +59,12 @@ export class Draws {
 
   /** An integer from 0 to `limit` - 1; 0 where nothing is below the limit. */
   below(limit: number, key: number): number {
-    return limit < 1 ? 0 : this.bits(key) % limit;
+    return limit < 1 ? 0 : unboxed(this.bits(key) % limit);
   }
 
   /** An integer from `least` to `most`, both possible. */
   between(least: number, most: number, key: number): number {
-    return least + (this.bits(key) % (most - least + 1));
+    return least + unboxed(this.bits(key) % (most - least + 1));
   }
 
   /** True with this probability, in thousandths. */

@@ -17,6 +17,8 @@ const script = new vm.Script('run()');
 
 /** Runs the task, or throws {@link Stuck} when it takes longer than so many milliseconds. */
 export function runGuarded<T>(task: () => T, milliseconds: number): T {
+  // A watchdog is a thread, which takes longer to start than a small task to run.
+  if (milliseconds === Infinity) return task();
   const results: T[] = [];
   const outer = box.task;
   box.task = () => void results.push(task());

@@ -14,6 +14,7 @@ import { assert, mix32 } from '@lisping/core';
 import type { Fault } from './fault.ts';
 import type { Operation } from './operation.ts';
 import type { MapReduce, Protocol } from './protocol.ts';
+import { unboxed } from './unboxed.ts';
 import { WaitingLine } from './waiting-line.ts';
 
 /** What an event is; small integers, so that the loop switches over a table. */
@@ -182,11 +183,11 @@ export class EventQueue<P extends Protocol = MapReduce> {
     if (this.hole) this.fillHole();
     const line = this.earlierLine();
     if (line !== null) {
-      this.now = line.time;
+      this.now = unboxed(line.time);
       return this.pool[line.shift()]!;
     }
     if (this.size === 0) return null;
-    this.now = this.times[0]!;
+    this.now = unboxed(this.times[0]!);
     this.hole = true;
     return this.pool[this.slots[0]!]!;
   }

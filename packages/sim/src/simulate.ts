@@ -65,7 +65,10 @@ export interface SimulationOptions {
   readonly timing?: Partial<Timing>;
   /** How long things take in the world; what is left out is as in {@link DEFAULT_WORLD}. */
   readonly world?: Partial<WorldSetting>;
-  /** How long one task may really take, in milliseconds, before it counts as stuck: by default ten seconds. */
+  /**
+   * How long one task may really take, in milliseconds, before it counts as stuck: by default ten seconds. `Infinity`, for
+   * code that is known to end: nobody watches it, which makes small tasks several times cheaper.
+   */
   readonly patience?: number;
   /** Of a run without faults; computed when absent. */
   readonly makespan?: Microseconds;
@@ -370,7 +373,7 @@ export class Simulation {
     const broken = checks.some((check) => !check.ok);
     if (outcome.end === 'stuck') {
       const error = new LispingError('LISPING_E_NO_CONVERGENCE', outcome.missing);
-      return { ...run, error, verdict: 'no-convergence' };
+      return { error, verdict: 'no-convergence', ...run };
     }
     const ends = this.stage
       .jobsUnder(run.knobs)
@@ -378,7 +381,7 @@ export class Simulation {
     const ended = ends.every((told) => this.hasEndedAsItMay(told, run));
     const failed = ends.find((told) => told !== null && told.error !== null) ?? null;
     const error = failed === null || failed.error === null ? null : this.errorOf(failed.error);
-    return { ...run, error, verdict: ended && !broken ? 'passed' : 'failed' };
+    return { error, verdict: ended && !broken ? 'passed' : 'failed', ...run };
   }
 
   private hasEndedAsItMay(told: TellUser | null, run: Omit<Judged, 'error' | 'verdict'>): boolean {

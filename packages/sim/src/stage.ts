@@ -127,9 +127,9 @@ export class Stage {
   /** What watches the schedule. `judgesPace`: it is asked how soon things happen, too. */
   checks(schedule: Schedule, drawn: Drawn, judgesPace = true): Checks {
     return createCheckers(
-      this.jobsUnder(drawn.knobs).map((job, place) => {
-        return { ...this.checkContext(schedule, drawn, job, place), judgesPace };
-      }),
+      this.jobsUnder(drawn.knobs).map((job, place) =>
+        this.checkContext(schedule, drawn, job, place, judgesPace),
+      ),
     );
   }
 
@@ -138,7 +138,8 @@ export class Stage {
     { seed, faults, knobs }: Drawn,
     { spec: { job, output }, after }: SubmittedJob,
     place: number,
-  ): Omit<CheckContext, 'judgesPace'> {
+    judgesPace: boolean,
+  ): CheckContext {
     const { replicas, reduces } = this.setting;
     const { timing, slots } = schedule;
     const world = worldUnder(this.setting.world, knobs);
@@ -148,6 +149,7 @@ export class Stage {
       timing,
       job,
       place,
+      judgesPace,
       jobs: this.jobsUnder(knobs).length,
       submittedAt: world.primaryFirst + after,
       output,

@@ -23,13 +23,17 @@ const NO_MESSAGE = 0;
 
 /** A world that is being built is watched by nobody. */
 const unwatched = new Listening([]);
-/** That of the last run; the next one is mostly watched by objects of the same classes. */
-let latest = unwatched;
+/** Those of earlier runs, the newest first: a search goes round a few lists of classes, for one job and for two. */
+let known: readonly Listening[] = [];
+const KNOWN_MAX = 8;
 
 function listeningOf<P extends Protocol>(observers: readonly Observer<P>[]): Listening {
   if (observers.length === 0) return unwatched;
-  if (!latest.fits(observers)) latest = new Listening(observers);
-  return latest;
+  const found = known.find((listening) => listening.fits(observers));
+  if (found !== undefined) return found;
+  const made = new Listening(observers);
+  if (made.fits(observers)) known = [made, ...known].slice(0, KNOWN_MAX);
+  return made;
 }
 
 export class Watch<P extends Protocol = MapReduce> {

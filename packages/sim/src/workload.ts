@@ -26,6 +26,7 @@ import type {
 import { inputFormatOf } from '@lisping/formats';
 import { runGuarded, Stuck } from './guard.ts';
 import { reversed, uncombined } from './other-bytes.ts';
+import { planOf } from './plan-of.ts';
 import type { MapMade, PartContent, ReduceMade } from './made.ts';
 
 export interface InputBytes {
@@ -82,7 +83,12 @@ export class Workload {
       const input = inputs[split.file];
       const isWhole = input?.compressedSize !== undefined;
       const length = isWhole ? input.bytes.length : split.length;
-      return { ...split, length, identity: identities[split.file] ?? 0 };
+      return {
+        file: split.file,
+        start: split.start,
+        length,
+        identity: identities[split.file] ?? 0,
+      };
     });
   }
 
@@ -99,7 +105,7 @@ export class Workload {
   plan(spec: JobSpec): JobPlan {
     // Thousands of schedules submit the same job.
     if (this.planned?.spec !== spec) {
-      this.planned = { spec, plan: { ...spec, splits: this.splits } };
+      this.planned = { spec, plan: planOf(spec, this.splits) };
     }
     return this.planned.plan;
   }
@@ -129,9 +135,9 @@ export class Workload {
     if (split === undefined) throw new LispingError('LISPING_E_INTERNAL', `no split ${task}`);
     const asked = new Asked(attempt);
     const mapTask = createMapTask({
+      file: this.paths[split.file] ?? '',
       ...this.taskSetting(task, asked),
       ...(turns ? { job: this.other } : {}),
-      file: this.paths[split.file] ?? '',
     });
     try {
       const output = runGuarded(() => {
@@ -147,7 +153,7 @@ export class Workload {
     } catch (error) {
       const asError = this.errorOf(error, () => mapTask.where());
       const nothing = { segments: [], sizes: [], checksums: [], part: null };
-      return { ...nothing, counters: NO_COUNTERS, error: asError, attempt: asked.attempt };
+      return { counters: NO_COUNTERS, error: asError, attempt: asked.attempt, ...nothing };
     }
   }
 

@@ -17,6 +17,7 @@ import type {
 } from '@lisping/core';
 import type { WorkLeft } from '../bound.ts';
 import { mixKey } from '../draws.ts';
+import { planOf } from '../plan-of.ts';
 import type { Executed, Remains, SubmittedJob, Work } from '../work.ts';
 import { durationAt, specOf, totalOf } from './model.ts';
 import type { ModelJob, ModelWorkload } from './model.ts';
@@ -53,7 +54,7 @@ export class ModelWork implements Work {
   plan(spec: JobSpec): JobPlan {
     const { maps } = this.job(spec.job).model;
     const split: PlannedSplit = { file: 0, start: 0, length: spec.splitBytes, identity: 0 };
-    return { ...spec, splits: new Array<PlannedSplit>(maps.count).fill(split) };
+    return planOf(spec, new Array<PlannedSplit>(maps.count).fill(split));
   }
 
   durationOf({ job, kind, task }: AttemptId): Microseconds {
