@@ -1,22 +1,14 @@
 /**
  * Builds a mutated copy of the simulator with all it stands on, apart from the real one: sources are
- * transpiled as they are, except for edits by anchor text. Test-only; nothing of it is shipped, and
+ * bundled as they are, except for edits by anchor text. Test-only; nothing of it is shipped, and
  * shipped code has no switch for it.
  */
-import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as simulator from '@lisping/sim';
-import ts from 'typescript';
+import { build } from 'esbuild';
+import type { Plugin } from 'esbuild';
 
 /** One change to one source file. */
 export interface Edit {
@@ -52,41 +44,59 @@ export interface SecondLine {
 
 type Simulator = typeof simulator;
 
-const PACKAGES = ['core', 'formats', 'sim'] as const;
 /** Where the workspace lies. */
 export const root: string = rootDirectory(fileURLToPath(new URL('.', import.meta.url)));
 const packagesDirectory = join(root, 'packages');
 // Inside node_modules, so that packages are found, and test runners leave the files alone.
 const cacheDirectory = join(root, 'node_modules/.cache/lisping-mutants');
 
-/** Source file, from `packages/` on, to what it is when nothing is edited. */
-let transpiled: Map<string, string> | null = null;
 let built = 0;
 
 /** Builds and loads the mutated copy; throws when an anchor is not there, or there twice. */
 export async function buildMutant(mutant: Pick<Mutant, 'edits'>): Promise<Simulator> {
-  const directory = placeMutant(mutant);
+  const file = await placeMutant(mutant, "export * from '@lisping/sim';");
   try {
-    const entry = join(directory, 'node_modules/@lisping/sim/dist/index.js');
     // What is imported is the package itself, under another path.
-    return (await import(pathToFileURL(entry).href)) as Simulator;
+    return (await import(pathToFileURL(file).href)) as Simulator;
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    rmSync(file);
   }
 }
 
-/** Builds the mutated copy and gives its directory, which whoever asked for it removes. */
-export function placeMutant({ edits }: Pick<Mutant, 'edits'>): string {
-  transpiled ??= new Map(sourceFiles().map((file) => [file, transpile(file, sourceOf(file))]));
-  const directory = join(cacheDirectory, `${process.pid}-${++built}`);
-  for (const [file, code] of transpiled) write(directory, file, code);
-  for (const [file, source] of mutated(edits)) write(directory, file, transpile(file, source));
-  for (const name of PACKAGES) {
-    const manifest = join(packagesDirectory, name, 'package.json');
-    const target = join(directory, 'node_modules/@lisping', name, 'package.json');
-    writeFileSync(target, readFileSync(manifest));
-  }
-  return directory;
+/** Bundles a program with the mutated copy of what it imports. Whoever asked for the file removes it. */
+export async function placeMutant(
+  { edits }: Pick<Mutant, 'edits'>,
+  program: string,
+): Promise<string> {
+  const outfile = join(cacheDirectory, `${process.pid}-${++built}.mjs`);
+  await build({
+    stdin: { contents: program, resolveDir: packagesDirectory },
+    outfile,
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    packages: 'external',
+    logLevel: 'silent',
+    plugins: [fromSources(mutated(edits))],
+  });
+  return outfile;
+}
+
+/** Our own packages are read from their sources, and these files as they were edited. */
+function fromSources(edited: ReadonlyMap<string, string>): Plugin {
+  const byPath = new Map([...edited].map(([file, text]) => [join(packagesDirectory, file), text]));
+  return {
+    name: 'mutant',
+    setup(bundler) {
+      bundler.onResolve({ filter: /^@lisping\// }, ({ path }) => ({
+        path: join(packagesDirectory, path.slice('@lisping/'.length), 'src/index.ts'),
+      }));
+      bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+        const contents = byPath.get(path);
+        return contents === undefined ? null : { contents, loader: 'ts' };
+      });
+    },
+  };
 }
 
 /** The edited sources, by file; throws when an anchor is not there, or there twice. */
@@ -117,43 +127,6 @@ function rootDirectory(start: string): string {
   return directory;
 }
 
-function sourceFiles(): string[] {
-  return PACKAGES.flatMap((name) =>
-    readdirSync(join(packagesDirectory, name, 'src'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.ts') && !/\.test(-d)?\.ts$/.test(file))
-      .map((file) => `${name}/src/${file}`),
-  );
-}
-
 function sourceOf(file: string): string {
   return readFileSync(join(packagesDirectory, file), 'utf8');
-}
-
-/** Transpiling is slow, and most files never change: what came out is kept from run to run. */
-function transpile(fileName: string, source: string): string {
-  const hash = createHash('sha256').update(ts.version).update(source).digest('hex').slice(0, 32);
-  const kept = join(cacheDirectory, 'transpiled', `${hash}.js`);
-  if (existsSync(kept)) return readFileSync(kept, 'utf8');
-  const { outputText } = ts.transpileModule(source, {
-    fileName,
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
-      module: ts.ModuleKind.ESNext,
-      verbatimModuleSyntax: true,
-      rewriteRelativeImportExtensions: true,
-    },
-  });
-  mkdirSync(dirname(kept), { recursive: true });
-  // Renamed into place: several test files build at once.
-  const fresh = `${kept}.${process.pid}`;
-  writeFileSync(fresh, outputText);
-  renameSync(fresh, kept);
-  return outputText;
-}
-
-function write(directory: string, file: string, code: string): void {
-  const place = file.replace('/src/', '/dist/').replace(/\.ts$/, '.js');
-  const target = join(directory, 'node_modules/@lisping', place);
-  mkdirSync(dirname(target), { recursive: true });
-  writeFileSync(target, code);
 }

@@ -3,7 +3,7 @@
  * process, and processor time is its own. Who starts it is exhaustive.ts; it prints one line.
  */
 import { writeSync } from 'node:fs';
-import { simulate, smallOptions } from '@lisping/sim';
+import { simulate, smallOptions, tuneForSimulation } from '@lisping/sim';
 import type { Fault, FaultKind } from '@lisping/sim';
 import { buildMutant } from './build-mutant.ts';
 import { loadMutant } from './corpus.ts';
@@ -16,6 +16,8 @@ export interface ExhaustedTask {
   readonly depth: number;
   /** Only faults of these kinds are tried; left out: of all. */
   readonly kinds?: readonly FaultKind[];
+  /** Only this variant of the small world is searched; left out: one after the other. */
+  readonly only?: string;
   /** Of one core, after which a variant of the small world is given up. */
   readonly seconds: number;
 }
@@ -25,14 +27,15 @@ class Tired extends Error {}
 class NoKill extends Error {}
 
 // The program that starts this one gives it just this.
-const { name, depth, kinds, seconds } = JSON.parse(process.argv[2] ?? '') as ExhaustedTask;
+const { name, depth, kinds, only, seconds } = JSON.parse(process.argv[2] ?? '') as ExhaustedTask;
 const { exhaust, smallVariants } = await buildMutant(await loadMutant(name));
+tuneForSimulation();
 const started = coreSeconds();
 const counts = { schedules: 0, states: 0 };
 let kill: Exhausted['kill'] = null;
 let isWhole = true;
-for (const variant of smallVariants()) {
-  if (kill === null) searchIn(variant.name, coreSeconds() + seconds, true);
+for (const variant of only === undefined ? smallVariants().map((one) => one.name) : [only]) {
+  if (kill === null) searchIn(variant, coreSeconds() + seconds, true);
 }
 
 function searchIn(variant: string, deadline: number, judgesPace: boolean): void {

@@ -38,8 +38,8 @@ const { values, positionals } = flagsOf(USAGE, {
 });
 
 /**
- * What is found among few kinds of fault is found among all. So those come first that killed the mutant here before, and those of the
- * smallest schedule that the swarm knows, as many at once as it has; where that fits into the small world two of these, of packets that
+ * What is found among few kinds of fault is found among all. So those come first that killed the mutant here before, at first where they did, and those of the
+ * smallest schedule that the swarm knows, each kind by itself and as many at once as it has; where that fits into the small world two of these, of packets that
  * are late and of the order of events, for without a fault none is late there. Where that finds nothing, one fault of every kind
  * is tried, and at last two.
  */
@@ -48,12 +48,15 @@ async function searched(name: string, depth: number, seconds: number): Promise<E
   const left = kill?.shrunk?.faults ?? [];
   const isFew = left.length <= depth;
   const isFitting = isFew && needsOf(kill) === '';
-  const before = killersOf(readExhausted().get(name));
+  const last = readExhausted().get(name);
+  const before = killersOf(last);
   const among = (kinds: readonly string[], most: number): Omit<ExhaustedTask, 'name'> => {
     return { depth: most, kinds: FAULT_KINDS.filter((kind) => kinds.includes(kind)), seconds };
   };
+  const again = before !== null && before.length <= depth ? among(before, before.length) : null;
   const searches: readonly Omit<ExhaustedTask, 'name'>[] = [
-    ...(before !== null && before.length <= depth ? [among(before, before.length)] : []),
+    ...(again !== null && last?.kill ? [{ only: last.kill.variant, ...again }, again] : []),
+    ...(isFew && left.length === 2 ? left.map((kind) => among([kind], 2)) : []),
     ...(isFew && !isSame(left, before) ? [among(left, left.length)] : []),
     ...(isFitting && depth === 2 ? [among([...left, 'delay', 'tie'], depth)] : []),
     { depth: Math.min(depth, 1), seconds },

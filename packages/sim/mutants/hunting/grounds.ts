@@ -11,7 +11,7 @@ export type Ground = { readonly name: string } & Pick<
   SimulationOptions,
   'job' | 'inputs' | 'replicas' | 'slots' | 'reduces' | 'splitBytes' | 'memo'
 > &
-  Partial<Pick<SimulationOptions, 'timing'>>;
+  Partial<Pick<SimulationOptions, 'timing' | 'patience'>>;
 
 /** Counts words; every word lies in several splits, so that every reduce merges. */
 const wordCount: AnyJob = job({
@@ -67,6 +67,8 @@ const common = {
   reduces: 3,
   splitBytes: 150,
   memo: true,
+  // It is the protocol that is broken here: these jobs end.
+  patience: Infinity,
 } as const;
 
 /** In the order in which hunts go round them. */

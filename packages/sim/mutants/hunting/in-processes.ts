@@ -11,6 +11,9 @@ const SLOW_MACHINE = 20_000;
 /** Beyond the patience of the search itself: what a schedule without end may take. */
 const GRACE = 120_000;
 
+/** As large as in the threads of `lisping sim`. */
+const YOUNG_GENERATION = '--max-semi-space-size=32';
+
 interface Task {
   readonly name: string;
   /** Of one core, after which the search gives up by itself. */
@@ -25,11 +28,16 @@ export function inProcess(program: string, task: Task): Promise<unknown> {
   return new Promise((resolve) => {
     const timeout = task.patience ?? task.seconds * SLOW_MACHINE + GRACE;
     const options = { timeout, killSignal: 'SIGKILL', maxBuffer: 1 << 28 } as const;
-    execFile(process.execPath, [file, JSON.stringify(task)], options, (error, out, errors) => {
-      if (error === null) return resolve(JSON.parse(out));
-      process.stderr.write(`${task.name}: ${error.message}\n${errors}\n`);
-      resolve(null);
-    });
+    execFile(
+      process.execPath,
+      [YOUNG_GENERATION, file, JSON.stringify(task)],
+      options,
+      (error, out, errors) => {
+        if (error === null) return resolve(JSON.parse(out));
+        process.stderr.write(`${task.name}: ${error.message}\n${errors}\n`);
+        resolve(null);
+      },
+    );
   });
 }
 

@@ -1,8 +1,7 @@
 // That two runs are compared is worth nothing as long as nobody knows what the comparison would see.
 // Each of these copies leaks something into a run, and the event at which it shows is named.
 import { execFileSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { buildMutant, placeMutant } from '../../mutants/hunting/build-mutant.ts';
@@ -56,8 +55,8 @@ const FAULTS = [
 
 /** What a process of its own does: it runs the schedule and prints what happened. */
 const PROGRAM = `
-import { recorded } from './node_modules/@lisping/sim/dist/determinism/recorded.js';
-import { job, sum } from './node_modules/@lisping/core/dist/index.js';
+import { recorded } from './sim/src/determinism/recorded.ts';
+import { job, sum } from '@lisping/core';
 const text = ${JSON.stringify(text)};
 const wordCount = job({
   name: 'word-count',
@@ -75,14 +74,12 @@ const run = recorded(options, { seed: 'leak', faults: ${JSON.stringify(FAULTS)} 
 process.stdout.write(JSON.stringify(run));
 `;
 
-function apart(
+async function apart(
   { edits }: Leak,
   surroundings: NonNullable<Leak['surroundings']>,
-): Divergence | null {
-  const directory = placeMutant({ edits });
+): Promise<Divergence | null> {
+  const file = await placeMutant({ edits }, PROGRAM);
   try {
-    const file = join(directory, 'record.mjs');
-    writeFileSync(file, PROGRAM);
     const [first, second] = surroundings.map((environment) => {
       const output = execFileSync(process.execPath, [file], {
         encoding: 'utf8',
@@ -94,12 +91,12 @@ function apart(
     if (first === undefined || second === undefined) throw new Error('there are two surroundings');
     return divergenceBetween(first, second);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    rmSync(file);
   }
 }
 
 async function divergenceIn(leak: Leak): Promise<Divergence | null> {
-  if (leak.surroundings !== undefined) return apart(leak, leak.surroundings);
+  if (leak.surroundings !== undefined) return await apart(leak, leak.surroundings);
   const broken = await buildMutant(leak);
   return await broken.divergenceOf(options, { seed: 'leak', faults: FAULTS });
 }
