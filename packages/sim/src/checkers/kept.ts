@@ -40,6 +40,8 @@ export class WorkIsKept extends BaseChecker {
   private readonly book: AttemptBook;
   /** By replica: the newest epoch that has lost it. */
   private readonly lostIn: Epoch[] = [];
+  /** By replica: the newest epoch whose welcome was full, so that later answers say the rest of what it did not adopt. */
+  private readonly welcomeCutIn: Epoch[] = [];
   /** The last epoch that gave anything away, or heard that somebody cannot read from another. */
   private activeIn = 0;
   /** A cancelled job, or a disk that lost outputs which its replica still names: what is of use is not seen from outside. */
@@ -91,6 +93,8 @@ export class WorkIsKept extends BaseChecker {
     if (message.kind === 'assign') this.activeIn = Math.max(this.activeIn, message.epoch);
     if (message.kind !== 'page-received' && message.kind !== 'heartbeat-answer') return;
     if (message.unwanted.length === 0 || message.epoch !== this.journal.newest) return;
+    const isCut = message.unwanted.length >= this.context.timing.page;
+    if (isCut && message.kind === 'page-received') this.welcomeCutIn[to] = message.epoch;
     for (const attempt of message.unwanted) {
       if (attempt.epoch < message.epoch) {
         if (attempt.kind === 'map') this.seeKept(now, to, attempt, message.epoch);
@@ -129,7 +133,7 @@ export class WorkIsKept extends BaseChecker {
   /** A reduce may have to yield its slot, or to begin again, for reasons that are not seen from outside; not so early. */
   private seeAdopted(now: Microseconds, to: NodeId, attempt: AttemptId, epoch: Epoch): void {
     const { journal, world } = this;
-    if (this.activeIn === epoch || world === null) return;
+    if (this.activeIn === epoch || this.welcomeCutIn[to] === epoch || world === null) return;
     if (!this.isAtWork(now, world, to, attempt, epoch) || this.wasRevokedBefore(attempt)) return;
     if (journal.parts[attempt.task] !== undefined) return;
     if (journal.failuresOf(attempt.kind, attempt.task).length > 0) return;
