@@ -127,7 +127,8 @@ export class ResyncFirst extends BaseChecker implements JournalReader {
 
   /** What is given away when the clock strikes, and not because of any news, could have been before. */
   timerFired(now: Microseconds, _node: NodeId, _timer: unknown, effects: readonly Effect[]): void {
-    if (this.allHeardAt > now - this.context.timing.tick) return;
+    // The look before this one may have come first within the same microsecond.
+    if (this.allHeardAt >= now - this.context.timing.tick) return;
     for (const effect of effects) {
       if (effect.kind !== 'send' || effect.message.kind !== 'assign') continue;
       const { to, message } = effect;
