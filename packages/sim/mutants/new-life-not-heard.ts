@@ -5,9 +5,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/members.ts',
-      anchor: `  replica.heartbeat = 0;
-`,
-      replacement: '',
+      anchor: 'replica.heartbeat = join.heartbeat;',
+      replacement: 'replica.heartbeat = Math.max(replica.heartbeat, join.heartbeat);',
     },
   ],
 };

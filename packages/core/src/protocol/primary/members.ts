@@ -63,7 +63,6 @@ function newLife(state: PrimaryState, replica: ReplicaRecord, join: Join): void 
   for (const live of replica.live.slice()) revoke(state, live);
   loseEverythingAt(state, replica);
   replica.incarnation = join.incarnation;
-  replica.heartbeat = 0;
   replica.snapshot = 0;
   replica.unwanted = [];
   replica.endedJobs = [];
