@@ -27,7 +27,8 @@ export default defineConfig({
     ],
     exclude: ['**/node_modules/**', '**/dist/**'],
     globalSetup: 'tools/hadoop/src/test-run.ts',
-    testTimeout: 60_000,
+    // For tests that hang, and no measure of speed: the searches take three times as long on some machines.
+    testTimeout: 300_000,
     // Tests on Hadoop mostly wait; vitest alone would use one worker of two cores.
     maxWorkers: Math.max(2, availableParallelism() - 1),
     ...(jsonFile === undefined

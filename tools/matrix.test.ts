@@ -47,7 +47,7 @@ const digests = new Map<number, string>();
 
 test.each(all)(
   '$replicas replicas, fail-rate $failRate, $reduces reduces',
-  { timeout: 120_000 },
+
   (cell) => {
     const { verdict, checks, output, tasks, faults } = simulated(
       { ...cell, input: true },
@@ -104,7 +104,7 @@ describe('without input', () => {
   });
 });
 
-test('at a rate of 0.1 five of fifty replicas crash on average', { timeout: 120_000 }, () => {
+test('at a rate of 0.1 five of fifty replicas crash on average', () => {
   const cell = { replicas: 50, failRate: 0.1, reduces: 16, input: false };
   const { faults, schedules } = simulated(cell, 1000);
   // The standard error over 1000 schedules is 0.07. A crash after the end of the job is none, and

@@ -123,7 +123,7 @@ describe.each(pages)('$path', ({ path, blocks }) => {
 
   test.each(blocks.map((block) => ({ ...block, block })))(
     'line $line: $language',
-    { timeout: 120_000 },
+
     ({ block, language, info, text }) => {
       const file = info.get('file');
       if (file !== undefined) {

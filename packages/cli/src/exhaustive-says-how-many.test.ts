@@ -38,7 +38,7 @@ describe('lisping sim --exhaustive', () => {
     expect(json['variants']).toMatchObject(
       smallVariants().map(({ name: variant }) => ({ variant })),
     );
-  }, 120_000);
+  });
 
   it.each([
     [['--exhaustive', '--replicas', '3'], /--replicas does not apply to --exhaustive/],

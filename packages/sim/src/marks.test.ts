@@ -17,30 +17,26 @@ const wordCount = job({
   },
 });
 
-test(
-  'a thousand schedules of mixed faults come to every marked moment',
-  { timeout: 120_000 },
-  () => {
-    const lines = Array.from({ length: 40 }, (_, i) => `a word ${i % 7} and ${i % 5} others`);
-    const counts = noMarks();
-    const replicas = 4;
-    simulate({
-      job: wordCount,
-      jobName: 'word-count',
-      inputs: [{ path: 'text', bytes: new Uint8Array(Buffer.from(lines.join('\n'))) }],
-      replicas,
-      slots: 2,
-      failRate: 0,
-      reduces: 3,
-      splitBytes: 150,
-      seed: 'marks',
-      schedules: 1000,
-      keepGoing: true,
-      faults: swarmFaults,
-      parameters: {},
-      memo: true,
-      observe: () => [new Marks(counts)],
-    });
-    expect(MARKS.filter((mark) => counts[mark] === 0)).toEqual([]);
-  },
-);
+test('a thousand schedules of mixed faults come to every marked moment', () => {
+  const lines = Array.from({ length: 40 }, (_, i) => `a word ${i % 7} and ${i % 5} others`);
+  const counts = noMarks();
+  const replicas = 4;
+  simulate({
+    job: wordCount,
+    jobName: 'word-count',
+    inputs: [{ path: 'text', bytes: new Uint8Array(Buffer.from(lines.join('\n'))) }],
+    replicas,
+    slots: 2,
+    failRate: 0,
+    reduces: 3,
+    splitBytes: 150,
+    seed: 'marks',
+    schedules: 1000,
+    keepGoing: true,
+    faults: swarmFaults,
+    parameters: {},
+    memo: true,
+    observe: () => [new Marks(counts)],
+  });
+  expect(MARKS.filter((mark) => counts[mark] === 0)).toEqual([]);
+});

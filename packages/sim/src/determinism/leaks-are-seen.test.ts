@@ -101,7 +101,7 @@ async function divergenceIn(leak: Leak): Promise<Divergence | null> {
   return await broken.divergenceOf(options, { seed: 'leak', faults: FAULTS });
 }
 
-test.each(LEAKS)('$rule', { timeout: 60_000 }, async (leak) => {
+test.each(LEAKS)('$rule', async (leak) => {
   const divergence = await divergenceIn(leak);
   if (divergence === null) return expect.unreachable('it is seen');
   const [, first, second] = divergenceWords(divergence);
@@ -116,7 +116,7 @@ test('two runs of the true simulator are alike, also in other surroundings', asy
   const elsewhere = { LC_ALL: 'sv_SE.UTF-8', TZ: 'Asia/Kolkata', LISPING_LEAK: 'yes' };
   const nothing: Leak = { rule: 'none', edits: [], partsAt: /$/ };
   expect(
-    apart(nothing, [{}, { ...elsewhere, NODE_OPTIONS: '--max-old-space-size=200' }]),
+    await apart(nothing, [{}, { ...elsewhere, NODE_OPTIONS: '--max-old-space-size=200' }]),
   ).toBeNull();
 });
 

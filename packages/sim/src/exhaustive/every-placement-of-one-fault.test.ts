@@ -11,7 +11,7 @@ function steps(options: Parameters<typeof exhaust>[0]): ExhaustStep[] {
 }
 
 describe('in the small world', () => {
-  test('no placement of one fault breaks a promise', { timeout: 300_000 }, () => {
+  test('no placement of one fault breaks a promise', { timeout: 600_000 }, () => {
     const all = steps({ depth: 1 });
     expect(all.map(({ failing }) => failing)).toEqual(VARIANTS.map(() => null));
     for (const { schedules } of all) expect(schedules).toBeGreaterThan(400);

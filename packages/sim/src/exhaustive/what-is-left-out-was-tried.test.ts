@@ -101,7 +101,7 @@ const WHOLE = VARIANTS.filter(({ name }) => name === 'steady' || name === 'moody
 describe.each(WHOLE)('$name', (variant) => {
   test.each(FIRST)(
     'what is left out takes no course of its own after: $kind $target',
-    { timeout: 120_000 },
+
     (first) => {
       const search = new Search(variant, {});
       const { world } = search;

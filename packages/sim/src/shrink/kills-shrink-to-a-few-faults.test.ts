@@ -60,7 +60,7 @@ function verdictOf(
 
 const MUTANTS = [counters, lostOutput, resync, stalePrimary, success];
 
-test.each(MUTANTS)('$rule', { timeout: 60_000 }, async (mutant) => {
+test.each(MUTANTS)('$rule', async (mutant) => {
   const broken = await buildMutant(mutant);
   const options = optionsOf('shrink', broken.swarmFaults);
   const found = broken.simulate(options);
