@@ -33,6 +33,7 @@ class Course {
   /** The longest that an attempt took that was the first of its task to finish. */
   longest: Microseconds = 0;
   lastMapAt: Microseconds = 0;
+  firstReduceAt: Microseconds = Number.POSITIVE_INFINITY;
   /** How long such attempts work on the average. */
   readonly usual: Record<AttemptId['kind'], Mean> = { map: new Mean(), reduce: new Mean() };
 }
@@ -54,6 +55,8 @@ class Mean {
 
 /** Of what the primary measures: it does so when a result is written down, a moment after it was heard. */
 const ALMOST = 0.9;
+/** That moment is over by then. */
+const WRITTEN_WITHIN: Microseconds = 20_000;
 
 export class SlowWorkGetsTwins extends BaseChecker {
   readonly name: string = 'slow-work-gets-a-twin';
@@ -149,6 +152,7 @@ export class SlowWorkGetsTwins extends BaseChecker {
     const worked = now - this.workingSince(work);
     if (worked >= 0) course.usual[attempt.kind].add(worked);
     if (attempt.kind === 'map') course.lastMapAt = now;
+    else course.firstReduceAt = Math.min(course.firstReduceAt, now);
     this.outrun.delete(from);
     for (const other of this.running) {
       if (!isSameTask(other.attempt, attempt)) continue;
@@ -172,14 +176,17 @@ export class SlowWorkGetsTwins extends BaseChecker {
     // What reads an older version of a map's bytes begins again, which is no twin.
     if (this.context.otherBytes || this.outrun.has(elder.to)) return false;
     const { speculationDelay, speculationPercent } = this.context.timing;
-    const tooLong = ALMOST * this.usualFor(elder.attempt) * (speculationPercent / 100);
+    const tooLong = ALMOST * this.usualFor(now, elder.attempt) * (speculationPercent / 100);
     return now - this.workingSince(elder) <= Math.max(speculationDelay, tooLong);
   }
 
-  /** Before any reduce has finished, the maps are what there is to compare with. */
-  private usualFor({ job, kind }: AttemptId): Microseconds {
-    const usual = this.courses.get(job)?.usual;
-    return usual === undefined ? 0 : usual[kind].least || usual.map.least;
+  /** Before any reduce is written down, the maps are what there is to compare with. */
+  private usualFor(now: Microseconds, { job, kind }: AttemptId): Microseconds {
+    const course = this.courses.get(job);
+    if (course === undefined) return 0;
+    const { usual, firstReduceAt } = course;
+    const own = usual[kind].least || usual.map.least;
+    return now - firstReduceAt > WRITTEN_WITHIN ? own : Math.min(own, usual.map.least);
   }
 
   /** A reduce is not slow while it waits for maps. */
