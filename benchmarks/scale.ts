@@ -6,7 +6,7 @@
  *     npm run -s bench:scale -- [replicas] [jobs]
  */
 import { cpus } from 'node:os';
-import { EventQueue, simulateModel, tuneForSimulation } from '@lisping/sim';
+import { EventQueue, simulateModel } from '@lisping/sim';
 import type { ModelJob, ModelWorkload } from '@lisping/sim';
 
 const HOUR = 3600e6;
@@ -83,7 +83,6 @@ const jobs = Number(process.argv[3] ?? 1_000);
 const million = (value: number): string => `${(value / 1e6).toFixed(2)} M`;
 
 console.log(`${process.version}, ${cpus()[0]?.model ?? 'unknown'}, ${cpus().length} cores`);
-tuneForSimulation();
 emptyLoop(30_000, 1e6); // warms up
 const empty = emptyLoop(30_000, 5e6);
 const workload = workloadOf(jobs);

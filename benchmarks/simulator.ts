@@ -8,13 +8,7 @@
  */
 import { cpus } from 'node:os';
 import { isMainThread, Worker } from 'node:worker_threads';
-import {
-  EventQueue,
-  referenceWorkload,
-  simulate,
-  SIMULATION_LIMITS,
-  tuneForSimulation,
-} from '@lisping/sim';
+import { EventQueue, referenceWorkload, simulate, SIMULATION_LIMITS } from '@lisping/sim';
 
 const REPLICAS = 50;
 const SLOTS = 2;
@@ -143,7 +137,6 @@ const times = (ratio: number): string => `${ratio.toFixed(2)} times`;
 
 function main(seconds: number, failRate: number): void {
   console.log(`${process.version}, ${cpus()[0]?.model ?? 'unknown'}, ${cpus().length} cores`);
-  tuneForSimulation();
   emptyLoop(100, 2e6); // warms up
   const empty = emptyLoop(100, 2e7);
   console.log(`empty handler, 100 pending      ${rate(2e7, empty)}`);

@@ -1,14 +1,6 @@
 // Runs stretches of the swarm in a thread, and answers each with what came of it.
 import { parentPort } from 'node:worker_threads';
-import {
-  FAULT_KINDS,
-  Marks,
-  noMarks,
-  simulate,
-  swarmFaults,
-  swarmKnobs,
-  tuneForSimulation,
-} from '@lisping/sim';
+import { FAULT_KINDS, Marks, noMarks, simulate, swarmFaults, swarmKnobs } from '@lisping/sim';
 import { SWARM_GROUNDS } from './swarm-grounds.mjs';
 
 /** Counts what struck in each schedule, so that a blind generator is seen. */
@@ -74,5 +66,4 @@ function alarmOf(name, { checks, failing: { seed, faults, knobs } }) {
   return { name, seed, said, knobs, faults };
 }
 
-tuneForSimulation();
 parentPort.on('message', (wanted) => parentPort.postMessage(stretch(wanted)));

@@ -54,7 +54,7 @@ export {
   type TaskSums,
 } from './simulate.ts';
 export { shrink, type ShrinkOptions, type Shrunk } from './shrink/shrink.ts';
-export { SIMULATION_LIMITS, tuneForSimulation } from './tuning.ts';
+export { SIMULATION_LIMITS } from './thread-limits.ts';
 export { swarmFaults } from './swarm/swarm.ts';
 export { swarmKnobs } from './swarm/swarm-knobs.ts';
 export type { StoryLine } from './story.ts';

@@ -1,12 +1,6 @@
 // A thread behind `lisping sim --exhaustive`: does its share of the search.
 import { answerAsThread } from '@lisping/runtime';
-import {
-  exhaust,
-  exhaustFirst,
-  type ExhaustStep,
-  type OpenBranches,
-  tuneForSimulation,
-} from '@lisping/sim';
+import { exhaust, exhaustFirst, type ExhaustStep, type OpenBranches } from '@lisping/sim';
 
 /** Which share: some variants with one fault at most, or every `of`-th of what that has left open. */
 export type ExhaustiveTask =
@@ -18,8 +12,6 @@ export type ExhaustiveTask =
       readonly of: number;
       readonly open: OpenBranches;
     };
-
-tuneForSimulation();
 
 /** The first stage answers with what it has left open, and null when a promise was broken. */
 await answerAsThread<ExhaustiveTask, ExhaustStep, OpenBranches | null>((task, onStep) => {

@@ -23,7 +23,6 @@ import {
   type Fault,
   type Knobs,
   type SimulationResult,
-  tuneForSimulation,
 } from '@lisping/sim';
 import { encodeReplayId } from '../replay/id.ts';
 import type { ReplayRecord } from '../replay/record.ts';
@@ -401,7 +400,6 @@ function howFar(
   };
 }
 
-tuneForSimulation();
 // Last, because a module that waits at its top has only what stands above.
 await answerAsThread<SimWork, SimProgress, SimReply>(async (task, progress, side) => {
   const setting = await settingOf(task);

@@ -3,7 +3,7 @@
  * process, and processor time is its own. Who starts it is exhaustive.ts; it prints one line.
  */
 import { writeSync } from 'node:fs';
-import { simulate, smallOptions, tuneForSimulation } from '@lisping/sim';
+import { simulate, smallOptions } from '@lisping/sim';
 import type { Fault, FaultKind } from '@lisping/sim';
 import { buildMutant } from './build-mutant.ts';
 import { loadMutant } from './corpus.ts';
@@ -29,7 +29,6 @@ class NoKill extends Error {}
 // The program that starts this one gives it just this.
 const { name, depth, kinds, only, seconds } = JSON.parse(process.argv[2] ?? '') as ExhaustedTask;
 const { exhaust, smallVariants } = await buildMutant(await loadMutant(name));
-tuneForSimulation();
 const started = coreSeconds();
 const counts = { schedules: 0, states: 0 };
 let kill: Exhausted['kill'] = null;

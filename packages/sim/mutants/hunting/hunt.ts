@@ -63,7 +63,6 @@ export async function hunt(mutant: Mutant, options: HuntOptions = {}): Promise<K
   const simulator = await buildMutant({
     edits: secondLine === undefined ? edits : [...edits, goingOnUntil(secondLine.promise)],
   });
-  simulator.tuneForSimulation();
   const deadline = coreSeconds() + patience;
   let done = 0;
   for (let turn = 0; done < schedules && coreSeconds() < deadline; turn++) {
