@@ -31,7 +31,8 @@ describe('lisping sim --exhaustive', () => {
     expect(ended.code).toBe(0);
   });
 
-  it('gives the counts as JSON', async () => {
+  // Some 40,000 schedules.
+  it.runIf(process.env['CI'] === 'true')('gives the counts as JSON', async () => {
     const json = jsonOf(await bench.lisping('sim', '--exhaustive', '--max-faults', '1', '--json'));
     expect(json).toMatchObject({ exhaustive: true, verdict: 'passed', maxFaults: 1 });
     expect(json['schedules']).toBeGreaterThan(2000);

@@ -131,7 +131,10 @@ const FIRES: readonly (readonly [checker: string, mutant: Mutant, seed?: string]
   ['new-jobs-begin', newJobWaitsForThePast],
 ];
 
-const cases = FIRES.map(([checker, mutant, seed]) => ({
+/** Each is a build and a hunt: CI runs them all. */
+const SAMPLE = process.env['CI'] === undefined ? 6 : 1;
+
+const cases = FIRES.filter((_, place) => place % SAMPLE === 0).map(([checker, mutant, seed]) => ({
   checker,
   mutant,
   seed,

@@ -10,10 +10,15 @@ function steps(options: Parameters<typeof exhaust>[0]): ExhaustStep[] {
   return all;
 }
 
+/** The larger ones take most of the time, and are left to CI. */
+const variants = VARIANTS.filter(
+  ({ reduces }) => process.env['CI'] !== undefined || reduces <= 1,
+).map(({ name }) => name);
+
 describe('in the small world', () => {
   test('no placement of one fault breaks a promise', { timeout: 600_000 }, () => {
-    const all = steps({ depth: 1 });
-    expect(all.map(({ failing }) => failing)).toEqual(VARIANTS.map(() => null));
+    const all = steps({ depth: 1, variants });
+    expect(all.map(({ failing }) => failing)).toEqual(variants.map(() => null));
     for (const { schedules } of all) expect(schedules).toBeGreaterThan(400);
   });
 });
