@@ -45,7 +45,8 @@ export class ToldPageByPage extends BaseChecker {
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
     if (message.kind !== 'join' || message.page === 0) return;
     const before = { ...message, page: message.page - 1 };
-    if (this.answered[from]?.some((answer) => isSamePage(answer, before)) === true) return;
+    // From the end: under a broken protocol a replica may tell thousands of snapshots.
+    if (this.answered[from]?.findLast((answer) => isSamePage(answer, before))) return;
     const words = `${nodeName(from)} tells ${wordsOf(message)}`;
     this.breach.report(now, `${words}, and nobody has heard the one before`);
   }
