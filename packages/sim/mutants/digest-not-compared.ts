@@ -1,8 +1,8 @@
-import { mutant as damagedOutputNotDiscarded } from './damaged-output-not-discarded.ts';
+import { mutant as abandonedSourceBelievedAgain } from './abandoned-source-believed-again.ts';
 import type { Mutant } from './hunting/build-mutant.ts';
 
 /** Then a replica keeps what its primary has given up, and does not know that. */
-const first = damagedOutputNotDiscarded.edits;
+const first = abandonedSourceBelievedAgain.edits;
 
 export const mutant: Mutant = {
   rule: 'A replica whose outputs are not those the primary believes in is asked for a snapshot',
