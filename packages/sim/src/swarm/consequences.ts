@@ -5,6 +5,7 @@
  */
 import type { Microseconds } from '@lisping/core';
 import type { Fault } from '../fault.ts';
+import { isGiven, kindOf } from './happenings.ts';
 import type { Happening } from './happenings.ts';
 import type { FaultDraws, SwarmSetting } from './fault-draws.ts';
 import { faultOfKind } from './kinds.ts';
@@ -200,16 +201,6 @@ function elderOf(twin: Happening | undefined, heard: readonly Happening[]): Happ
 /** The tasks of which somebody has said how they ended. */
 function reportedIn(happenings: readonly Happening[]): readonly Happening['task'][] {
   return happenings.filter(({ what }) => what === 'report').map(({ task }) => task);
-}
-
-/** Whether somebody is given a task of the kind. */
-function isGiven(kind: 'map' | 'reduce'): (happening: Happening) => boolean {
-  return ({ what, task }) => what === 'assign' && kindOf(task) === kind;
-}
-
-/** `map` or `reduce`. */
-function kindOf(task: string | null): string | undefined {
-  return task?.split('-')[0];
 }
 
 // -------------------------------------------------------------------- second halves

@@ -30,6 +30,16 @@ export interface Happening {
   readonly task: string | null;
 }
 
+/** Whether somebody is given a task of the kind. */
+export function isGiven(kind: 'map' | 'reduce'): (happening: Happening) => boolean {
+  return ({ what, task }) => what === 'assign' && kindOf(task) === kind;
+}
+
+/** `map` or `reduce`. */
+export function kindOf(task: string | null): string | undefined {
+  return task?.split('-')[0];
+}
+
 /** Said all the time, and of nothing in particular. */
 const SMALL_TALK: ReadonlySet<Message['kind']> = new Set([
   'heartbeat',

@@ -14,6 +14,7 @@ import { CONSEQUENCES } from './consequences.ts';
 import { faultOfKind } from './kinds.ts';
 import { PAIRS } from './pairs.ts';
 import { NEAR_MISSES } from './near-misses.ts';
+import { SUSPECTS } from './suspects.ts';
 
 /** How often each kind is chosen, where it is allowed. */
 const WEIGHTS: Readonly<Record<FaultKind, number>> = {
@@ -62,7 +63,10 @@ export function swarmFaults(seed: string, options: FaultSetting): Fault[] {
   const all = Object.keys(WEIGHTS) as FaultKind[]; // the record has every kind and no other key
   const allowed = all.filter((kind) => !without.includes(kind));
   const drawsOf = (key: number): FaultDraws => new FaultDraws(draws, key, setting, theme);
-  const told = consequences(draws, drawsOf, setting) ?? storiesToldAgain(draws, drawsOf);
+  const told =
+    consequences(draws, drawsOf, setting) ??
+    suspects(draws, drawsOf, setting) ??
+    storiesToldAgain(draws, drawsOf);
   const possible = told.filter(({ kind }) => allowed.includes(kind));
   return possible.length > 0 ? possible : drawnFaults(draws, allowed, PAIRS, drawsOf);
 }
@@ -95,6 +99,20 @@ function consequences(
   return story?.isFirstTold === false
     ? second.toSorted(inTime)
     : [...first, ...second].sort(inTime);
+}
+
+/** How many of a hundred of the others are about a replica that is suspected. */
+const SUSPECT = 7;
+
+/** Null where there is to be none, or nothing came of it. */
+function suspects(
+  draws: Draws,
+  drawsOf: (key: number) => FaultDraws,
+  setting: SwarmSetting,
+): readonly Fault[] | null {
+  if (draws.below(100, 27) >= SUSPECT) return null;
+  const told = SUSPECTS[draws.below(SUSPECTS.length, 28)]?.(drawsOf(29), setting) ?? [];
+  return told.length > 0 ? told : null;
 }
 
 /** How many of a hundred schedules are about something that was met before. */
