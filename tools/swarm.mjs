@@ -86,9 +86,10 @@ function list(title, names, counts) {
 
 const started = performance.now();
 const todo = stretches();
+const planned = [...stretches()].reduce((sum, stretch) => sum + stretch.schedules, 0);
 // A long run says now and then that it goes on.
 const saying = setInterval(() => {
-  console.error(`${totals.schedules} of ${schedules} schedules, ${totals.alarms} alarms`);
+  console.error(`${totals.schedules} of ${planned} schedules, ${totals.alarms} alarms`);
 }, 60_000);
 await Promise.all(Array.from({ length: threads }, () => work(todo)));
 clearInterval(saying);

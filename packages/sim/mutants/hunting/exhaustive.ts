@@ -56,7 +56,7 @@ async function searched(name: string, depth: number, seconds: number): Promise<E
   const again = before !== null && before.length <= depth ? among(before, before.length) : null;
   const searches: readonly Omit<ExhaustedTask, 'name'>[] = [
     ...(again !== null && last?.kill ? [{ only: last.kill.variant, ...again }, again] : []),
-    ...(isFew && left.length === 2 ? left.map((kind) => among([kind], 2)) : []),
+    ...(isFew && new Set(left).size === 2 ? left.map((kind) => among([kind], 2)) : []),
     ...(isFew && !isSame(left, before) ? [among(left, left.length)] : []),
     ...(isFitting && depth === 2 ? [among([...left, 'delay', 'tie'], depth)] : []),
     { depth: Math.min(depth, 1), seconds },

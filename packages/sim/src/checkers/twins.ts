@@ -56,7 +56,7 @@ class Mean {
 /** Of what the primary measures: it does so when a result is written down, a moment after it was heard. */
 const ALMOST = 0.9;
 /** That moment is over by then. */
-const WRITTEN_WITHIN: Microseconds = 20_000;
+const MEASURED_WITHIN: Microseconds = 20_000;
 
 export class SlowWorkGetsTwins extends BaseChecker {
   readonly name: string = 'slow-work-gets-a-twin';
@@ -186,7 +186,7 @@ export class SlowWorkGetsTwins extends BaseChecker {
     if (course === undefined) return 0;
     const { usual, firstReduceAt } = course;
     const own = usual[kind].least || usual.map.least;
-    return now - firstReduceAt > WRITTEN_WITHIN ? own : Math.min(own, usual.map.least);
+    return now - firstReduceAt > MEASURED_WITHIN ? own : Math.min(own, usual.map.least);
   }
 
   /** A reduce is not slow while it waits for maps. */
