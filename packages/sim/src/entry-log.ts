@@ -3,7 +3,7 @@
  * winners; as objects they would fill the memory. Winners without counters become a few numbers,
  * everything else is kept as it came. Who reads gets new objects, as from a real disk.
  */
-import { createChecksummer, encodeUtf8 } from '@lisping/core';
+import { createChecksummer } from '@lisping/core';
 import type {
   AttemptId,
   ContentChecksum,
@@ -109,7 +109,7 @@ export class EntryLog {
     for (; this.summedEntries < this.length; this.summedEntries++) {
       // Entries are plain data in a fixed order of fields, so their JSON is as good as their bytes.
       const text = JSON.stringify(this.next(this.summed));
-      this.summer.update(encodeUtf8(this.summedEntries === 0 ? text : `\n${text}`));
+      this.summer.update(Buffer.from(this.summedEntries === 0 ? text : `\n${text}`));
     }
     return this.summer.digest();
   }

@@ -247,8 +247,8 @@ export interface OutputView {
   readonly job: JobId;
   readonly parts: ReadonlyMap<number, StoredPart>;
   readonly success: boolean;
-  /** The directories `_temporary/<job>` that exist, with their files. */
-  readonly temporary: readonly { readonly job: JobId; readonly files: readonly StoredPart[] }[];
+  /** The directories `_temporary/<job>` that exist, with their files by name. */
+  readonly temporary: ReadonlyMap<JobId, ReadonlyMap<string, StoredPart>>;
 }
 
 export interface StoredPart {

@@ -9,7 +9,8 @@
  */
 import type { Microseconds } from '@lisping/core';
 
-const INITIAL_CAPACITY = 1 << 13;
+/** Keys are strewn over all of a table: those of small worlds that run side by side are to fit into the cache together. */
+const INITIAL_CAPACITY = 1 << 8;
 
 /** A key is remembered for at least this long after it was seen last. */
 const PERIOD: Microseconds = 300_000_000;

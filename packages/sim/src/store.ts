@@ -29,12 +29,11 @@ export class OutputStore implements StoreView {
   private readonly intruders = new Map<string, JobId>();
 
   outputs(): readonly OutputView[] {
-    return [...this.directories.values()].map(viewOf);
+    return [...this.directories.values()];
   }
 
   find(output: string): OutputView | undefined {
-    const directory = this.directories.get(output);
-    return directory === undefined ? undefined : viewOf(directory);
+    return this.directories.get(output);
   }
 
   /** Directories for attempts that are still there, and output directories of `job`'s failure. */
@@ -147,16 +146,6 @@ export class OutputStore implements StoreView {
 function partOf(job: JobId): StoredPart {
   const attempt: AttemptId = { job, kind: 'reduce', task: 0, epoch: epoch(0), number: 0 };
   return { attempt, content: { bytes: new Uint8Array(1), checksum: -1, records: 1 }, whole: true };
-}
-
-function viewOf({ output, job, parts, success, temporary }: Directory): OutputView {
-  return {
-    output,
-    job,
-    parts,
-    success,
-    temporary: [...temporary].map(([of, files]) => ({ job: of, files: [...files.values()] })),
-  };
 }
 
 function is(stored: StoredPart, part: PartIdentity): boolean {

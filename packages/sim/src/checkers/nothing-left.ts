@@ -19,8 +19,9 @@ export class NothingLeft extends BaseChecker {
     if (how !== 'converged' || world === null) return;
     const isLate = hasJumpedAhead(this.context.faults);
     for (const { temporary } of world.store.outputs()) {
-      const left = temporary.find(({ files }) => files.length > 0 || !isLate);
-      if (left !== undefined) this.breach.report(now, `_temporary/${left.job} is in the store`);
+      for (const [job, files] of temporary) {
+        if (files.size > 0 || !isLate) this.breach.report(now, `_temporary/${job} is in the store`);
+      }
     }
     for (let i = 0; i < this.context.replicas; i++) {
       if (world.process(replicaNode(i)).up) this.look(now, world, i);

@@ -50,7 +50,7 @@ export function packetOf({ type, from, node, message, operation }: QueuedEvent):
 
 /** What was sent in a run and got through. It tells whether another fault would have changed the run. */
 export class Traffic implements QueueWatcher {
-  private readonly sent: (Packet & { readonly at: number })[] = [];
+  private readonly sent: { readonly at: number; readonly packet: Packet }[] = [];
   private fresh: { readonly at: number; readonly event: QueuedEvent }[] = [];
   private end = 0;
   /** Who never comes hears nothing. */
@@ -65,7 +65,7 @@ export class Traffic implements QueueWatcher {
     if (type === EVENT.timer && node === SUCCESSOR) this.hasSuccessor = true;
     for (const { at, event } of this.fresh) {
       const packet = packetOf(event);
-      if (packet !== null && packet.from !== packet.to) this.sent.push({ ...packet, at });
+      if (packet !== null && packet.from !== packet.to) this.sent.push({ at, packet });
     }
     this.fresh = [];
     return true;
@@ -91,7 +91,7 @@ export class Traffic implements QueueWatcher {
         (way) =>
           (way.from === ANYBODY || way.from === from) && (way.to === ANYBODY || way.to === to),
       );
-    return this.sent.some((packet) => packet.at >= at && packet.at <= until && isStruck(packet));
+    return this.sent.some((sent) => sent.at >= at && sent.at <= until && isStruck(sent.packet));
   }
 }
 

@@ -63,7 +63,7 @@ class Waiting {
     if (output === undefined) return 'the output directory is gone';
     const { parts, success, temporary } = output;
     const words = `${parts.size} parts, _SUCCESS ${success ? 'is' : 'is not'} there`;
-    return `${words}, ${temporary.length} temporary`;
+    return `${words}, ${temporary.size} temporary`;
   }
 
   private tasks(): string {
