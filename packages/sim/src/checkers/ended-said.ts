@@ -1,7 +1,7 @@
 /**
  * What a replica has done is said: a heartbeat does not call running what has ended, what it does call ended is reported
  * beside it, and a snapshot names every attempt that has ended and that nobody has answered. Else its slot is lost for as long as the job lasts, or a
- * part that lies in the store already is made again.
+ * part that lies in the store already is made again. Of more reports than fit a page none waits for a heartbeat.
  */
 import { attemptName } from '@lisping/core';
 import type {
@@ -15,7 +15,7 @@ import type {
 } from '@lisping/core';
 import { nodeName } from '../address.ts';
 import type { EffectResult } from '../effect-result.ts';
-import type { Interest } from '../observe.ts';
+import type { Fate, Interest } from '../observe.ts';
 import { named } from '../named.ts';
 import { BaseChecker } from './base-checker.ts';
 
@@ -40,10 +40,13 @@ export class WhatEndedIsSaid extends BaseChecker {
   private readonly justEnded: AttemptId[][] = [];
   /** What was reported last at one moment, and by whom. */
   private reports: Reports = { at: -1, from: null, attempts: [] };
+  /** By node, where its last heartbeat named a full page: that page, and every report since then. */
+  private readonly backlog: (AttemptId[] | null)[] = [];
 
   processStarted(_now: Microseconds, node: NodeId): void {
     this.unanswered[node] = [];
     this.justEnded[node] = [];
+    this.backlog[node] = null;
   }
 
   completed(_now: Microseconds, node: NodeId, request: Effect, result: EffectResult): void {
@@ -51,14 +54,19 @@ export class WhatEndedIsSaid extends BaseChecker {
     if (attempt !== null) this.justEnded[node]?.push(attempt);
   }
 
-  sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
+  sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message, fate: Fate): void {
+    if (fate === 'duplicate') return;
     if (message.kind === 'heartbeat') return this.onHeartbeat(now, from, message);
     const unanswered = (this.unanswered[from] ??= []);
     if (message.kind === 'report') {
       const { attempt, outcome } = message;
       this.noteReport(now, from, attempt);
+      this.backlog[from]?.push(attempt);
+      // It may be the heartbeat itself that finds the lease over.
+      if (outcome.kind === 'gave-up' && outcome.reason === 'lease') this.backlog[from] = null;
       if (outcome.kind !== 'mapped' && !named(attempt, unanswered)) unanswered.push(attempt);
     } else if (message.kind === 'join' && message.page === 0) {
+      this.backlog[from] = null;
       const missing = unanswered.find((attempt) => !named(attempt, message.running));
       if (missing === undefined) return;
       const words = `${nodeName(from)} has reported ${attemptName(missing)}`;
@@ -74,6 +82,7 @@ export class WhatEndedIsSaid extends BaseChecker {
 
   private onHeartbeat(now: Microseconds, node: NodeId, { running, ended }: Heartbeat): void {
     if (ended.length > 0) this.seeReported(now, node, ended);
+    this.seeBacklog(now, node, ended);
     const justEnded = this.justEnded[node];
     if (justEnded === undefined || justEnded.length === 0) return;
     this.justEnded[node] = [];
@@ -93,7 +102,18 @@ export class WhatEndedIsSaid extends BaseChecker {
     this.breach.report(now, `${words}, and does not report it again`);
   }
 
+  /** What answers have brought onto the page was reported then, and is repeated now. */
+  private seeBacklog(now: Microseconds, node: NodeId, ended: readonly AttemptId[]): void {
+    const before = this.backlog[node]?.slice(0, -ended.length);
+    this.backlog[node] = ended.length < this.context.timing.page ? null : [...ended];
+    const late = before && ended.find((attempt) => !named(attempt, before));
+    if (late === undefined) return;
+    const words = `${nodeName(node)} had room to report ${attemptName(late)}`;
+    this.breach.report(now, `${words}, and has waited for a heartbeat`);
+  }
+
   delivered(_now: Microseconds, node: NodeId, _from: NodeId, message: Message): void {
+    if (dropsWork(message)) this.backlog[node] = null;
     const unanswered = this.unanswered[node];
     if (unanswered === undefined || unanswered.length === 0) return;
     const answered = answeredBy(message);
@@ -105,6 +125,12 @@ export class WhatEndedIsSaid extends BaseChecker {
 }
 
 const NO_JOBS: readonly JobId[] = [];
+
+/** That makes room on the page of reports too, which the next heartbeat fills. */
+function dropsWork(message: Message): boolean {
+  if (message.kind !== 'heartbeat-answer') return false;
+  return message.unwanted.length > 0 || message.endedJobs.length > 0;
+}
 
 /** The attempt that is over with this; null where something is left to do, such as an upload. */
 function endedBy(request: Effect, result: EffectResult): AttemptId | null {

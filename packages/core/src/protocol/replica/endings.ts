@@ -40,7 +40,21 @@ function report(state: ReplicaState, { attempt, outcome }: Ended): void {
   });
 }
 
+/**
+ * An answer makes room on the page of reports, and the first one behind the page is sent at once. While the page is
+ * full the primary misses no attempt, so a backlog is to take a round trip a page, not a heartbeat.
+ */
+function reportNext(state: ReplicaState, answered: AttemptId): void {
+  const { ended } = state;
+  const { page } = state.options.timing;
+  const next = ended[page];
+  if (next === undefined || state.membership !== 'member') return;
+  if (ended.slice(0, page).some(({ attempt }) => sameAttempt(attempt, answered)))
+    report(state, next);
+}
+
 export function onReportAnswer(state: ReplicaState, { attempt, verdict }: ReportAnswer): void {
+  reportNext(state, attempt);
   if (!forgetEnded(state, attempt)) return;
   if (verdict === 'journaled') state.holdings.acknowledge(attempt);
   else discard(state, attempt);
