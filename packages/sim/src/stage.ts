@@ -124,11 +124,11 @@ export class Stage {
     return schedule;
   }
 
-  /** What watches the schedule. `judgesPace`: it is asked how soon things happen, too. */
-  checks(schedule: Schedule, drawn: Drawn, judgesPace = true): Checks {
+  /** What watches the schedule. */
+  checks(schedule: Schedule, drawn: Drawn): Checks {
     return createCheckers(
       this.jobsUnder(drawn.knobs).map((job, place) =>
-        this.checkContext(schedule, drawn, job, place, judgesPace),
+        this.checkContext(schedule, drawn, job, place),
       ),
     );
   }
@@ -138,7 +138,6 @@ export class Stage {
     { seed, faults, knobs }: Drawn,
     { spec: { job, output }, after }: SubmittedJob,
     place: number,
-    judgesPace: boolean,
   ): CheckContext {
     const { replicas, reduces } = this.setting;
     const { timing, slots } = schedule;
@@ -149,7 +148,6 @@ export class Stage {
       timing,
       job,
       place,
-      judgesPace,
       jobs: this.jobsUnder(knobs).length,
       submittedAt: world.primaryFirst + after,
       output,

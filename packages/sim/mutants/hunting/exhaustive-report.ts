@@ -63,7 +63,7 @@ export function exhaustiveReport(
 ## Mutants
 
 Every mutant of [the corpus](mutants.md) is put through the same search. Kinds of fault that killed it before, here or in the smallest
-schedule that the swarm knows, are tried first: what is found among few kinds is found among all. Where that finds nothing one fault
+schedule that the swarm knows, are tried first: they tell where to look, and a kill counts when the search of all kinds has it too. Where that finds nothing one fault
 of every kind is, and two where that schedule fits into the small world.
 
 \`\`\`text

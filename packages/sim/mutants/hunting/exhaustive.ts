@@ -38,7 +38,7 @@ const { values, positionals } = flagsOf(USAGE, {
 });
 
 /**
- * What is found among few kinds of fault is found among all. So those come first that killed the mutant here before, at first where they did, and those of the
+ * Few kinds of fault tell soon where to look among all. So those come first that killed the mutant here before, at first where they did, and those of the
  * smallest schedule that the swarm knows, each kind by itself and as many at once as it has; where that fits into the small world two of these, of packets that
  * are late and of the order of events, for without a fault none is late there. Where that finds nothing, one fault of every kind
  * is tried, and at last two.

@@ -22,11 +22,6 @@ export interface CheckContext {
   readonly submittedAt: Microseconds;
   /** The host makes attempts at a map differ in bytes, but never in what the answer is. */
   readonly otherBytes: boolean;
-  /**
-   * Whether it is asked how soon things happen, too. What is remembered for that tells worlds apart
-   * that are equal in everything that matters to safety.
-   */
-  readonly judgesPace: boolean;
   readonly output: string;
   readonly maps: number;
   /** 0 for a map-only job: then every map commits a part. */

@@ -184,7 +184,6 @@ test('no checker is missing from this list', () => {
   const context = {
     replicas: 1,
     place: 0,
-    judgesPace: true,
     timing: DEFAULT_TIMING,
     faults: [],
     expected,

@@ -174,20 +174,16 @@ function checkersOf(context: CheckContext): Pick<Checks, 'observers' | 'checkers
     new DirectoriesFirst(context),
     new NewJobsBegin(context, journal),
     new ProgressIsTrue(context, journal),
+    new WorkIsConserved(context, journal, book, calm),
+    new NewsIsTold(context, journal, calm),
   );
-  const ofPace: Observer[] = [];
-  if (context.judgesPace) {
-    ofPace.push(calm);
-    checkers.push(new WorkIsConserved(context, journal, book, calm));
-    checkers.push(new NewsIsTold(context, journal, calm));
-    if (isFirst) {
-      checkers.push(new ResyncIsRare(context, calm), new SlotsAreUsed(context, calm));
-      checkers.push(new GoneAreLost(context, journal, calm), new SlowWorkGetsTwins(context));
-      checkers.push(new SupersededEnds(context, calm), new EndIsAskedForAgain(context));
-      checkers.push(new BoardIsTrue(context, calm), new SilentKeepTheirWork(context));
-    }
+  if (isFirst) {
+    checkers.push(new ResyncIsRare(context, calm), new SlotsAreUsed(context, calm));
+    checkers.push(new GoneAreLost(context, journal, calm), new SlowWorkGetsTwins(context));
+    checkers.push(new SupersededEnds(context, calm), new EndIsAskedForAgain(context));
+    checkers.push(new BoardIsTrue(context, calm), new SilentKeepTheirWork(context));
+    checkers.push(new NothingLeft(context));
   }
-  if (isFirst) checkers.push(new NothingLeft(context));
   // What checkers share has seen an event before they do.
-  return { observers: [book, journal, wanted, ...ofPace, ...checkers], checkers };
+  return { observers: [book, journal, wanted, calm, ...checkers], checkers };
 }

@@ -5,6 +5,7 @@
  */
 import { assert } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
+import { checksOf } from '../checkers/index.ts';
 import { exhaust, exhaustFirst } from './exhaust.ts';
 import type { ExhaustStep } from './exhaust.ts';
 import { Fingerprint } from './fingerprint.ts';
@@ -28,7 +29,8 @@ interface Course {
 
 function courseOf(world: SmallWorld, faults: readonly Fault[]): Course {
   const fingerprint = new Fingerprint();
-  const run = world.prepare(faults, 2 * UNTIL);
+  // Checkers only tell more states apart: the course has to follow from the rest alone.
+  const run = { ...world.prepare(faults, 2 * UNTIL), checks: checksOf([], []) };
   const { queue } = run;
   const states = new Map<number, number>();
   const events: Course['events'] = [];

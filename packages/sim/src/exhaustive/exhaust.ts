@@ -15,8 +15,6 @@ export interface ExhaustOptions {
   readonly variants?: readonly string[];
   /** Only faults of these kinds are tried; left out: of all. */
   readonly kinds?: readonly FaultKind[];
-  /** False: states are not compared, every schedule is continued to its end, and pace is judged, too. */
-  readonly prune?: boolean;
   /** Hears of everything as it is done. */
   readonly onStep?: (step: ExhaustStep) => void;
 }

@@ -63,24 +63,17 @@ interface Scouted {
 
 /** As {@link ExhaustOptions} has them. */
 interface SearchOptions {
-  readonly prune?: boolean;
   readonly kinds?: readonly FaultKind[];
 }
 
 export class Search {
   readonly world: SmallWorld;
-  private readonly isPruning: boolean;
   private readonly kinds: readonly FaultKind[];
   private readonly pairs: Variant['pairs'];
   private readonly fingerprint = new Fingerprint();
 
-  /**
-   * Without `prune` states are not compared, every list is made longer to its end, and checkers that
-   * remember how long things take watch as well.
-   */
-  constructor(variant: Variant, { prune = true, kinds = FAULT_KINDS }: SearchOptions) {
-    this.world = new SmallWorld(variant, !prune);
-    this.isPruning = prune;
+  constructor(variant: Variant, { kinds = FAULT_KINDS }: SearchOptions) {
+    this.world = new SmallWorld(variant);
     this.kinds = kinds;
     this.pairs = variant.pairs;
   }
@@ -189,7 +182,7 @@ export class Search {
       taking: (now, event) => {
         if (now >= last + REACH) return false;
         const next = Math.floor(now / SCOUTED_EVERY);
-        if (visited !== null && this.isPruning && next > boundary && now < last) {
+        if (visited !== null && next > boundary && now < last) {
           boundary = next;
           const state = this.fingerprint.of(run, queue, { time: now, event }, boundary);
           if (!visited.enter(state, struck)) last = boundary * SCOUTED_EVERY;
@@ -197,7 +190,8 @@ export class Search {
         return scout.taking(now, event);
       },
     };
-    run.schedule.run(run.checks.observers);
+    // The list has been judged: checkers are here only as a part of the state.
+    run.schedule.run(visited === null ? [] : run.checks.observers);
     queue.watcher = null;
     const [first] = faults;
     const kinds = first === undefined ? this.kinds : this.kindsAfter(first);

@@ -42,12 +42,9 @@ export class SmallWorld {
   readonly variant: Variant;
   private readonly lanes: Lane[] = [];
   private readonly stage: Stage;
-  private readonly judgesPace: boolean;
 
-  /** With `judgesPace` it is asked how soon things happen, too: not where states are to be compared. */
-  constructor(variant: Variant, judgesPace = false) {
+  constructor(variant: Variant) {
     this.variant = variant;
-    this.judgesPace = judgesPace;
     const { job, inputs, reduces } = variant;
     const splitBytes = SMALL_SPLIT_BYTES;
     const shared = { job, inputs, reduces, parameters: {} };
@@ -72,7 +69,7 @@ export class SmallWorld {
     const { arena, queue } = (this.lanes[lane] ??= newLane());
     const drawn = { seed: SMALL_SEED, faults, knobs: this.variant.knobs };
     const schedule = stage.schedule(drawn, { arena, healNotBefore, eventLimit: EVENTS_MAX });
-    return { faults, schedule, queue, checks: stage.checks(schedule, drawn, this.judgesPace) };
+    return { faults, schedule, queue, checks: stage.checks(schedule, drawn) };
   }
 }
 

@@ -67,4 +67,12 @@ describe('found by trying every placement of faults, and mended', () => {
     const cut = { kind: 'cut', at: 7_428_000, target: 'replica-0->replica-1', until: 37_428_000 };
     expect(finding('crowded', [cut])).toBeNull();
   });
+
+  test('a replica comes back with several pages of reports, and a reduce waits until the last is answered', () => {
+    const faults = [
+      { kind: 'journal-slow', at: 529_000, target: 'primary', until: 529_001, by: 4_000_000 },
+      { kind: 'cut', at: 1_028_000, target: 'replica-0->primary', until: 5_628_000 },
+    ];
+    expect(finding('paged', faults)).toBeNull();
+  });
 });

@@ -52,7 +52,6 @@ export function createModelCheckers(setting: ModelCheckSetting): Checks {
     expected: { kind: 'parts', parts: [] },
     bound,
     recovery: recoveryDelay(timing, DEFAULT_WORLD),
-    judgesPace: true,
     latency: longestLatency(DEFAULT_WORLD),
     speculation: speculationDelay(timing, DEFAULT_WORLD),
     withoutFaults: () => 0,
