@@ -272,6 +272,8 @@ export class SlowWorkGetsTwins extends BaseChecker {
 
   /** Somebody must have looked since it began where a twin was faster before. */
   private isOnTheOutrun(now: Microseconds, work: Work): boolean {
+    // A job has no twins at all before one of its maps is done: `twins-can-help` sees to that.
+    if (this.courses.get(work.attempt.job)?.longest === 0) return false;
     const { tick, heartbeat } = this.context.timing;
     return this.surelyOutrun.has(work.to) && now - this.workingSince(work) > 2 * (tick + heartbeat);
   }
