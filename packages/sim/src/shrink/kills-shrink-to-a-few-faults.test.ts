@@ -3,6 +3,8 @@
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { buildMutant } from '../../mutants/hunting/build-mutant.ts';
+import { GROUNDS } from '../../mutants/hunting/grounds.ts';
+import { mutant as awaited } from '../../mutants/awaited-through-a-pause.ts';
 import { mutant as counters } from '../../mutants/counters-doubled.ts';
 import { mutant as lostOutput } from '../../mutants/lost-output-not-made-again.ts';
 import { mutant as resync } from '../../mutants/placed-before-resync.ts';
@@ -102,4 +104,22 @@ test('a budget that is spent at once still leaves a schedule that fails', async 
   expect(small.replicas).toBe(REPLICAS);
   expect(small.minimal).toBe(true);
   expect(verdictOf(broken.simulate, options, small).verdict).toBe(small.verdict);
+});
+
+test('a fault that only puts off the moment for another one is left out', async () => {
+  const broken = await buildMutant(awaited);
+  const ground = GROUNDS.find(({ name }) => name === 'map-only');
+  if (ground === undefined) return expect.unreachable('there is such a ground');
+  const seed = 'aa693b7cc79dc4dd';
+  const options = { ...optionsOf(seed, broken.swarmFaults), ...ground, jobName: ground.job.name };
+  const small = broken.shrink(options, {
+    seed,
+    faults: [
+      { at: 329_473, kind: 'crash', target: 'primary', disk: 'kept', until: 401_465 },
+      { at: 329_473, kind: 'journal-slow', target: 'primary', until: 3_209_585, by: 285_743 },
+      { at: 1_375_264, kind: 'cut', target: 'replica-0->*', until: 13_363_442 },
+      { at: 2_209_585, kind: 'pause', target: 'primary', until: 10_036_850 },
+    ],
+  });
+  expect(small?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'cut', 'pause']);
 });

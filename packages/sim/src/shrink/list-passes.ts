@@ -125,6 +125,18 @@ export function shorterByChance(lab: Laboratory, origin: readonly Fault[]): void
   }
 }
 
+/** A fault may do no more than keep things as they are until a later one strikes: then that one can strike in its place. */
+export function strikesInItsPlace(lab: Trials): boolean {
+  const { faults } = lab.best;
+  return faults.some(({ at }, place) =>
+    faults.some((later, other) => {
+      const sooner = other > place ? lab.valid({ ...later, at }) : null;
+      if (sooner === null) return false;
+      return lab.improves({ faults: faults.with(place, sooner).toSpliced(other, 1) });
+    }),
+  );
+}
+
 /** The same fault a little earlier or later; the same one when it cannot be moved. */
 function moved(fault: Fault, by: number, replicas: number): Fault {
   const until = 'until' in fault && fault.until !== null ? { until: fault.until + by } : {};

@@ -27,6 +27,7 @@ import {
   oneForSeveral,
   plainerFaults,
   shorterByChance,
+  strikesInItsPlace,
 } from './list-passes.ts';
 import {
   fewerKnobs,
@@ -140,6 +141,7 @@ function search(lab: Laboratory, record: RecordRef | undefined): void {
     fewerKnobs(lab);
     if (lab.best === best) break;
   }
+  while (lab.best.faults.length > FEW && strikesInItsPlace(lab)) plainerFaults(lab);
   nothingElse(lab);
 }
 
