@@ -59,6 +59,9 @@ async function searched(name: string, depth: number, seconds: number): Promise<E
     ...(isFew && new Set(left).size === 2 ? left.map((kind) => among([kind], 2)) : []),
     ...(isFew && !isSame(left, before) ? [among(left, left.length)] : []),
     ...(isFitting && depth === 2 ? [among([...left, 'delay', 'tie'], depth)] : []),
+    // No fault can be taken from a shrunk schedule, yet a shorter one may exist: a successor stands for a crash and
+    // for what puts the restart off, a late copy for whatever is slow.
+    ...(!isFew && depth === 2 ? [among([...left, 'successor', 'duplication'], depth)] : []),
     { depth: Math.min(depth, 1), seconds },
     ...(isFitting && depth === 2 ? [{ depth, seconds }] : []),
   ];
