@@ -43,6 +43,11 @@ export interface NetworkSetting {
   readonly bytesPerMicrosecond: number;
 }
 
+/** From the first of so many bytes to the last. */
+export function transferTime({ bytesPerMicrosecond }: NetworkSetting, bytes: number): Microseconds {
+  return Math.floor(bytes / bytesPerMicrosecond);
+}
+
 export class Network<P extends Protocol = MapReduce> {
   /** Found by {@link route}: how long the packet takes, and why it does not arrive. */
   delay = 0;
@@ -53,7 +58,7 @@ export class Network<P extends Protocol = MapReduce> {
   held: QueuedEvent<P>[] | null = null;
 
   private rules: readonly Rule<P>[] = [];
-  private readonly setting: NetworkSetting;
+  readonly setting: NetworkSetting;
   private readonly latencies: Draws;
   private readonly faults: Draws;
 
@@ -84,9 +89,9 @@ export class Network<P extends Protocol = MapReduce> {
 
   /** Decides what becomes of one packet, and leaves the decision in the fields. */
   route(from: number, to: number, key: number, bytes: number): void {
-    const { latency, jitter, bytesPerMicrosecond } = this.setting;
+    const { latency, jitter } = this.setting;
     this.delay = latency + this.latencies.below(jitter, key);
-    if (bytes > 0) this.delay += Math.floor(bytes / bytesPerMicrosecond);
+    if (bytes > 0) this.delay += transferTime(this.setting, bytes);
     this.fate = 'on-its-way';
     this.duplicateDelay = -1;
     this.held = null;

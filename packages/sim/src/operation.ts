@@ -42,6 +42,8 @@ export class Operation<P extends Protocol = MapReduce> {
   /** When it was issued, and when a local one will be done. */
   readonly issued: number;
   due = 0;
+  /** For so long its bytes flow, and that has not been added to the patience for it yet. */
+  flowing = 0;
   /** Of an attempt: the fault that makes its user code fail. */
   injury: TaskFault | null = null;
   /** Of an upload: the bytes on their way. */

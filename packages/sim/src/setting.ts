@@ -29,9 +29,9 @@ export interface WorldSetting {
   readonly diskRead: Microseconds;
   /** How long a replica bears with user code that hangs. */
   readonly taskPatience: Microseconds;
-  /** How long a replica waits for a peer before it calls it unreachable. */
+  /** How long a peer may be silent before a replica calls it unreachable. */
   readonly fetchPatience: Microseconds;
-  /** How long anybody waits for the store before the answer is unclear. */
+  /** How long the store may be silent before the answer is unclear. */
   readonly storePatience: Microseconds;
   /** How long a supervisor waits before it starts a primary again. */
   readonly supervisor: Microseconds;

@@ -4,6 +4,8 @@ import type { Effect, Microseconds, Store, StoreAnswer } from '@lisping/core';
 import { mixKey } from './draws.ts';
 import { stepDuration } from './host-context.ts';
 import type { HostContext } from './host-context.ts';
+import { sizeOfPart } from './made.ts';
+import { transferTime } from './network.ts';
 import type { Operation } from './operation.ts';
 import type { Host, Process } from './process.ts';
 import { OutputStore } from './store.ts';
@@ -30,8 +32,10 @@ export class StoreNode implements Host {
       return world.postpone(operation, process.node, this.slowBy);
     }
     assert(request.kind === 'store', 'the store is asked for its own operations only');
-    // A request carries its own deadline: what is older is dropped, and was never done.
-    if (now - operation.issued > timing.storeDelayMax) return;
+    // A request carries its own deadline, from its last byte on: what is older is dropped, and was never done.
+    const bytes = operation.content === null ? 0 : sizeOfPart(operation.content);
+    const sent = operation.issued + transferTime(setting.network, bytes);
+    if (now - sent > timing.storeDelayMax) return;
     const answer = this.apply(request, operation);
     for (const observer of world.watch.storeApplied) {
       observer.storeApplied(now, operation.issuer.node, request.operation, answer);

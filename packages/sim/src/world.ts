@@ -7,6 +7,7 @@ import { assert } from '@lisping/core';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/core';
 import { mixKey } from './draws.ts';
 import { MessageKeys } from './message-key.ts';
+import { transferTime } from './network.ts';
 import type { Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate } from './observe.ts';
@@ -211,6 +212,7 @@ export class World<P extends Protocol = MapReduce> {
     assert(operation !== null, 'an answer has an operation');
     const process = this.process(operation.issuer.node);
     if (!operation.open || !process.up || process.life !== operation.life) return;
+    if (event.type === EVENT.timeout && operation.flowing > 0) return this.waitLonger(operation);
     if (process.paused) return park(process, event);
     if (event.type === EVENT.timeout) process.host.timedOut(operation);
     else process.host.answered(operation, event.cargo);
@@ -406,6 +408,12 @@ export class World<P extends Protocol = MapReduce> {
     event.key = key;
   }
 
+  /** Patience is for silence, as that of a socket: the time in which bytes flow does not count. */
+  private waitLonger(operation: Operation<P>): void {
+    this.waitFor(operation, operation.flowing);
+    operation.flowing = 0;
+  }
+
   /** A request that has arrived will be served so much later. */
   postpone(operation: Operation<P>, at: NodeId, delay: Microseconds): void {
     const event = this.queue.add(this.now + delay, EVENT.request, at);
@@ -430,20 +438,27 @@ export class World<P extends Protocol = MapReduce> {
     const to = issuer.node;
     network.route(from, to, mixKey(key, 2), bytes);
     network.delay += after;
-    if (network.fate === 'on-its-way') this.carry(operation, EVENT.response, to, cargo);
+    if (network.fate === 'on-its-way') this.carry(operation, EVENT.response, to, cargo, bytes);
   }
 
   private travel(operation: Operation<P>, to: NodeId, bytes: number): void {
     const { network } = this;
     network.route(operation.issuer.node, to, mixKey(operation.key, 1), bytes);
     if (network.fate !== 'on-its-way') return;
-    this.carry(operation, EVENT.request, to, null);
+    this.carry(operation, EVENT.request, to, null, bytes);
     if (network.duplicateDelay < 0) return;
     network.delay = network.duplicateDelay;
-    this.carry(operation, EVENT.request, to, null);
+    this.carry(operation, EVENT.request, to, null, bytes);
   }
 
-  private carry(operation: Operation<P>, type: number, to: NodeId, cargo: P['cargo'] | null): void {
+  private carry(
+    operation: Operation<P>,
+    type: number,
+    to: NodeId,
+    cargo: P['cargo'] | null,
+    bytes: number,
+  ): void {
+    if (bytes > 0) operation.flowing = transferTime(this.network.setting, bytes);
     const event = this.enter(this.network.delay, type, to);
     event.operation = operation;
     event.key = operation.key;

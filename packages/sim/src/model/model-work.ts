@@ -19,7 +19,7 @@ import type { WorkLeft } from '../bound.ts';
 import { mixKey } from '../draws.ts';
 import { planOf } from '../plan-of.ts';
 import type { Executed, Remains, SubmittedJob, Work } from '../work.ts';
-import { durationAt, specOf, totalOf } from './model.ts';
+import { durationAt, loadOf, partsIn, specOf } from './model.ts';
 import type { ModelJob, ModelWorkload } from './model.ts';
 import type { MapMade, ReduceMade } from '../made.ts';
 
@@ -105,15 +105,12 @@ export class ModelWork implements Work {
     let longest = 0;
     let wait = 0;
     for (const { model, spec } of this.known.values()) {
-      const mapOnly = spec.reduces === 0;
-      const done = published.get(spec.job) ?? 0;
-      if (done === (mapOnly ? model.maps.count : spec.reduces)) continue;
-      const map = totalOf(model.maps);
-      const reduce = totalOf(model.reduces);
+      if (published.get(spec.job) === partsIn(model)) continue;
+      const load = loadOf(model);
       maps += model.maps.count;
       reduces += model.reduces.count;
-      sum += map.sum + reduce.sum;
-      longest = Math.max(longest, map.longest + reduce.longest);
+      sum += load.sum;
+      longest = Math.max(longest, load.longest);
       wait = Math.max(wait, model.after - now);
     }
     // Whatever the order, no list of tasks takes longer than this once all have come.
@@ -143,13 +140,12 @@ function knownJob(model: ModelJob): KnownJob {
   const spec = specOf(model);
   const { maps, reduces, shuffleBytes, outputBytes } = model;
   const segments = Math.max(1, maps.count * reduces.count);
-  const parts = Math.max(1, reduces.count === 0 ? maps.count : reduces.count);
   return {
     model,
     spec,
     hash: jobHash(spec.job),
     sizes: new Array<number>(spec.reduces).fill(Math.floor(shuffleBytes / segments)),
-    partBytes: Math.floor(outputBytes / parts),
+    partBytes: Math.floor(outputBytes / partsIn(model)),
   };
 }
 

@@ -4,6 +4,8 @@
  */
 import { jobId } from '@lisping/core';
 import type { JobSpec, Microseconds } from '@lisping/core';
+import { transferTime } from '../network.ts';
+import { DEFAULT_WORLD } from '../setting.ts';
 
 /** The maps, or the reduces, of one job. */
 export interface ModelTasks {
@@ -38,8 +40,25 @@ export function durationAt({ durations }: ModelTasks, task: number): Microsecond
   return durations[Math.min(task, durations.length - 1)] ?? 0;
 }
 
-/** How many of these tasks there are, how long they take together, and the longest of them. */
-export function totalOf(tasks: ModelTasks): { sum: Microseconds; longest: Microseconds } {
+/** How long slots are taken. */
+interface Load {
+  /** By all tasks together. */
+  readonly sum: Microseconds;
+  /** By the longest chain of tasks, of which each waits for the one before. */
+  readonly longest: Microseconds;
+}
+
+/** With the time that the job's bytes take on the network, if no task moves two of them at once. */
+export function loadOf(job: ModelJob): Load {
+  const [maps, reduces] = [computing(job.maps), computing(job.reduces)];
+  const moving = transferTime(DEFAULT_WORLD.network, job.shuffleBytes + job.outputBytes);
+  return {
+    sum: maps.sum + reduces.sum + moving,
+    longest: maps.longest + reduces.longest + Math.ceil(moving / partsIn(job)),
+  };
+}
+
+function computing(tasks: ModelTasks): Load {
   let sum = 0;
   let longest = 0;
   for (let task = 0; task < tasks.count; task++) {
@@ -48,6 +67,11 @@ export function totalOf(tasks: ModelTasks): { sum: Microseconds; longest: Micros
     if (duration > longest) longest = duration;
   }
   return { sum, longest };
+}
+
+/** One for each reduce, or for each map where there is none. */
+export function partsIn({ maps, reduces }: ModelJob): number {
+  return Math.max(1, reduces.count === 0 ? maps.count : reduces.count);
 }
 
 /** What the client submits. */

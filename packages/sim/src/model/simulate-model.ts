@@ -26,7 +26,7 @@ import { Arena } from '../world.ts';
 import { createModelCheckers } from './checkers/index.ts';
 import { ModelWork } from './model-work.ts';
 import type { ModelWorkload } from './model.ts';
-import { totalOf } from './model.ts';
+import { loadOf } from './model.ts';
 import { summaryOf } from './summary.ts';
 import type { ModelSummary } from './summary.ts';
 
@@ -208,8 +208,8 @@ class ModelSimulation {
     // Until the last job has come, and then for as long as all of them may take one after the other.
     const last = jobs.reduce((most, { after }) => Math.max(most, after), 0);
     const work = jobs
-      .flatMap(({ maps, reduces }) => [totalOf(maps), totalOf(reduces)])
-      .reduce((sum, total) => sum + total.sum / (replicas * slots) + total.longest, 0);
+      .map(loadOf)
+      .reduce((sum, load) => sum + load.sum / (replicas * slots) + load.longest, 0);
     const duration = last + work;
     return new Schedule({
       work: new ModelWork(workload),
