@@ -105,10 +105,12 @@ export class ModelWork implements Work {
     let longest = 0;
     let wait = 0;
     for (const { model, spec } of this.known.values()) {
-      if (published.get(spec.job) === partsIn(model)) continue;
+      const done = published.get(spec.job) ?? 0;
+      if (done === partsIn(model)) continue;
       const load = loadOf(model);
-      maps += model.maps.count;
-      reduces += model.reduces.count;
+      const isMapOnly = spec.reduces === 0;
+      maps += model.maps.count - (isMapOnly ? done : 0);
+      reduces += isMapOnly ? 0 : spec.reduces - done;
       sum += load.sum;
       longest = Math.max(longest, load.longest);
       wait = Math.max(wait, model.after - now);

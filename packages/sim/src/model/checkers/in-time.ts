@@ -1,7 +1,11 @@
-/** L1 for a model: once everything has healed all jobs end within the bound. */
+/** L1 for a model: once everything has healed all jobs end within the bound; else it says who waits for whom in the first that does not. */
+import { jobId } from '@lisping/core';
 import type { JobId, Microseconds, NodeId, TellUser } from '@lisping/core';
 import { BaseChecker } from '../../checkers/base-checker.ts';
 import type { CheckContext } from '../../checkers/checker.ts';
+import { MissingTasks } from '../../checkers/known/missing-tasks.ts';
+import type { WorldView } from '../../observe.ts';
+import type { ModelJob } from '../model.ts';
 import type { Ledger } from './ledger.ts';
 
 export class InTime extends BaseChecker {
@@ -26,15 +30,19 @@ export class InTime extends BaseChecker {
   }
 
   end(now: Microseconds, how: 'converged' | 'stuck' | 'stopped'): void {
-    const { jobs, winnersCount } = this.ledger;
-    const missing = jobs.length - this.told_.size;
-    if (how === 'stopped' || missing === 0) return;
-    // The cast puts the brand of a job on the name that the model gives it.
-    const first = jobs.find(({ id }) => !this.told_.has(id as JobId))?.id ?? '';
-    this.breach.report(
-      now,
-      `${missing} of ${jobs.length} jobs did not end, ${first} the first of them; ` +
-        `${winnersCount} parts were won`,
-    );
+    const { jobs } = this.ledger;
+    const missing = jobs.filter(({ id }) => !this.told_.has(jobId(id)));
+    const [first] = missing;
+    if (how === 'stopped' || first === undefined || this.world === null) return;
+    const words = `${missing.length} of ${jobs.length} jobs did not end`;
+    this.breach.report(now, `${words}; in ${first.id} ${this.whoWaits(first, this.world)}`);
+  }
+
+  private whoWaits({ id, maps, reduces }: ModelJob, world: WorldView): string {
+    const { ledger } = this;
+    const job = jobId(id);
+    const kind = reduces.count === 0 ? 'map' : 'reduce';
+    const tasks = new MissingTasks({ job, maps: maps.count, reduces: reduces.count }, world);
+    return tasks.explain((task) => ledger.winners[ledger.placeOf({ job, kind, task })] !== 0);
   }
 }

@@ -71,8 +71,6 @@ export class Ledger implements Observer {
   readonly outcomes: Uint8Array;
   readonly ends: Uint8Array;
   readonly tasks: number;
-  /** Tasks that commit and have a winner, of all jobs. */
-  winnersCount = 0;
 
   private readonly places = new Map<JobId, number>();
   /** The place of the first map of each job. */
@@ -147,7 +145,6 @@ export class Ledger implements Observer {
     this.winners.fill(0);
     this.outcomes.fill(0);
     this.ends.fill(0);
-    this.winnersCount = 0;
     for (const prefix of prefixes) {
       const log = this.logs[prefix.epoch];
       for (let i = 0; i < prefix.entries; i++) {
@@ -162,7 +159,6 @@ export class Ledger implements Observer {
         this.versions[place] = value;
         return;
       case 'part-won':
-        if (this.winners[place] === 0) this.winnersCount++;
         this.winners[place] = value;
         return;
       case 'outcome':
