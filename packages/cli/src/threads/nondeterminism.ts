@@ -39,7 +39,7 @@ export async function keptStateOf(
 }
 
 const STATE_HINT =
-  'Keep nothing outside your functions that changes what later records give: a process runs any number of tasks, in any order. A clock, randomness or a file does the same harm.';
+  'Keep nothing outside your functions that changes what later records give: a process runs any number of tasks, in any order. A clock, the locale, randomness or a file does the same harm.';
 
 export async function nondeterminismOf(
   { given, results }: PassesResult,

@@ -7,6 +7,7 @@ import { runGuarded, Stuck } from '../guard.ts';
 import type { Expected } from '../checkers/checker.ts';
 import { type Course, differenceOf, plainOutput } from '../oracle.ts';
 import { Workload, type WorkloadSetting } from '../workload.ts';
+import { elsewhere } from './elsewhere.ts';
 
 /** A job by itself: no protocol, no faults. */
 export type StateSetting = Omit<WorkloadSetting, 'job' | 'patience'>;
@@ -19,8 +20,8 @@ const TASKS_WANTED = 4; // of a file that could be one, or there is no order to 
 const PATIENCE = 5_000; // milliseconds; a task without end is found by who runs the job
 
 /**
- * Runs the job twice without a cluster: each task once, and with another copy in the opposite order, each of them twice. Gives what
- * differs, in words; null when nothing does.
+ * Runs the job twice without a cluster: each task once, and with another copy in the opposite order, each of them twice, on
+ * another day and in another locale. Gives what differs, in words; null when nothing does.
  *
  * @example
  * const difference = keptState([await load(), await load()], { inputs, reduces: 1, splitBytes, parameters: {} });
@@ -35,7 +36,10 @@ export function keptState([copy, other]: UnusedCopies, setting: StateSetting): s
   const run = (job: AnyJob, course: Course): Expected =>
     plainOutput({ job, inputs, splits, reduces, parameters }, course);
   try {
-    return runGuarded(() => differenceOf(run(copy, 'once'), run(other, 'again')), PATIENCE);
+    const first = runGuarded(() => run(copy, 'once'), PATIENCE);
+    // Around the guard: what that stops does not come to its `finally`.
+    const second = elsewhere(() => runGuarded(() => run(other, 'again'), PATIENCE));
+    return differenceOf(first, second);
   } catch (error) {
     // Without an end, or with input that cannot be read: who runs the job says so, and better.
     if (error instanceof Stuck || isLispingError(error)) return null;

@@ -82,6 +82,20 @@ describe('a world of other machines', () => {
     expect(failure?.detail).toMatch(/once "speaker timer tick .*word \d+.*", once ".*word \d+/);
   });
 
+  test('says where it shows when only the very first run is another', () => {
+    let isWarm = false;
+    const { failure } = talk(() => (isWarm ? 'warm' : ((isWarm = true), 'cold')));
+    expect(failure?.detail).toMatch(/once "speaker timer tick .*cold.*", once ".*warm/);
+  });
+
+  test.each([
+    ['the year', () => String(new Date().getFullYear())],
+    ['the hour', () => String(Math.floor(Date.now() / 3_600_000))],
+    ['a sort by locale', () => ['z', 'ä'].sort((a, b) => a.localeCompare(b)).join()],
+  ])('says so of %s, which two runs in a row have in common', (_, say) => {
+    expect(talk(say).failure?.detail).toMatch(/^once "speaker timer tick .*", once "speaker/);
+  });
+
   test('says so of what only a disk has seen', () => {
     let written = 0;
     const writer = (): Machine => {
@@ -159,7 +173,7 @@ describe('a world of other machines', () => {
     const { failure } = simulateMachines({ nodes: { clock }, seed: 'timers', duration: 1_000 });
     expect(failure?.check).toBe('the same seed runs alike');
     expect(failure?.detail).toBe(
-      'once "clock starts → sets timer tick to 102 µs", once "clock starts → sets timer tick to 103 µs"',
+      'once "clock starts → sets timer tick to 100 µs", once "clock starts → sets timer tick to 102 µs"',
     );
   });
 

@@ -5,6 +5,7 @@
 import { LispingError, nearestName, refuseOddNumber } from '@lisping/core';
 import type { Microseconds } from '@lisping/core';
 import { parseFaultsFor } from '../fault-list.ts';
+import { elsewhere } from '../determinism/elsewhere.ts';
 import { FAULT_KINDS } from '../fault.ts';
 import type { Fault, FaultKind } from '../fault.ts';
 import { scheduleSeed } from '../simulate.ts';
@@ -62,9 +63,9 @@ export interface MachinesOptions<Of extends Nodes> {
   readonly schedules?: number;
   /**
    * `swarm`: drawn for each schedule, every kind there is. A list: these, in every schedule. A function:
-   * drawn by you, from the seed of the schedule. Default: none.
+   * drawn by you, from the seed of the schedule. Default: `none`.
    */
-  readonly faults?: 'swarm' | readonly Fault[] | ((seed: string) => readonly Fault[]);
+  readonly faults?: 'none' | 'swarm' | readonly Fault[] | ((seed: string) => readonly Fault[]);
   /** Kinds that the swarm leaves out, because the system does not promise to bear them. */
   readonly without?: readonly FaultKind[];
   /** Nodes that the swarm does not strike; their links it does. */
@@ -184,7 +185,9 @@ class MachineSimulation<Of extends Nodes> {
     for (let schedule = 0; schedule < schedules && failure === null; schedule++) {
       const one = scheduleSeed(seed, schedule);
       const faults = this.faultsOf(one);
-      const outcome = this.outcomeOf(one, faults);
+      // What is set when it is first needed shows in the very first run alone, and cannot be retold.
+      const first = schedule === 0 ? this.told(one, faults) : null;
+      const outcome = first?.outcome ?? this.outcomeOf(one, faults);
       hashes.push(outcome.hash);
       events += outcome.events;
       simulated += outcome.now;
@@ -193,7 +196,7 @@ class MachineSimulation<Of extends Nodes> {
         this.applied.set(kind, (this.applied.get(kind) ?? 0) + count);
       }
       isLate = outcome.broken?.isLate ?? false;
-      failure = this.differs(one, faults, outcome, schedule);
+      failure = this.differs({ seed: one, faults, schedule }, outcome, first?.story);
       if (outcome.broken !== null) failure ??= this.explained(one, faults, outcome, schedule);
     }
     const result = {
@@ -250,7 +253,8 @@ class MachineSimulation<Of extends Nodes> {
   }
 
   private faultsOf(seed: string): readonly Fault[] {
-    const { faults = [], without = [], spare = [] } = this.options;
+    const { faults = 'none', without = [], spare = [] } = this.options;
+    if (faults === 'none') return [];
     const list =
       faults === 'swarm'
         ? machineSwarm(seed, { nodes: this.names, without, spare, ...this.quietRun() })
@@ -298,20 +302,20 @@ class MachineSimulation<Of extends Nodes> {
 
   /** What is not a function of its seed proves nothing: that is told before anything else. */
   private differs(
-    seed: string,
-    faults: readonly Fault[],
+    { seed, faults, schedule }: Pick<MachineFailure, 'seed' | 'faults' | 'schedule'>,
     { hash, events, broken }: MachineOutcome,
-    schedule: number,
+    story: MachineStory | undefined,
   ): MachineFailure | null {
     if (this.options.twice === false) return null;
-    const again = this.outcomeOf(seed, faults);
+    const again = elsewhere(() => this.outcomeOf(seed, faults));
     if (again.hash === hash && isSame(again.broken, broken)) return null;
-    const [one, other] = [this.retold(seed, faults), this.retold(seed, faults)];
+    const one = story ?? this.told(seed, faults).story;
+    const other = elsewhere(() => this.told(seed, faults)).story;
     const place = one.lines.findIndex((line, at) => exactly(line) !== exactly(other.lines[at]));
     const at = one.lines[Math.max(place, 0)]?.at ?? 0;
     const detail =
       place < 0
-        ? `two runs differ: once ${brokenWords(broken)}, once ${brokenWords(again.broken)}`
+        ? unlocated(broken, again.broken)
         : `once "${exactly(one.lines[place])}", once "${exactly(other.lines[place])}"`;
     const told = one.upTo(at).tell({ name: SAME, detail, at, isLate: false });
     const from = { events, faults: faults.length };
@@ -331,9 +335,7 @@ class MachineSimulation<Of extends Nodes> {
       (tried) => this.outcomeOf(tried.seed, tried.faults),
       machineProblem(this.names),
     );
-    const run = this.started(small.seed, small.faults);
-    const story = new MachineStory(run.names);
-    const outcome = run.run([story]);
+    const { story, outcome } = this.told(small.seed, small.faults);
     return {
       check,
       detail: outcome.broken === null ? UNREPEATED : outcome.broken.detail,
@@ -346,11 +348,13 @@ class MachineSimulation<Of extends Nodes> {
     };
   }
 
-  private retold(seed: string, faults: readonly Fault[]): MachineStory {
+  private told(
+    seed: string,
+    faults: readonly Fault[],
+  ): { story: MachineStory; outcome: MachineOutcome } {
     const run = this.started(seed, faults);
     const story = new MachineStory(run.names);
-    run.run([story]);
-    return story;
+    return { story, outcome: run.run([story]) };
   }
 }
 
@@ -361,6 +365,13 @@ function isSame(one: Broken | null, other: Broken | null): boolean {
   return one?.name === other?.name && one?.detail === other?.detail;
 }
 
+/** Two runs differed, and no line of their stories does. */
+function unlocated(one: Broken | null, other: Broken | null): string {
+  return isSame(one, other)
+    ? 'two runs differ in the end of a long value, or by something that outlives a run and is set when first needed'
+    : `two runs differ: once ${brokenWords(one)}, once ${brokenWords(other)}`;
+}
+
 function brokenWords(broken: Broken | null): string {
   return broken === null
     ? 'all held'
@@ -368,7 +379,9 @@ function brokenWords(broken: Broken | null): string {
 }
 
 function usage(what: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', what);
+  return new LispingError('LISPING_E_USAGE', what, {
+    hint: 'Correct the options of simulateMachines.',
+  });
 }
 
 function exactly(line: MachineStory['lines'][number] | undefined): string {
