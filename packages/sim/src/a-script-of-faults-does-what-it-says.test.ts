@@ -58,3 +58,8 @@ test('mending what is whole is refused', () => {
   expect(() => faultScript().repair('replica-1', 'primary')).toThrow(/nothing is parted between/);
   expect(() => faultScript().release('replica-1', 'primary')).toThrow(/nothing is held between/);
 });
+
+test('a partition that the script leaves no time is refused', () => {
+  const script = faultScript().after(5).partition('replica-1', 'primary');
+  expect(() => script.faults()).toThrow('the partition of replica-1<->primary ends as it begins');
+});

@@ -7,6 +7,13 @@ const refusals: readonly [what: string, json: unknown, message: RegExp][] = [
   ['no record', [3], /fault 0: is no record/],
   ['no kind', [{ at: 1, target: 'primary' }], /fault 0: has no kind/],
   ['an unknown kind', [{ at: 1, kind: 'crush', target: 'primary' }], /"crush".*did you mean crash/],
+  ['a verb for a kind', [{ at: 1, kind: 'partition' }], /"partition"; in a list that is a "cut"/],
+  ['a kind like no other', [{ at: 1, kind: 'meteor' }], /"meteor"; there are crash, .*cancel$/],
+  [
+    'a cut for good',
+    [{ at: 1, kind: 'cut', target: '*->*', until: null }],
+    /only a crash may last/,
+  ],
   ['a negative time', [{ at: -5, kind: 'cancel', target: 'client' }], /at is negative: -5/],
   ['a fraction of a time', [{ at: 0.5, kind: 'cancel', target: 'client' }], /0\.5, not a whole/],
   ['no time', [{ kind: 'cancel', target: 'client' }], /at is missing/],
@@ -161,4 +168,18 @@ describe('a fault schedule from outside', () => {
     const early = { at: 1, kind: 'successor', target: 'successor' };
     expect(parseFaults([late, early], 5)).toEqual([early, late]);
   });
+});
+
+test('a task or a job that is not there is named, where it is known what there is', () => {
+  const there = { jobs: 1, maps: 6, reduces: 0 };
+  const throws = { at: 1, kind: 'task', target: '*', effect: 'throws', until: 9 };
+  const parsing = (fault: object) => () => parseFaults([fault], 3, there);
+  expect(parsing({ ...throws, task: 'map-5' })).not.toThrow();
+  expect(parsing({ ...throws, task: 'map-6' })).toThrow(
+    'fault 0: map-6 is not there; the last one is map-5',
+  );
+  expect(parsing({ ...throws, task: 'reduce-0' })).toThrow('reduce-0 is not there; nor any other');
+  expect(parsing({ at: 1, kind: 'cancel', target: 'client', job: 1 })).toThrow(
+    'job 1 is not there',
+  );
 });

@@ -22,6 +22,7 @@ const DRIFT_MAX = 250;
 const ANY_DRIFT_MAX = 999_999;
 
 const until: Rule = (fields, name, fail) => {
+  if (fields[name] === null) fail(`${name} is null, and only a crash may last for good`);
   const at = whole(fields, 'at', fail);
   if (whole(fields, name, fail) <= at) fail(`${name} is not after at (${at})`);
 };
@@ -106,15 +107,22 @@ const FIELDS: Readonly<Record<FaultKind, Readonly<Record<string, Rule>>>> = {
   cancel: { job: orAbsent(anyNumber) },
 };
 
+/** How many there are of what faults name by number: at most, where there are several jobs. */
+export interface Numbered {
+  readonly jobs: number;
+  readonly maps: number;
+  readonly reduces: number;
+}
+
 /**
- * The schedule that a parsed JSON value holds, in order of time.
+ * The schedule that a parsed JSON value holds, in order of time. Tasks and jobs are looked for where `there` is given.
  *
  * @throws LISPING_E_FAULTS_FILE, naming the entry.
  */
-export function parseFaults(json: unknown, replicas: number): Fault[] {
+export function parseFaults(json: unknown, replicas: number, there?: Numbered): Fault[] {
   const problemOf: ProblemOf = (kind, target, wiped) =>
     problemOfTarget(kind, target, replicas, wiped);
-  return parseFaultsFor(json, problemOf, DRIFT_MAX);
+  return parseFaultsFor(json, problemOf, DRIFT_MAX, there);
 }
 
 /** Why a fault of the kind cannot strike what the text names, or null when it can. */
@@ -125,17 +133,34 @@ export function parseFaultsFor(
   json: unknown,
   problemOf: ProblemOf,
   driftMax: number = ANY_DRIFT_MAX,
+  there?: Numbered,
 ): Fault[] {
   if (!Array.isArray(json)) throw refused('a fault schedule is a JSON array of records');
   const entries: readonly unknown[] = json;
-  const faults = entries.map((entry, place) => parseFault(entry, place, problemOf, driftMax));
+  const faults = entries.map((entry, place) => {
+    const fail: Fail = (what) => {
+      throw refused(`fault ${place}: ${what}`);
+    };
+    const fault = parseFault(entry, problemOf, driftMax, fail);
+    if (there !== undefined) checkNumbers(fault, there, fail);
+    return fault;
+  });
   return faults.sort((a, b) => a.at - b.at);
 }
 
-function parseFault(entry: unknown, place: number, problemOf: ProblemOf, driftMax: number): Fault {
-  const fail = (what: string): never => {
-    throw refused(`fault ${place}: ${what}`);
+function checkNumbers(fault: Fault, { jobs, maps, reduces }: Numbered, fail: Fail): void {
+  const check = (prefix: string, number: number, count: number): void => {
+    if (number < count) return;
+    const last = count === 0 ? 'nor any other' : `the last one is ${prefix}${count - 1}`;
+    fail(`${prefix}${number} is not there; ${last}`);
   };
+  if (fault.kind === 'cancel') check('job ', fault.job ?? 0, jobs);
+  if (fault.kind !== 'task' || fault.task === '*') return;
+  const [kind, number] = fault.task.split('-');
+  check(`${kind}-`, Number(number), kind === 'map' ? maps : reduces);
+}
+
+function parseFault(entry: unknown, problemOf: ProblemOf, driftMax: number, fail: Fail): Fault {
   if (typeof entry !== 'object' || entry === null || Array.isArray(entry)) {
     return fail('is no record');
   }
@@ -167,7 +192,22 @@ function kindOf(fields: Fields, fail: Fail): FaultKind {
   const { kind } = fields;
   if (typeof kind !== 'string') return fail('has no kind');
   const known = FAULT_KINDS.find((candidate) => candidate === kind);
-  return known ?? fail(`unknown kind ${JSON.stringify(kind)}${hint(kind, FAULT_KINDS)}`);
+  return known ?? fail(`unknown kind ${JSON.stringify(kind)}${insteadOf(kind)}`);
+}
+
+/** Verbs of a script, and other words that people try, as a list has them. */
+const WRITTEN_AS = new Map([
+  ['partition', 'a "cut"'],
+  ['repair', 'the "until" of a "cut"'],
+  ['release', 'the "until" of a "hold"'],
+  ['bounce', 'a "crash" with an "until"'],
+  ['restart', 'the "until" of a "crash"'],
+]);
+
+function insteadOf(kind: string): string {
+  const written = WRITTEN_AS.get(kind);
+  if (written !== undefined) return `; in a list that is ${written}`;
+  return hint(kind, FAULT_KINDS) || `; there are ${FAULT_KINDS.join(', ')}`;
 }
 
 function hint(name: string, known: readonly string[]): string {

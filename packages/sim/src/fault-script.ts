@@ -8,6 +8,7 @@ import type { DiskAfterCrash, Fault } from './fault.ts';
 
 /** Something that has begun and waits for its end. */
 interface Open {
+  readonly at: Microseconds;
   readonly target: string;
   readonly close: (until: Microseconds | null) => Fault;
   readonly verb: 'crash' | 'hold' | 'partition';
@@ -70,6 +71,7 @@ export class FaultScript {
   crash(node: string, disk: DiskAfterCrash = 'kept'): this {
     const at = this.now;
     this.open.push({
+      at,
       verb: 'crash',
       target: node,
       close: (until) => {
@@ -110,8 +112,16 @@ export class FaultScript {
   /**
    * The list, in order of time. What has crashed and was not bounced stays away; what is parted or
    * held and was not mended is mended now.
+   *
+   * @throws LISPING_E_USAGE when that leaves it no time at all: a test with it would test nothing.
    */
   faults(): Fault[] {
+    for (const { verb, target, at } of this.open) {
+      if (verb === 'crash' || at < this.now) continue;
+      throw new LispingError('LISPING_E_USAGE', `the ${verb} of ${target} ends as it begins`, {
+        hint: 'Say how long it lasts: .after(microseconds) behind it.',
+      });
+    }
     const left = this.open.map(({ verb, close }) => close(verb === 'crash' ? null : this.now));
     return [...this.done, ...left].sort((a, b) => a.at - b.at);
   }
@@ -122,7 +132,12 @@ export class FaultScript {
     make: (at: Microseconds, target: string, until: Microseconds) => Fault,
   ): this {
     const at = this.now;
-    this.open.push({ verb, target, close: (until) => make(at, target, lastingFrom(at, until)) });
+    this.open.push({
+      at,
+      verb,
+      target,
+      close: (until) => make(at, target, lastingFrom(at, until)),
+    });
     return this;
   }
 

@@ -56,6 +56,31 @@ const SOURCE = 'source';
 /** However many tasks have hung, in milliseconds. */
 const PATIENCE_LEAST = 200;
 
+/** One for each map task; a job with a source has one, whatever the inputs are. */
+export function splitsOf(
+  job: AnyJob,
+  inputs: readonly InputBytes[],
+  splitBytes: number,
+): PlannedSplit[] {
+  if (job.source !== null) return [{ file: 0, start: 0, length: 0, identity: 0 }];
+  const identities = inputs.map((input) => checksum(input.bytes));
+  const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length }) => ({
+    path,
+    size,
+  }));
+  return planSplits(files, splitBytes, inputFormatOf(job).splittable).map((split) => {
+    const input = inputs[split.file];
+    const isWhole = input?.compressedSize !== undefined;
+    const length = isWhole ? input.bytes.length : split.length;
+    return {
+      file: split.file,
+      start: split.start,
+      length,
+      identity: identities[split.file] ?? 0,
+    };
+  });
+}
+
 export class Workload {
   readonly setting: WorkloadSetting;
   readonly splits: readonly PlannedSplit[];
@@ -68,28 +93,8 @@ export class Workload {
   constructor(setting: WorkloadSetting) {
     this.setting = setting;
     const { job, inputs, splitBytes } = setting;
-    if (job.source !== null) {
-      this.paths = [SOURCE];
-      this.splits = [{ file: 0, start: 0, length: 0, identity: 0 }];
-      return;
-    }
-    this.paths = inputs.map((input) => input.path);
-    const identities = inputs.map((input) => checksum(input.bytes));
-    const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length }) => ({
-      path,
-      size,
-    }));
-    this.splits = planSplits(files, splitBytes, inputFormatOf(job).splittable).map((split) => {
-      const input = inputs[split.file];
-      const isWhole = input?.compressedSize !== undefined;
-      const length = isWhole ? input.bytes.length : split.length;
-      return {
-        file: split.file,
-        start: split.start,
-        length,
-        identity: identities[split.file] ?? 0,
-      };
-    });
+    this.paths = job.source === null ? inputs.map((input) => input.path) : [SOURCE];
+    this.splits = splitsOf(job, inputs, splitBytes);
   }
 
   private planned: { readonly spec: JobSpec; readonly plan: JobPlan } | null = null;

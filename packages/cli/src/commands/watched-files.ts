@@ -34,6 +34,12 @@ function checkReplaceable(
   beginnings: readonly string[],
   inputs: readonly string[],
 ): void {
+  if (path === '-') {
+    throw usageError(
+      `--${what} writes a file, and standard output is for the result`,
+      'Name a file; one that is called - is written ./-',
+    );
+  }
   const size = sizeOfFile(path);
   if (size === null || size === 0) return;
   const real = realOrNull(path);

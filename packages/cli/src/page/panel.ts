@@ -19,7 +19,11 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
       'p',
       { class: 'moment' },
       h('strong', {}, timeText(at, 6)),
-      h('span', { class: 'faint' }, `event ${grouped(record + 1)} of ${grouped(run.count)}`),
+      h(
+        'span',
+        { class: 'faint' },
+        `line ${grouped(record + 1)} of ${grouped(run.count)} of the trace`,
+      ),
     ),
     h(
       'p',

@@ -92,12 +92,15 @@ function modelRows({ jobs, makespan, slotUtilisation, latency }: Model): Rows {
   if (jobs.cancelled > 0) ends.push(`${grouped(jobs.cancelled)} cancelled`);
   const { p50, p90, p99, max } = latency;
   const times = [p50, p90, p99, max].map((time) => seconds(time / 1000));
+  const latencies = [
+    `half within ${times[0]}`,
+    `90 % ${times[1]}`,
+    `99 % ${times[2]}`,
+    `all ${times[3]}`,
+  ];
   return [
     ['jobs', [ends.join(', ')]],
-    [
-      'latency',
-      [`half within ${times[0]}`, `90 % ${times[1]}`, `99 % ${times[2]}`, `all ${times[3]}`],
-    ],
+    ['latency', jobs.succeeded === 0 ? ['none: no job succeeded'] : latencies],
     [
       'cluster',
       [

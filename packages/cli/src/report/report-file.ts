@@ -101,7 +101,7 @@ export class ReportFile {
   private figures(work: SimWork, { failing, schedules }: SimReply): string[] {
     const figures: string[] = [];
     if (work.schedules > 1) {
-      figures.push(`schedule ${(failing?.schedule ?? schedules - 1) + 1} of ${schedules} run`);
+      figures.push(`schedule ${failing?.schedule ?? schedules - 1}, of ${schedules} that were run`);
     }
     const simulated = this.passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
     figures.push(`${(simulated / 1e6).toFixed(1)} s simulated`);

@@ -175,7 +175,7 @@ function refuseOtherProtocol(record: ReplayRecord, fingerprint: string): void {
   if (record.fingerprint === fingerprint) return;
   throw other(
     'LISPING_E_REPLAY_PROTOCOL',
-    `it was made with ${record.fingerprint}, this is ${fingerprint}`,
+    `the replay id is of another version of Lisping: it was made with protocol ${record.fingerprint}, this is ${fingerprint}`,
   );
 }
 

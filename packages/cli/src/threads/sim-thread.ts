@@ -16,7 +16,9 @@ import {
 } from '@lisping/runtime';
 import {
   NO_KNOBS,
+  type Numbered,
   parseFaults,
+  splitsOf,
   smallOptions,
   swarmFaults,
   swarmKnobs,
@@ -125,7 +127,7 @@ function worldOf({ small }: SimTask): object {
 type SimFaults =
   readonly Fault[] | 'swarm' | { readonly pass: number; readonly drawn: readonly Fault[] } | null;
 
-function faultsOf(task: SimTask): SimFaults {
+function faultsOf(task: SimTask, setting: SimSetting): SimFaults {
   const generator = task.replay?.record.generator;
   if (generator?.kind === 'list') {
     const faults = parseFaults(generator.faults, task.replicas);
@@ -137,8 +139,29 @@ function faultsOf(task: SimTask): SimFaults {
     case 'swarm':
       return 'swarm';
     case 'file':
-      return parseFaults(readFaultsFile(task.faults.path), task.replicas);
+      return parseFaults(readFaultsFile(task.faults.path), task.replicas, numberedIn(setting));
   }
+}
+
+/** The faults of a file are those of every pass, and of every job of a workload. */
+function numberedIn({ workload, jobs, inputs, splitBytes, reduces }: SimSetting): Numbered {
+  const most = (counts: number[]): number => counts.reduce((a, b) => Math.max(a, b), 0);
+  if (workload !== null) {
+    const models = workload.model.jobs;
+    return {
+      jobs: models.length,
+      maps: most(models.map((job) => job.maps.count)),
+      reduces: most(models.map((job) => job.reduces.count)),
+    };
+  }
+  return {
+    jobs: 1,
+    // Later passes read what is not made yet.
+    maps: most(
+      jobs.map((job, pass) => (pass === 0 ? splitsOf(job, inputs, splitBytes).length : Infinity)),
+    ),
+    reduces: most(jobs.map((job) => reducesOf(job, reduces ?? undefined, jobs.length > 1))),
+  };
 }
 
 function faultsOfPass(faults: SimFaults, pass: number): ReturnType<FaultsOfPass> {
@@ -404,7 +427,7 @@ function howFar(
 await answerAsThread<SimWork, SimProgress, SimReply>(async (task, progress, side) => {
   const setting = await settingOf(task);
   side.onExit((code) => located(exitedEarly(code), setting));
-  const faults = faultsOf(task);
+  const faults = faultsOf(task, setting);
   const title = titleOf(task, setting, faults);
   progress({ kind: 'started', title });
   try {
