@@ -37,3 +37,8 @@ test('the slow disk breaks the fence in memory and not the one on disk', () => {
   expect(simulated('in memory', slowDisk).failure?.check).toBe(LOST);
   expect(simulated('on disk', slowDisk).verdict).toBe('passed');
 });
+
+test('the page shows the hash that this run has everywhere', () => {
+  const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  expect(page).toContain(`trace ${simulated('in memory', slowDisk).traceHash}`);
+});

@@ -31,7 +31,8 @@ const wordCount: AnyJob = job({
  */
 const moodyCount: AnyJob = job({
   name: 'moody-count',
-  map(line: string, emit, { attempt }) {
+  map(line: string, emit, { attempt, counter }) {
+    counter('attempts', attempt + 1);
     for (const word of line.split(' ')) emit(word, `attempt ${attempt}`);
   },
   reduce(word, attempts, emit) {

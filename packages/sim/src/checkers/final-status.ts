@@ -170,7 +170,10 @@ export class FinalStatus extends BaseChecker implements JournalReader {
 
   told(now: Microseconds, _node: NodeId, { job, status }: TellUser): void {
     if (job !== this.context.job) return;
-    if (this.told_ !== null && this.told_ !== status) {
+    const end = (this.journal.ended ?? this.journal.refused)?.entry.status;
+    if (this.told_ === null && status !== end) {
+      this.breach.report(now, `the user hears ${status}, and the journal has ${end ?? 'no end'}`);
+    } else if (this.told_ !== null && this.told_ !== status) {
       this.breach.report(now, `the user heard ${this.told_}, and now ${status}`);
     } else if (this.toldInLife === this.clientLife) {
       this.breach.report(now, `the user is told twice that the job ${status}`);

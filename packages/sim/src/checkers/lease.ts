@@ -1,11 +1,12 @@
 /**
  * A replica whose lease ran out stops its work by itself, and begins none (6.10). Safety does not depend on it; it
- * bounds how long the cut-off half of a cluster goes on in vain.
+ * bounds how long the cut-off half of a cluster goes on in vain. But no work is given up while the lease holds.
  */
 import { attemptName } from '@lisping/core';
 import type {
   AttemptId,
   Effect,
+  Heartbeat,
   Join,
   Message,
   Microseconds,
@@ -30,6 +31,10 @@ interface Lease {
   readonly sentAt: Microseconds[];
   beats: number;
   resumedAt: Microseconds;
+  /** The newest heartbeat whose answer granted something, which the replica may have ignored. */
+  granted: number;
+  /** By the answers that it has said it took, the lease lasts at least so long. */
+  atLeast: Microseconds;
 }
 
 /** More than clocks of different speed differ by at the end of a lease. */
@@ -67,7 +72,7 @@ export class LeaseEndsWork extends BaseChecker {
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
     this.look(now, from);
-    if (message.kind === 'heartbeat') this.noteBeat(from, message.number, now);
+    if (message.kind === 'heartbeat') this.noteBeat(from, message, now);
     else if (message.kind === 'join') this.notePage(this.lease(from), message, now);
   }
 
@@ -88,6 +93,8 @@ export class LeaseEndsWork extends BaseChecker {
   ): void {
     if (message.kind === 'heartbeat-answer' && !message.resync) {
       this.grant(node, this.sentAt(node, message.number));
+      const lease = this.lease(node);
+      lease.granted = Math.max(lease.granted, message.number);
     } else if (message.kind === 'page-received' && message.welcome) {
       this.grant(node, this.lease(node).joinedAt);
     }
@@ -108,15 +115,33 @@ export class LeaseEndsWork extends BaseChecker {
 
   /** What it does at its next beat it ought to have done when the lease ended, for which it has a timer. */
   timerFired(now: Microseconds, node: NodeId, _timer: TimerId, effects: readonly Effect[]): void {
-    const { until, resumedAt } = this.lease(node);
+    const { until, resumedAt, atLeast } = this.lease(node);
+    if (now < atLeast - INEXACT) return this.seeGivenUp(now, node, effects, atLeast);
     if (now <= Math.max(until, resumedAt) + this.grain + INEXACT || hasOwnTime(this.context, node))
       return;
     this.seeWork(now, node, until);
     this.seeBegun(now, node, effects);
   }
 
-  private noteBeat(node: NodeId, number: number, now: Microseconds): void {
+  /** The end of a lease is all for which a timer abandons work. */
+  private seeGivenUp(
+    now: Microseconds,
+    node: NodeId,
+    effects: readonly Effect[],
+    until: Microseconds,
+  ): void {
+    for (const effect of effects) {
+      if (effect.kind !== 'abandon' || hasOwnTime(this.context, node)) continue;
+      const words = `${nodeName(node)} gives up ${attemptName(effect.attempt)}`;
+      return this.breach.report(now, `${words}, ${seconds(until - now)} s before its lease ends`);
+    }
+  }
+
+  private noteBeat(node: NodeId, { number, answered }: Heartbeat, now: Microseconds): void {
     const lease = this.lease(node);
+    const from =
+      answered > 0 && answered === lease.granted ? this.sentAt(node, answered) : undefined;
+    if (from !== undefined) lease.atLeast = from + this.context.timing.lease;
     lease.sentAt[number % BEATS_REMEMBERED] = now;
     lease.beats = number;
   }
@@ -178,5 +203,15 @@ function begunBy(effect: Effect): AttemptId | null {
 }
 
 function newLease(): Lease {
-  return { until: 0, joinedAt: 0, snapshot: 0, page: 0, sentAt: [], beats: 0, resumedAt: -1 };
+  return {
+    until: 0,
+    joinedAt: 0,
+    snapshot: 0,
+    page: 0,
+    sentAt: [],
+    beats: 0,
+    resumedAt: -1,
+    granted: 0,
+    atLeast: 0,
+  };
 }

@@ -1,7 +1,7 @@
 /**
  * Fetching is paced: a reduce asks one source for one page after the other, keeps no more requests on their way
  * than it may, lets a source rest that could not give everything, longer each time, and asks neither for what it
- * has nor for what lies elsewhere, nor for one thing twice. A thousand reduces that all ask at once are how a healthy peer comes to look like a
+ * has nor for what lies elsewhere or is another's, nor for one thing twice. A thousand reduces that all ask at once are how a healthy peer comes to look like a
  * dead one. But what it may ask for it asks for at once, and not when it happens to look round.
  */
 import { attemptName, sameAttempt } from '@lisping/core';
@@ -120,6 +120,8 @@ export class FetchingIsPaced extends BaseChecker {
       if (other.from === fetch.from) this.report(now, node, fetch, 'a second time at once');
     }
     open.push(fetch);
+    if (fetch.partition !== fetch.attempt.task)
+      this.report(now, node, fetch, 'for another partition');
     const { versions, askedIn } = this.arrivedFor(node, fetch.attempt);
     for (const { map, version, source } of fetch.wants) {
       if (source !== fetch.from) this.report(now, node, fetch, 'for what lies elsewhere');

@@ -1,12 +1,13 @@
 /**
  * An upload that is not answered is tried again by the same attempt, a few times, one after the other, and then given up:
  * what was computed is not thrown away for one lost packet, and a replica that cannot reach the store does not
- * keep a task for ever.
+ * keep a task for ever. A part is reported only when the store has said that it has it (6.7).
  */
 import { attemptName, sameAttempt } from '@lisping/core';
 import type { AttemptId, Effect, Message, Microseconds, NodeId, StoreAnswer } from '@lisping/core';
 import { nodeName } from '../address.ts';
 import type { EffectResult } from '../effect-result.ts';
+import { named } from '../named.ts';
 import type { Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
 import { hasOwnTime } from './known/own-time.ts';
@@ -29,6 +30,8 @@ export class UploadsAreTried extends BaseChecker {
   readonly interest: Interest = { of: 'replicas', messages: ['report'], effects: ['store'] };
   /** By node: until it is clear what became of them. */
   private readonly uploads: Upload[][] = [];
+  /** What the store has acknowledged, and its replica has heard that. */
+  private readonly stored: AttemptId[] = [];
 
   processStarted(_now: Microseconds, node: NodeId): void {
     this.uploads[node] = [];
@@ -42,6 +45,7 @@ export class UploadsAreTried extends BaseChecker {
     if (one === undefined) return;
     one.answer = result.answer;
     one.answeredAt = now;
+    if (result.answer === 'ok') this.stored.push(attempt);
     if (result.answer !== 'unclear') this.uploads[node] = uploads.filter((other) => other !== one);
   }
 
@@ -63,9 +67,14 @@ export class UploadsAreTried extends BaseChecker {
   }
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
-    if (message.kind !== 'report' || message.outcome.kind !== 'gave-up') return;
-    if (message.outcome.reason !== 'store') return;
-    const one = find(this.uploads[from] ?? [], message.attempt);
+    if (message.kind !== 'report' || message.attempt.job !== this.context.job) return;
+    const { attempt, outcome } = message;
+    if (outcome.kind === 'stored' && !named(attempt, this.stored)) {
+      const words = `${nodeName(from)} reports the part of ${attemptName(attempt)}`;
+      return this.breach.report(now, `${words}, which the store has not acknowledged`);
+    }
+    if (outcome.kind !== 'gave-up' || outcome.reason !== 'store') return;
+    const one = find(this.uploads[from] ?? [], attempt);
     if (one?.answer !== 'unclear' || one.tries >= this.context.timing.uploadTries) return;
     const words = `${nodeName(from)} gives up ${attemptName(one.attempt)}`;
     this.breach.report(now, `${words} after ${one.tries} tries to upload it`);

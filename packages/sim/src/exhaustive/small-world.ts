@@ -124,7 +124,8 @@ const wordCount = job({
 /** Gives other bytes in every attempt, though the same output: mixtures of versions show. */
 const moodyCount = job({
   name: 'moody-count',
-  map(line: string, emit, { attempt }) {
+  map(line: string, emit, { attempt, counter }) {
+    counter('attempts', attempt + 1);
     for (const word of line.split(' ')) emit(word, `attempt ${attempt}`);
   },
   reduce(word, attempts, emit) {
@@ -228,12 +229,12 @@ export const VARIANTS: readonly Variant[] = [
   },
   {
     name: 'single',
-    title: 'one replica, one map, more heartbeats',
+    title: 'one replica, one map, more heartbeats, little patience with a full store',
     ...common,
     job: wordCount,
     inputs: linesFor(1),
     replicas: 1,
-    timing: { ...SMALL_TIMING, heartbeat: 500_000 },
+    timing: { ...SMALL_TIMING, heartbeat: 500_000, storeGiveUps: 2 },
     pairs: [
       ['pause', 'duplication'],
       ['delay', 'cut'],

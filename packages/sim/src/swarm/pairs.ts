@@ -125,10 +125,12 @@ export const PAIRS: readonly ((draws: FaultDraws) => readonly Fault[])[] = [
     const some = [one, ...draws.others(one).slice(0, 3)];
     return some.map((target, record) => ({ ...kills, target, record }));
   },
-  // The store has no room, for longer than anybody tries.
+  // The store has no room, for longer than anybody tries; or nobody reaches it for longer still, which fails no job.
   (draws) => {
     const at = draws.at();
-    return [{ at, kind: 'store-full', target: 'store', until: at + 4 * draws.aWhile() }];
+    const until = at + 4 * draws.aWhile();
+    if (draws.oneIn(4)) return [{ at, kind: 'cut', target: '*->store', until: at + 240_000_000 }];
+    return [{ at, kind: 'store-full', target: 'store', until }];
   },
   // Two replicas cannot reach each other: for a request or two, or for longer than the job lasts.
   (draws) => {
