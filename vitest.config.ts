@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { leftOutReporter, RUNS_LONG } from './tools/long-tests.ts';
 
 const source = (path: string): string =>
   fileURLToPath(new URL(`packages/${path}.ts`, import.meta.url));
@@ -31,8 +32,10 @@ export default defineConfig({
     testTimeout: 300_000,
     // Tests on Hadoop mostly wait; vitest alone would use one worker of two cores.
     maxWorkers: Math.max(2, availableParallelism() - 1),
-    ...(jsonFile === undefined
-      ? {}
-      : { reporters: ['default', 'json'], outputFile: { json: jsonFile } }),
+    tags: [{ name: 'long', description: 'left out by `npm cit`', skip: !RUNS_LONG }],
+    // To load the simulator anew for each file takes a minute in all: the gate can afford that.
+    isolate: RUNS_LONG,
+    reporters: ['default', leftOutReporter, ...(jsonFile === undefined ? [] : ['json'])],
+    ...(jsonFile === undefined ? {} : { outputFile: { json: jsonFile } }),
   },
 });

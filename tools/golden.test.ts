@@ -8,13 +8,17 @@ import { lispingJson, ROOT } from './cli.ts';
 
 const file = join(ROOT, 'packages/sim/testdata/golden-hashes.json');
 
-test('fifty golden seeds give the traces that are recorded', { timeout: 300_000 }, () => {
-  const golden = spawnSync(process.execPath, [join(ROOT, 'tools/golden.mjs')], {
-    encoding: 'utf8',
-  });
-  expect(golden.status, golden.stdout + golden.stderr).toBe(0);
-  expect(golden.stdout).toContain('50 of 50 traces are as known');
-});
+test(
+  'fifty golden seeds give the traces that are recorded',
+  { tags: 'long', timeout: 300_000 },
+  () => {
+    const golden = spawnSync(process.execPath, [join(ROOT, 'tools/golden.mjs')], {
+      encoding: 'utf8',
+    });
+    expect(golden.status, golden.stdout + golden.stderr).toBe(0);
+    expect(golden.stdout).toContain('50 of 50 traces are as known');
+  },
+);
 
 test('the command line gives the trace of a golden seed', () => {
   const golden = JSON.parse(readFileSync(file, 'utf8'));
@@ -24,11 +28,15 @@ test('the command line gives the trace of a golden seed', () => {
   expect(traceHash).toBe(run.traceHash);
 });
 
-test('the same seed in two processes gives the same trace, and another seed another one', () => {
-  const trace = (seed: string): unknown =>
-    lispingJson('sim', '--fail-rate', '0.2', '--schedules', '3', '--seed', seed)['traceHash'];
-  const first = trace('same');
-  expect(first).toMatch(/^[0-9a-f]{16}$/);
-  expect(trace('same')).toBe(first);
-  expect(trace('other')).not.toBe(first);
-});
+test(
+  'the same seed in two processes gives the same trace, and another seed another one',
+  { tags: 'long' },
+  () => {
+    const trace = (seed: string): unknown =>
+      lispingJson('sim', '--fail-rate', '0.2', '--schedules', '3', '--seed', seed)['traceHash'];
+    const first = trace('same');
+    expect(first).toMatch(/^[0-9a-f]{16}$/);
+    expect(trace('same')).toBe(first);
+    expect(trace('other')).not.toBe(first);
+  },
+);

@@ -1,5 +1,6 @@
 // The reference workload over clusters of every size, failing at every rate, with few and many reduces,
 // and with nothing to read: whatever crashes, the job ends and its output is that of a sequential run.
+// @module-tag long
 import { referenceWorkload, simulate, type SimulationResult } from '@lisping/sim';
 import { describe, expect, test } from 'vitest';
 import { lispingJson, partsIn, scratch } from './cli.ts';
@@ -32,11 +33,10 @@ function simulated(cell: Cell, schedules: number): SimulationResult {
   });
 }
 
-const isCi = process.env['CI'] === 'true';
-/** Of every cell; elsewhere than in CI only two of the sizes are tried. */
-const SCHEDULES = isCi ? 4 : 2;
+/** Of every cell. */
+const SCHEDULES = 4;
 
-const all = (isCi ? [3, 10, 50, 200] : [3, 50]).flatMap((replicas) =>
+const all = [3, 10, 50, 200].flatMap((replicas) =>
   [0, 0.1, 0.5, 1].flatMap((failRate) =>
     [1, 64].map((reduces) => ({ replicas, failRate, reduces })),
   ),
@@ -115,7 +115,7 @@ test('at a rate of 0.1 five of fifty replicas crash on average', () => {
 });
 
 // Takes about a minute: .ci/run only.
-test.runIf(isCi)('2000 schedules of 50 replicas at a rate of 0.1', { timeout: 600_000 }, () => {
+test('2000 schedules of 50 replicas at a rate of 0.1', { timeout: 600_000 }, () => {
   const options = ['--replicas', '50', '--fail-rate', '0.1', '--schedules', '2000'];
   const said = lispingJson('sim', ...options, '--seed', 'two-thousand');
   expect(said).toMatchObject({ verdict: 'passed', schedules: 2000 });

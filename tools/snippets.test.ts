@@ -26,7 +26,6 @@ const pages = [
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
-const isCi = process.env['CI'] === 'true';
 /** REWRITE=1: blocks of output are written anew, except those with an ellipsis. */
 const isRewriting = process.env['REWRITE'] === '1';
 
@@ -118,12 +117,12 @@ function rewrite(path: string, before: string, after: string): void {
 }
 
 describe.each(pages)('$path', ({ path, blocks }) => {
-  /** Null: it takes so long that only CI executes it. */
-  let said: Said | null = { exit: null, text: 'nothing was executed before this' };
+  const tags = path === 'README.md' ? [] : ['long'];
+  let said: Said = { exit: null, text: 'nothing was executed before this' };
 
   test.each(blocks.map((block) => ({ ...block, block })))(
     'line $line: $language',
-
+    { tags },
     ({ block, language, info, text }) => {
       const file = info.get('file');
       if (file !== undefined) {
@@ -131,13 +130,10 @@ describe.each(pages)('$path', ({ path, blocks }) => {
         writeFileSync(join(homeOf(path), file), text);
       } else if (language === 'sh' && info.has('checkout')) {
         for (const line of text.trim().split('\n')) expect(line).toMatch(checkoutCommands);
-      } else if (language === 'sh' && info.has('long') && !isCi) {
-        said = null;
       } else if (language === 'sh') {
         said = execute(homeOf(path), block);
         expect(said.exit, said.text).toBe(Number(info.get('exit') ?? 0));
       } else if (info.has('output')) {
-        if (said === null) return;
         if (patternOf(text).test(withoutFigures(said.text))) return;
         if (isRewriting && !text.includes('…')) rewrite(path, text, said.text);
         else expect(said.text).toBe(text);
@@ -148,7 +144,7 @@ describe.each(pages)('$path', ({ path, blocks }) => {
   );
 });
 
-test('every TypeScript file of the pages type-checks', () => {
+test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {
   const files = pages.flatMap(({ path, blocks }) =>
     blocks
       .filter(({ language, info }) => language === 'ts' && info.has('file'))

@@ -1,4 +1,5 @@
 // A disk that fills up while the output is written: exit 4, and the disk is as it was before.
+// @module-tag long
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

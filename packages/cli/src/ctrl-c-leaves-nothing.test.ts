@@ -60,18 +60,22 @@ describe('Ctrl-C', () => {
     expect(bench.names()).toEqual(before);
   });
 
-  it('is not what a hang-up says where there is no terminal, as under nohup', async () => {
-    const { process: child, ended } = bench.start(
-      'sim',
-      '--schedules',
-      '300',
-      '--trace',
-      'h.ndjson',
-    );
-    while (!bench.names().includes('h.ndjson.partial')) await sleep(20);
-    child.kill('SIGHUP');
-    expect(await ended).toMatchObject({ code: 0, signal: null });
-  });
+  it(
+    'is not what a hang-up says where there is no terminal, as under nohup',
+    { tags: 'long' },
+    async () => {
+      const { process: child, ended } = bench.start(
+        'sim',
+        '--schedules',
+        '300',
+        '--trace',
+        'h.ndjson',
+      );
+      while (!bench.names().includes('h.ndjson.partial')) await sleep(20);
+      child.kill('SIGHUP');
+      expect(await ended).toMatchObject({ code: 0, signal: null });
+    },
+  );
 
   it('keeps the old output that was to be overwritten', async () => {
     const before = bench.names();

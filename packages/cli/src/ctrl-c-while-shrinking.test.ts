@@ -1,4 +1,5 @@
 // Who does not want to wait for the smallest schedule still wants to see the failure.
+// @module-tag long
 import { createHash } from 'node:crypto';
 import { afterEach, expect, it } from 'vitest';
 import { jobFile } from '../test-support/jobs.ts';

@@ -32,7 +32,7 @@ describe('lisping sim --exhaustive', () => {
   });
 
   // Some 40,000 schedules.
-  it.runIf(process.env['CI'] === 'true')('gives the counts as JSON', async () => {
+  it('gives the counts as JSON', { tags: 'long' }, async () => {
     const json = jsonOf(await bench.lisping('sim', '--exhaustive', '--max-faults', '1', '--json'));
     expect(json).toMatchObject({ exhaustive: true, verdict: 'passed', maxFaults: 1 });
     expect(json['schedules']).toBeGreaterThan(2000);

@@ -77,18 +77,22 @@ describe('lisping replay', () => {
     expect(await replay(id)).toMatchObject({ error: { code: 'LISPING_E_MAP_THREW' } });
   });
 
-  it('repeats a run that failed because of the order of values, byte for byte', async () => {
-    writeFileSync(bench.file('first.ts'), FIRST);
-    const args = ['first.ts', '--input', 'in', '--split-bytes', '100', '--replicas', '5'];
-    const run = await sim(...args, '--seed', 'first', '--trace', 'one.ndjson');
-    expect(run).toMatchObject({ verdict: 'failed' });
-    const again = await replay(run['replay'], '--trace', 'two.ndjson');
-    expect(figures(again)).toEqual(figures(run));
-    const [one, two] = ['one', 'two'].map((name) => readFileSync(bench.file(`${name}.ndjson`)));
-    expect(one !== undefined && two?.equals(one)).toBe(true); // toEqual would print both
-  });
+  it(
+    'repeats a run that failed because of the order of values, byte for byte',
+    { tags: 'long' },
+    async () => {
+      writeFileSync(bench.file('first.ts'), FIRST);
+      const args = ['first.ts', '--input', 'in', '--split-bytes', '100', '--replicas', '5'];
+      const run = await sim(...args, '--seed', 'first', '--trace', 'one.ndjson');
+      expect(run).toMatchObject({ verdict: 'failed' });
+      const again = await replay(run['replay'], '--trace', 'two.ndjson');
+      expect(figures(again)).toEqual(figures(run));
+      const [one, two] = ['one', 'two'].map((name) => readFileSync(bench.file(`${name}.ndjson`)));
+      expect(one !== undefined && two?.equals(one)).toBe(true); // toEqual would print both
+    },
+  );
 
-  it('repeats the last of many schedules, and tells its hash', async () => {
+  it('repeats the last of many schedules, and tells its hash', { tags: 'long' }, async () => {
     const many = await sim(...OWN, '--seed', 's', '--fail-rate', '0.5', '--schedules', '3');
     const { seed, traceHash } = decodeReplayId(String(many['replay']));
     const alone = await sim(...OWN, '--seed', seed, '--fail-rate', '0.5');
@@ -158,7 +162,7 @@ describe('lisping replay', () => {
     });
   });
 
-  it('says so when it takes another course than the run', async () => {
+  it('says so when it takes another course than the run', { tags: 'long' }, async () => {
     const random = `map(line, emit) { emit('n', Math.floor(Math.random() * 1000)); },
       reduce(key, values, emit) { emit(key, [...values].sort()); },`;
     writeFileSync(bench.file('random.ts'), jobFile(random));
@@ -169,7 +173,7 @@ describe('lisping replay', () => {
     expect(await replay(id, '--anyway')).toHaveProperty('verdict');
   });
 
-  it('finds a job and input that were moved where it is told', async () => {
+  it('finds a job and input that were moved where it is told', { tags: 'long' }, async () => {
     const { replay: id, traceHash } = await sim(...OWN, '--seed', 's');
     renameSync(bench.file('wc.ts'), bench.file('moved.ts'));
     renameSync(bench.file('in'), bench.file('elsewhere'));

@@ -1,5 +1,6 @@
 // A regression test is worth something when it fails as long as the fault is there and passes when it
 // is gone: here for a mistake of a job, and for a broken rule of the protocol itself.
+// @module-tag long
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

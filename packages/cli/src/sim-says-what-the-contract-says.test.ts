@@ -129,32 +129,27 @@ describe('lisping sim', () => {
     expect(jsonOf(ended)).toMatchObject({ verdict: 'failed', error: { code } });
   });
 
-  // It waits ten seconds for the map, and shrinks. .ci/run only; the simulator's own tests wait less.
-  const itInCi = process.env['CI'] === 'true' ? it : it.skip;
-  itInCi(
-    'ends a map without end with an error that names the record',
-    async () => {
-      bench = workbench({
-        'endless.ts': jobFile(`map(line) { if (line === 'y') for (;;); }, reduce() {},`),
-        'in.txt': 'x\ny\n',
-      });
-      const ended = await bench.lisping(
-        'sim',
-        'endless.ts',
-        '--input',
-        'in.txt',
-        '--replicas',
-        '3',
-        '--json',
-      );
-      expect(ended.code).toBe(1);
-      expect(jsonOf(ended)).toMatchObject({
-        error: { code: 'LISPING_E_TASK_STUCK', record: { input: 'in.txt', offset: 2, text: 'y' } },
-        shrunk: { faults: 0, input: { lines: 1, shown: [{ path: 'in.txt', text: 'y' }] } },
-      });
-    },
-    240_000,
-  );
+  // It waits ten seconds for the map, and shrinks. The simulator's own tests wait less.
+  it('ends a map without end with an error that names the record', { tags: 'long' }, async () => {
+    bench = workbench({
+      'endless.ts': jobFile(`map(line) { if (line === 'y') for (;;); }, reduce() {},`),
+      'in.txt': 'x\ny\n',
+    });
+    const ended = await bench.lisping(
+      'sim',
+      'endless.ts',
+      '--input',
+      'in.txt',
+      '--replicas',
+      '3',
+      '--json',
+    );
+    expect(ended.code).toBe(1);
+    expect(jsonOf(ended)).toMatchObject({
+      error: { code: 'LISPING_E_TASK_STUCK', record: { input: 'in.txt', offset: 2, text: 'y' } },
+      shrunk: { faults: 0, input: { lines: 1, shown: [{ path: 'in.txt', text: 'y' }] } },
+    });
+  });
 
   it('passes a job with no input at all, and says that there was none', async () => {
     bench = workbench({ 'wc.ts': WORD_COUNT });

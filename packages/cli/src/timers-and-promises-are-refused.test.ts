@@ -1,5 +1,6 @@
 // A job is synchronous. Whatever it leaves to a timer or a promise is LISPING_E_ASYNC every time, and
 // never an output from which something is missing.
+// @module-tag long
 import { afterAll, describe, expect, it } from 'vitest';
 import { jobFile } from '../test-support/jobs.ts';
 import { jsonOf, workbench, type Workbench } from '../test-support/lisping.ts';

@@ -1,4 +1,5 @@
 // `--trace` never writes over anything but a trace.
+// @module-tag long
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { WORD_COUNT } from '../test-support/jobs.ts';

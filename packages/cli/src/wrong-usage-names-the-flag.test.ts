@@ -1,5 +1,6 @@
 // A mistake on the command line names the flag, its value and what is allowed, or the nearest name
 // there is; exit 2, and one JSON object when JSON was asked for.
+// @module-tag long
 import { afterAll, describe, expect, it } from 'vitest';
 import { jsonOf, workbench, type Workbench } from '../test-support/lisping.ts';
 import { isTriedInWords } from '../test-support/share-of-the-day.ts';

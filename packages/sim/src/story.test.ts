@@ -75,7 +75,7 @@ test('a long story is cut in the middle, and says so', () => {
   expect(lines.at(-1)).toMatchObject({ at: 101, node: 'replica-6', text: 'is back' });
 });
 
-test('the story of a broken protocol ends where a checker fired', async () => {
+test('the story of a broken protocol ends where a checker fired', { tags: 'long' }, async () => {
   const kill = await hunt(winnerReplaced, { checker: 'nothing-committed-twice' });
   const lines = texts(kill?.story ?? []);
   const task = /((?:map|reduce)-\d+) attempt \d+(?: of epoch \d+)? had won/.exec(

@@ -26,16 +26,21 @@ export { freePorts } from './ports.ts';
 export const STARTING_MS = 300_000;
 
 /**
- * Why tests on a real Hadoop cannot run here; null when they can. Under `CI=true` there is no such reason:
- * it throws.
+ * Why tests on a real Hadoop do not run here; null when they do. Under `CI=true` there is no such reason: what is missing
+ * is thrown.
  */
 export function skipReason(): string | null {
   const missing = whatIsMissing();
-  if (missing === null) return null;
-  if (process.env['CI'] === 'true') throw new Error(`tests need a real Hadoop: ${missing}`);
-  leaveNote('skipped', missing);
-  return missing;
+  if (missing !== null && IS_CI) throw new Error(`tests need a real Hadoop: ${missing}`);
+  const isAsked = IS_CI || process.env['LISPING_LONG'] === 'true' || runningCluster() !== null;
+  const reason = missing ?? (isAsked ? null : NOT_ASKED);
+  if (reason !== null) leaveNote('skipped', reason);
+  return reason;
 }
+
+const IS_CI = process.env['CI'] === 'true';
+const NOT_ASKED =
+  'they take minutes; `npm run hadoop -- up` first, or LISPING_LONG=true, runs them';
 
 /** The cluster that the tests of this run share. */
 export async function hadoopCluster(): Promise<HadoopCluster> {

@@ -1,4 +1,5 @@
 // Reports as people see them: written by the built command, opened from a file in a real Chromium.
+// @module-tag long
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -231,42 +232,38 @@ describe.skipIf(chromium === null)('a report in a real browser', () => {
   test('an address that makes no sense is forgiven', async () => {
     const hash = '#e=99999999&n=nobody&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=';
     const page = await open('passed.html', hash);
-    expect(await text(page, '.moment')).toContain('event');
+    expect(await text(page, '.moment')).toMatch(/line \d+ of .* of the trace/);
     expect(page.said).toEqual([]);
   });
 
-  test.runIf(isCi)(
-    `${EVENTS_BIG} events: a step draws no more than it does of a few thousand`,
-    async () => {
-      const { stdout } = await bench.lisping(
-        'sim',
-        '--replicas',
-        '800',
-        '--fail-rate',
-        '0.2',
-        '--seed',
-        '1',
-        '--json',
-        '--report',
-        'big.html',
-      );
-      const { events } = JSON.parse(stdout);
-      expect(events).toBeGreaterThan(EVENTS_BIG);
-      expect(statSync(bench.file('big.html')).size).toBeLessThan(events * 100);
-      const few = await drawings(await open('passed.html'));
-      const page = await open('big.html');
-      expect(await colours(page)).toBeGreaterThan(8);
-      // How many milliseconds that takes depends on the machine: it is told, and judged by nobody.
-      const told = [`opened in ${Math.round(Number(await page.evaluate(PAINTED)))}`];
-      for (const [key, { strokes, milliseconds }] of await drawings(page)) {
-        expect(strokes, `strokes after ${key}`).toBeLessThan(4 * (few.get(key)?.strokes ?? 0));
-        told.push(`${key} ${milliseconds.toFixed(1)}`);
-      }
-      process.stdout.write(`a report of ${events} events, milliseconds: ${told.join(', ')}\n`);
-      expect(page.said).toEqual([]);
-    },
-    120_000,
-  );
+  test(`${EVENTS_BIG} events: a step draws no more than it does of a few thousand`, async () => {
+    const { stdout } = await bench.lisping(
+      'sim',
+      '--replicas',
+      '800',
+      '--fail-rate',
+      '0.2',
+      '--seed',
+      '1',
+      '--json',
+      '--report',
+      'big.html',
+    );
+    const { events } = JSON.parse(stdout);
+    expect(events).toBeGreaterThan(EVENTS_BIG);
+    expect(statSync(bench.file('big.html')).size).toBeLessThan(events * 100);
+    const few = await drawings(await open('passed.html'));
+    const page = await open('big.html');
+    expect(await colours(page)).toBeGreaterThan(8);
+    // How many milliseconds that takes depends on the machine: it is told, and judged by nobody.
+    const told = [`opened in ${Math.round(Number(await page.evaluate(PAINTED)))}`];
+    for (const [key, { strokes, milliseconds }] of await drawings(page)) {
+      expect(strokes, `strokes after ${key}`).toBeLessThan(4 * (few.get(key)?.strokes ?? 0));
+      told.push(`${key} ${milliseconds.toFixed(1)}`);
+    }
+    process.stdout.write(`a report of ${events} events, milliseconds: ${told.join(', ')}\n`);
+    expect(page.said).toEqual([]);
+  }, 120_000);
 });
 
 test('10,000 events take less than a megabyte', async () => {

@@ -1,5 +1,6 @@
 // Hadoop kills a task that says nothing for too long. A map that computes cannot say anything, so something
 // else must; but a map that never ends must not be kept alive for ever.
+// @module-tag long
 import { job } from '@lisping/core';
 import { afterEach, expect, test } from 'vitest';
 import { childrenOf, type ReadyChildren } from '../../test-support/children.ts';

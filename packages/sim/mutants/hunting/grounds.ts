@@ -31,8 +31,9 @@ const wordCount: AnyJob = job({
  */
 const moodyCount: AnyJob = job({
   name: 'moody-count',
-  map(line: string, emit, { attempt, counter }) {
-    counter('attempts', attempt + 1);
+  map(line: string, emit, context) {
+    const { attempt } = context;
+    context.counter('attempts', attempt + 1);
     for (const word of line.split(' ')) emit(word, `attempt ${attempt}`);
   },
   reduce(word, attempts, emit) {

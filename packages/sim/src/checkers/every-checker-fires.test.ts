@@ -131,22 +131,24 @@ const FIRES: readonly (readonly [checker: string, mutant: Mutant, seed?: string]
   ['new-jobs-begin', newJobWaitsForThePast],
 ];
 
-/** Each is a build and a hunt: CI runs them all. */
-const SAMPLE = process.env['CI'] === undefined ? 6 : 1;
-
-const cases = FIRES.filter((_, place) => place % SAMPLE === 0).map(([checker, mutant, seed]) => ({
+const cases = FIRES.map(([checker, mutant, seed]) => ({
   checker,
   mutant,
   seed,
   rule: mutant.rule,
 }));
 
-test.each(cases)('$checker: $rule', { timeout: 600_000 }, async ({ checker, mutant, seed }) => {
-  // Some promises are about one fault of one kind, and with knobs turned other checkers are faster.
-  const kill = await hunt(mutant, { checker, schedules: 6000, ...(seed && { seed }) });
-  expect(kill?.checkers).toContain(checker);
-  expect(kill?.detail).not.toBe('');
-});
+// Each is a build and a hunt.
+test.each(cases)(
+  '$checker: $rule',
+  { tags: 'long', timeout: 600_000 },
+  async ({ checker, mutant, seed }) => {
+    // Some promises are about one fault of one kind, and with knobs turned other checkers are faster.
+    const kill = await hunt(mutant, { checker, schedules: 6000, ...(seed && { seed }) });
+    expect(kill?.checkers).toContain(checker);
+    expect(kill?.detail).not.toBe('');
+  },
+);
 
 const VALUE_ORDER = 'job-does-not-depend-on-value-order';
 

@@ -1,5 +1,6 @@
 // A rule that stands behind another one is tested with both broken. That proves something only if the promise is kept
 // when the first line alone is broken: then it is the second one that keeps it.
+// @module-tag long
 import { expect, test } from 'vitest';
 import { hunt } from '../../mutants/hunting/hunt.ts';
 import { loadMutant, mutantNames } from '../../mutants/hunting/corpus.ts';

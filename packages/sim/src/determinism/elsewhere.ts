@@ -19,7 +19,8 @@ const TAKING_A_LOCALE: readonly (readonly [owner: object, name: string, place: n
   [Intl, 'DateTimeFormat', 0],
 ];
 
-type Replacement = readonly [owner: object, name: string, handler: ProxyHandler<Function>];
+type Constructor = new (...given: unknown[]) => object;
+type Replacement = readonly [owner: object, name: string, handler: ProxyHandler<Constructor>];
 
 /** Does synchronous work on another day and with another default locale; afterwards all is as it was. */
 export function elsewhere<T>(work: () => T): T {
@@ -29,7 +30,8 @@ export function elsewhere<T>(work: () => T): T {
   ];
   const undo = replacements.map(([owner, name, handler]) => {
     const original: unknown = Reflect.get(owner, name);
-    if (typeof original === 'function') Reflect.set(owner, name, new Proxy(original, handler));
+    // A proxy can be called or constructed just where its target can.
+    Reflect.set(owner, name, new Proxy(original as Constructor, handler));
     return () => Reflect.set(owner, name, original);
   });
   try {
@@ -39,26 +41,30 @@ export function elsewhere<T>(work: () => T): T {
   }
 }
 
-function laterDate(Real: DateConstructor): ProxyHandler<Function> {
+function laterDate(Real: DateConstructor): ProxyHandler<Constructor> {
   const now = (): number => Real.now() + LATER_MS;
   return {
     get: (target, name): unknown => (name === 'now' ? now : Reflect.get(target, name)),
     apply: () => new Real(now()).toString(),
     construct: (target, given, made): object =>
-      Reflect.construct(target, given.length === 0 ? [now()] : given, made),
+      constructed(target, given.length === 0 ? [now()] : given, made),
   };
 }
 
 /** Who names a locale gets that one. */
-function otherLocaleAt(place: number): ProxyHandler<Function> {
+function otherLocaleAt(place: number): ProxyHandler<Constructor> {
   const filled = (given: unknown[]): unknown[] => {
     given[place] ??= otherLocale();
     return given;
   };
   return {
     apply: (target, self, given): unknown => Reflect.apply(target, self, filled(given)),
-    construct: (target, given, made): object => Reflect.construct(target, filled(given), made),
+    construct: (target, given, made): object => constructed(target, filled(given), made),
   };
+}
+
+function constructed(target: Constructor, given: unknown[], made: Function): object {
+  return Reflect.construct(target, given, made as Constructor); // what `new` was applied to: the proxy, or a subclass
 }
 
 const { Collator } = Intl;

@@ -3,6 +3,7 @@
  * only one of them need be continued. And a share of the search is the same part of it, however many
  * share it.
  */
+// @module-tag long
 import { assert } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import { checksOf } from '../checkers/index.ts';
@@ -18,7 +19,7 @@ import type { Fault } from '../fault.ts';
 const UNTIL = 10_000_000;
 const EVERY = 5_000;
 /** One placement of so many, to be done in seconds. */
-const SAMPLE = process.env['CI'] === undefined ? 9 : 4;
+const SAMPLE = 4;
 
 interface Course {
   /** State by boundary. */
@@ -94,9 +95,7 @@ describe('in the small world', () => {
     expect(after.size).toBeGreaterThan(1000);
   });
 
-  // Finding what is to be shared out takes a while.
-  const longer = process.env['CI'] === undefined ? test.skip : test;
-  longer(
+  test(
     'a share is the same part of the search, however many share it',
     { timeout: 600_000 },
     () => {

@@ -1,4 +1,5 @@
 // Every placement of one fault in the small world.
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { exhaust } from './exhaust.ts';
 import type { ExhaustStep } from './exhaust.ts';
@@ -10,10 +11,7 @@ function steps(options: Parameters<typeof exhaust>[0]): ExhaustStep[] {
   return all;
 }
 
-/** The larger ones take most of the time, and are left to CI. */
-const variants = VARIANTS.filter(
-  ({ reduces }) => process.env['CI'] !== undefined || reduces <= 1,
-).map(({ name }) => name);
+const variants = VARIANTS.map(({ name }) => name);
 
 describe('in the small world', () => {
   test('no placement of one fault breaks a promise', { timeout: 600_000 }, () => {

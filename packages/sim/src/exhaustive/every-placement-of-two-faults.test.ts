@@ -1,11 +1,12 @@
 /** A share of the search for two faults, another one every day; the whole of it is a command. */
+// @module-tag long
 import { expect, test } from 'vitest';
 import { exhaust } from './exhaust.ts';
 
 const SHARES = 160;
 
 // Some 20,000 schedules.
-test.runIf(process.env['CI'] !== undefined)(
+test(
   'no placement of two faults of the share of the day breaks a promise',
   { timeout: 600_000 },
   () => {

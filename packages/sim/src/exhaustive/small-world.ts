@@ -124,8 +124,9 @@ const wordCount = job({
 /** Gives other bytes in every attempt, though the same output: mixtures of versions show. */
 const moodyCount = job({
   name: 'moody-count',
-  map(line: string, emit, { attempt, counter }) {
-    counter('attempts', attempt + 1);
+  map(line: string, emit, context) {
+    const { attempt } = context;
+    context.counter('attempts', attempt + 1);
     for (const word of line.split(' ')) emit(word, `attempt ${attempt}`);
   },
   reduce(word, attempts, emit) {

@@ -2,6 +2,7 @@
  * The search leaves out faults of which it can tell that the run would be one that it has seen. Here they
  * are run all the same, some of them, and none takes a course of its own.
  */
+// @module-tag long
 import { describe, expect, test, vi } from 'vitest';
 import { nodeId } from '@lisping/core';
 import { nodeName, replicaIndex } from '../address.ts';
@@ -91,7 +92,7 @@ function endsAlike({ kind }: Fault, course: string, other: string): boolean {
 }
 
 /** Of what is left out every so many are run. */
-const SAMPLE = process.env['CI'] === undefined ? 11 : 3;
+const SAMPLE = 3;
 
 /** Two of them, with pairs of all kinds. */
 const WHOLE = VARIANTS.filter(({ name }) => name === 'steady' || name === 'moody').map(

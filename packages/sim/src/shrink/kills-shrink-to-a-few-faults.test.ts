@@ -1,5 +1,6 @@
 // A failing schedule is worth what people understand of it: each of these broken protocols is found
 // with the ordinary generator, and shrinks to three faults or fewer of which none is needless.
+// @module-tag long
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { buildMutant } from '../../mutants/hunting/build-mutant.ts';
