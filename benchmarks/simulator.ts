@@ -8,10 +8,8 @@
  */
 import { cpus } from 'node:os';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { EventQueue, referenceWorkload, simulate, SIMULATION_LIMITS } from '@lisping/sim';
-
-const REPLICAS = 50;
-const SLOTS = 2;
+import { EventQueue, SIMULATION_LIMITS } from '@lisping/sim';
+import { run } from './reference.ts';
 
 interface Measured {
   readonly wallSeconds: number;
@@ -45,29 +43,6 @@ function emptyLoop(pending: number, events: number): Measured {
       queue.release(event);
       queue.add(queue.now + draw(), 1, node);
     }
-  });
-}
-
-function run(
-  schedules: number,
-  failRate: number,
-  seed: string,
-  replicas: number = REPLICAS,
-  makespan: number | null = null,
-): ReturnType<typeof simulate> {
-  return simulate({
-    ...referenceWorkload(),
-    jobName: 'word-count',
-    replicas,
-    slots: SLOTS,
-    failRate,
-    seed,
-    schedules,
-    keepGoing: true,
-    faults: null,
-    parameters: {},
-    memo: true,
-    ...(makespan === null ? {} : { makespan }),
   });
 }
 
