@@ -64,6 +64,7 @@ import { mutant as doneMapsNotCounted } from '../../mutants/done-maps-not-counte
 import { mutant as olderSnapshotMixedIn } from '../../mutants/older-snapshot-mixed-in.ts';
 import { mutant as newJobWaitsForThePast } from '../../mutants/new-job-waits-for-the-past.ts';
 import { mutant as unclearSweepNotRepeated } from '../../mutants/unclear-sweep-not-repeated.ts';
+import { mutant as oldPageSaysThereIsMore } from '../../mutants/old-page-says-there-is-more.ts';
 import { simulate } from '../simulate.ts';
 import { createCheckers } from './index.ts';
 
@@ -72,6 +73,7 @@ const FIRES: readonly (readonly [checker: string, mutant: Mutant, seed?: string]
   ['output-equals-oracle', partialResultsOverwrite],
   ['every-split-reduced-once', mixtureCommitted, 'c'],
   ['reduce-holds-all-segments', reduceStartsEarly],
+  ['complete-reduce-begins', oldPageSaysThereIsMore],
   ['nothing-committed-twice', winnerReplaced, 'a'],
   ['final-status-once', userToldAgain],
   ['final-status-once', cancelIgnored],

@@ -43,6 +43,7 @@ import { FetchingIsPaced } from './pacing.ts';
 import { OutputsAreKept } from './outputs-kept.ts';
 import { PlacesAreCurrent } from './places.ts';
 import { ProgressIsTrue } from './progress.ts';
+import { CompleteReduceBegins } from './reduce-begins.ts';
 import { RefusedIsDiscarded } from './refused.ts';
 import { SupersededEnds } from './retired.ts';
 import { ResyncFirst } from './resync-first.ts';
@@ -130,6 +131,7 @@ function checkersOf(context: CheckContext): Pick<Checks, 'observers' | 'checkers
     new OutputEqualsOracle(context, journal),
     new CanonicalInput(context, journal, book),
     new CompleteInput(context),
+    new CompleteReduceBegins(context),
     new OneWinner(context, journal),
     new FinalStatus(context, journal),
     new Fencing(context, book),

@@ -2,11 +2,12 @@
  * Who begins a reduce asks at once for the log that says where segments lie, and every reduce hears the whole of it: as long as one waits for an answer
  * about a place in it, no heartbeat asks only for what comes later. Else it waits until the others are done. A
  * heartbeat asks once for each job, however many reduces wait, and what a page says is to follow is asked for at once. Before
- * that has come nothing is fetched: it may say that a segment lies elsewhere by now.
+ * that has come nothing is fetched: it may say that a segment lies elsewhere by now. No page is asked for twice: copies would breed.
  */
 import type {
   Effect,
   JobId,
+  Locate,
   LocationCursor,
   LocationPage,
   Message,
@@ -14,8 +15,14 @@ import type {
   NodeId,
 } from '@lisping/core';
 import { nodeName } from '../address.ts';
-import type { Interest } from '../observe.ts';
+import type { Fate, Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
+
+interface Question {
+  readonly epoch: number;
+  readonly cursor: number;
+  readonly at: Microseconds;
+}
 
 export class LogIsAskedFor extends BaseChecker {
   readonly name: string = 'the-log-is-asked-for';
@@ -32,8 +39,8 @@ export class LogIsAskedFor extends BaseChecker {
   private readonly postponed: Map<JobId, number>[] = [];
   /** By node: up to where it has heard a job's log. */
   private readonly heardTo: Map<JobId, number>[] = [];
-  /** By node: jobs whose log was asked for without waiting for a heartbeat. */
-  private readonly begun: Set<JobId>[] = [];
+  /** By node: the last question for a job's log that did not wait for a heartbeat. */
+  private readonly questions: Map<JobId, Question>[] = [];
   /** What was heard last, and when. */
   private last: { readonly now: Microseconds; readonly page: LocationPage } | null = null;
 
@@ -41,20 +48,34 @@ export class LogIsAskedFor extends BaseChecker {
     this.places[node] = new Map();
     this.postponed[node] = new Map();
     this.heardTo[node] = new Map();
-    this.begun[node] = new Set();
+    this.questions[node] = new Map();
   }
 
-  sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
+  sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message, fate: Fate): void {
     const asked = this.places[from];
     if (asked === undefined) return;
     if (message.kind === 'locate') {
       const { job, cursor } = message;
-      this.begun[from]?.add(job);
+      if (fate !== 'duplicate') this.onQuestion(now, from, message);
       if (this.isJustHeard(now, job, cursor)) return;
       asked.set(job, Math.min(asked.get(job) ?? cursor, cursor));
     } else if (message.kind === 'heartbeat' && message.cursors.length > 0) {
       this.onCursors(now, from, message.cursors, asked);
     }
+  }
+
+  /** Questions go on from page to page, until another reduce begins or another primary has another log. */
+  private onQuestion(now: Microseconds, node: NodeId, { job, epoch, cursor }: Locate): void {
+    const last = this.questions[node]?.get(job);
+    if (cursor > 0 && last?.epoch === epoch) {
+      // It is of the elder reduces, and the one that has just begun will come there again.
+      if (last.cursor === 0 && last.at === now) return;
+      if (cursor <= last.cursor) {
+        const words = `${nodeName(node)} asks for the log of ${job} from ${cursor} on`;
+        this.breach.report(now, `${words}, and has done so before`);
+      }
+    }
+    this.questions[node]?.set(job, { epoch, cursor, at: now });
   }
 
   /** A reduce that begins when a page comes asks for the log, and is told that page with the others. */
@@ -72,7 +93,7 @@ export class LogIsAskedFor extends BaseChecker {
   ): void {
     for (const [i, { job, cursor }] of cursors.entries()) {
       const words = `${nodeName(node)} asks for the log of ${job} from ${cursor} on`;
-      if (this.begun[node]?.has(job) === false) {
+      if (this.questions[node]?.has(job) === false) {
         this.breach.report(now, `${words}, and could have done so before`);
       }
       const lacks = asked.get(job) ?? cursor;

@@ -367,6 +367,16 @@ export const VARIANTS: readonly Variant[] = [
     knobs: { secondJob: 600_000, heartbeat: 500_000, latency: 300, jitter: 60_000 },
   },
   {
+    name: 'shuffled',
+    title: 'pages of one entry overtake each other',
+    ...common,
+    job: wordCount,
+    inputs: linesFor(3),
+    reduces: 3,
+    slots: 1,
+    knobs: { page: 1, heartbeat: 500_000, latency: 300, jitter: 60_000 },
+  },
+  {
     name: 'map-only',
     title: 'maps without a reduce',
     ...common,

@@ -9,6 +9,7 @@ import { isGiven, kindOf } from './happenings.ts';
 import type { Happening } from './happenings.ts';
 import type { FaultDraws, SwarmSetting } from './fault-draws.ts';
 import { faultOfKind } from './kinds.ts';
+import { firstPageComesLast, logOutOfOrder, oneReduceFails } from './log-stories.ts';
 import { PAIRS } from './pairs.ts';
 import { NEAR_MISSES } from './near-misses.ts';
 
@@ -473,18 +474,6 @@ function heardWhenItHasYielded(
   return [{ at, kind: 'delay', target: `${who}->primary`, until: at + 1, by, perMille: 1000 }];
 }
 
-/** A replica with a reduce is given another, and what it is told of the maps comes in any order. */
-function logOutOfOrder(draws: FaultDraws, heard: readonly Happening[]): readonly Fault[] {
-  const given = heard.filter(isGiven('reduce'));
-  const hasOne = ({ whom, at }: Happening): boolean =>
-    given.some((other) => other.whom === whom && other.at < at);
-  const next = draws.among(given.filter(hasOne));
-  if (!next?.whom) return [];
-  const at = Math.max(0, next.at - 3_000_000);
-  const [target, until] = [`primary->${next.whom}`, next.at + 2_000_000];
-  return [{ at, kind: 'reorder', target, until, by: 3_000_000 }];
-}
-
 /** Whoever gets a twin of slow work is slow itself, from then on or when it has outrun the other. */
 function twinIsSlowToo(draws: FaultDraws, heard: readonly Happening[]): readonly Fault[] {
   const twin = twinIn(draws, heard);
@@ -628,6 +617,11 @@ const PAGE_IS_ANSWERED_TWICE: Consequence = {
   second: pageIsAnsweredTwice,
   suits: ({ timing }) => timing.page <= 3,
 };
+const FIRST_PAGE_COMES_LAST: Consequence = {
+  first: oneReduceFails,
+  second: firstPageComesLast,
+  suits: ({ timing, reduces }) => timing.page >= 3 && timing.page <= 5 && reduces > 0,
+};
 const SEVERAL_DISKS_ARE_DAMAGED: Consequence = {
   ...unprovoked(severalDisksAreDamaged),
   suits: ({ timing, replicas }) => timing.page <= 2 && replicas <= 3,
@@ -678,6 +672,7 @@ export const CONSEQUENCES: readonly Consequence[] = [
   // Few schedules suit these: there they are told more often than others.
   ...often(3, DECISIONS_TAKE_LONG),
   ...often(2, PAGE_IS_ANSWERED_TWICE),
+  ...often(3, FIRST_PAGE_COMES_LAST),
   ...often(40, SEVERAL_DISKS_ARE_DAMAGED),
   ...often(2, ONE_AND_THEN_THE_OTHER),
   ...often(2, ALL_ARE_SLOW),

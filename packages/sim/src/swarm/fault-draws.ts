@@ -8,6 +8,7 @@ import { nodeName, replicaNode } from '../address.ts';
 import { mixKey } from '../draws.ts';
 import type { Draws } from '../draws.ts';
 import type { Fault } from '../fault.ts';
+import { isGiven } from './happenings.ts';
 import type { Happening } from './happenings.ts';
 import { DEFAULT_WORLD } from '../setting.ts';
 
@@ -112,9 +113,10 @@ export class FaultDraws {
     return written === undefined ? this.at() : written.at + after;
   }
 
-  /** A task that is given to somebody where nothing is wrong. */
-  given(): Happening | undefined {
-    return this.among(this.setting.happenings([]).filter(({ what }) => what === 'assign'));
+  /** A task, of this kind or of any, that is given to somebody where nothing is wrong. */
+  given(kind?: 'map' | 'reduce'): Happening | undefined {
+    const given = this.setting.happenings([]).filter(({ what }) => what === 'assign');
+    return this.among(kind === undefined ? given : given.filter(isGiven(kind)));
   }
 
   /** How long it lasts: very short, a timer more or less, or long. */

@@ -5,7 +5,6 @@
 import type { Fault } from '../fault.ts';
 import { DEFAULT_WORLD } from '../setting.ts';
 import type { FaultDraws, SwarmSetting } from './fault-draws.ts';
-import { isGiven } from './happenings.ts';
 import type { Happening } from './happenings.ts';
 
 type Suspect = (draws: FaultDraws, setting: SwarmSetting) => readonly Fault[];
@@ -55,8 +54,8 @@ function accusedWhenSilent(draws: FaultDraws, setting: SwarmSetting): readonly F
 }
 
 /** It is slow to answer a reduce, and before that has given up waiting a new primary names the same places once more. */
-function namedWhileAwaited(draws: FaultDraws, { happenings }: SwarmSetting): readonly Fault[] {
-  const given = draws.among(happenings([]).filter(isGiven('reduce')));
+function namedWhileAwaited(draws: FaultDraws): readonly Fault[] {
+  const given = draws.given('reduce');
   if (!given?.whom) return [];
   const { at, whom: reader } = given;
   const source = draws.among(draws.others(reader));
