@@ -214,6 +214,8 @@ export interface ReplicaView {
   readonly working: number;
   /** Whether this attempt has one; as cheap as that. */
   worksOn(attempt: AttemptId): boolean;
+  /** Of how many maps a reduce holds a segment; as cheap as that. */
+  mapsFetchedBy(attempt: AttemptId): number;
   /** Marks the maps of which an output lies on the disk, whole or not; cheaper than all that is `held`. */
   markMaps(job: JobId, marks: boolean[]): void;
   /** Attempts that have a workspace: fetched segments, or a part not yet uploaded. */

@@ -80,6 +80,10 @@ export class ReplicaHost implements Host, ReplicaView {
     return this.find(attempt) !== null;
   }
 
+  mapsFetchedBy(attempt: AttemptId): number {
+    return this.find(attempt)?.fetchedMaps ?? 0;
+  }
+
   markMaps(job: JobId, marks: boolean[]): void {
     this.disk.markMaps(job, marks);
   }

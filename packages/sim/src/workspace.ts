@@ -18,6 +18,8 @@ export class Workspace<Task extends UnderWay> {
   private others: Output[] = [];
   /** The size of what was fetched. */
   fetchedBytes = 0;
+  /** Of how many maps a segment was fetched. */
+  fetchedMaps = 0;
   /** The part that waits to be uploaded. */
   part: PartContent | null = null;
   /** Everything under way for this attempt. */
@@ -48,8 +50,10 @@ export class Workspace<Task extends UnderWay> {
     this.fetchedBytes += bytes;
     const { task } = output.attempt;
     const there = this.fetched[task];
-    if (there === undefined) this.fetched[task] = output;
-    else if (there !== output) this.others.push(output);
+    if (there === undefined) {
+      this.fetched[task] = output;
+      this.fetchedMaps++;
+    } else if (there !== output) this.others.push(output);
   }
 
   /** The output made by this attempt at a map, if a segment of it was fetched. */

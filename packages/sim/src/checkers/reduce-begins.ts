@@ -70,21 +70,21 @@ export class CompleteReduceBegins extends BaseChecker {
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message): void {
     if (message.kind !== 'heartbeat' || !this.hasReadAll(from, message)) return;
     const { job, maps } = this.context;
-    for (const { attempt, segments } of this.world?.replica(replicaIndex(from)).works ?? []) {
-      if (attempt.job !== job || attempt.kind !== 'reduce' || named(attempt, this.begun)) continue;
-      if (new Set(segments.map(({ task }) => task)).size < maps) continue;
+    for (const attempt of message.running) {
+      if (attempt.job !== job || attempt.kind !== 'reduce') continue;
+      const fetched = this.world?.replica(replicaIndex(from)).mapsFetchedBy(attempt);
+      if (fetched !== maps || named(attempt, this.begun)) continue;
       const words = `${attemptName(attempt)} on ${nodeName(from)} holds all its segments`;
       return this.breach.report(now, `${words}, and does not begin`);
     }
   }
 
-  /** Every reduce there has, and one of them has not begun. */
-  private hasReadAll(node: NodeId, { epoch, cursors, running }: Heartbeat): boolean {
+  /** Every reduce there has. */
+  private hasReadAll(node: NodeId, { epoch, cursors }: Heartbeat): boolean {
     const heard = this.heard[node];
     const { job, maps } = this.context;
     if (heard?.epoch !== epoch || !heard.isEnd || heard.to < maps || this.hasVersionRisen)
       return false;
-    if (!cursors.some((one) => one.job === job && one.cursor === heard.to)) return false;
-    return running.some((attempt) => attempt.kind === 'reduce' && !named(attempt, this.begun));
+    return cursors.some((one) => one.job === job && one.cursor === heard.to);
   }
 }
