@@ -3,7 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { leftOutReporter, RUNS_LONG } from './tools/long-tests.ts';
+import { RUNS_LONG } from './tools/hadoop/src/runs-long.ts';
+import { leftOutReporter } from './tools/long-tests.ts';
 
 const source = (path: string): string =>
   fileURLToPath(new URL(`packages/${path}.ts`, import.meta.url));

@@ -1,10 +1,7 @@
 // Which tests run. `npm cit` has five minutes on two cores, so it leaves out those that are tagged `long` and those on a
 // real Hadoop, and says so; .ci/run runs them all.
 import type { Reporter } from 'vitest/node';
-
-/** Under `CI=true`, and for whoever asks. */
-export const RUNS_LONG: boolean =
-  process.env['CI'] === 'true' || process.env['LISPING_LONG'] === 'true';
+import { RUNS_LONG } from './hadoop/src/runs-long.ts';
 
 /** Says once, loudly, how many were left out. */
 export const leftOutReporter: Reporter = {

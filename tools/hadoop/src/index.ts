@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { runningCluster, startCluster, type HadoopCluster } from './cluster.ts';
 import { whatIsMissing } from './library.ts';
 import { testRunDirectory } from './places.ts';
+import { IS_CI, RUNS_LONG } from './runs-long.ts';
 
 export type { HadoopCluster } from './cluster.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
@@ -32,13 +33,12 @@ export const STARTING_MS = 300_000;
 export function skipReason(): string | null {
   const missing = whatIsMissing();
   if (missing !== null && IS_CI) throw new Error(`tests need a real Hadoop: ${missing}`);
-  const isAsked = IS_CI || process.env['LISPING_LONG'] === 'true' || runningCluster() !== null;
+  const isAsked = RUNS_LONG || runningCluster() !== null;
   const reason = missing ?? (isAsked ? null : NOT_ASKED);
   if (reason !== null) leaveNote('skipped', reason);
   return reason;
 }
 
-const IS_CI = process.env['CI'] === 'true';
 const NOT_ASKED =
   'they take minutes; `npm run hadoop -- up` first, or LISPING_LONG=true, runs them';
 
