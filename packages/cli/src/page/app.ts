@@ -1,5 +1,5 @@
 /** The page: one view, shown by the parts; every change goes through `change`. */
-import { header, isDark, legend, nextTheme, runPicker, tabBar } from './chrome.ts';
+import { fillHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './chrome.ts';
 import { compareView } from './compare.ts';
 import { Diagram } from './diagram.ts';
 import { button, h } from './dom.ts';
@@ -146,8 +146,7 @@ export class App {
     for (const select of document.querySelectorAll('nav select')) {
       if (select instanceof HTMLSelectElement) select.value = String(view.run);
     }
-    const command = document.querySelector('header .command');
-    if (command !== null) command.textContent = run.command ?? this.report.command;
+    fillHeader(this.report, run);
     this.stagePart();
     this.sidePart();
     this.printPart();

@@ -11,7 +11,7 @@ const VERDICTS = {
 } as const;
 
 export function header(report: Report, onHelp: () => void, onTheme: () => void): HTMLElement {
-  const { verdict, job, seed, replicas, command, figures } = report;
+  const { verdict, job } = report;
   const copy = button('Copy', 'Copy the command', () => {
     // Without permission, or from a file in some browsers, the text can still be selected.
     const copied = navigator.clipboard?.writeText(code.innerText) ?? Promise.reject(new Error());
@@ -20,7 +20,7 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       () => getSelection()?.selectAllChildren(code),
     );
   });
-  const code = h('code', { class: 'command' }, command);
+  const code = h('code', { class: 'command' });
   return h(
     'header',
     {},
@@ -29,11 +29,7 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       { class: 'title' },
       h('span', { class: `verdict ${verdict}` }, VERDICTS[verdict]),
       h('h1', {}, job),
-      h(
-        'span',
-        { class: 'facts' },
-        [`seed ${seed}`, `${replicas} replicas`, ...figures].join(' · '),
-      ),
+      h('span', { class: 'facts' }),
     ),
     h('div', { class: 'again' }, h('span', { class: 'faint' }, 'again'), code, copy),
     h(
@@ -43,6 +39,19 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       button('?', 'Keyboard and help (?)', onHelp),
     ),
   );
+}
+
+/** What the header says of the run that is shown. */
+export function fillHeader(report: Report, run: Run): void {
+  const texts = {
+    'header .facts': (run.facts ?? report.facts).join(' · '),
+    'header .command': run.command ?? report.command,
+  };
+  for (const [selector, text] of Object.entries(texts)) {
+    const element = document.querySelector(selector);
+    // To write the same text again would end its selection.
+    if (element !== null && element.textContent !== text) element.textContent = text;
+  }
 }
 
 const NAMES: Readonly<Record<Tab, string>> = {

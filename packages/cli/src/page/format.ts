@@ -10,13 +10,11 @@
 export interface Report {
   readonly version: string;
   readonly job: string;
-  readonly seed: string;
-  readonly replicas: number;
   readonly verdict: 'passed' | 'failed' | 'no-convergence';
   /** The command that shows this again. */
   readonly command: string;
-  /** `14 181 events`, `44.2 s simulated`: what is worth knowing at first sight. */
-  readonly figures: readonly string[];
+  /** `seed 7`, `12 replicas`, `44.2 s simulated`: what is worth knowing at first sight. */
+  readonly facts: readonly string[];
   readonly error: ReportedError | null;
   readonly lease: number;
   /** The passes of the job, of which there is mostly one, and then the shrunk schedule if there is one. */
@@ -50,6 +48,8 @@ export interface EncodedRun {
   readonly title: string;
   /** The command that repeats this schedule alone, where it is another than the report's. */
   readonly command: string | null;
+  /** Those of this schedule, where it is another than the report's. */
+  readonly facts: readonly string[] | null;
   readonly checks: readonly ReportedCheck[];
   readonly story: readonly ReportedLine[];
   /** Nodes by number; 0 is `world`, which is no node. */

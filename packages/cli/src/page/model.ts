@@ -15,7 +15,10 @@ export interface Bars {
   readonly ending: Uint8Array;
 }
 
-export interface Run extends Pick<EncodedRun, 'role' | 'title' | 'command' | 'checks' | 'story'> {
+export interface Run extends Pick<
+  EncodedRun,
+  'role' | 'title' | 'command' | 'facts' | 'checks' | 'story'
+> {
   readonly nodes: readonly string[];
   readonly slots: number;
   readonly strings: readonly string[];

@@ -27,6 +27,7 @@ const encoded = encodeRun({
   role: 'original',
   title: 'a run',
   command: null,
+  facts: null,
   slots: 2,
   events,
   checks: result.checks,

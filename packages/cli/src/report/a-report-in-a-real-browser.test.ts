@@ -213,6 +213,13 @@ describe.skipIf(chromium === null)('a report in a real browser', () => {
     expect(page.said).toEqual([]);
   });
 
+  test('the header speaks of the schedule that is shown', async () => {
+    const found = await text(await open('failed.html', '#r=0'), 'header .facts');
+    const smallest = await text(await open('failed.html', '#r=1'), 'header .facts');
+    expect(found).toMatch(/^seed 1 · 5 replicas · [\d.]+ s simulated/);
+    expect(smallest).toMatch(/ · [1-4] replicas? · [\d.]+ s simulated$/);
+  });
+
   test('what users write stays text', async () => {
     const page = await open('hostile.html');
     for (const key of ['3', '4', '1', '2']) {

@@ -7,14 +7,17 @@ import { faultSpans, linkOf, type FaultSpan } from '../seeing/fault-spans.ts';
 import { Varints } from './varints.ts';
 
 /** One run to be shown. */
-export interface ShownRun extends Pick<EncodedRun, 'role' | 'title' | 'command' | 'slots'> {
+export interface ShownRun extends Pick<
+  EncodedRun,
+  'role' | 'title' | 'command' | 'facts' | 'slots'
+> {
   readonly events: readonly TraceEvent[];
   readonly checks: readonly Check[];
   readonly story: readonly StoryLine[];
 }
 
 export function encodeRun(run: ShownRun): EncodedRun {
-  const { events, checks, story, role, title, command, slots } = run;
+  const { events, checks, story, role, title, command, facts, slots } = run;
   const names = new Names(nodesOf(events));
   const records = new Varints();
   const ends = arrowEnds(events);
@@ -46,6 +49,7 @@ export function encodeRun(run: ShownRun): EncodedRun {
     role,
     title,
     command,
+    facts,
     checks,
     story,
     slots,

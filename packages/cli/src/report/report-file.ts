@@ -7,6 +7,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
+import { counted } from '../print/numbers.ts';
 import { shellWord } from '../print/shell-word.ts';
 import { printableReplayId } from '../replay/id.ts';
 import type { SimReply, SimWork } from '../threads/sim-task.ts';
@@ -55,6 +56,7 @@ export class ReportFile {
       role: 'minimal',
       title: small.minimal ? 'The smallest schedule that fails so' : 'A smaller schedule',
       command: `lisping replay ${shellWord(printableReplayId(replay))}`,
+      facts: factsOf({ seed, replicas }, [events]),
       slots: options.slots,
       events,
       checks: small.checks,
@@ -67,6 +69,7 @@ export class ReportFile {
       role: 'original',
       title: titleOf(reply, pass, results.length),
       command: null,
+      facts: null,
       slots: SLOTS,
       events: this.passes[pass] ?? [],
       checks: result.checks,
@@ -80,13 +83,11 @@ export class ReportFile {
       reportPage({
         version: versionText(),
         job: title.job,
-        seed: title.seed,
-        replicas: title.replicas,
         verdict,
         command: isAlone
           ? work.again
           : `lisping replay ${shellWord(printableReplayId(reply.replay))}`,
-        figures: this.figures(work, reply),
+        facts: [...factsOf(title, this.passes), ...placeOf(work, reply)],
         error:
           error === null
             ? null
@@ -97,16 +98,24 @@ export class ReportFile {
     );
     this.file.finish();
   }
+}
 
-  private figures(work: SimWork, { failing, schedules }: SimReply): string[] {
-    const figures: string[] = [];
-    if (work.schedules > 1) {
-      figures.push(`schedule ${failing?.schedule ?? schedules - 1}, of ${schedules} that were run`);
-    }
-    const simulated = this.passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
-    figures.push(`${(simulated / 1e6).toFixed(1)} s simulated`);
-    return figures;
-  }
+function factsOf(
+  { seed, replicas }: { readonly seed: string; readonly replicas: number },
+  passes: readonly (readonly TraceEvent[])[],
+): string[] {
+  const simulated = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
+  return [
+    `seed ${seed}`,
+    counted(replicas, 'replica'),
+    `${(simulated / 1e6).toFixed(1)} s simulated`,
+  ];
+}
+
+/** Which of several schedules is shown. */
+function placeOf(work: SimWork, { failing, schedules }: SimReply): string[] {
+  if (work.schedules === 1) return [];
+  return [`schedule ${failing?.schedule ?? schedules - 1}, of ${schedules} that were run`];
 }
 
 export const SLOTS = 2; // tasks that a replica runs at once
