@@ -59,6 +59,17 @@ describe('lisping sim --workload', () => {
     expect(other.stderr).toContain('other.json is not the workload');
   });
 
+  test('has no latency where no job succeeded, and blames the fault for that', async () => {
+    const hangs = { at: 0, kind: 'task', target: '*', task: 'map-0', effect: 'hangs' };
+    const faults = JSON.stringify([{ ...hangs, until: 100_000_000_000 }]);
+    bench = workbench({ 'jobs.json': SLS, 'faults.json': faults });
+    const args = ['sim', '--workload', 'jobs.json', '--replicas', '4', '--faults', 'faults.json'];
+    const { code, stdout, stderr } = await bench.lisping(...args);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/latency +none: no job succeeded/);
+    expect(stdout + stderr).toContain('The job is not to blame');
+  });
+
   test('refuses a file that makes no sense, by name and line', async () => {
     bench = workbench({ 'bad.tsv': `${SWIM}job3\t-1\t0\t1\t1\t1\n`, 'bad.json': '{"job.tasks":' });
     const table = await bench.lisping('sim', '--workload', 'bad.tsv', '--json');

@@ -27,6 +27,7 @@ import { Stage } from './stage.ts';
 import type { Drawn } from './stage.ts';
 import { Story } from './story.ts';
 import type { StoryLine } from './story.ts';
+import { injuryHint } from './surroundings.ts';
 import type { Schedule, ScheduleOutcome } from './schedule.ts';
 import { taskCounts } from './task-count.ts';
 import type { TasksDone } from './task-count.ts';
@@ -412,7 +413,8 @@ export class Simulation {
 
   private errorOf(error: NonNullable<TellUser['error']>): LispingError {
     const { code, message, record, where } = error;
-    return this.memo.behind(error) ?? new LispingError(code, message, { record, where });
+    const hint = injuryHint(error);
+    return this.memo.behind(error) ?? new LispingError(code, message, { record, where, hint });
   }
 
   /**

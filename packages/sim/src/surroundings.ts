@@ -35,16 +35,24 @@ export function injuredDuration(
   return Math.max(1, Math.min(patience, injury.until - now));
 }
 
+const BY_A_FAULT = 'because a fault makes it';
+
 /** The error of user code that throws or hangs for no reason of its own. */
 export function injuryError(injury: TaskFault, { kind, task }: AttemptId): TaskError {
   if (injury.effect === 'hangs') {
     return {
       code: 'LISPING_E_TASK_STUCK',
-      message: `${kind} task ${task}: the task did not return, because a fault makes it hang`,
+      message: `${kind} task ${task}: the task did not return, ${BY_A_FAULT} hang`,
     };
   }
   return {
     code: 'LISPING_E_TASK_FAILED',
-    message: `${kind} task ${task}: user code threw, because a fault makes it`,
+    message: `${kind} task ${task}: user code threw, ${BY_A_FAULT}`,
   };
+}
+
+/** What to do about such an error, where the hint of its code would blame a record. Undefined for all others. */
+export function injuryHint({ message }: TaskError): string | undefined {
+  if (!message.includes(BY_A_FAULT)) return undefined;
+  return 'The job is not to blame: the fault outlasts every try. Let it end sooner, or strike fewer replicas.';
 }

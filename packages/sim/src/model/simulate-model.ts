@@ -3,6 +3,7 @@ import { DEFAULT_TIMING, LispingError } from '@lisping/core';
 import type { Microseconds, Timing } from '@lisping/core';
 import type { FaultGenerator } from '../fault-generator.ts';
 import { isExcused } from '../fault-excuses.ts';
+import { injuryHint } from '../surroundings.ts';
 import { faultsAtRate } from '../fault-rate.ts';
 import { happeningsOf } from '../swarm/happenings.ts';
 import type { Fault } from '../fault.ts';
@@ -252,7 +253,9 @@ function judged(
     if (told.status !== 'failed' || told.error === null) continue;
     if (isDrawn && isExcused(told.error, outcome.applied)) continue;
     const { code, message } = told.error;
-    const error = new LispingError(code, `${told.job}: ${message}`);
+    const error = new LispingError(code, `${told.job}: ${message}`, {
+      hint: injuryHint(told.error),
+    });
     return { ...run, error, verdict: 'failed' };
   }
   const isBroken = checks.some((check) => !check.ok);
