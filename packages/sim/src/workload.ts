@@ -61,24 +61,33 @@ export function splitsOf(
   job: AnyJob,
   inputs: readonly InputBytes[],
   splitBytes: number,
-): PlannedSplit[] {
-  if (job.source !== null) return [{ file: 0, start: 0, length: 0, identity: 0 }];
-  const identities = inputs.map((input) => checksum(input.bytes));
+): Omit<PlannedSplit, 'identity'>[] {
+  if (job.source !== null) return [{ file: 0, start: 0, length: 0 }];
   const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length }) => ({
     path,
     size,
   }));
-  return planSplits(files, splitBytes, inputFormatOf(job).splittable).map((split) => {
-    const input = inputs[split.file];
+  const splits = planSplits(files, splitBytes, inputFormatOf(job).splittable);
+  return splits.map(({ file, start, length }) => {
+    const input = inputs[file];
     const isWhole = input?.compressedSize !== undefined;
-    const length = isWhole ? input.bytes.length : split.length;
-    return {
-      file: split.file,
-      start: split.start,
-      length,
-      identity: identities[split.file] ?? 0,
-    };
+    return { file, start, length: isWhole ? input.bytes.length : length };
   });
+}
+
+/** The splits, each with the checksum of its file. */
+function plannedSplits(
+  job: AnyJob,
+  inputs: readonly InputBytes[],
+  splitBytes: number,
+): PlannedSplit[] {
+  const identities = job.source === null ? inputs.map(({ bytes }) => checksum(bytes)) : [];
+  return splitsOf(job, inputs, splitBytes).map(({ file, start, length }) => ({
+    file,
+    start,
+    length,
+    identity: identities[file] ?? 0,
+  }));
 }
 
 export class Workload {
@@ -94,7 +103,7 @@ export class Workload {
     this.setting = setting;
     const { job, inputs, splitBytes } = setting;
     this.paths = job.source === null ? inputs.map((input) => input.path) : [SOURCE];
-    this.splits = splitsOf(job, inputs, splitBytes);
+    this.splits = plannedSplits(job, inputs, splitBytes);
   }
 
   private planned: { readonly spec: JobSpec; readonly plan: JobPlan } | null = null;

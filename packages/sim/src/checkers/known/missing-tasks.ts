@@ -82,7 +82,8 @@ export class MissingTasks {
 
   /** Which maps a reduce lacks, and where their outputs are. */
   private lacking(segments: readonly AttemptId[]): string {
-    const lacks = numbers(this.shape.maps, (map) => !segments.some(({ task }) => task === map));
+    const held = new Set(segments.map(({ task }) => task));
+    const lacks = numbers(this.shape.maps, (map) => !held.has(map));
     if (lacks.length === 0) return 'nothing: it holds all its segments';
     const words = lacks.slice(0, SHOWN).map((map) => {
       const holder = this.holder(map);
