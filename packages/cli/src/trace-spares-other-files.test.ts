@@ -49,6 +49,13 @@ describe('--trace spares every file that is no trace', () => {
     expect(jsonOf(ended)).toMatchObject({ error: { code: 'LISPING_E_USAGE' } });
   });
 
+  it.each(['--trace', '--report'])('%s - makes no file of that name', async (flag) => {
+    const ended = await bench.lisping('sim', '--replicas', '3', flag, '-');
+    expect(ended.code).toBe(2);
+    expect(ended.stderr).toContain(`${flag} writes a file, and standard output is for the result`);
+    expect(bench.names()).not.toContain('-');
+  });
+
   it('a report that cannot be written is an error before anything is simulated', async () => {
     const ended = await bench.lisping('sim', '--report', 'no/such/directory/r.html', '--json');
     expect(ended.code).toBe(2);

@@ -45,18 +45,23 @@ function clientOf(requests: number): () => Counter {
   };
 }
 
-const counted = (requests: number, seed: string) =>
+const counted = (requests: number, seed: string, faults: 'swarm' | 'none' = 'swarm') =>
   simulateMachines({
     nodes: { server, client: clientOf(requests) },
     seed,
     schedules: 200,
-    faults: 'swarm',
+    faults,
     without: ['crash', 'crash-at-write'],
     atEnd: { 'each is added once': ({ machine }) => (machine('server')?.count ?? 0) <= requests },
   });
 
 test.each(['a', 'b', 'c', 'd'])('the swarm strikes while there is work, seed %s', (seed) => {
   expect(counted(5, seed).failure?.check).toBe('each is added once');
+});
+
+test('without faults no request is repeated, and nothing is found', () => {
+  const { failure, faults } = counted(5, 'a', 'none');
+  expect({ failure, faults }).toEqual({ failure: null, faults: {} });
 });
 
 test('the story tells what came of the fault, and how much it leaves out', () => {

@@ -77,7 +77,7 @@ function addTask(durations: Record<TaskType, Microseconds[]>, task: Fields, fail
   for (let i = 0; i < count; i++) durations[type].push(duration);
 }
 
-/** A duration, or the difference of two times. */
+/** A duration, or the difference of two times. SLS itself refuses a task that takes no time. */
 function millisecondsOf(task: Fields, fail: Fail): number {
   const given = wholeOf(task, 'container.duration.ms', fail) ?? wholeOf(task, 'duration.ms', fail);
   if (given !== undefined) return given > 0 ? given : fail('its duration is not positive');
