@@ -70,12 +70,9 @@ export function addLive(
 
 function takeSlot(state: PrimaryState, live: LiveAttempt, change: 1 | -1): void {
   live.replica.busy += change;
-  if (live.task.kind === 'map') {
-    live.task.job.liveMaps += change;
-  } else {
-    state.liveReduces += change;
-    live.task.job.liveReduces += change;
-  }
+  if (live.task.kind === 'map') return;
+  state.liveReduces += change;
+  live.task.job.liveReduces += change;
 }
 
 /** The attempt no longer works: its slot is free, though its report may still be on its way. */

@@ -121,7 +121,6 @@ export interface Job {
   readonly reduceQueue: Queue<Task>;
   mapsQueued: number;
   reducesQueued: number;
-  liveMaps: number;
   liveReduces: number;
   /** Every attempt that counts, in the order in which they were started. */
   readonly running: { readonly map: Set<LiveAttempt>; readonly reduce: Set<LiveAttempt> };
@@ -354,7 +353,6 @@ export function createJob(
     reduceQueue: new Queue(),
     mapsQueued: 0,
     reducesQueued: 0,
-    liveMaps: 0,
     liveReduces: 0,
     running: { map: new Set(), reduce: new Set() },
     mapsAvailable: 0,
