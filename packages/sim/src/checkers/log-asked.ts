@@ -1,11 +1,14 @@
 /**
  * Who begins a reduce asks at once for the log that says where segments lie, and every reduce hears the whole of it: as long as one waits for an answer
  * about a place in it, no heartbeat asks only for what comes later. Else it waits until the others are done. A
- * heartbeat asks once for each job, however many reduces wait, and what a page says is to follow is asked for at once. Before
+ * heartbeat asks once for each job of which a reduce waits, however many do, and what a page says is to follow is asked for at once. Before
  * that has come nothing is fetched: it may say that a segment lies elsewhere by now. No page is asked for twice: copies would breed.
  */
+import { attemptName } from '@lisping/core';
 import type {
+  AttemptId,
   Effect,
+  Heartbeat,
   JobId,
   Locate,
   LocationCursor,
@@ -14,7 +17,8 @@ import type {
   Microseconds,
   NodeId,
 } from '@lisping/core';
-import { nodeName } from '../address.ts';
+import { nodeName, replicaIndex } from '../address.ts';
+import { named } from '../named.ts';
 import type { Fate, Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
 
@@ -31,7 +35,7 @@ export class LogIsAskedFor extends BaseChecker {
     of: 'replicas',
     messages: ['locate', 'located', 'heartbeat', 'heartbeat-answer'],
     bareAnswers: false,
-    effects: ['abandon'],
+    effects: ['abandon', 'run-reduce'],
   };
   /** By node: the place from which on a job's log was asked for, and not yet answered. */
   private readonly places: Map<JobId, number>[] = [];
@@ -41,6 +45,8 @@ export class LogIsAskedFor extends BaseChecker {
   private readonly heardTo: Map<JobId, number>[] = [];
   /** By node: the last question for a job's log that did not wait for a heartbeat. */
   private readonly questions: Map<JobId, Question>[] = [];
+  /** By node: reduces that have had all their segments. */
+  private readonly begun: AttemptId[][] = [];
   /** What was heard last, and when. */
   private last: { readonly now: Microseconds; readonly page: LocationPage } | null = null;
 
@@ -49,6 +55,7 @@ export class LogIsAskedFor extends BaseChecker {
     this.postponed[node] = new Map();
     this.heardTo[node] = new Map();
     this.questions[node] = new Map();
+    this.begun[node] = [];
   }
 
   sent(now: Microseconds, from: NodeId, _to: NodeId, message: Message, fate: Fate): void {
@@ -59,8 +66,20 @@ export class LogIsAskedFor extends BaseChecker {
       if (fate !== 'duplicate') this.onQuestion(now, from, message);
       if (this.isJustHeard(now, job, cursor)) return;
       asked.set(job, Math.min(asked.get(job) ?? cursor, cursor));
-    } else if (message.kind === 'heartbeat' && message.cursors.length > 0) {
-      this.onCursors(now, from, message.cursors, asked);
+    } else if (message.kind === 'heartbeat') {
+      if (message.cursors.length > 0) this.onCursors(now, from, message.cursors, asked);
+      this.seeNoJobLeftOut(now, from, message);
+    }
+  }
+
+  private seeNoJobLeftOut(now: Microseconds, node: NodeId, { running, cursors }: Heartbeat): void {
+    for (const attempt of running) {
+      if (attempt.kind === 'map' || cursors.some(({ job }) => job === attempt.job)) continue;
+      if (named(attempt, this.begun[node] ?? [])) continue;
+      // One that waits for its slot has fetched nothing yet.
+      if (this.world?.replica(replicaIndex(node)).worksOn(attempt) !== true) continue;
+      const words = `${attemptName(attempt)} of ${attempt.job} waits for segments`;
+      this.breach.report(now, `${words}, and ${nodeName(node)} does not ask where they are`);
     }
   }
 
@@ -144,9 +163,10 @@ export class LogIsAskedFor extends BaseChecker {
     else this.postponed[node]?.delete(job);
   }
 
-  /** Perhaps that was the one that had asked. */
   asked(_now: Microseconds, node: NodeId, effect: Effect): void {
+    if (effect.kind === 'run-reduce') this.begun[node]?.push(effect.attempt);
     if (effect.kind !== 'abandon') return;
+    // Perhaps that was the one that had asked.
     this.places[node]?.delete(effect.attempt.job);
     // Or it lacked more than the others, who could not ask.
     this.postponed[node]?.delete(effect.attempt.job);

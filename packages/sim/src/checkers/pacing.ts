@@ -2,12 +2,22 @@
  * Fetching is paced: a reduce asks one source for one page after the other, keeps no more requests on their way
  * than it may, lets a source rest that could not give everything, longer each time, and asks neither for what it
  * has nor for what lies elsewhere or is another's, nor for one thing twice. A thousand reduces that all ask at once are how a healthy peer comes to look like a
- * dead one. But what it may ask for it asks for at once, and not when it happens to look round.
+ * dead one. But what it may ask for it asks for at once, and not when it happens to look round; and what did not come it asks
+ * for again when the rest is over, for its complaint may be lost.
  */
 import { attemptName, sameAttempt } from '@lisping/core';
-import type { AttemptId, Effect, Fetch, Microseconds, NodeId } from '@lisping/core';
+import type {
+  AttemptId,
+  Effect,
+  Fetch,
+  Location,
+  Microseconds,
+  NodeId,
+  TimerId,
+} from '@lisping/core';
 import type { EffectResult } from '../effect-result.ts';
 import { nodeName, replicaIndex } from '../address.ts';
+import { named } from '../named.ts';
 import type { Interest } from '../observe.ts';
 import { BaseChecker } from './base-checker.ts';
 import { hasOwnTime } from './known/own-time.ts';
@@ -30,7 +40,11 @@ interface Resting {
   /** In a row. */
   failures: number;
   until: Microseconds;
+  /** A segment that did not come, as long as nothing may have said that it lies elsewhere. */
+  lacking: Location | null;
 }
+
+const NO_FETCHES: readonly Fetch[] = [];
 
 /** A fault of the order of events moves them by so much. */
 const INEXACT: Microseconds = 200_000;
@@ -49,6 +63,8 @@ export class FetchingIsPaced extends BaseChecker {
   /** By replica, for attempts that go on. */
   private readonly arrived: Arrived[][] = [];
   private resting: Resting[] = [];
+  /** By node: the requests that were on their way when it last heard where segments are. */
+  private readonly overtaken: (readonly Fetch[])[] = [];
   /** By node: when it last heard where segments are, or had an answer from a source. */
   private readonly newsAt: Microseconds[] = [];
 
@@ -62,6 +78,30 @@ export class FetchingIsPaced extends BaseChecker {
 
   delivered(now: Microseconds, node: NodeId): void {
     this.newsAt[node] = now;
+    const open = this.open[replicaIndex(node)] ?? NO_FETCHES;
+    this.overtaken[node] = open.length === 0 ? NO_FETCHES : open.slice();
+    for (const one of this.resting) if (one.node === node) one.lacking = null;
+  }
+
+  /** At its beat it looks which sources have rested enough. */
+  timerFired(now: Microseconds, node: NodeId, _timer: TimerId, effects: readonly Effect[]): void {
+    for (const one of this.resting) {
+      const { attempt, from, until, lacking } = one;
+      if (one.node !== node || lacking === null || now < until + INEXACT) continue;
+      if (!goesOn(attempt, effects) || !this.isIdle(node, attempt, effects)) continue;
+      const hasCome =
+        lacking.version <= (this.arrivedFor(node, attempt).versions[lacking.map] ?? 0);
+      if (hasCome || hasOwnTime(this.context, node)) continue;
+      const words = `${nodeName(node)} lacks map ${lacking.map} for ${attemptName(attempt)}`;
+      this.breach.report(now, `${words}, and does not ask ${nodeName(from)} again`);
+    }
+  }
+
+  /** No request of the attempt is on its way, or among these effects. */
+  private isIdle(node: NodeId, attempt: AttemptId, effects: readonly Effect[]): boolean {
+    return ![...(this.open[replicaIndex(node)] ?? NO_FETCHES), ...effects].some(
+      (effect) => effect.kind === 'fetch' && sameAttempt(effect.attempt, attempt),
+    );
   }
 
   completed(now: Microseconds, node: NodeId, request: Effect, result: EffectResult): void {
@@ -70,7 +110,7 @@ export class FetchingIsPaced extends BaseChecker {
     this.newsAt[node] = now;
     if (result.kind === 'fetched') this.noteArrived(node, request, result.statuses);
     const isWhole = result.kind === 'fetched' && result.statuses.every((status) => status === 'ok');
-    if (!isWhole) this.rest(now, node, request);
+    if (!isWhole) this.rest(now, node, request, result);
     else if (this.resting.length > 0) {
       const failed = this.restingFor(node, request);
       this.resting = this.resting.filter((one) => one !== failed);
@@ -139,16 +179,20 @@ export class FetchingIsPaced extends BaseChecker {
   }
 
   /** Twice as long each time, up to a limit. */
-  private rest(now: Microseconds, node: NodeId, fetch: Fetch): void {
+  private rest(now: Microseconds, node: NodeId, fetch: Fetch, result: EffectResult): void {
     const { fetchRetry, fetchRetryMax } = this.context.timing;
     let resting = this.restingFor(node, fetch);
     if (resting === undefined) {
       const { attempt, from } = fetch;
-      resting = { node, attempt, from, failures: 0, until: 0 };
+      resting = { node, attempt, from, failures: 0, until: 0, lacking: null };
       this.resting.push(resting);
     }
     resting.until = now + Math.min(fetchRetry * 2 ** resting.failures, fetchRetryMax);
     resting.failures++;
+    const failed = fetch.wants.find(
+      (_, i) => result.kind !== 'fetched' || result.statuses[i] !== 'ok',
+    );
+    resting.lacking = this.overtaken[node]?.includes(fetch) === true ? null : (failed ?? null);
   }
 
   private restingFor(node: NodeId, { attempt, from }: Fetch): Resting | undefined {
@@ -167,4 +211,14 @@ export class FetchingIsPaced extends BaseChecker {
     const words = `${nodeName(node)} asks ${nodeName(from)} for ${attemptName(attempt)}`;
     this.breach.report(now, `${words} ${how}`);
   }
+}
+
+/** A heartbeat among these effects says that the attempt runs. */
+function goesOn(attempt: AttemptId, effects: readonly Effect[]): boolean {
+  return effects.some(
+    (effect) =>
+      effect.kind === 'send' &&
+      effect.message.kind === 'heartbeat' &&
+      named(attempt, effect.message.running),
+  );
 }

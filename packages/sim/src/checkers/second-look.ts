@@ -2,7 +2,7 @@
  * A primary that stood still looks for a successor's marker before it goes on with what it was about
  * to do at the output store: its successor may have ended the job long ago. That what it does there
  * is harmless is the last line of defence, and not the first. What was asked before the pause is no such
- * look. And whoever sees a higher marker than its own, however it came to look, does nothing more. Who has
+ * look. And whoever sees a higher marker than its own, however it came to look, does nothing more. It looks at its next tick, if nothing made it look before. Who has
  * just looked and has not stood still since leaves the journal in peace for a while.
  */
 import type { Effect, Message, Microseconds, NodeId } from '@lisping/core';
@@ -20,6 +20,10 @@ interface Look {
   isDue: boolean;
   /** It has asked for the markers since. */
   isAsked: boolean;
+  /** It stood still with its journal open. */
+  wasOpen: boolean;
+  /** It waits for its journal, and asks one thing at a time. */
+  isWaiting: boolean;
   /** The epoch that it opens or has opened: the one that it writes for. */
   epoch: number;
   /** When it was last told which markers there are; null when it has stood still since. */
@@ -38,6 +42,8 @@ export class SecondLook extends BaseChecker {
       pausedAt: 0,
       isDue: false,
       isAsked: false,
+      wasOpen: false,
+      isWaiting: false,
       epoch: 0,
       toldAt: null,
     });
@@ -54,9 +60,10 @@ export class SecondLook extends BaseChecker {
   processResumed(now: Microseconds, node: NodeId): void {
     const look = this.looks.get(node);
     if (look === undefined || hasOwnTime(this.context, node)) return;
-    if (now - look.pausedAt > 3 * this.context.timing.tick) {
+    if (now - look.pausedAt > 2.5 * this.context.timing.tick) {
       look.isDue = true;
       look.isAsked = false;
+      look.wasOpen = look.isOpen;
     } else if (!look.isDue) look.pausedAt = 0;
   }
 
@@ -73,6 +80,15 @@ export class SecondLook extends BaseChecker {
   timerFired(now: Microseconds, node: NodeId, _timer: number, effects: readonly Effect[]): void {
     this.seeRestraint(now, node, effects);
     this.onEffects(now, node, effects);
+    this.seeHaste(now, node);
+  }
+
+  /** Until it has looked, whatever it has to do at the store waits. */
+  private seeHaste(now: Microseconds, node: NodeId): void {
+    const look = this.looks.get(node);
+    if (look === undefined || !look.isDue || !look.wasOpen || look.isWaiting) return;
+    const words = `${nodeName(node)} stood still ${seconds(now - look.pausedAt)} s ago`;
+    this.breach.report(now, `${words}, and lets a tick go by without looking for a successor`);
   }
 
   /** What it looks for at a tick is nothing that it needs before it goes on. */
@@ -97,6 +113,7 @@ export class SecondLook extends BaseChecker {
       this.onMarkers(now, node, look, result.epochs, effects);
       if (look.isOpen) look.toldAt = now;
     }
+    if (look !== undefined && isOfJournal(request)) look.isWaiting = false;
     if (request.kind === 'journal-list' && look?.isAsked === true) {
       look.isDue = false;
       look.pausedAt = 0;
@@ -124,7 +141,9 @@ export class SecondLook extends BaseChecker {
 
   private onEffects(now: Microseconds, node: NodeId, effects: readonly Effect[]): void {
     const look = this.looks.get(node);
-    if (look === undefined || (look.isOpen && !look.isDue)) return;
+    if (look === undefined) return;
+    if (effects.some(isOfJournal)) look.isWaiting = true;
+    if (look.isOpen && !look.isDue) return;
     for (const effect of effects) {
       const { kind } = effect;
       if (kind === 'journal-write') look.epoch = effect.epoch;
@@ -148,4 +167,9 @@ function isActed(effect: Effect): boolean {
   if (effect.kind !== 'send') return false;
   const { kind } = effect.message;
   return kind === 'report-answer' || kind === 'news';
+}
+
+/** What is asked of a journal that is open. */
+function isOfJournal({ kind }: Effect): boolean {
+  return kind === 'journal-write' || kind === 'journal-list';
 }
