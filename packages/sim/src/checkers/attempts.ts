@@ -151,9 +151,17 @@ export class AttemptsAreBounded extends BaseChecker implements JournalReader {
     // A reduce that waits for maps is not slow.
     const working = attempt.kind === 'map' || this.allMapsMade() ? workspaces : executing;
     if (working.some((one) => sameAttempt(one, other.attempt))) return true;
+    if (attempt.kind === 'reduce' && this.mayReadTheLog(other.attempt, attempt.epoch)) return true;
     // What has just ended may not be known yet.
     const { executedAt } = this.book.page(other.attempt);
     return now - executedAt < this.context.timing.heartbeat;
+  }
+
+  /** A reduce fetches nothing before it has read the last page of the log, so nothing is seen of its work until then. */
+  private mayReadTheLog(reduce: AttemptId, epoch: Epoch): boolean {
+    const { maps, timing } = this.context;
+    if (maps <= timing.page || !this.allMapsMade()) return false;
+    return this.book.page(reduce).execution === null && !this.book.isOver(reduce, epoch);
   }
 
   /** What worked there had a twin before. */
