@@ -5,8 +5,8 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/attempts.ts',
-      anchor: 'if (!live.failing) enqueue(state, live.task);',
-      replacement: 'enqueue(state, live.task);',
+      anchor: 'if (task.failuresDeciding > 0) return;',
+      replacement: '',
     },
   ],
 };

@@ -5,11 +5,9 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/reports.ts',
-      anchor: `      live.failing = true;
-      return decide(state, { kind: 'attempt-failed', attempt, error: outcome.error });`,
-      replacement: `      live.failing = true;
-      answerJournaled(state, replica, attempt);
-      return decide(state, { kind: 'attempt-failed', attempt, error: outcome.error });`,
+      anchor: `      return decideFailure(state, live, { kind: 'attempt-failed', attempt, error: outcome.error });`,
+      replacement: `      answerJournaled(state, replica, attempt);
+      return decideFailure(state, live, { kind: 'attempt-failed', attempt, error: outcome.error });`,
     },
   ],
 };

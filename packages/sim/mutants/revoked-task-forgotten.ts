@@ -5,7 +5,7 @@ export const mutant: Mutant = {
   edits: [
     {
       file: 'core/src/protocol/primary/attempts.ts',
-      anchor: '  if (!live.failing) enqueue(state, live.task);\n',
+      anchor: '  enqueue(state, live.task);\n',
       replacement: '',
     },
   ],

@@ -16,6 +16,8 @@ export function isDone(task: Task): boolean {
 /** Puts a task at the end of its queue, unless it is done, decided, queued or running. */
 export function enqueue(state: PrimaryState, task: Task): void {
   if (task.queued || task.live.length > 0 || task.deciding !== null || isDone(task)) return;
+  // While a failure is being written down, nobody knows yet whether there will be another attempt.
+  if (task.failuresDeciding > 0) return;
   const { job } = task;
   if (job.status !== 'running') return;
   if (job.mapsQueued + job.reducesQueued === 0) state.waiting.add(job);
@@ -87,8 +89,7 @@ export function endAttempt(state: PrimaryState, live: LiveAttempt): void {
 export function revoke(state: PrimaryState, live: LiveAttempt): void {
   forgetAttempt(state, live);
   rememberElder(state, live);
-  // While its failure is being written down, nobody knows yet whether there will be another attempt.
-  if (!live.failing) enqueue(state, live.task);
+  enqueue(state, live.task);
 }
 
 /** Numbers of this epoch are never used twice; elders might be named again by a snapshot. */

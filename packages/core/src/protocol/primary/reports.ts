@@ -210,12 +210,10 @@ function onNoResult(
   if (task.deciding !== null || isDone(task)) return forgetAndVoid(state, live);
   switch (outcome.kind) {
     case 'failed':
-      live.failing = true;
-      return decide(state, { kind: 'attempt-failed', attempt, error: outcome.error });
+      return decideFailure(state, live, { kind: 'attempt-failed', attempt, error: outcome.error });
     case 'process-lost':
       if (outcome.record === null) return forgetAndVoid(state, live);
-      live.failing = true;
-      return decide(state, {
+      return decideFailure(state, live, {
         kind: 'process-lost',
         attempt,
         replica: replica.id,
@@ -233,6 +231,16 @@ function onNoResult(
     default:
       return unreachable(outcome);
   }
+}
+
+function decideFailure(
+  state: PrimaryState,
+  live: LiveAttempt,
+  entry: AttemptFailed | ProcessLost,
+): void {
+  live.failing = true;
+  live.task.failuresDeciding++;
+  decide(state, entry);
 }
 
 function storeFull(): TaskError {
@@ -266,6 +274,7 @@ function failIfFatal(state: PrimaryState, task: Task): void {
 function settle(state: PrimaryState, attempt: AttemptId): Task | undefined {
   const task = taskNamed(state, attempt);
   if (task === undefined) return undefined;
+  task.failuresDeciding--;
   const { job } = task;
   const live = task.live.find((other) => sameAttempt(other.attempt, attempt));
   if (live !== undefined) {

@@ -81,6 +81,8 @@ export interface Task {
   nextNumber: number;
   /** This attempt is on its way into the journal as the winner. */
   deciding: AttemptId | null;
+  /** Failures that are on their way to the journal. Their attempts may have been revoked since. */
+  failuresDeciding: number;
   /** Journaled: the map's output as the journal knows it; null for tasks that commit a part. */
   canonical: Canonical | null;
   /** Where the canonical bytes are now. Empty while the map must be run again. */
@@ -386,6 +388,7 @@ function createTask(job: Job, kind: 'map' | 'reduce', index: number): Task {
     live: NONE,
     nextNumber: 0,
     deciding: null,
+    failuresDeciding: 0,
     canonical: null,
     places: NONE,
     winner: null,
