@@ -239,7 +239,7 @@ export type StoreStatus =
   'ok' | 'exists' | 'taken' | 'no-source' | 'no-parent' | 'full' | 'unknown';
 
 /** The result of an asynchronous effect. Each effect lists the kinds that it can produce. */
-export type Result =
+export type EffectResult =
   | {
       readonly kind: 'mapped';
       readonly checksums: readonly ContentChecksum[];
@@ -278,7 +278,7 @@ export interface Machine {
   /** Reports that a timer has fired. */
   timer(now: Microseconds, timer: TimerId): void;
   /** Delivers the result of an asynchronous effect. */
-  completed(now: Microseconds, effect: EffectId, result: Result): void;
+  completed(now: Microseconds, effect: EffectId, result: EffectResult): void;
   /** The effects emitted so far. The host performs them and empties the buffer after each call. */
   readonly effects: EffectBuffer;
 }

@@ -66,9 +66,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
       reduces: reduces[index] ?? 1,
       parameters: run.parameters,
       valueOrder: run.valueOrder,
-      memoryBytes: Math.floor(
-        run.memoryBytes / Math.min(pool.size, Math.max(1, splits.length, reduces[index] ?? 1)),
-      ),
+      memoryBytes: run.memoryBytes,
       segments: join(plan.workspace, 'segments'),
       plan: isLast ? plan : intermediate(plan, index),
       capturesResults: job.final !== null || (isLast && run.capturesResults),

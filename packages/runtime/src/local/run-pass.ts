@@ -19,6 +19,7 @@ export interface RunProgress {
 export interface PassOptions {
   readonly pool: Pool;
   readonly job: JobOutline;
+  /** Its `memoryBytes` is divided among the tasks that run at the same time. */
   readonly pass: Pass;
   /** One per map task. */
   readonly splits: readonly MapRequest['input'][];
@@ -48,7 +49,7 @@ export async function runPass(options: PassOptions): Promise<PassResult> {
   });
   rmSync(pass.segments, { recursive: true });
   const results = [...mapped, ...reduced];
-  const parts = results.flatMap((result) => (result.kind === 'part' ? [result.part] : []));
+  const parts = results.flatMap((result) => (result.kind === 'part' ? [result.file] : []));
   if (job.final !== null) {
     await pool.worker(0).run(pass, { kind: 'final', tasks: parts.length }, () => undefined);
   }
@@ -73,9 +74,10 @@ async function runPhase(
     onProgress({ job: job.name, phase, tasks, bytes: { done, total: bytes } });
   };
   report();
+  const memoryBytes = Math.floor(pass.memoryBytes / Math.min(pool.size, requests.length));
   return await pool.runAll(requests.length, async (worker, task) => {
     let read = 0;
-    const result = await worker.run(pass, requests[task]!, (event) => {
+    const result = await worker.run({ ...pass, memoryBytes }, requests[task]!, (event) => {
       if (event.kind === 'notice') return onNotice(event.message);
       bytesDone += event.bytes - read;
       read = event.bytes;

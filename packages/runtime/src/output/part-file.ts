@@ -1,6 +1,7 @@
 // Writes one part of the output. It buffers and hashes the data, and syncs the file when done.
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import type { PartIdentity } from '@lisping/core';
 import { createFileWriter } from './file-writer.ts';
 import type { OutputPlan } from './output-plan.ts';
 
@@ -10,6 +11,11 @@ export interface Part {
   readonly bytes: number;
   readonly records: number;
   readonly sha256: string;
+}
+
+/** Identifies a part for the protocol. The checksum is the first 52 bits of its SHA-256. */
+export function identityOf({ bytes, sha256 }: Pick<Part, 'bytes' | 'sha256'>): PartIdentity {
+  return { length: bytes, checksum: Number.parseInt(sha256.slice(0, 13), 16) };
 }
 
 export interface PartFile {

@@ -14,7 +14,7 @@ import {
 import { createDecoder, encodeNative } from '@lisping/formats';
 import type { InputPort } from '../input/input-port.ts';
 import { readSplit } from '../input/read-split.ts';
-import { createPart } from '../output/part-file.ts';
+import { createPart, identityOf } from '../output/part-file.ts';
 import type { CurrentRecord } from '../worker/current-record.ts';
 import type { MapRequest, Pass, TaskResult } from './messages.ts';
 import { captureResults } from './result-capture.ts';
@@ -56,7 +56,8 @@ export function runMapAttempt(attempt: Attempt, options: MapOptions): TaskResult
   try {
     const { segments, counters } = map(configOf(attempt), data.write);
     data.finish();
-    return { kind: 'mapped', bytes: store.writeIndex(task, segments), counters };
+    const checksums = segments.map(({ checksum }) => checksum);
+    return { kind: 'mapped', checksums, counters, bytes: store.writeIndex(task, segments) };
   } finally {
     data.close();
   }
@@ -88,7 +89,8 @@ function writePart(
     const config = { ...configOf(attempt), ...(capture !== null && { onResult: capture.add }) };
     const { records, counters } = run(config, (chunk) => part.write(chunk));
     capture?.finish();
-    return { kind: 'part', part: part.finish(records), counters };
+    const file = part.finish(records);
+    return { kind: 'part', part: identityOf(file), counters, file };
   } finally {
     part.abandon();
     capture?.close();

@@ -1,5 +1,5 @@
 // The requests that a task worker takes and the responses that it gives. All are plain data.
-import type { Counters, Split } from '@lisping/core';
+import type { Counters, EffectResult, Split } from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
 import type { OutputPlan } from '../output/output-plan.ts';
 import type { Part } from '../output/part-file.ts';
@@ -47,10 +47,11 @@ export type TaskRequest =
   /** Calls the job's `final` with the results of `tasks` tasks. */
   | { readonly kind: 'final'; readonly tasks: number };
 
+/** The protocol's result of an attempt, with details for the run's progress and summary. */
 export type TaskResult =
   /** The map's segments, `bytes` in total, are in the segment store. */
-  | { readonly kind: 'mapped'; readonly bytes: number; readonly counters: Counters }
-  | { readonly kind: 'part'; readonly part: Part; readonly counters: Counters }
+  | (Extract<EffectResult, { kind: 'mapped' }> & { readonly bytes: number })
+  | (Extract<EffectResult, { kind: 'part' }> & { readonly file: Part })
   | { readonly kind: 'finalized'; readonly counters: Counters };
 
 /** What a task reports while it runs. */

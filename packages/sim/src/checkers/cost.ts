@@ -5,6 +5,7 @@
  */
 import { attemptName } from '@lisping/core';
 import type {
+  EffectResult,
   AttemptId,
   Effect,
   Epoch,
@@ -14,7 +15,6 @@ import type {
   Microseconds,
   NodeId,
 } from '@lisping/core';
-import type { EffectResult } from '../cluster/keys.ts';
 import type { WorldView } from '../cluster/observer.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fate } from '../kernel/observer.ts';

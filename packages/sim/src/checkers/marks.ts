@@ -5,6 +5,7 @@
  */
 import { includesAttempt, sameAttempt } from '@lisping/core';
 import type {
+  EffectResult,
   AttemptId,
   Effect,
   Epoch,
@@ -16,7 +17,6 @@ import type {
   StoreOperation,
 } from '@lisping/core';
 import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
-import type { EffectResult } from '../cluster/keys.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { WorldView } from '../cluster/observer.ts';

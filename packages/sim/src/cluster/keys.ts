@@ -9,16 +9,13 @@ import type {
   HeartbeatResponse,
   JobId,
   MapOutputLocation,
-  Machine,
+  EffectResult,
   LocationPage,
   Message,
   MessageKind,
   NodeId,
 } from '@lisping/core';
 import { mixKey } from '../kernel/random.ts';
-
-/** The result of an asynchronous effect. */
-export type EffectResult = Parameters<Machine['completed']>[2];
 
 let lastJob: JobId | null = null;
 let lastJobHash = 0;

@@ -1,5 +1,12 @@
 /** Instantiates the kernel's generic types for the MapReduce protocol. */
-import type { Effect, EffectId, Message, MessageKind, StoreStatus } from '@lisping/core';
+import type {
+  EffectResult,
+  Effect,
+  EffectId,
+  Message,
+  MessageKind,
+  StoreStatus,
+} from '@lisping/core';
 import type { QueuedEvent } from '../kernel/event-queue.ts';
 import type { Protocol } from '../kernel/machine.ts';
 import type { WorldObserver } from '../kernel/observer.ts';
@@ -7,7 +14,6 @@ import { Operation } from '../kernel/operation.ts';
 import type { Process } from '../kernel/process.ts';
 import type { World } from '../kernel/world.ts';
 import type { Fault, TaskFault } from './faults/fault.ts';
-import type { EffectResult } from './keys.ts';
 import type { PartContent } from './task-result.ts';
 import type { ClusterHooks } from './observer.ts';
 import type { AttemptDir } from './replica/attempt-dir.ts';

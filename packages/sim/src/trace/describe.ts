@@ -1,8 +1,14 @@
 /** Short descriptions of messages, effects, results and journal entries, for trace events. */
 import { attemptName, nodeId, unreachable } from '@lisping/core';
-import type { AttemptId, Effect, JournalEntry, Message, StoreOperation } from '@lisping/core';
+import type {
+  EffectResult,
+  AttemptId,
+  Effect,
+  JournalEntry,
+  Message,
+  StoreOperation,
+} from '@lisping/core';
 import { nodeName } from '../cluster/nodes.ts';
-import type { EffectResult } from '../cluster/keys.ts';
 
 export type AttemptNamer = (attempt: AttemptId) => string;
 

@@ -3,7 +3,7 @@
  * result once. It ignores messages from older epochs, so a reported status never regresses.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
-import type { Effect, Machine, Result } from '../effects.ts';
+import type { Effect, Machine, EffectResult } from '../effects.ts';
 import { epoch as asEpoch, incarnation } from '../ids.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { Message, JobStatus } from '../messages.ts';
@@ -109,7 +109,7 @@ export class Client implements Machine {
     this.setPollTimer();
   }
 
-  completed(_now: Microseconds, _effect: EffectId, _result: Result): void {
+  completed(_now: Microseconds, _effect: EffectId, _result: EffectResult): void {
     assert(false, 'client has no outstanding effects');
   }
 

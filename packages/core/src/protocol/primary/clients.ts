@@ -1,7 +1,7 @@
 /**
  * Handles job submission and cancellation. A request is acknowledged only after it is journaled.
  */
-import type { Result } from '../effects.ts';
+import type { EffectResult } from '../effects.ts';
 import type { JobId, NodeId } from '../ids.ts';
 import type { Submit } from '../messages.ts';
 import { isKnown } from './apply.ts';
@@ -23,7 +23,7 @@ export function onPlanned(
   state: PrimaryState,
   job: JobId,
   client: NodeId,
-  result: Extract<Result, { kind: 'planned' | 'plan-failed' }>,
+  result: Extract<EffectResult, { kind: 'planned' | 'plan-failed' }>,
 ): void {
   // Ignore the result if the job is no longer waiting for its plan.
   if (!state.pendingJobs.has(job) || state.ended.has(job)) return;

@@ -15,7 +15,7 @@
 import { assert, unreachable } from '../../errors/assert.ts';
 import { effectId, epoch as asEpoch } from '../ids.ts';
 import type { EffectId, Epoch, Microseconds } from '../ids.ts';
-import type { Result } from '../effects.ts';
+import type { EffectResult } from '../effects.ts';
 import type { AdoptedPrefix, JournalEntry } from '../journal-entries.ts';
 import type { JournalPhase, PendingEffect, PrimaryState } from './state.ts';
 
@@ -59,7 +59,7 @@ export function stepDown(state: PrimaryState, reason: 'journal-failed' | 'supers
 }
 
 /** Advances the journal's state machine with the result of its outstanding effect. */
-export function onJournalResult(state: PrimaryState, result: Result): JournalEvent {
+export function onJournalResult(state: PrimaryState, result: EffectResult): JournalEvent {
   const { journal } = state;
   switch (journal.kind) {
     case 'listing':
@@ -159,7 +159,7 @@ function readNext(state: PrimaryState, reading: Reading): JournalEvent {
   return NOTHING;
 }
 
-function onRead(state: PrimaryState, reading: Reading, result: Result): JournalEvent {
+function onRead(state: PrimaryState, reading: Reading, result: EffectResult): JournalEvent {
   assert(result.kind === 'journal-read', 'expected a journal-read result');
   const { entries: tail, prefix } = result;
   const [first] = tail;
@@ -185,7 +185,11 @@ function readNextPrefix(state: PrimaryState, reading: ReadingPrefixes): JournalE
   return NOTHING;
 }
 
-function onPrefixRead(state: PrimaryState, reading: ReadingPrefixes, result: Result): JournalEvent {
+function onPrefixRead(
+  state: PrimaryState,
+  reading: ReadingPrefixes,
+  result: EffectResult,
+): JournalEvent {
   assert(result.kind === 'journal-read', 'expected a journal-read result');
   const prefix = reading.unread.shift();
   assert(prefix !== undefined, 'no prefix is being read');

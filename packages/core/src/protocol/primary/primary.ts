@@ -6,7 +6,7 @@
  * attempts and map output locations, is soft state that a successor rebuilds from the replicas.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
-import type { Effect, Machine, Result } from '../effects.ts';
+import type { Effect, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
 import type { LocationRequest, Message } from '../messages.ts';
@@ -131,7 +131,7 @@ export class Primary implements Machine {
     this.flush(now);
   }
 
-  completed(now: Microseconds, effect: EffectId, result: Result): void {
+  completed(now: Microseconds, effect: EffectId, result: EffectResult): void {
     const { state } = this;
     const pending = state.pending.get(effect);
     if (pending === undefined) return;
@@ -238,7 +238,7 @@ export class Primary implements Machine {
 
   // ------------------------------------------------------------------ the journal
 
-  private onJournal(now: Microseconds, result: Result): void {
+  private onJournal(now: Microseconds, result: EffectResult): void {
     const { state } = this;
     const event = onJournalResult(state, result);
     if (event.kind !== 'nothing') state.lastEpochCheckAt = now;

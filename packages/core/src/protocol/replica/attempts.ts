@@ -3,7 +3,7 @@
  * shuffles, reduces and uploads its part. A map of a map-only job also uploads a part.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
-import type { Fetch, Result, StoreStatus } from '../effects.ts';
+import type { Fetch, EffectResult, StoreStatus } from '../effects.ts';
 import { sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
 import { withItem } from '../lists.ts';
@@ -92,7 +92,7 @@ export function onRunCompleted(
   state: ReplicaState,
   now: Microseconds,
   run: Run,
-  result: Result,
+  result: EffectResult,
 ): void {
   switch (result.kind) {
     case 'mapped': {
@@ -200,7 +200,7 @@ export function onFetched(
   state: ReplicaState,
   now: Microseconds,
   { run, shuffle, batch }: Extract<Pending, { kind: 'fetch' }>,
-  result: Result,
+  result: EffectResult,
 ): void {
   const { attempt } = run;
   if (result.kind === 'fetched') {
@@ -252,7 +252,7 @@ function sendFetchFailure(
 function beginUpload(
   state: ReplicaState,
   run: Run,
-  part: Extract<Result, { kind: 'part' }>['part'],
+  part: Extract<EffectResult, { kind: 'part' }>['part'],
   counters: TaskCounters,
   consumed: number,
 ): void {

@@ -4,7 +4,7 @@
  * timers and effect results to the other modules in this folder.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
-import type { EffectBuffer, Machine, Result } from '../effects.ts';
+import type { EffectBuffer, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
 import type { Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
@@ -101,7 +101,7 @@ export class Replica implements Machine {
     checkLease(state, now);
   }
 
-  completed(now: Microseconds, effect: EffectId, result: Result): void {
+  completed(now: Microseconds, effect: EffectId, result: EffectResult): void {
     const { state } = this;
     const pending = takePending(state, effect);
     // Ignore the late result of an abandoned attempt.

@@ -6,7 +6,7 @@ import type {
   Effect,
   EffectId,
   MapOutputLocation,
-  Result,
+  EffectResult,
 } from '../../../src/protocol/index.ts';
 import { letterOf, segmentText } from './contents.ts';
 import type { Process, Workspace } from './process.ts';
@@ -144,7 +144,7 @@ function completeWithFailure(
   { fails, crashesAt }: Behavior,
 ): void {
   workspaceOf(process, attempt).ended = true;
-  const result: Result =
+  const result: EffectResult =
     fails === null
       ? { kind: 'process-lost', record: crashesAt }
       : { kind: 'failed', error: { code: fails, message: 'Injected by the transcript' } };

@@ -9,7 +9,7 @@ import type {
   EffectId,
   Microseconds,
   NodeId,
-  Result,
+  EffectResult,
   Timing,
 } from '../../../src/protocol/index.ts';
 import { createPrimary } from '../../../src/protocol/primary/primary.ts';
@@ -165,7 +165,7 @@ export class World {
     for (const effect of effects.splice(0)) this.perform(this, process, effect);
   }
 
-  complete(process: Process, after: Microseconds, effect: EffectId, result: Result): void {
+  complete(process: Process, after: Microseconds, effect: EffectId, result: EffectResult): void {
     this.schedule(process, after, () =>
       this.call(process, () => process.machine.completed(this.now, effect, result)),
     );

@@ -8,6 +8,7 @@
  */
 import { attemptName, includesAttempt } from '@lisping/core';
 import type {
+  EffectResult,
   Adoption,
   AttemptId,
   Effect,
@@ -20,7 +21,6 @@ import type {
   TaskReportAck,
 } from '@lisping/core';
 import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
-import type { EffectResult } from '../../cluster/keys.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';

@@ -8,6 +8,7 @@
  */
 import { attemptName, sameAttempt } from '@lisping/core';
 import type {
+  EffectResult,
   AttemptId,
   Effect,
   Epoch,
@@ -20,7 +21,6 @@ import type {
   RegisterResponse,
 } from '@lisping/core';
 import { CLIENT, isPrimary, nodeName } from '../../cluster/nodes.ts';
-import type { EffectResult } from '../../cluster/keys.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import { heartbeatResponseIn, wasAccepted } from '../shared/responses.ts';

@@ -5,6 +5,7 @@
  */
 import { attemptName, sameAttempt } from '@lisping/core';
 import type {
+  EffectResult,
   Adoption,
   Assign,
   AttemptFailed,
@@ -23,7 +24,6 @@ import type {
   StoreOperation,
 } from '@lisping/core';
 import { isPrimary, nodeName } from '../../cluster/nodes.ts';
-import type { EffectResult } from '../../cluster/keys.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';

@@ -6,10 +6,17 @@
  * while its issuer is paused, and after a crash it still completes or is torn at a random entry.
  */
 import { assert, createPrimary } from '@lisping/core';
-import type { Effect, JournalWrite, Machine, Microseconds, NodeId, Plan } from '@lisping/core';
+import type {
+  EffectResult,
+  Effect,
+  JournalWrite,
+  Machine,
+  Microseconds,
+  NodeId,
+  Plan,
+} from '@lisping/core';
 import { mixKey, textKey } from '../../kernel/random.ts';
 import type { ClusterProcess, MapReduce, Payload, Request } from '../protocol.ts';
-import type { EffectResult } from '../keys.ts';
 import type { DiskAfterCrash, Host } from '../../kernel/process.ts';
 import { stepDuration } from '../context.ts';
 import type { HostContext } from '../context.ts';

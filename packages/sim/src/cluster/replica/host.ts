@@ -4,6 +4,7 @@
  */
 import { assert, createReplica, incarnation, sameAttempt } from '@lisping/core';
 import type {
+  EffectResult,
   AttemptId,
   Effect,
   Fetch,
@@ -20,7 +21,6 @@ import { attemptKey } from '../keys.ts';
 import { ReplicaDisk, StoredMapOutput } from './disk.ts';
 import { mixKey } from '../../kernel/random.ts';
 import type { ClusterProcess, MapReduce, Payload, Request } from '../protocol.ts';
-import type { EffectResult } from '../keys.ts';
 import { taskDuration } from '../context.ts';
 import type { HostContext } from '../context.ts';
 import type { TaskFault } from '../faults/fault.ts';
