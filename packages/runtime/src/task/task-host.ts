@@ -18,6 +18,7 @@ import { withRetries } from './retry.ts';
 
 /** The exit code of disk, network and HDFS failures, for which a source location is misleading. */
 const EXIT_ENVIRONMENT = 4;
+const READ_EVENT_INTERVAL_MS = 50;
 
 export class TaskHost {
   readonly #factory: JobFactory;
@@ -80,6 +81,7 @@ export class TaskHost {
   ): Promise<TaskResult> {
     let readsAttemptNumber = false;
     const runAttempt = (job: AnyJob, number: number): TaskResult => {
+      let reportedAt = Number.NEGATIVE_INFINITY;
       const attempt: Attempt = {
         job,
         pass,
@@ -87,7 +89,11 @@ export class TaskHost {
         number,
         onAttempt: () => void (readsAttemptNumber = true),
         onLate: (error) => void (this.#lateError ??= error),
-        onRead: (bytes) => onEvent({ kind: 'read', bytes }),
+        onRead(bytes) {
+          if (performance.now() - reportedAt < READ_EVENT_INTERVAL_MS) return;
+          reportedAt = performance.now();
+          onEvent({ kind: 'read', bytes });
+        },
       };
       if (request.kind === 'reduce') return runReduceAttempt(attempt);
       return runMapAttempt(attempt, {

@@ -10,6 +10,7 @@ import { importJobModule, type JobModule } from '../load/load-job.ts';
 import type { JobOutline, Pass, TaskEvent, TaskRequest, TaskResult } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createRecordWriter, type SharedRecord } from './current-record.ts';
+import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
 import { workerMain } from './worker-main.ts';
 
@@ -55,6 +56,7 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
     else {
       assert(next.pass !== undefined, 'a task names its pass');
       send({ kind: 'response', response: await host.run(next.pass, next.request, send) });
+      releaseBuffers(next.pass.memoryBytes);
     }
     next = await receive(data);
   }

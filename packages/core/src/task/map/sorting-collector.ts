@@ -20,8 +20,8 @@ import type { Spiller } from '../spill/spiller.ts';
 
 /** The share of the budget for buffered pairs. The rest is for the final merge. */
 const BUFFER_SHARE = 3 / 4;
-/** The bytes per pair beyond `heldBytes`: the sort's arrays, and outgrown columns. */
-const SORT_BYTES = 40;
+/** The bytes per pair beyond `heldBytes`: spare and outgrown columns, and the arrays of recent sorts. */
+const SORT_BYTES = 80;
 /** Keeps the arena well below the 2 GiB that its offsets can address. */
 const BUFFER_BYTES_MAX = 2 ** 30;
 /** A buffer of this size grows to its limit in one step. */
