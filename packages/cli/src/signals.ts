@@ -11,6 +11,9 @@ interface SignalState {
   readonly hungUp: () => boolean;
 }
 
+const DUPLICATE_SIGNAL_MS = 200;
+const ignore = (): void => undefined;
+
 /** Installs the process-wide listeners. A second SIGINT or SIGTERM kills the process at once. */
 export function watchSignals(onStop: (reason: StopReason) => void): SignalState {
   // Accessing process.stdin would make an inherited pipe non-blocking, so test the descriptors.
@@ -19,7 +22,12 @@ export function watchSignals(onStop: (reason: StopReason) => void): SignalState 
   let hungUp = false;
 
   process.once('SIGINT', () => onStop('interrupt'));
-  process.once('SIGTERM', () => onStop('interrupt'));
+  // `timeout` signals both the process and its group. Do not count that as a second signal.
+  process.on('SIGTERM', ignore);
+  process.once('SIGTERM', () => {
+    setTimeout(() => process.off('SIGTERM', ignore), DUPLICATE_SIGNAL_MS).unref();
+    onStop('interrupt');
+  });
   process.on('SIGHUP', () => {
     // Node resets the ignored SIGHUP that nohup sets up. Without a terminal, assume nohup.
     if (!hasTerminal) return;
@@ -33,7 +41,7 @@ export function watchSignals(onStop: (reason: StopReason) => void): SignalState 
     if (stdoutError !== null) onStop('interrupt');
   });
   // There is nowhere to report an error on stderr.
-  process.stderr.on('error', () => undefined);
+  process.stderr.on('error', ignore);
 
   return {
     // A stream emits 'error' only after the failed write's callback, so wait one turn.

@@ -117,12 +117,13 @@ function encodeLike(part: Buffer, like: unknown): unknown {
 
 describe('matches Hadoop 3.4.2', () => {
   test.each(cases)('$title', async ({ job: name, files, inputs, parts, error, ...options }) => {
+    const { reduces, splitBytes } = options;
     const directory = mkdtempSync(join(tmpdir(), 'lisping-vectors-'));
     try {
       const [data, output] = [join(directory, 'data'), join(directory, 'out')];
       writeFiles(data, files);
       const input = (inputs ?? ['$/in']).map((given) => given.replaceAll('$/', `${data}/`));
-      const result = run(jobs[name]!, { ...options, input, output });
+      const result = run(jobs[name]!, { reduces, splitBytes, input, output });
       if (error !== undefined) {
         await expect(result).rejects.toMatchObject({ code: error });
         expect(readdirSync(directory)).toEqual(['data']);

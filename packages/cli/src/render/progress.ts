@@ -49,8 +49,11 @@ function progressBar({ style, width, write }: Output): Progress {
       const size = update.details === undefined ? BAR_WIDTH : NARROW_BAR_WIDTH;
       const filled = total === 0 ? size : Math.round((done / total) * size);
       const bar = style('cyan', '█'.repeat(filled)) + style('dim', '░'.repeat(size - filled));
-      // A line that wraps cannot be erased, so truncate the text.
-      const text = formatUpdate(update).slice(0, Math.max(0, width - size - 4));
+      // A line that wraps cannot be erased, so drop the details that do not fit.
+      const room = Math.max(0, width - size - 4);
+      const full = formatUpdate(update);
+      const cut = full.lastIndexOf(', ', room);
+      const text = full.length > room && cut > 0 ? full.slice(0, cut) : full.slice(0, room);
       write(`${CLEAR_LINE}  ${bar} ${text}`);
       isDrawn = true;
     },

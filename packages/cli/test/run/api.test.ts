@@ -82,3 +82,20 @@ test('an exception in onProgress fails the run', async () => {
   await expect(run(wordCount, { input, output, onProgress })).rejects.toThrow('mine');
   expect(existsSync(output)).toBe(false);
 });
+
+test('timers that onProgress starts are not blamed on a job object', async () => {
+  const onProgress = (): void => void setTimeout(() => undefined, 10);
+  const output = sandbox.file('timers');
+  await expect(run(wordCount, { input, output, onProgress })).resolves.toMatchObject({ output });
+});
+
+test.each([
+  [{ worker: 2 }, 'Did you mean "workers"?'],
+  [{ maxMemory: 512 * 2 ** 20 }, 'in MiB, not bytes'],
+  [{ signal: {} }, 'AbortController'],
+])('%o is a usage error', async (options: object, hint) => {
+  await expect(run(wordCount, { input, ...options })).rejects.toMatchObject({
+    code: 'LISPING_E_USAGE',
+    hint: expect.stringContaining(hint),
+  });
+});

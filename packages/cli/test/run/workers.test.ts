@@ -28,6 +28,9 @@ const sandbox = createSandbox({
     `map(line, emit) { if (seen++ > 0) emit(line, text); }, reduce(key, [value], emit) { emit(key + seen, value); },`,
     'let seen = await Promise.resolve(0); const text = `\nimport { a } from "node:fs";\n`.trim();',
   ),
+  'global.ts': jobFile(
+    'map(line, emit) { emit(line, (globalThis.n = (globalThis.n ?? 0) + 1)); },',
+  ),
   'throws.ts': failOnB(`throw new Error('bad');`),
   'exits.ts': failOnB('process.exit(3);'),
   'hoards.ts': failOnB('for (const all = []; ; ) all.push(new Array(1e5).fill(1.5));'),
@@ -88,6 +91,12 @@ test('every task gets a fresh instance of the job module', async () => {
   );
   const text = 'import { a } from "node:fs";';
   expect(result).toMatchObject({ code: 0, stdout: `a0\t${text}\nb0\t${text}\n`, stderr: '' });
+});
+
+test('tasks do not share global variables', async () => {
+  const args = ['global.ts', '--input=in', '--output=-', '--workers=1'];
+  const { stdout } = await sandbox.lisping('run', ...args);
+  expect(stdout).toBe('header\t1\na\t2\nheader\t1\nb\t2\n');
 });
 
 test.each([
@@ -154,7 +163,7 @@ describe('kill -9', () => {
 
   test("the next run removes a killed run's files, but not a live run's", async () => {
     const rerun = () =>
-      sandbox.lisping('run', 'fold.ts', '--input=in', '--output=shared', '--overwrite');
+      sandbox.lisping('run', 'fold.ts', '--input=in', '--output=other', '--overwrite');
     const live = sandbox.start('run', 'endless.ts', '--input=in', '--output=shared');
     try {
       while (workspaces().length === 0) await sleep(20);

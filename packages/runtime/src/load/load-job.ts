@@ -63,10 +63,16 @@ export async function importJobModule(module: JobModule): Promise<JobFactory> {
     await evaluateJobFile(() => importDefault(bundleUrl), options);
     throw error;
   })) as { default: () => Promise<unknown> }; // written by `compileJobModule`
+  const globals = new Set(Reflect.ownKeys(globalThis));
   return {
     locator,
-    instantiate: async () =>
-      jobsOf(await evaluateJobFile(evaluate, { file, locator, running }), file),
+    async instantiate() {
+      // Remove the global variables that the previous instance created.
+      for (const key of Reflect.ownKeys(globalThis)) {
+        if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
+      }
+      return jobsOf(await evaluateJobFile(evaluate, { file, locator, running }), file);
+    },
   };
 }
 

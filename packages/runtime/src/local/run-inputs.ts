@@ -1,5 +1,5 @@
 // Resolves the inputs of a run (local paths, URLs and stdin), and detects local files that change.
-import { appendFileSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, fstatSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { assert, LispingError, splitPathList, type InputFile } from '@lisping/core';
@@ -135,6 +135,12 @@ export class RunInputs implements RemoteFiles {
 }
 
 async function* readStdin(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  // Node presents a directory as an empty stream.
+  if (fstatSync(0).isDirectory()) {
+    throw new LispingError('LISPING_E_INPUT_IS_DIRECTORY', 'stdin is a directory', {
+      hint: 'Pass the directory with `--input DIR`.',
+    });
+  }
   try {
     yield* addAbortSignal(signal, process.stdin);
   } catch (cause) {

@@ -1,5 +1,6 @@
 // The options of `run()`, and their validation.
-import { isJob, isPipeline, LispingError, requireInteger } from '@lisping/core';
+import { totalmem } from 'node:os';
+import { isJob, isPipeline, LispingError, requireInteger, suggestName } from '@lisping/core';
 import type { RunProgress } from './run-pass.ts';
 
 /** The options of `run()`. */
@@ -40,12 +41,43 @@ export interface RunOptions {
   readonly jobOutput?: NodeJS.WritableStream | undefined;
 }
 
+const OPTION_NAMES = Object.keys({
+  input: true,
+  output: true,
+  overwrite: true,
+  reduces: true,
+  splitBytes: true,
+  parameters: true,
+  valueOrder: true,
+  workers: true,
+  maxMemory: true,
+  nameNode: true,
+  signal: true,
+  onProgress: true,
+  onNotice: true,
+  jobOutput: true,
+} satisfies Record<keyof RunOptions, true>);
+
 /** Checks what the command line's flag parser would, since JavaScript callers can pass anything. */
 export function validateOptions(job: unknown, options: RunOptions): void {
   if (typeof job !== 'string' && !isJob(job) && !isPipeline(job)) {
     throw new LispingError('LISPING_E_NOT_A_JOB', 'run() expects a job, a pipeline or a path', {
       hint: 'Pass the result of job() or pipeline(), or the path of a job file, as the first argument.',
     });
+  }
+  for (const name of Object.keys(options)) {
+    if (OPTION_NAMES.includes(name)) continue;
+    throw optionError(`"${name}" does not exist`, suggestName(name, OPTION_NAMES));
+  }
+  for (const name of ['onProgress', 'onNotice'] as const) {
+    if (options[name] === undefined || typeof options[name] === 'function') continue;
+    throw optionError(`"${name}" must be a function`, 'Pass a callback, or omit the option.');
+  }
+  if (options.signal !== undefined && !(options.signal instanceof AbortSignal)) {
+    throw optionError(
+      '"signal" must be an AbortSignal',
+      'Pass the `signal` of an AbortController.',
+    );
   }
   const { output, reduces, splitBytes, valueOrder, workers, maxMemory } = options;
   if (output !== undefined && (typeof output !== 'string' || output === '')) {
@@ -59,9 +91,16 @@ export function validateOptions(job: unknown, options: RunOptions): void {
   if (workers !== undefined) requireInteger('The run() option "workers"', workers, 1);
   if (maxMemory !== undefined && !(Number.isFinite(maxMemory) && maxMemory >= 1)) {
     throw optionError(
-      `"maxMemory" must be at least 1, got ${String(maxMemory)}`,
+      `"maxMemory" must be a number of at least 1, got ${String(maxMemory)}`,
       'Pass a number of MiB.',
     );
+  }
+  const machineMiB = Math.floor(totalmem() / 2 ** 20);
+  if (maxMemory !== undefined && maxMemory > machineMiB) {
+    const message = `The memory limit of ${maxMemory} MiB exceeds this machine's ${machineMiB} MiB`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: 'A number without a unit is in MiB, not bytes. For 2 GiB, pass 2048.',
+    });
   }
   if (valueOrder !== undefined && valueOrder !== 'hadoop') {
     throw optionError(

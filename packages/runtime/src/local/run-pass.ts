@@ -21,11 +21,11 @@ export interface PassOptions {
   readonly job: JobOutline;
   /** Its `memoryBytes` is divided among the tasks that run at the same time. */
   readonly pass: Pass;
-  /** One per map task. */
+  /** One per map task. Null stands for the job's `source`. */
   readonly splits: readonly MapRequest['input'][];
   readonly onProgress: (progress: RunProgress) => void;
   readonly onNotice: (message: string) => void;
-  /** Called when the map tasks have ended, even if one has failed. */
+  /** Checks the input once the maps have ended. A changed input explains a failed map best. */
   readonly afterMaps: () => void;
 }
 

@@ -50,7 +50,7 @@ export function planOutput(path: string, overwrite: boolean | null): OutputPlan 
     missingParents: missingAncestors(target),
   };
   recoverSwap(plan);
-  sweepWorkspaces(parent, prefix);
+  sweepWorkspaces(parent);
   assertReplaceable(plan, overwrite !== null);
   return plan;
 }
@@ -122,13 +122,17 @@ export function recoverSwap(plan: OutputPlan): void {
   });
 }
 
-/** Removes the workspaces of this machine's dead processes. */
-function sweepWorkspaces(parent: string, prefix: string): void {
-  const mine = `${prefix}${hostId()}-`;
+/** Removes the workspaces of this machine's dead processes, whatever their output was. */
+function sweepWorkspaces(parent: string): void {
+  const workspace = new RegExp(`^\\..+\\.lisping-${hostId()}-(\\d+)-[^.]+$`);
   for (const name of namesIn(parent)) {
-    if (!name.startsWith(mine)) continue;
-    const pid = Number(name.slice(mine.length).split('-')[0]);
-    if (!isAlive(pid)) rmSync(join(parent, name), { recursive: true, force: true });
+    const pid = workspace.exec(name)?.[1];
+    if (pid === undefined || isAlive(Number(pid))) continue;
+    try {
+      rmSync(join(parent, name), { recursive: true, force: true });
+    } catch {
+      // It belongs to another user.
+    }
   }
 }
 

@@ -83,8 +83,10 @@ function* resultsIn(path: string): Generator<Result> {
     for (let at = 0; readSync(fd, length, 0, LENGTH_BYTES, at) === LENGTH_BYTES;) {
       const body = Buffer.allocUnsafe(length.readUInt32LE());
       at += LENGTH_BYTES;
-      for (let got = 0; got < body.length;)
-        got += readSync(fd, body, got, body.length - got, at + got);
+      // A regular file gives a short read only at its end.
+      if (readSync(fd, body, 0, body.length, at) < body.length) {
+        throw new LispingError('LISPING_E_SEGMENT_CORRUPT', `${path} is truncated`);
+      }
       at += body.length;
       yield deserialize(body) as Result; // written by `encodeResult`
     }

@@ -26,7 +26,9 @@ export class TaskHost {
   readonly #currentRecord: CurrentRecord | undefined;
   /** The instance that `outline` created. No task has used it, so the next one can. */
   #unused: readonly AnyJob[] | null = null;
+  /** The job called `emit` or a context method after its function had returned. */
   #lateError: LispingError | null = null;
+  /** A task left a timer or callback behind. */
   #pendingError: LispingError | null = null;
   /** Returns the record that the running map task is processing. */
   where: () => RecordRef | undefined = () => undefined;
@@ -111,8 +113,8 @@ export class TaskHost {
           message: `Retrying ${task} after attempt ${number} failed: ${message}`,
         }),
       (number) => this.#withJob(pass, (job) => runAttempt(job, number)),
-      // A failed attempt may have mutated the records of a job object's `source`. So retry such a
-      // task only if the job reads `context.attempt`, and thus expects it.
+      // A failed attempt may have mutated the records of a `source`. So retry a task that reads
+      // one only if the job reads `context.attempt`, and thus expects it.
       () => request.kind === 'reduce' || request.input !== null || readsAttemptNumber,
     );
   }

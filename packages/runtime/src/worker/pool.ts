@@ -85,9 +85,9 @@ export function startThread(
   jobOutput: NodeJS.WritableStream,
 ): TaskWorker {
   const server = serveInput(remote);
-  const { port1: port, port2: requests } = new MessageChannel();
+  const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
-  const data: WorkerData = { requests, inputChannel: server.channel, sharedRecord };
+  const data: WorkerData = { requests: workerPort, inputChannel: server.channel, sharedRecord };
   let listener: (event: WorkerEvent) => void = () => undefined;
   const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
     onProgress: (event) => listener(event),
@@ -95,7 +95,7 @@ export function startThread(
     jobOutput: new Writable({
       write: (chunk: Buffer, _encoding, done) => void jobOutput.write(chunk, () => done()),
     }),
-    transferred: [requests, server.channel.port],
+    transferred: [workerPort, server.channel.port],
   });
   // The next request reports a failure that occurs while the worker is idle.
   thread.result.catch(() => undefined);
@@ -142,7 +142,8 @@ export function inCallingThread(jobs: readonly AnyJob[]): TaskWorker {
     async run(pass, request, onEvent) {
       await setImmediate(); // lets the program handle events, and abort the run, between tasks
       if (isStopped) throw new Error('The worker has been stopped');
-      return await host.run(pass, request, onEvent);
+      // The caller's callbacks must not run inside a task: their timers would be blamed on the job.
+      return await host.run(pass, request, (event) => event.kind === 'notice' && onEvent(event));
     },
     // Uncaught errors are the calling program's business. Only let due callbacks reveal a late emit.
     finish: () => host.finish(() => setImmediate()),

@@ -201,7 +201,7 @@ function inputFile(path: string, entry: Exclude<InputEntry, { kind: 'directory' 
     return { path, ...sizes };
   }
   throw new LispingError('LISPING_E_FILE', `Input is not a regular file: ${path}`, {
-    hint: 'Inputs must be seekable. Save the data from the pipe or device to a file first.',
+    hint: 'Inputs must be seekable. Save the data to a file first, or pipe it into `lisping run --input -`.',
   });
 }
 
