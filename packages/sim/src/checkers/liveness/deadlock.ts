@@ -11,9 +11,9 @@ import { totalDelay } from '../../faults/active.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import { explainStall } from './explain-stall.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import type { CommittedLog } from '../shared/committed-log.ts';
-import { seconds } from '../shared/seconds.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import type { CommittedLog } from '../support/committed-log.ts';
+import { seconds } from '../support/seconds.ts';
 
 export class DeadlockChecker extends BaseChecker {
   readonly name: string = 'slots-never-deadlock';

@@ -2,9 +2,9 @@
 import { PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
 import { MissingTasks } from './missing-tasks.ts';
-import type { CommittedLog } from '../shared/committed-log.ts';
+import type { CommittedLog } from '../support/committed-log.ts';
 
 /** Describes the earliest step of the job that is still incomplete. */
 export function explainStall(

@@ -7,7 +7,7 @@ import type { Microseconds } from '@lisping/core';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';
-import { hasPrimaryClockJumpedAhead } from '../shared/clock-faults.ts';
+import { hasPrimaryClockJumpedAhead } from '../support/clock-faults.ts';
 
 export class LeakChecker extends BaseChecker {
   readonly name: string = 'nothing-leaks';

@@ -4,7 +4,7 @@ import type { AttemptId, Microseconds, NodeId } from '@lisping/core';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorkView, WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';
-import { seconds } from '../shared/seconds.ts';
+import { seconds } from '../support/seconds.ts';
 
 /** How many tasks are listed individually. */
 const MAX_LISTED = 3;

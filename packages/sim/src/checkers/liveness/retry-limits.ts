@@ -17,8 +17,12 @@ import type { Fate } from '../../kernel/observer.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { deathsByRecord, countReplicas, POISON_RECORD_REPLICAS } from '../shared/process-deaths.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import {
+  deathsByRecord,
+  countReplicas,
+  POISON_RECORD_REPLICAS,
+} from '../support/process-deaths.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 export class RetryLimitsChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'attempts-are-bounded';

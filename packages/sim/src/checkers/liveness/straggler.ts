@@ -5,8 +5,8 @@
 import type { JournalEntry, Microseconds, NodeId, JobCompleted } from '@lisping/core';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
-import { seconds } from '../shared/seconds.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
+import { seconds } from '../support/seconds.ts';
 
 const MAX_SLOWDOWN = 10;
 /** In a smaller cluster, the lost capacity alone exceeds the bound. */

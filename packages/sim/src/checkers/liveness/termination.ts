@@ -5,10 +5,10 @@
 import type { Microseconds, NodeId, JobCompleted } from '@lisping/core';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import type { CommittedLog } from '../shared/committed-log.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import type { CommittedLog } from '../support/committed-log.ts';
 import { explainStall } from './explain-stall.ts';
-import { seconds } from '../shared/seconds.ts';
+import { seconds } from '../support/seconds.ts';
 
 export class TerminationChecker extends BaseChecker {
   readonly name: string = 'finished-in-time';

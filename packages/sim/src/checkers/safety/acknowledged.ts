@@ -24,9 +24,9 @@ import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import { evidenceOfMessage } from '../shared/evidence.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import { evidenceOfMessage } from '../support/evidence.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 /** An acknowledgment, with the position of the journal entry behind it. */
 interface Acknowledgment {

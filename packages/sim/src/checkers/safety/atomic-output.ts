@@ -23,8 +23,8 @@ import { nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { hasPrimaryClockJumpedAhead } from '../shared/clock-faults.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import { hasPrimaryClockJumpedAhead } from '../support/clock-faults.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 /** The store operations that finish a job. They run one at a time. */
 const CLEANUP: ReadonlySet<StoreOperation['kind']> = new Set([

@@ -12,8 +12,8 @@ import type {
 } from '@lisping/core';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 export class CanonicalInputChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'every-split-reduced-once';

@@ -16,8 +16,8 @@ import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
-import { seconds } from '../shared/seconds.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
+import { seconds } from '../support/seconds.ts';
 import { totalDelay } from '../../faults/active.ts';
 
 const FIELDS = ['maps', 'mapsDone', 'reduces', 'reducesDone'] as const;

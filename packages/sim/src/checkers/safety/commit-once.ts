@@ -14,7 +14,7 @@ import { nodeName } from '../../cluster/nodes.ts';
 import type { OutputView, StoredPart } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 export class CommitOnceChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'nothing-committed-twice';

@@ -4,8 +4,8 @@ import { CLIENT } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import type { CommittedLog } from '../shared/committed-log.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import type { CommittedLog } from '../support/committed-log.ts';
 
 export class CountersChecker extends BaseChecker {
   readonly name: string = 'counters-are-sums';

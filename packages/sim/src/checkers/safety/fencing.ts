@@ -23,8 +23,8 @@ import type {
 import { CLIENT, isPrimary, nodeName } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { heartbeatResponseIn, wasAccepted } from '../shared/responses.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
+import { heartbeatResponseIn, wasAccepted } from '../support/responses.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
 
 /** What one incarnation of a process must know, given the messages that it has received. */
 interface ShadowState {

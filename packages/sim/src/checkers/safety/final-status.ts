@@ -19,8 +19,12 @@ import { CLIENT, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { deathsByRecord, countReplicas, POISON_RECORD_REPLICAS } from '../shared/process-deaths.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import {
+  deathsByRecord,
+  countReplicas,
+  POISON_RECORD_REPLICAS,
+} from '../support/process-deaths.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 const STATUS_OF = {
   succeeding: 'succeeded',

@@ -27,10 +27,10 @@ import { isPrimary, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import type { AttemptHistory } from '../shared/attempt-history.ts';
-import { evidenceOfMessage, evidenceOfOperation } from '../shared/evidence.ts';
-import type { Evidence } from '../shared/evidence.ts';
-import type { JournalReader, CommittedLog } from '../shared/committed-log.ts';
+import type { AttemptHistory } from '../support/attempt-history.ts';
+import { evidenceOfMessage, evidenceOfOperation } from '../support/evidence.ts';
+import type { Evidence } from '../support/evidence.ts';
+import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 const NOTHING: readonly JournalEntry[] = [];
 

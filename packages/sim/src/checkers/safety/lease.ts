@@ -17,8 +17,8 @@ import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { hasClockFault } from '../shared/clock-faults.ts';
-import { seconds } from '../shared/seconds.ts';
+import { hasClockFault } from '../support/clock-faults.ts';
+import { seconds } from '../support/seconds.ts';
 
 /** An upper bound on the lease of one incarnation of a replica. */
 interface Lease {

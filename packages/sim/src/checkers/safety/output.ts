@@ -11,11 +11,15 @@ import type {
 import type { Execution, OutputView } from '../../cluster/observer.ts';
 import { faultCausing } from '../fault-excuses.ts';
 import { BaseChecker } from '../base-checker.ts';
-import { deathsByRecord, countReplicas, POISON_RECORD_REPLICAS } from '../shared/process-deaths.ts';
+import {
+  deathsByRecord,
+  countReplicas,
+  POISON_RECORD_REPLICAS,
+} from '../support/process-deaths.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { ExpectedFailure } from '../../oracle/expected.ts';
-import { isBefore } from '../shared/committed-log.ts';
-import type { Committed, CommittedLog } from '../shared/committed-log.ts';
+import { isBefore } from '../support/committed-log.ts';
+import type { Committed, CommittedLog } from '../support/committed-log.ts';
 
 export class OutputChecker extends BaseChecker {
   readonly name: string = 'output-equals-oracle';

@@ -7,7 +7,7 @@ import type { AttemptId, Effect, Message, Microseconds, NodeId } from '@lisping/
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
-import { heartbeatResponseIn } from '../shared/responses.ts';
+import { heartbeatResponseIn } from '../support/responses.ts';
 
 /** Exceeds the number of reports that a replica has in flight. */
 const REPORTS = 16;

@@ -10,7 +10,7 @@ import { combineChecks } from '../../checkers/index.ts';
 import { FencingChecker } from '../../checkers/safety/fencing.ts';
 import { HandledChecker } from '../../checkers/safety/handled.ts';
 import type { Checks } from '../../checkers/index.ts';
-import { AttemptHistory } from '../../checkers/shared/attempt-history.ts';
+import { AttemptHistory } from '../../checkers/support/attempt-history.ts';
 import { LeaseChecker } from '../../checkers/safety/lease.ts';
 import { LeakChecker } from '../../checkers/liveness/leaks.ts';
 import { SlotLimitChecker } from '../../checkers/safety/slot-limit.ts';
