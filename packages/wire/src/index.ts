@@ -1,0 +1,2 @@
+// The exports of @lisping/wire.
+export {};
