@@ -1,2 +1,11 @@
-// The exports of @lisping/wire.
-export {};
+// The exports of @lisping/wire: the codec of control messages, and valibot schemas for the values
+// that hosts read from requests, files and task processes.
+export { decodeMessage, encodeMessage, PROTOCOL_VERSION, type Route } from './codec.ts';
+export {
+  attemptIdSchema,
+  countersSchema,
+  jobIdSchema,
+  nodeIdSchema,
+  partIdentitySchema,
+  taskErrorSchema,
+} from './values.ts';

@@ -1,0 +1,156 @@
+// The schemas of the control messages, by route. They check the shape of a message and the range
+// of each value. Whether a message fits the receiver's state is for the state machine to check.
+import type * as core from '@lisping/core';
+import * as v from 'valibot';
+import { exact, integer, list, type Schema } from './schema.ts';
+import {
+  attemptIdSchema as attempt,
+  countersSchema as counters,
+  digest,
+  epoch,
+  incarnation,
+  jobIdSchema as job,
+  jobPlan,
+  jobSpec,
+  natural,
+  partIdentitySchema as part,
+  taskErrorSchema as error,
+} from './values.ts';
+
+function message<const Kind extends core.MessageKind, Fields extends v.ObjectEntries>(
+  kind: Kind,
+  fields: Fields,
+) {
+  return v.object({ kind: v.literal(kind), epoch, incarnation, ...fields });
+}
+
+const attempts = list(attempt);
+
+const outcome: Schema<core.Outcome> = exact(
+  v.variant('kind', [
+    v.object({ kind: v.literal('mapped'), checksums: list(natural), counters }),
+    v.object({ kind: v.literal('stored'), part, consumed: digest, counters }),
+    v.object({ kind: v.literal('failed'), error }),
+    v.object({ kind: v.literal('process-lost'), record: v.nullable(natural) }),
+    v.object({
+      kind: v.literal('aborted'),
+      reason: v.picklist([
+        'lease-expired',
+        'upload-failed',
+        'store-full',
+        'disk-full',
+        'stale-input',
+      ]),
+    }),
+  ]),
+);
+
+const location: Schema<core.MapOutputLocation> = exact(
+  v.object({
+    map: natural,
+    version: natural,
+    source: integer(-1),
+    sourceIncarnation: incarnation,
+    attempt,
+    checksums: list(natural),
+  }),
+);
+
+const locationPage: Schema<core.LocationPage> = exact(
+  v.object({ job, from: natural, entries: list(location), more: v.boolean() }),
+);
+
+const jobState: Schema<core.JobState> = exact(
+  v.picklist([
+    'running',
+    'succeeding',
+    'failing',
+    'cancelling',
+    'succeeded',
+    'failed',
+    'cancelled',
+  ]),
+);
+
+const jobProgress: Schema<core.JobProgress> = exact(
+  v.object({ maps: natural, mapsDone: natural, reduces: natural, reducesDone: natural }),
+);
+
+/** The requests of a client. A replica sends all other messages that the primary receives. */
+type ClientRequest = core.Submit | core.GetJobStatus | core.Cancel;
+
+export const clientToPrimary: Schema<ClientRequest> = exact(
+  v.variant('kind', [
+    message('submit', { spec: jobSpec }),
+    message('get-job-status', { job }),
+    message('cancel', { job }),
+  ]),
+);
+
+export const primaryToClient: Schema<core.ToClient> = exact(
+  v.variant('kind', [
+    message('job-status', {
+      job,
+      status: v.union([jobState, v.picklist(['unknown'])]),
+      progress: jobProgress,
+      error: v.nullable(error),
+      counters: v.nullable(counters),
+    }),
+  ]),
+);
+
+export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = exact(
+  v.variant('kind', [
+    message('register', {
+      slots: natural,
+      heartbeat: natural,
+      snapshot: natural,
+      page: natural,
+      pages: integer(1),
+      outputs: list(v.object({ attempt, checksums: digest })),
+      running: attempts,
+    }),
+    message('heartbeat', {
+      number: natural,
+      lastAcked: natural,
+      running: attempts,
+      ended: attempts,
+      outputsDigest: digest,
+      cursors: list(v.object({ job, cursor: natural })),
+    }),
+    message('report', { attempt, outcome }),
+    message('fetch-failure', {
+      attempt,
+      source: natural,
+      sourceIncarnation: incarnation,
+      problem: v.picklist(['unreachable', 'corrupt', 'missing']),
+      failures: natural,
+      fetchedIntactSinceLastFailure: v.boolean(),
+      outputs: attempts,
+    }),
+    message('location-request', { job, cursor: natural }),
+    message('epoch-notice', {}),
+  ]),
+);
+
+export const primaryToReplica: Schema<core.ToReplica> = exact(
+  v.variant('kind', [
+    message('register-response', {
+      snapshot: natural,
+      page: natural,
+      registered: v.boolean(),
+      attemptsToKill: attempts,
+    }),
+    message('heartbeat-response', {
+      number: natural,
+      attemptsToKill: attempts,
+      endedJobs: list(job),
+      locations: list(locationPage),
+      resync: v.boolean(),
+    }),
+    message('assign', { attempt, plan: jobPlan, heartbeatSeen: natural }),
+    message('report-ack', { attempt, verdict: v.picklist(['accepted', 'rejected']) }),
+    message('location-response', { locations: locationPage }),
+    message('epoch-notice', {}),
+  ]),
+);

@@ -1,0 +1,66 @@
+// The building blocks of the schemas, and the type that ties a schema to a type of core.
+import * as v from 'valibot';
+
+/** `T` with every property required and read-only, at every depth. */
+type Normalized<T> = T extends string | number
+  ? T
+  : { readonly [Key in keyof T]-?: Normalized<T[Key]> };
+
+/**
+ * A valibot schema that describes exactly `T`. Valibot's own types are covariant, so they accept a
+ * schema that omits an optional property or a member of a union. The phantom `exact` does not.
+ */
+export type Schema<T> = v.GenericSchema<unknown, T> & Exact<Normalized<T>>;
+interface Exact<in out T> {
+  readonly exact?: (value: T) => T;
+}
+
+/** Makes the compiler compare `schema` in both directions with the type that it is declared as. */
+export function exact<T>(schema: v.GenericSchema<unknown, T>): Schema<T> {
+  return schema;
+}
+
+/** The maximum number of items in a list or entries in a dictionary. */
+const MAX_ITEMS = 1 << 20;
+
+/** A safe integer from `min` to `max`, inclusive. */
+export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
+  return v.pipe(v.number(), v.safeInteger(), v.minValue(min), v.maxValue(max));
+}
+
+/** A string of at most `maxLength` UTF-16 code units. */
+export function text(maxLength: number): Schema<string> {
+  return v.pipe(v.string(), v.maxLength(maxLength));
+}
+
+/** Text for people to read. It is truncated, because rejecting it would lose its message. */
+export function prose(maxLength: number): Schema<string> {
+  return v.pipe(
+    v.string(),
+    v.transform((value) =>
+      value.length > maxLength ? `${value.slice(0, maxLength - 1)}…` : value,
+    ),
+  );
+}
+
+/** An array of bounded length. */
+export function list<T>(item: v.GenericSchema<unknown, T>): v.GenericSchema<unknown, T[]> {
+  return v.pipe(v.array(item), v.maxLength(MAX_ITEMS));
+}
+
+/**
+ * An object whose keys a user chose. Unlike `v.record`, it keeps the keys `__proto__`, `prototype`
+ * and `constructor`, as ordinary own properties.
+ */
+export function dictionary<T>(
+  value: v.GenericSchema<unknown, T>,
+): v.GenericSchema<unknown, Record<string, T>> {
+  return v.pipe(
+    v.custom<object>(
+      (input) => typeof input === 'object' && input !== null && !Array.isArray(input),
+    ),
+    v.transform((input): unknown => Object.entries(input)),
+    list(v.tuple([v.string(), value])),
+    v.transform((entries) => Object.fromEntries(entries)),
+  );
+}

@@ -1,0 +1,73 @@
+// The schemas of the values that messages and journal entries share.
+import * as core from '@lisping/core';
+import * as v from 'valibot';
+import { dictionary, exact, integer, list, prose, type Schema, text } from './schema.ts';
+
+/** A count, an index, a size, a duration or a 53-bit checksum. */
+export const natural: Schema<number> = integer(0);
+/** A 32-bit digest, signed or unsigned. */
+export const digest: Schema<number> = integer(-(2 ** 31), 2 ** 32 - 1);
+
+function branded<T>(brand: (value: number) => T): Schema<T> {
+  return exact(v.pipe(natural, v.transform(brand)));
+}
+
+/** A node id. */
+export const nodeIdSchema: Schema<core.NodeId> = branded(core.nodeId);
+export const epoch: Schema<core.Epoch> = branded(core.epoch);
+export const incarnation: Schema<core.Incarnation> = branded(core.incarnation);
+
+/** A job id. It is safe as a file name and as a segment of a URL. */
+export const jobIdSchema: Schema<core.JobId> = v.pipe(
+  v.string(),
+  v.regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,99}$/),
+  v.transform(core.jobId),
+);
+
+/** An attempt id. Its fields are safe in a file name. */
+export const attemptIdSchema: Schema<core.AttemptId> = exact(
+  v.object({
+    job: jobIdSchema,
+    kind: v.picklist(['map', 'reduce']),
+    task: natural,
+    epoch,
+    number: natural,
+  }),
+);
+
+/** Counters by name. A total may be negative, and a sum of safe integers need not be safe. */
+export const countersSchema: Schema<core.TaskCounters> = exact(
+  dictionary(v.pipe(v.number(), v.integer())),
+);
+
+/** The error of a task or job. Parsing truncates long texts. */
+export const taskErrorSchema: Schema<core.TaskError> = exact(
+  v.object({
+    code: v.custom<core.ErrorCode>(
+      (code) => typeof code === 'string' && Object.hasOwn(core.ERRORS, code),
+    ),
+    message: prose(8192),
+    record: v.exactOptional(v.object({ input: prose(4096), offset: natural, text: prose(4096) })),
+    where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
+  }),
+);
+
+/** The length and checksum of a part. */
+export const partIdentitySchema: Schema<core.PartIdentity> = exact(
+  v.object({ length: natural, checksum: natural }),
+);
+
+const specFields = {
+  job: jobIdSchema,
+  inputs: list(text(4096)),
+  splitBytes: natural,
+  reduces: natural,
+  output: text(4096),
+  code: natural,
+};
+const split = v.object({ file: natural, start: natural, length: natural, identity: natural });
+
+export const jobSpec: Schema<core.JobSpec> = exact(v.object(specFields));
+export const jobPlan: Schema<core.JobPlan> = exact(
+  v.object({ ...specFields, splits: list(split) }),
+);
