@@ -160,22 +160,54 @@ export interface Plan {
   readonly effect: EffectId;
   readonly spec: JobSpec;
 }
-/** Lists the epochs that have a marker in the journal. Result: `journal-list`. */
+
+// The journal has one file per epoch, which is also that epoch's marker. Entries are plain JSON
+// data, and the host stores each with a checksum. At most one journal result is outstanding.
+
+/**
+ * Lists the epochs that have a file, in any order. The list must be a snapshot of the directory.
+ *
+ * Result: `journal-list`, or `journal-failed`. Never report a failure as an empty list.
+ */
 export interface JournalList {
   readonly kind: 'journal-list';
   readonly effect: EffectId;
 }
-/** Creates an epoch's marker exclusively and syncs it. Result: `journal-created`. */
+/**
+ * Creates an epoch's empty file exclusively, and syncs the directory.
+ *
+ * Result: `journal-created`, or `journal-failed` for an error such as a full or read-only disk.
+ * After `exists` and `unknown` (a timeout), the primary tries the next epoch at once.
+ */
 export interface JournalCreate {
   readonly kind: 'journal-create';
   readonly effect: EffectId;
   readonly epoch: Epoch;
 }
-/** Syncs an epoch's file, then reads it up to its last complete entry. Result: `journal-read`. */
+/**
+ * Reads an epoch's file. A missing or empty file has no entries. A torn tail, which is an
+ * incomplete or mismatching entry with no intact entry after it, is ignored.
+ *
+ * Result: `journal-read`; `journal-corrupt` if the file's first entry is not intact, or if an intact
+ * entry follows one that is not; `journal-failed` for an I/O error.
+ */
 export interface JournalRead {
   readonly kind: 'journal-read';
   readonly effect: EffectId;
   readonly epoch: Epoch;
+}
+/**
+ * Atomically replaces the contents of an epoch's file: writes a temporary file, syncs it, renames it
+ * over the epoch's file, and syncs the directory. Later appends go to the new file. This is the
+ * first write of every epoch, and the primary repeats it to compact the journal.
+ *
+ * Result: `journal-written`.
+ */
+export interface JournalCheckpoint {
+  readonly kind: 'journal-checkpoint';
+  readonly effect: EffectId;
+  readonly epoch: Epoch;
+  readonly entries: readonly JournalEntry[];
 }
 /** Appends entries to an epoch's file and syncs it. Result: `journal-written`. */
 export interface JournalWrite {
@@ -184,11 +216,25 @@ export interface JournalWrite {
   readonly epoch: Epoch;
   readonly entries: readonly JournalEntry[];
 }
+/**
+ * Deletes the files, including temporary ones, of all epochs below `before`, in any order. It has
+ * no result and needs no sync: the next primary deletes whatever is left.
+ */
+export interface JournalDelete {
+  readonly kind: 'journal-delete';
+  readonly before: Epoch;
+}
 
-/** Terminates the primary process. The host must drop any effects that follow this one. */
+/**
+ * Terminates the primary process. The host must drop any effects that follow this one.
+ *
+ * - `superseded`: the journal has a higher epoch.
+ * - `journal-failed`: a journal operation failed. A restart is safe.
+ * - `journal-corrupt`: the newest journal file is corrupt. A restart fails in the same way.
+ */
 export interface StepDown {
   readonly kind: 'step-down';
-  readonly reason: 'journal-failed' | 'superseded';
+  readonly reason: 'superseded' | 'journal-failed' | 'journal-corrupt';
 }
 
 // ---------------------------------------------------------------- client
@@ -217,7 +263,9 @@ export type Effect =
   | JournalList
   | JournalCreate
   | JournalRead
+  | JournalCheckpoint
   | JournalWrite
+  | JournalDelete
   | StepDown
   | JobCompleted;
 export type EffectKind = Effect['kind'];
@@ -261,10 +309,12 @@ export type EffectResult =
   | {
       readonly kind: 'journal-read';
       readonly entries: readonly JournalEntry[];
-      /** Describes the entries that were read, for use in an adoption record. */
-      readonly prefix: AdoptedPrefix;
+      /** About to be removed. A new host omits it. */
+      readonly prefix?: AdoptedPrefix;
     }
-  | { readonly kind: 'journal-written'; readonly ok: boolean };
+  | { readonly kind: 'journal-written'; readonly ok: boolean }
+  | { readonly kind: 'journal-failed' }
+  | { readonly kind: 'journal-corrupt' };
 
 /** The effects that a state machine has emitted. The same array is reused for every call. */
 export type EffectBuffer = Effect[];

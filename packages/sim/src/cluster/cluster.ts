@@ -8,6 +8,7 @@
  */
 import { assert, jobId } from '@lisping/core';
 import type {
+  StepDown,
   JobId,
   JobProgress,
   Microseconds,
@@ -326,11 +327,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     }
   }
 
-  steppedDown(
-    now: Microseconds,
-    process: Process<MapReduce>,
-    reason: 'journal-failed' | 'superseded',
-  ): void {
+  steppedDown(now: Microseconds, process: Process<MapReduce>, reason: StepDown['reason']): void {
     // Like a process supervisor, restart the primary, unless another one has taken over.
     if (reason === 'superseded' && this.primariesUp() > 0) return;
     this.world.queue.add(now + this.options.config.restartDelay, EVENT.start, process.node);

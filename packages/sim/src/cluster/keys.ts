@@ -279,7 +279,10 @@ function resultDigest(result: EffectResult): number {
     case 'journal-created':
       return mixKey(11, result.created.length);
     case 'journal-read':
-      return mixKey(mixKey(12, result.entries.length), result.prefix.checksum);
+      return mixKey(12, result.entries.length);
+    case 'journal-failed':
+    case 'journal-corrupt':
+      return mixKey(20, result.kind.length);
     case 'journal-written':
       return mixKey(13, result.ok ? 1 : 0);
     case 'disk-full':

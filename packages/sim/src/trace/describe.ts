@@ -88,6 +88,8 @@ export function describeResult(result: EffectResult): string {
     case 'disk-full':
     case 'unreachable':
     case 'planned':
+    case 'journal-failed':
+    case 'journal-corrupt':
       return result.kind;
     default:
       return unreachable(result);

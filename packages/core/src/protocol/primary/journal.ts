@@ -162,6 +162,7 @@ function readNext(state: PrimaryState, reading: Reading): JournalEvent {
 function onRead(state: PrimaryState, reading: Reading, result: EffectResult): JournalEvent {
   assert(result.kind === 'journal-read', 'expected a journal-read result');
   const { entries: tail, prefix } = result;
+  assert(prefix !== undefined, 'the read has no prefix');
   const [first] = tail;
   // An epoch that never wrote its adoption record wrote nothing at all.
   if (first === undefined || first.kind !== 'adoption') return readNext(state, reading);

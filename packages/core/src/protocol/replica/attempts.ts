@@ -126,6 +126,8 @@ export function onRunCompleted(
     case 'journal-created':
     case 'journal-read':
     case 'journal-written':
+    case 'journal-failed':
+    case 'journal-corrupt':
       return assert(false, `unexpected result ${result.kind} for an attempt`);
     default:
       return unreachable(result);

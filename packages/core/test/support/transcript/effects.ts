@@ -43,6 +43,9 @@ export function perform(world: World, process: Process, effect: Effect): void {
     case 'journal-read':
     case 'journal-write':
       return journalEffect(world, process, effect);
+    case 'journal-checkpoint':
+    case 'journal-delete':
+      return assert(false, 'the primary does not compact its journal');
     case 'step-down':
       process.dead = true;
       return world.log(process.node, null, `steps down: ${effect.reason}`);
