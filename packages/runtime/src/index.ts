@@ -10,12 +10,19 @@ export { readWhole } from './input/read-whole.ts';
 export { planOutput, type OutputPlan } from './output/output-plan.ts';
 export { commitOutput, discardOutput, prepareOutput } from './output/output-directory.ts';
 export { createPart, type Part } from './output/part-file.ts';
-export { run, type RunResults } from './local/run.ts';
-export type { RunOptions } from './local/run-options.ts';
-export type { RunProgress } from './local/run-pass.ts';
-export { watchForAsyncWork } from './local/async-work.ts';
-export type { RunResult } from './local/run-jobs.ts';
-export { validateInputs } from './local/validate-inputs.ts';
+export { run, type RunResults } from './run/run.ts';
+export type { RunOptions } from './run/run-options.ts';
+export type {
+  ClusterSession,
+  Engine,
+  EngineContext,
+  PassRequest,
+  PassResult,
+  RunProgress,
+} from './run/engine.ts';
+export { watchForAsyncWork } from './run/async-work.ts';
+export type { RunResult } from './run/run-jobs.ts';
+export { validateInputs } from './run/validate-inputs.ts';
 export { workerMain } from './worker/worker-main.ts';
 export {
   processExitError,

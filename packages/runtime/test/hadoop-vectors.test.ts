@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { job, json, text, type Emit, type Job } from '@lisping/core';
 import { bytes, csv, jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
-import { run } from '../src/local/run.ts';
+import { run } from '../src/run/run.ts';
 
 type Content = string | { readonly base64: string } | readonly (readonly [string, number])[];
 

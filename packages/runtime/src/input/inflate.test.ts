@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { job } from '@lisping/core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { run } from '../local/run.ts';
+import { run } from '../run/run.ts';
 import { readWhole } from './read-whole.ts';
 
 const FIRST = Buffer.from('a\nbb\r\nccc');

@@ -1,7 +1,7 @@
 // The worker thread's side of `supervise`.
 import { parentPort, workerData } from 'node:worker_threads';
 import { internalError, isLispingError, type LispingError } from '@lisping/core';
-import { listenForAsyncErrors } from '../local/async-work.ts';
+import { listenForAsyncErrors } from '../run/async-work.ts';
 import type { WorkerMessage } from './supervise.ts';
 
 interface WorkerContext {

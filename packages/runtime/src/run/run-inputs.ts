@@ -82,6 +82,11 @@ export class RunInputs implements RemoteFiles {
     }
   }
 
+  /** Stops checking the local files. Call it once they have been copied. */
+  stopWatching(): void {
+    this.#versions.clear();
+  }
+
   read(remoteId: number, offset: number, length: number): ReturnType<RemoteInput['read']> {
     const [remote, file] = this.#lookUp(remoteId);
     return remote.read(file, offset, length);

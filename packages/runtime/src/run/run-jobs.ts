@@ -1,34 +1,29 @@
 // Runs a job, or each job (pass) of a pipeline in turn, and leaves the parts in the workspace.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { passName, planSplits, reducesOf, sumCounters, type Counters } from '@lisping/core';
+import { passName, reducesOf, sumCounters, type Counters } from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
 import { prepareOutput } from '../output/output-directory.ts';
 import type { OutputPlan } from '../output/output-plan.ts';
 import { assertOutputExcludesInputs } from '../output/overwrite-guard.ts';
 import type { Part } from '../output/part-file.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
-import type { MapRequest, Pass } from '../task/messages.ts';
-import type { RunInputs } from './run-inputs.ts';
-import { runPass, type PassOptions, type PassResult } from './run-pass.ts';
+import type { Pool } from '../worker/pool.ts';
+import type { Engine, EngineContext, PassRequest, PassResult } from './engine.ts';
 import { validateInputs } from './validate-inputs.ts';
 
-export interface RunJobs
+interface RunJobs
   extends
-    Pick<PassOptions, 'pool' | 'onProgress' | 'onNotice'>,
-    Pick<Pass, 'plan' | 'parameters' | 'valueOrder' | 'capturesResults'> {
-  /** The path of the job file, or null for job objects. */
-  readonly jobFile: string | null;
+    Pick<EngineContext, 'jobFile' | 'inputs' | 'signal'>,
+    Pick<PassRequest, 'plan' | 'parameters' | 'splitBytes' | 'capturesResults'> {
+  /** Loads the job file and calls `final`, whichever engine runs the tasks. */
+  readonly pool: Pool;
+  /** Called once the job and its input have been checked. */
+  readonly startEngine: () => Promise<Engine>;
   /** Files, directories, globs or comma-separated lists, as the user typed them. */
   readonly paths: readonly string[];
-  readonly inputs: RunInputs;
-  /** Null splits at block boundaries. */
-  readonly splitBytes: number | null;
   /** Undefined uses each job's own number, or else 1. */
   readonly reduces: number | undefined;
-  /** The budget for the buffers of all workers together. */
-  readonly memoryBytes: number;
-  readonly signal: AbortSignal;
 }
 
 /** The result of a successful run. */
@@ -42,6 +37,8 @@ export interface RunResult {
   readonly parts: readonly Part[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
+  /** The id of the job on the cluster, for a run with `on`. */
+  readonly jobId?: string;
 }
 
 /** Runs the jobs and ends the workers. The caller commits or discards `run.plan`. */
@@ -52,6 +49,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
   validateInputs(jobs[0], run.paths, 'run');
   const resolved = await inputs.resolve(run.paths);
   assertOutputExcludesInputs(plan, [process.cwd(), jobFile ?? '', ...inputs.localPaths()]);
+  const engine = await run.startEngine();
   run.signal.throwIfAborted();
   prepareOutput(plan);
 
@@ -59,21 +57,20 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
   const results: PassResult[] = [];
   for (const [index, job] of jobs.entries()) {
     const isLast = index === jobs.length - 1;
-    const splits = job.source === null ? splitsOf(files, run.splitBytes, job.isSplittable) : [null];
-    const pass: Pass = {
+    const pass: PassRequest = {
+      job,
       index,
-      maps: splits.length,
+      passes: jobs.length,
+      files,
+      splitBytes: run.splitBytes,
       reduces: reduces[index] ?? 1,
       parameters: run.parameters,
-      valueOrder: run.valueOrder,
-      memoryBytes: run.memoryBytes,
-      segments: join(plan.workspace, 'segments'),
       plan: isLast ? plan : intermediate(plan, index),
       capturesResults: job.final !== null || (isLast && run.capturesResults),
     };
-    const afterMaps = (): void => inputs.assertUnchanged();
-    const result = await runPass({ ...run, job, pass, splits, afterMaps });
+    const result = await engine(pass);
     results.push(result);
+    if (job.final !== null) await runFinal(pool, pass, result.parts.length);
     // Stable paths such as `pass-0/part-00000` hide the random name of the workspace.
     files = result.parts.map(({ name, bytes }) => ({
       path: `${passName(index)}/${name}`,
@@ -87,17 +84,15 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
     job: jobs.map((job) => job.name).join(' + '),
     inputFiles: resolved.length,
     parts: results.at(-1)?.parts ?? [],
-    counters: sumCounters(results.flatMap((result) => result.counters)),
+    counters: sumCounters(results.map((result) => result.counters)),
   };
 }
 
-function splitsOf(
-  files: readonly ResolvedFile[],
-  splitBytes: number | null,
-  isSplittable: boolean,
-): MapRequest['input'][] {
-  const splits = planSplits(files, splitBytes, isSplittable);
-  return splits.map((split) => ({ file: files[split.file]!, split }));
+function runFinal(pool: Pool, request: PassRequest, tasks: number): Promise<unknown> {
+  const { index, reduces, parameters, plan, capturesResults } = request;
+  const unused = { maps: 0, valueOrder: undefined, memoryBytes: 0, segments: '' };
+  const pass = { index, reduces, parameters, plan, capturesResults, ...unused };
+  return pool.worker(0).run(pass, { kind: 'final', tasks }, () => undefined);
 }
 
 /** Plans the output of an intermediate pass, which stays in the workspace. */

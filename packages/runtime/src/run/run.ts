@@ -22,14 +22,18 @@ import { createPart, type Part } from '../output/part-file.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
 import { readResults } from '../task/result-capture.ts';
 import { inCallingThread, Pool, startThread } from '../worker/pool.ts';
+import type { ClusterSession, Engine, RunProgress } from './engine.ts';
+import { runPassLocally } from './local-engine.ts';
 import { RunInputs, STANDARD_STREAM } from './run-inputs.ts';
 import { runJobs, type RunResult } from './run-jobs.ts';
 import { validateOptions, type RunOptions } from './run-options.ts';
 
-/** What the runtime needs from the packages above it, for job files and for input URLs. */
+/** What the runtime needs from the packages above it, for job files, input URLs and clusters. */
 interface RunHost {
   readonly running: RunningCopy;
   readonly connect: (onNotice: (message: string) => void) => Promise<RemoteInput>;
+  /** Runs the passes if the option `on` is set. */
+  readonly cluster?: ClusterSession | undefined;
 }
 
 /** The result of a run without `output`. It yields the `[key, value]` pairs in order, once. */
@@ -60,6 +64,7 @@ export async function run(
 ): Promise<RunResult | RunResults> {
   validateOptions(job, options);
   const { output, overwrite = false } = options;
+  const cluster = host?.cluster;
   const isTemporary = output === undefined || output === STANDARD_STREAM;
   const directory = isTemporary ? makeJobDirectory() : null;
   // Reject an existing output directory before spending time on the job file.
@@ -69,18 +74,21 @@ export async function run(
   const discard = (): void => (directory === null ? discardOutput(plan) : remove(directory));
   try {
     const result = await runInWorkspace(job, options, plan, host);
-    if (output === undefined) return { ...result, ...iterateOnce(plan, result.parts, discard) };
-    if (isTemporary) {
+    if (output === STANDARD_STREAM) {
       await printParts(plan, result.parts, options.signal);
       discard();
-    } else {
+    } else if (output !== undefined) {
       createPart(plan, '_SUCCESS').finish(0);
       commitOutput(plan);
     }
-    return { ...result, output };
+    return {
+      ...result,
+      ...(cluster && { jobId: await cluster.release() }),
+      ...(output === undefined ? iterateOnce(plan, result.parts, discard) : { output }),
+    };
   } catch (error) {
     discard();
-    throw error;
+    throw cluster === undefined ? error : await cluster.abandon(error);
   }
 }
 
@@ -117,25 +125,33 @@ async function runInWorkspace(
   };
   signal?.addEventListener('abort', onAbort);
   const stallTimer = warnOnStall(pool, onNotice);
+  const context = {
+    jobFile,
+    inputs,
+    signal: ended.signal,
+    onNotice,
+    onProgress(progress: RunProgress): void {
+      const { phase, tasks } = progress;
+      const isTransfer = phase === 'upload' || phase === 'download';
+      position = isTransfer
+        ? `during the ${phase}`
+        : `after ${tasks.done} of ${tasks.total} ${phase} tasks`;
+      onProgress(progress);
+    },
+  };
+  const local = { ...context, pool, valueOrder: options.valueOrder, memoryBytes: maxMemory * MIB };
+  const localEngine: Engine = (request) => runPassLocally(local, request);
   try {
     const finished = runJobs({
+      ...context,
       pool,
+      startEngine: async () => (await host?.cluster?.connect(context)) ?? localEngine,
       plan,
-      jobFile,
-      inputs,
       paths: typeof input === 'string' ? [input] : input,
       splitBytes: options.splitBytes ?? null,
       reduces: options.reduces,
       parameters: options.parameters ?? {},
-      valueOrder: options.valueOrder,
-      memoryBytes: maxMemory * MIB,
       capturesResults: options.output === undefined,
-      signal: ended.signal,
-      onNotice,
-      onProgress: (progress) => {
-        position = `after ${progress.tasks.done} of ${progress.tasks.total} ${progress.phase} tasks`;
-        onProgress(progress);
-      },
     });
     return await Promise.race([failed, finished]);
   } finally {

@@ -1,7 +1,7 @@
 // The options of `run()`, and their validation.
 import { totalmem } from 'node:os';
 import { isJob, isPipeline, LispingError, requireInteger, suggestName } from '@lisping/core';
-import type { RunProgress } from './run-pass.ts';
+import type { RunProgress } from './engine.ts';
 
 /** The options of `run()`. */
 export interface RunOptions {
@@ -31,11 +31,20 @@ export interface RunOptions {
   readonly maxMemory?: number | undefined;
   /** The NameNode's web address, for `hdfs://` input. [default: as for `lisping run`] */
   readonly nameNode?: string | undefined;
-  /** Stops the run and removes its files. A job object stops only between tasks. */
+  /** Runs a job file on the cluster whose primary listens at this `HOST:PORT`. */
+  readonly on?: string | undefined;
+  /** The path of the file that holds the cluster's secret. Required with `on`. */
+  readonly secretFile?: string | undefined;
+  /**
+   * Follows the job with this id and fetches its output, instead of submitting a new one. The code,
+   * input and options must be those that the job was submitted with.
+   */
+  readonly attach?: string | undefined;
+  /** Stops the run, cancels its job on a cluster, and removes its files. A job object stops only between tasks. */
   readonly signal?: AbortSignal | undefined;
   /** Called as tasks read their input and finish. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
-  /** Receives messages about retries, and about a job that is stuck on a record. */
+  /** Receives messages about retries, a job that is stuck on a record, and waits for a cluster. */
   readonly onNotice?: ((message: string) => void) | undefined;
   /** Receives what a job file prints. [default: stdout, or stderr if `output` is `-`] */
   readonly jobOutput?: NodeJS.WritableStream | undefined;
@@ -52,6 +61,9 @@ const OPTION_NAMES = Object.keys({
   workers: true,
   maxMemory: true,
   nameNode: true,
+  on: true,
+  secretFile: true,
+  attach: true,
   signal: true,
   onProgress: true,
   onNotice: true,
@@ -108,6 +120,48 @@ export function validateOptions(job: unknown, options: RunOptions): void {
       'Omit it for the default order.',
     );
   }
+  validateClusterOptions(job, options);
+}
+
+/** The options that apply only to the local engine, and what to do instead. */
+const LOCAL_ONLY = {
+  workers: 'Remove it. `lisping replica --slots` sets the number of tasks that a machine runs.',
+  maxMemory: 'Remove it. `lisping replica --task-memory` limits the memory of a task.',
+  valueOrder: 'Remove it, or run the job locally. Set `sortValues` in the job for a fixed order.',
+} as const;
+
+/** These messages name flags, as for `input`. The options have the same names in camel case. */
+function validateClusterOptions(job: unknown, options: RunOptions): void {
+  const refuse = (message: string, hint: string): never => {
+    throw new LispingError('LISPING_E_USAGE', message, { hint });
+  };
+  for (const name of ['on', 'secretFile', 'attach'] as const) {
+    if (options[name] === undefined) continue;
+    if (typeof options[name] !== 'string') {
+      throw optionError(`"${name}" must be a string`, 'Pass a string, or omit the option.');
+    }
+    if (options.on === undefined) {
+      refuse(
+        `${flagOf(name)} requires --on`,
+        "Pass the primary's address with `--on HOST:PORT`, or remove it to run locally.",
+      );
+    }
+  }
+  if (options.on === undefined) return;
+  if (options.secretFile === undefined) {
+    refuse('--on requires --secret-file', "Pass a copy of the primary's secret file.");
+  }
+  if (typeof job !== 'string') {
+    refuse('A job object cannot run on a cluster', 'Pass the path of a job file that exports it.');
+  }
+  for (const name of ['workers', 'maxMemory', 'valueOrder'] as const) {
+    if (options[name] !== undefined)
+      refuse(`Cannot use ${flagOf(name)} with --on`, LOCAL_ONLY[name]);
+  }
+}
+
+function flagOf(option: keyof RunOptions): string {
+  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function optionError(problem: string, hint: string): LispingError {
