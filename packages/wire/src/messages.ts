@@ -2,7 +2,7 @@
 // of each value. Whether a message fits the receiver's state is for the state machine to check.
 import type * as core from '@lisping/core';
 import * as v from 'valibot';
-import { exact, integer, list, type Schema } from './schema.ts';
+import { exact, integer, list, type Schema, text } from './schema.ts';
 import {
   attemptIdSchema as attempt,
   countersSchema as counters,
@@ -13,6 +13,7 @@ import {
   jobPlan,
   jobSpec,
   natural,
+  nodeIdSchema,
   partIdentitySchema as part,
   taskErrorSchema as error,
 } from './values.ts';
@@ -25,6 +26,7 @@ function message<const Kind extends core.MessageKind, Fields extends v.ObjectEnt
 }
 
 const attempts = list(attempt);
+const fraction = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 
 const outcome: Schema<core.Outcome> = exact(
   v.variant('kind', [
@@ -73,17 +75,66 @@ const jobState: Schema<core.JobState> = exact(
 );
 
 const jobProgress: Schema<core.JobProgress> = exact(
-  v.object({ maps: natural, mapsDone: natural, reduces: natural, reducesDone: natural }),
+  v.object({
+    maps: natural,
+    mapsDone: natural,
+    reduces: natural,
+    reducesDone: natural,
+    mapProgress: fraction,
+    reduceProgress: fraction,
+  }),
+);
+
+const clusterStatus: Schema<core.ClusterStatus> = exact(
+  v.object({
+    epoch,
+    replicas: list(
+      v.object({
+        id: nodeIdSchema,
+        endpoint: text(4096),
+        state: v.picklist([
+          'joining',
+          'idle',
+          'mapping',
+          'shuffling',
+          'reducing',
+          'suspect',
+          'lost',
+        ]),
+        slots: natural,
+        running: natural,
+        mapOutputs: natural,
+        lastHeartbeatAge: v.nullable(natural),
+      }),
+    ),
+    jobs: list(
+      v.object({
+        id: job,
+        name: text(4096),
+        status: jobState,
+        progress: jobProgress,
+        counters,
+        omittedCounters: natural,
+        error: v.nullable(error),
+      }),
+    ),
+    attempts: list(
+      v.object({ attempt, replica: nodeIdSchema, progress: fraction, runningTime: natural }),
+    ),
+    failures: list(v.object({ attempt, replica: nodeIdSchema, error })),
+    omitted: v.object({ replicas: natural, jobs: natural, attempts: natural, failures: natural }),
+  }),
 );
 
 /** The requests of a client. A replica sends all other messages that the primary receives. */
-type ClientRequest = core.Submit | core.GetJobStatus | core.Cancel;
+type ClientRequest = core.Submit | core.GetJobStatus | core.Cancel | core.GetClusterStatus;
 
 export const clientToPrimary: Schema<ClientRequest> = exact(
   v.variant('kind', [
     message('submit', { spec: jobSpec }),
     message('get-job-status', { job }),
     message('cancel', { job }),
+    message('get-cluster-status', {}),
   ]),
 );
 
@@ -95,7 +146,9 @@ export const primaryToClient: Schema<core.ToClient> = exact(
       progress: jobProgress,
       error: v.nullable(error),
       counters: v.nullable(counters),
+      replicas: natural,
     }),
+    message('cluster-status', { status: clusterStatus }),
   ]),
 );
 
@@ -114,6 +167,7 @@ export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = 
       number: natural,
       lastAcked: natural,
       running: attempts,
+      progress: list(fraction),
       ended: attempts,
       outputsDigest: digest,
       cursors: list(v.object({ job, cursor: natural })),

@@ -230,6 +230,11 @@ export const ERRORS = {
   },
 
   // Running and simulating.
+  LISPING_E_JOB_UNKNOWN: {
+    exit: 2,
+    title: 'No such job',
+    hint: 'Check the job id. `lisping status` lists the running and recently ended jobs.',
+  },
   LISPING_E_TASK_FAILED: {
     exit: 1,
     title: 'A task failed on every attempt',

@@ -23,6 +23,7 @@ import type {
   Microseconds,
   NodeId,
 } from './ids.ts';
+import type { ClusterStatus } from './cluster-status.ts';
 import type { AdoptedPrefix, JournalEntry } from './journal-entries.ts';
 import type { Message } from './messages.ts';
 import type {
@@ -248,6 +249,12 @@ export interface JobCompleted {
   readonly counters: TaskCounters | null;
 }
 
+/** Delivers the snapshot that `Client.requestStatus` asked for. */
+export interface StatusReceived {
+  readonly kind: 'status-received';
+  readonly status: ClusterStatus;
+}
+
 /** An action that a state machine asks its host to perform. */
 export type Effect =
   | Send
@@ -267,7 +274,8 @@ export type Effect =
   | JournalWrite
   | JournalDelete
   | StepDown
-  | JobCompleted;
+  | JobCompleted
+  | StatusReceived;
 export type EffectKind = Effect['kind'];
 
 /** The result for one segment of a {@link Fetch}, in the order of its `locations`. */

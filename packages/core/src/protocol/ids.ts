@@ -70,10 +70,18 @@ export function sameAttempt(a: AttemptId, b: AttemptId): boolean {
   );
 }
 
+/** Returns the index of `attempt` in `attempts`, compared by value, or -1. */
+export function indexOfAttempt(attempt: AttemptId, attempts: readonly AttemptId[]): number {
+  for (let i = 0; i < attempts.length; i++) {
+    const other = attempts[i];
+    if (other !== undefined && sameAttempt(other, attempt)) return i;
+  }
+  return -1;
+}
+
 /** Whether `attempt` occurs in `attempts`, compared by value. */
 export function includesAttempt(attempt: AttemptId, attempts: readonly AttemptId[]): boolean {
-  for (const other of attempts) if (sameAttempt(other, attempt)) return true;
-  return false;
+  return indexOfAttempt(attempt, attempts) >= 0;
 }
 
 /** Formats an attempt as `<kind>-<task>/<epoch>.<number>`, for example `reduce-3/1.0`. */

@@ -17,6 +17,7 @@ import type {
   MapOutputLocation,
   Outcome,
 } from './plan.ts';
+import type { ClusterStatus } from './cluster-status.ts';
 import type { MapOutputSummary } from './digest.ts';
 import type { TaskCounters, TaskError } from './plan.ts';
 
@@ -42,10 +43,14 @@ export interface Cancel extends Envelope {
   readonly kind: 'cancel';
   readonly job: JobId;
 }
+/** Requests a snapshot of the cluster. */
+export interface GetClusterStatus extends Envelope {
+  readonly kind: 'get-cluster-status';
+}
 
 // ---------------------------------------------------------------- primary to client
 
-/** The response to every client request. The primary also sends it unprompted when a job ends. */
+/** The response to every request about a job. The primary also sends it unprompted when a job ends. */
 export interface JobStatus extends Envelope {
   readonly kind: 'job-status';
   readonly job: JobId;
@@ -55,6 +60,14 @@ export interface JobStatus extends Envelope {
   readonly error: TaskError | null;
   /** The sums over committed attempts. Null unless the job has succeeded. */
   readonly counters: TaskCounters | null;
+  /** The number of registered replicas. With none, the job waits for one to join. */
+  readonly replicas: number;
+}
+
+/** The response to {@link GetClusterStatus}. */
+export interface ClusterStatusResponse extends Envelope {
+  readonly kind: 'cluster-status';
+  readonly status: ClusterStatus;
 }
 
 // ---------------------------------------------------------------- replica to primary
@@ -87,6 +100,8 @@ export interface Heartbeat extends Envelope {
   /** The highest heartbeat whose response the replica has received. */
   readonly lastAcked: number;
   readonly running: readonly AttemptId[];
+  /** The progress of each attempt in `running`, from 0 to 1. */
+  readonly progress: readonly number[];
   /** Ended attempts whose reports are unacknowledged. Truncated to one page. */
   readonly ended: readonly AttemptId[];
   /** The digest of the local map outputs whose reports were accepted. */
@@ -210,6 +225,7 @@ export type ToPrimary =
   | Submit
   | GetJobStatus
   | Cancel
+  | GetClusterStatus
   | RegisterRequest
   | Heartbeat
   | TaskReport
@@ -218,7 +234,7 @@ export type ToPrimary =
   | EpochNotice;
 export type ToReplica =
   RegisterResponse | HeartbeatResponse | Assign | TaskReportAck | LocationResponse | EpochNotice;
-export type ToClient = JobStatus;
+export type ToClient = JobStatus | ClusterStatusResponse;
 
 export type Message = ToPrimary | ToReplica | ToClient;
 export type MessageKind = Message['kind'];

@@ -117,4 +117,17 @@ export interface JobProgress {
   readonly mapsDone: number;
   readonly reduces: number;
   readonly reducesDone: number;
+  /** From 0 to 1, including the progress of running attempts. 0 if there are no such tasks. */
+  readonly mapProgress: number;
+  readonly reduceProgress: number;
 }
+
+/** The progress of a job that has not been planned. */
+export const NO_PROGRESS: JobProgress = {
+  maps: 0,
+  mapsDone: 0,
+  reduces: 0,
+  reducesDone: 0,
+  mapProgress: 0,
+  reduceProgress: 0,
+};

@@ -54,6 +54,8 @@ export const MESSAGE_CODE: Readonly<Record<MessageKind, number>> = {
   cancel: 13,
   'job-status': 14,
   'epoch-notice': 15,
+  'get-cluster-status': 17,
+  'cluster-status': 18,
 };
 
 /**
@@ -182,8 +184,10 @@ export class MessageKeys {
         this.digest(message.progress.mapsDone);
         this.digest(message.progress.reducesDone);
         return;
+      case 'get-cluster-status':
+      case 'cluster-status':
       case 'epoch-notice':
-        this.begin(MESSAGE_CODE['epoch-notice']);
+        this.begin(MESSAGE_CODE[message.kind]);
         return;
     }
   }

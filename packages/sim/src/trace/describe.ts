@@ -42,6 +42,8 @@ export function messageSubject(message: Message, nameOf: AttemptNamer): string {
       return `${message.job} from ${message.cursor}`;
     case 'location-response':
       return `${message.locations.job} from ${message.locations.from}`;
+    case 'get-cluster-status':
+    case 'cluster-status':
     case 'epoch-notice':
       return `epoch ${message.epoch}`;
     default:
@@ -121,6 +123,8 @@ export function messageDetail(message: Message): string {
     case 'get-job-status':
     case 'cancel':
     case 'location-request':
+    case 'get-cluster-status':
+    case 'cluster-status':
     case 'epoch-notice':
       return '';
     default:

@@ -241,6 +241,7 @@ function traceEffect(
     case 'cancel-timer':
     case 'step-down':
     case 'job-completed':
+    case 'status-received':
       return; // These have hooks of their own.
   }
 }
@@ -300,9 +301,9 @@ class ScoreboardTracer {
     const known = this.known.get(node) ?? new Map<NodeId, ScoreboardEntry>();
     this.known.set(node, known);
     for (const entry of world.scoreboard(node)) {
-      const { replica, state, running, held } = entry;
+      const { id: replica, state, running, mapOutputs: held } = entry;
       const old = known.get(replica);
-      if (old?.state === state && old.running === running && old.held === held) continue;
+      if (old?.state === state && old.running === running && old.mapOutputs === held) continue;
       known.set(replica, entry);
       const name = nodeName(replica);
       this.write({

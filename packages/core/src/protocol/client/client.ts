@@ -3,11 +3,11 @@
  * result once. It ignores messages from older epochs, so a reported status never regresses.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
-import type { Effect, Machine, EffectResult } from '../effects.ts';
+import type { Effect, JobCompleted, Machine, EffectResult } from '../effects.ts';
 import { epoch as asEpoch, incarnation } from '../ids.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
-import type { Message, JobStatus } from '../messages.ts';
-import { isFinal } from '../plan.ts';
+import type { ClusterStatusResponse, Message, JobStatus } from '../messages.ts';
+import { isFinal, NO_PROGRESS } from '../plan.ts';
 import type { JobProgress, JobSpec } from '../plan.ts';
 import { PrimaryAddress } from '../primary-address.ts';
 import type { Timing } from '../config.ts';
@@ -19,11 +19,13 @@ export interface ClientOptions {
   readonly timing: Timing;
 }
 
-/** A job that this client has submitted or cancelled. */
+/** A job that this client has submitted, attached to or cancelled. */
 interface TrackedJob {
   readonly job: JobId;
-  /** Null if this client only cancelled the job and never submitted it. */
+  /** Null if this client did not submit the job. */
   readonly spec: JobSpec | null;
+  /** The job was submitted earlier, so it is an error if the primary does not know it. */
+  readonly attached: boolean;
   /** A primary has acknowledged the job, so the client polls instead of resubmitting. */
   acknowledged: boolean;
   cancel: boolean;
@@ -45,6 +47,8 @@ export class Client implements Machine {
   private readonly address: PrimaryAddress;
   private epoch: Epoch = asEpoch(0);
   private isTimerSet = false;
+  private awaitsStatus = false;
+  private replicaCount: number | null = null;
 
   constructor(options: ClientOptions) {
     this.options = options;
@@ -62,12 +66,40 @@ export class Client implements Machine {
     this.request(spec.job, spec, false);
   }
 
-  /** Cancels a job. If no primary has received the job yet, a later submission is rejected. */
+  /**
+   * Follows a job that was submitted earlier. The client emits one `job-completed` effect when the
+   * job ends, or with `LISPING_E_JOB_UNKNOWN` if the primary has no record of it.
+   *
+   * @throws `LISPING_E_INTERNAL` if this client already tracks the job.
+   */
+  attach(_now: Microseconds, job: JobId): void {
+    this.request(job, null, false);
+  }
+
+  /**
+   * Cancels a job. If no primary has received the job yet, a later submission is rejected. After
+   * {@link attach}, the job is cancelled only if it exists.
+   */
   cancel(_now: Microseconds, job: JobId): void {
     const request = this.jobs.get(job);
     if (request === undefined) return this.request(job, null, true);
     request.cancel = true;
     this.sendRequest(request);
+  }
+
+  /**
+   * Requests a snapshot of the cluster, and retries until the client can emit `status-received`.
+   * Calls that overlap share one such effect.
+   */
+  requestStatus(_now: Microseconds): void {
+    this.awaitsStatus = true;
+    this.sendStatusRequest();
+    this.setPollTimer();
+  }
+
+  /** The number of registered replicas in the latest job status, or null before the first. */
+  get replicas(): number | null {
+    return this.replicaCount;
   }
 
   /** Returns the highest progress reported for a job, or undefined if the job is not tracked. */
@@ -80,6 +112,9 @@ export class Client implements Machine {
     switch (message.kind) {
       case 'job-status':
         return this.onJobStatus(from, message);
+      case 'cluster-status':
+        return this.onClusterStatus(from, message);
+      case 'get-cluster-status':
       case 'epoch-notice':
       case 'submit':
       case 'get-job-status':
@@ -103,9 +138,10 @@ export class Client implements Machine {
   timer(_now: Microseconds, timer: number): void {
     assert(timer === POLL_TIMER, 'unknown client timer');
     this.isTimerSet = false;
-    if (this.unfinished.size === 0) return;
+    if (this.unfinished.size === 0 && !this.awaitsStatus) return;
     this.address.recordRequest();
     for (const request of this.unfinished) this.sendRequest(request);
+    if (this.awaitsStatus) this.sendStatusRequest();
     this.setPollTimer();
   }
 
@@ -114,9 +150,16 @@ export class Client implements Machine {
   }
 
   private request(job: JobId, spec: JobSpec | null, cancel: boolean): void {
-    assert(!this.jobs.has(job), 'job was already submitted or cancelled');
-    const progress = { maps: 0, mapsDone: 0, reduces: 0, reducesDone: 0 };
-    const request: TrackedJob = { job, spec, acknowledged: false, cancel, ended: false, progress };
+    assert(!this.jobs.has(job), 'job is already tracked');
+    const request: TrackedJob = {
+      job,
+      spec,
+      attached: spec === null && !cancel,
+      acknowledged: false,
+      cancel,
+      ended: false,
+      progress: NO_PROGRESS,
+    };
     this.jobs.set(job, request);
     this.unfinished.add(request);
     this.sendRequest(request);
@@ -126,24 +169,55 @@ export class Client implements Machine {
   private sendRequest(request: TrackedJob): void {
     const { job, spec } = request;
     const envelope = { epoch: this.epoch, incarnation: incarnation(0) };
-    if (request.cancel) this.send({ kind: 'cancel', ...envelope, job });
+    if (request.cancel && !isUnconfirmed(request)) this.send({ kind: 'cancel', ...envelope, job });
     else if (!request.acknowledged && spec !== null)
       this.send({ kind: 'submit', ...envelope, spec });
     else this.send({ kind: 'get-job-status', ...envelope, job });
   }
 
+  private sendStatusRequest(): void {
+    this.send({ kind: 'get-cluster-status', epoch: this.epoch, incarnation: incarnation(0) });
+  }
+
+  private onClusterStatus(from: NodeId, { epoch, status }: ClusterStatusResponse): void {
+    this.epoch = epoch;
+    this.address.recordResponse(from);
+    if (this.awaitsStatus) this.effects.push({ kind: 'status-received', status });
+    this.awaitsStatus = false;
+  }
+
   private onJobStatus(from: NodeId, message: JobStatus): void {
     this.epoch = message.epoch;
     this.address.recordResponse(from);
+    this.replicaCount = message.replicas;
     const request = this.jobs.get(message.job);
     if (request === undefined || request.ended) return;
     const { status, error, counters, progress } = message;
+    if (status === 'unknown' && isUnconfirmed(request)) {
+      const text = `The primary has no record of job ${request.job}`;
+      return this.complete(
+        request,
+        'failed',
+        { code: 'LISPING_E_JOB_UNKNOWN', message: text },
+        null,
+      );
+    }
     // Acknowledged jobs survive failover, so `unknown` only means that the job has not arrived yet.
     if (status === 'unknown') return;
+    const hasDeferredCancel = request.cancel && isUnconfirmed(request);
     request.acknowledged = true;
     // Status messages can be reordered. Keep progress monotonic.
     request.progress = maxProgress(request.progress, progress);
-    if (!isFinal(status)) return;
+    if (isFinal(status)) this.complete(request, status, error, counters);
+    else if (hasDeferredCancel) this.sendRequest(request);
+  }
+
+  private complete(
+    request: TrackedJob,
+    status: JobCompleted['status'],
+    error: JobCompleted['error'],
+    counters: JobCompleted['counters'],
+  ): void {
     request.ended = true;
     this.unfinished.delete(request);
     this.effects.push({ kind: 'job-completed', job: request.job, status, error, counters });
@@ -161,12 +235,19 @@ export class Client implements Machine {
   }
 }
 
+/** Returns true if the client has attached to a job, and does not know yet whether it exists. */
+function isUnconfirmed({ attached, acknowledged }: TrackedJob): boolean {
+  return attached && !acknowledged;
+}
+
 function maxProgress(a: JobProgress, b: JobProgress): JobProgress {
   return {
     maps: Math.max(a.maps, b.maps),
     mapsDone: Math.max(a.mapsDone, b.mapsDone),
     reduces: Math.max(a.reduces, b.reduces),
     reducesDone: Math.max(a.reducesDone, b.reducesDone),
+    mapProgress: Math.max(a.mapProgress, b.mapProgress),
+    reduceProgress: Math.max(a.reduceProgress, b.reduceProgress),
   };
 }
 

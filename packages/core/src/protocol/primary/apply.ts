@@ -8,10 +8,11 @@ import { checksumsDigest, versionElement } from '../digest.ts';
 import type { JobId } from '../ids.ts';
 import { withItem } from '../lists.ts';
 import type { JobEnded, JournalEntry, MapCommitted, PartCommitted } from '../journal-entries.ts';
+import { NO_PROGRESS } from '../plan.ts';
 import type { JobProgress, TaskCounters } from '../plan.ts';
 import { replicaRecord } from './replica-records.ts';
 import { committingTasks, createJob, findTask } from './state.ts';
-import type { Job, PrimaryState } from './state.ts';
+import type { Job, LiveAttempt, PrimaryState } from './state.ts';
 
 /** Applies one entry. `isThisEpoch` is false when the entry is replayed during recovery. */
 export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boolean): void {
@@ -32,8 +33,13 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
     }
     case 'job-rejected': {
       const { status, error } = entry;
-      const progress = { maps: 0, mapsDone: 0, reduces: 0, reducesDone: 0 };
-      state.ended.set(entry.job, { status, error, counters: null, progress });
+      state.ended.set(entry.job, {
+        name: '',
+        status,
+        error,
+        counters: null,
+        progress: NO_PROGRESS,
+      });
       return;
     }
     case 'map-committed':
@@ -93,6 +99,7 @@ function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   const job = state.jobsById.get(entry.job);
   if (job === undefined) return;
   state.ended.set(entry.job, {
+    name: job.plan.job,
     status: entry.status,
     error: job.error,
     counters: entry.status === 'succeeded' ? sumCounters(job) : null,
@@ -102,20 +109,34 @@ function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   state.jobs = state.jobs.filter((other) => other !== job);
 }
 
-/** Counts a job's total and committed tasks. */
+/** Counts a job's total and committed tasks, and adds the progress of its running attempts. */
 export function progressOf(job: Job): JobProgress {
   const { reduces, splits } = job.plan;
-  const mapOnly = reduces === 0;
+  const mapsDone = reduces === 0 ? job.partsCommitted : job.mapsCommitted;
+  const reducesDone = reduces === 0 ? 0 : job.partsCommitted;
   return {
     maps: splits.length,
-    mapsDone: mapOnly ? job.partsCommitted : job.mapsCommitted,
+    mapsDone,
     reduces,
-    reducesDone: mapOnly ? 0 : job.partsCommitted,
+    reducesDone,
+    mapProgress: (mapsDone + uncommittedProgress(job.running.map)) / Math.max(1, splits.length),
+    reduceProgress: (reducesDone + uncommittedProgress(job.running.reduce)) / Math.max(1, reduces),
   };
 }
 
+/** Sums the progress of the most advanced attempt of each task that has never committed. */
+function uncommittedProgress(running: ReadonlySet<LiveAttempt>): number {
+  let sum = 0;
+  for (const live of running) {
+    const { canonical, committed, live: attempts } = live.task;
+    if (canonical !== null || committed !== null || attempts[0] !== live) continue;
+    sum += Math.max(...attempts.map(({ progress }) => progress));
+  }
+  return sum;
+}
+
 /** Sums the counters of a job's committed attempts. */
-function sumCounters(job: Job): TaskCounters {
+export function sumCounters(job: Job): TaskCounters {
   // Use no prototype, because a counter may have a name such as "constructor".
   const sums = Object.create(null) as Record<string, number>;
   const add = (counters: TaskCounters): void => {

@@ -60,6 +60,7 @@ export function addAttempt(
     replica,
     startedAt: now,
     heartbeatSeen: replica.heartbeat,
+    progress: 0,
     ended: false,
     failurePending: false,
     fetchFailures: null,

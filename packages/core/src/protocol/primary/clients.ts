@@ -7,7 +7,7 @@ import type { Submit } from '../messages.ts';
 import { isKnown } from './apply.ts';
 import { proposeOutcome } from './commit.ts';
 import { propose, expectEffect } from './journal.ts';
-import { sendJobStatus } from './job-status.ts';
+import { sendJobStatus } from './status.ts';
 import type { PrimaryState } from './state.ts';
 
 /** Starts planning a new job. A repeated submission gets the job's status instead. */

@@ -14,7 +14,7 @@ import type { TaskError } from '../plan.ts';
 import { partCount } from '../plan.ts';
 import { killAttempt, dequeue } from './attempts.ts';
 import { fatalFailure } from './task-failures.ts';
-import { sendJobStatus } from './job-status.ts';
+import { sendJobStatus } from './status.ts';
 import { propose, expectEffect } from './journal.ts';
 import { forgetJobOutputs } from './map-outputs.ts';
 import { committingTasks } from './state.ts';

@@ -40,6 +40,6 @@ test('a primary restarts twice after an epoch with more entries than a call can 
   for (const expectedEpoch of [2, 3]) {
     const primary = startPrimary(files);
     expect(primary.epoch).toBe(expectedEpoch);
-    expect(primary.scoreboard().map(({ replica }) => replica)).toEqual([7]);
+    expect(primary.scoreboard().map(({ id }) => id)).toEqual([7]);
   }
 });

@@ -8,7 +8,7 @@
 import { assert } from '../../errors/assert.ts';
 import { attemptElement } from '../digest.ts';
 import type { MapOutputSummary } from '../digest.ts';
-import { includesAttempt, sameAttempt } from '../ids.ts';
+import { includesAttempt, indexOfAttempt, sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
 import type { MembershipChange } from '../journal-entries.ts';
 import type { Heartbeat, RegisterRequest, LocationPage } from '../messages.ts';
@@ -268,8 +268,10 @@ function reconcileAttempts(state: PrimaryState, replica: ReplicaRecord, message:
   for (let i = replica.live.length - 1; i >= 0; i--) {
     const live = replica.live[i];
     if (live === undefined) continue;
+    const index = indexOfAttempt(live.attempt, running);
     if (includesAttempt(live.attempt, ended)) endAttempt(state, live);
-    else if (live.ended || isTruncated || includesAttempt(live.attempt, running)) continue;
+    else if (index >= 0) live.progress = message.progress[index] ?? 0;
+    else if (live.ended || isTruncated) continue;
     else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);
   }
 }

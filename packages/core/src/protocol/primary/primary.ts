@@ -6,6 +6,7 @@
  * attempts and map output locations, is soft state that a successor rebuilds from the replicas.
  */
 import { assert, unreachable } from '../../errors/assert.ts';
+import type { ScoreboardEntry } from '../cluster-status.ts';
 import type { Effect, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
@@ -39,7 +40,7 @@ import {
   onMembershipChange,
   expireReplicas,
 } from './membership.ts';
-import { sendJobStatus } from './job-status.ts';
+import { scoreboard, sendClusterStatus, sendJobStatus } from './status.ts';
 import { locationPage } from './map-outputs.ts';
 import { schedule } from './scheduler.ts';
 import { speculate } from './speculation.ts';
@@ -52,22 +53,12 @@ import {
 } from './task-reports.ts';
 import { sendEpochNotice, replicaRecord } from './replica-records.ts';
 import { createState } from './state.ts';
-import type { Job, PrimaryState, ReplicaRecord } from './state.ts';
+import type { Job, PrimaryState } from './state.ts';
 import { onFetchFailure } from './fetch-failures.ts';
 
 export interface PrimaryOptions {
   readonly self: NodeId;
   readonly timing: Timing;
-}
-
-/** The primary's view of one replica. */
-export interface ScoreboardEntry {
-  readonly replica: NodeId;
-  readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
-  /** The number of live attempts on the replica. */
-  readonly running: number;
-  /** The number of map outputs on the replica. */
-  readonly held: number;
 }
 
 const TICK_TIMER = 1;
@@ -205,6 +196,8 @@ export class Primary implements Machine {
         return onSubmit(state, from, message);
       case 'get-job-status':
         return sendJobStatus(state, from, message.job);
+      case 'get-cluster-status':
+        return sendClusterStatus(state, now, from);
       case 'cancel':
         return onCancel(state, from, message.job);
       case 'epoch-notice':
@@ -215,6 +208,7 @@ export class Primary implements Machine {
       case 'report-ack':
       case 'location-response':
       case 'job-status':
+      case 'cluster-status':
         return assert(false, `primary received unexpected message ${message.kind}`);
       default:
         return unreachable(message);
@@ -356,28 +350,8 @@ export class Primary implements Machine {
 
   /** Returns the primary's view of every replica, in the order in which it learned of them. */
   scoreboard(): ScoreboardEntry[] {
-    const entries: ScoreboardEntry[] = [];
-    for (const replica of this.state.replicas.values()) {
-      entries.push({
-        replica: replica.id,
-        state: scoreboardState(replica),
-        running: replica.live.length,
-        held: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
-      });
-    }
-    return entries;
+    return scoreboard(this.state, this.state.lastEventAt);
   }
-}
-
-function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
-  if (replica.status !== 'member') return replica.status;
-  let state: ScoreboardEntry['state'] = 'idle';
-  for (const { task, ended } of replica.live) {
-    if (ended) continue;
-    if (task.kind === 'map') return 'mapping';
-    state = task.job.mapsAvailable < task.job.maps.length ? 'shuffling' : 'reducing';
-  }
-  return state;
 }
 
 /** Only messages from replicas are fenced. A client's request is valid whatever its epoch. */
@@ -393,6 +367,8 @@ function isFromReplica(message: Message): boolean {
     case 'get-job-status':
     case 'cancel':
     case 'job-status':
+    case 'get-cluster-status':
+    case 'cluster-status':
     case 'epoch-notice':
     case 'register-response':
     case 'heartbeat-response':

@@ -3,6 +3,7 @@
  * is applied (see apply.ts). The rest is soft state, which a successor rebuilds from the replicas'
  * snapshots.
  */
+import type { AttemptFailure } from '../cluster-status.ts';
 import { jobHash } from '../digest.ts';
 import type { Effect, StoreOperation } from '../effects.ts';
 import { epoch } from '../ids.ts';
@@ -45,6 +46,8 @@ export interface LiveAttempt {
   readonly startedAt: Microseconds;
   /** The last heartbeat seen from the replica when the assignment was sent. */
   readonly heartbeatSeen: number;
+  /** From 0 to 1, as of the replica's last heartbeat. */
+  progress: number;
   /** The attempt has stopped running and its slot is free. Its report may not have arrived yet. */
   ended: boolean;
   /** The attempt's failure is being journaled. */
@@ -163,6 +166,7 @@ export interface Job {
 
 /** What the primary retains of an ended job, to answer status requests and late submissions. */
 interface EndedJob {
+  readonly name: string;
   readonly status: 'succeeded' | 'failed' | 'cancelled';
   readonly error: TaskError | null;
   readonly counters: TaskCounters | null;
@@ -289,6 +293,9 @@ export interface PrimaryState {
   readonly ended: Map<JobId, EndedJob>;
   /** New jobs that are being planned or journaled, with the client that waits for each. */
   readonly pendingJobs: Map<JobId, NodeId>;
+  /** The latest failures, newest first, and the number of all failures in this epoch. */
+  recentFailures: readonly AttemptFailure[];
+  failureCount: number;
   /** Replicas on which an attempt was overtaken by a speculative attempt. */
   readonly slowReplicas: Set<ReplicaRecord>;
   /** The number of reduce attempts that occupy a slot, across all jobs. */
@@ -331,6 +338,8 @@ export function createState(self: NodeId, timing: Timing): PrimaryState {
     jobsById: new Map(),
     ended: new Map(),
     pendingJobs: new Map(),
+    recentFailures: [],
+    failureCount: 0,
     slowReplicas: new Set(),
     liveReduces: 0,
     awaitedReplicas: new Set(),

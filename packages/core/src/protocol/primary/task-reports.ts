@@ -29,8 +29,14 @@ import { propose } from './journal.ts';
 import { workingSince } from './speculation.ts';
 import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
+import { recordFailure } from './status.ts';
 import { findTask } from './state.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+
+const PROCESS_CRASHED: TaskError = {
+  code: 'LISPING_E_TASK_DIED',
+  message: 'The task process crashed',
+};
 
 /** Handles a report, which may be a retransmission or come from a revoked attempt. */
 export function onReport(
@@ -224,8 +230,10 @@ function onUnsuccessful(
   if (task.pendingCommit !== null || isDone(task)) return removeAndReject(state, live);
   switch (outcome.kind) {
     case 'failed':
+      recordFailure(state, live, outcome.error);
       return proposeFailure(state, live, { kind: 'attempt-failed', attempt, error: outcome.error });
     case 'process-lost':
+      recordFailure(state, live, PROCESS_CRASHED);
       if (outcome.record === null) {
         retryElsewhere(live);
         return removeAndReject(state, live);

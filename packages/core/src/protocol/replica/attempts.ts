@@ -25,7 +25,7 @@ export function onAssign(state: ReplicaState, now: Microseconds, message: Assign
   if (state.membership !== 'member' || message.heartbeatSeen < state.snapshotHeartbeat) return;
   if (state.outputs.isClosed(attempt)) return;
   if (state.runs.some((run) => sameAttempt(run.attempt, attempt))) return;
-  state.runs = withItem(state.runs, { attempt, plan, phase: WAITING });
+  state.runs = withItem(state.runs, { attempt, plan, phase: WAITING, consumedFraction: 0 });
   startWaiting(state, now);
 }
 

@@ -13,6 +13,7 @@ import type {
   RegisterResponse,
 } from '../messages.ts';
 import { killAttempt, dropJob, finishAttempt, sendReports } from './completion.ts';
+import { progressOf } from './run.ts';
 import { hasLease, HEARTBEATS_REMEMBERED, send, setTimer } from './state.ts';
 import type { ReplicaState } from './state.ts';
 import { advanceRuns, onLocationPage, startWaiting } from './attempts.ts';
@@ -21,6 +22,7 @@ export const HEARTBEAT_TIMER = 1;
 export const LEASE_TIMER = 2;
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
+const NO_FRACTIONS: readonly number[] = [];
 const NO_CURSORS: readonly LocationCursor[] = [];
 
 // -------------------------------------------------------------------- registration
@@ -147,6 +149,7 @@ function sendHeartbeat(state: ReplicaState, now: Microseconds): void {
     number,
     lastAcked: state.lastAcked,
     running: state.runs.length === 0 ? NO_ATTEMPTS : state.runs.map((run) => run.attempt),
+    progress: state.runs.length === 0 ? NO_FRACTIONS : state.runs.map(progressOf),
     ended: state.ended.length === 0 ? NO_ATTEMPTS : endedPage(state),
     outputsDigest: state.outputs.digest,
     cursors: cursors(state),

@@ -5,7 +5,8 @@
  */
 import { assert, unreachable } from '../../errors/assert.ts';
 import type { EffectBuffer, Machine, EffectResult } from '../effects.ts';
-import type { EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
+import { sameAttempt } from '../ids.ts';
+import type { AttemptId, EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
 import type { Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
 import {
@@ -83,6 +84,8 @@ export class Replica implements Machine {
       case 'get-job-status':
       case 'cancel':
       case 'job-status':
+      case 'get-cluster-status':
+      case 'cluster-status':
       case 'register':
       case 'heartbeat':
       case 'report':
@@ -91,6 +94,19 @@ export class Replica implements Machine {
         return assert(false, `replica received unexpected message ${message.kind}`);
       default:
         return unreachable(message);
+    }
+  }
+
+  /**
+   * Records the fraction of its input, from 0 to 1, that a `run-map` or `run-reduce` effect has
+   * consumed. The next heartbeat carries it. The host should call this at least once per heartbeat
+   * interval while user code advances: an attempt whose progress stands still is a straggler.
+   * Emits no effects, and ignores an attempt that has ended and a fraction that is not an increase.
+   */
+  reportProgress(_now: Microseconds, attempt: AttemptId, fraction: number): void {
+    for (const run of this.state.runs) {
+      if (sameAttempt(run.attempt, attempt) && fraction > run.consumedFraction)
+        run.consumedFraction = Math.min(1, fraction);
     }
   }
 

@@ -28,4 +28,24 @@ export interface Run {
   readonly attempt: AttemptId;
   readonly plan: JobPlan;
   phase: RunPhase;
+  /** The fraction of its input that user code has consumed, as reported by the host. */
+  consumedFraction: number;
+}
+
+/** The share of the shuffle in a reduce attempt's progress, as in Hadoop. */
+const SHUFFLE_SHARE = 1 / 3;
+
+/** Returns an attempt's progress, from 0 to 1. */
+export function progressOf({ phase, consumedFraction }: Run): number {
+  switch (phase.kind) {
+    case 'waiting':
+    case 'mapping':
+      return consumedFraction;
+    case 'shuffling':
+      return (SHUFFLE_SHARE * phase.shuffle.fetchedCount) / Math.max(1, phase.shuffle.maps);
+    case 'reducing':
+      return SHUFFLE_SHARE + (1 - SHUFFLE_SHARE) * consumedFraction;
+    case 'uploading':
+      return 1;
+  }
 }

@@ -6,7 +6,7 @@ import type { ErrorCode } from '../../../src/errors/codes.ts';
 import { attemptName, jobId } from '../../../src/protocol/index.ts';
 import type { Client, StoreOperation } from '../../../src/protocol/index.ts';
 import { release } from './deliver.ts';
-import { describeEntry, describeMessage } from './describe.ts';
+import { describeEntry, describeMessage, describeReplica } from './describe.ts';
 import type { PausePoint } from './process.ts';
 import {
   CLIENT,
@@ -69,6 +69,16 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
         code: 1,
       }),
     );
+  },
+
+  /** `attach JOB` */
+  attach(world, args) {
+    callClient(world, (client) => client.attach(world.now, jobId(wordOf(args, 0))));
+  },
+
+  /** `status` requests the cluster status. */
+  status(world) {
+    callClient(world, (client) => client.requestStatus(world.now));
   },
 
   /** `cancel JOB` */
@@ -308,12 +318,7 @@ function parseTaskRule(args: Arguments): TaskRule {
 
 function showScoreboard(world: World): string[] {
   assert(world.primary !== null, 'no primary has been started');
-  return world.primary
-    .scoreboard()
-    .map(
-      ({ replica, state, running, held }) =>
-        `${nodeName(replica)}  ${state.padEnd(9)}  attempts ${running}  outputs ${held}`,
-    );
+  return world.primary.scoreboard().map(describeReplica);
 }
 
 function showJournal(world: World): string[] {

@@ -3,12 +3,14 @@ import { unreachable } from '../../../src/errors/assert.ts';
 import { attemptName, nodeId } from '../../../src/protocol/index.ts';
 import type {
   AttemptId,
+  ClusterStatus,
   Effect,
   JournalEntry,
   MapOutputLocation,
   LocationPage,
   Message,
   Outcome,
+  ScoreboardEntry,
   StoreOperation,
   TaskCounters,
 } from '../../../src/protocol/index.ts';
@@ -38,6 +40,8 @@ export function isRoutine(message: Message): boolean {
     case 'submit':
     case 'cancel':
     case 'job-status':
+    case 'get-cluster-status':
+    case 'cluster-status':
     case 'register':
     case 'report':
     case 'fetch-failure':
@@ -58,6 +62,9 @@ export function describeMessage(contents: Contents, message: Message): string {
     case 'get-job-status':
     case 'cancel':
       return `${message.kind} ${message.job}`;
+    case 'get-cluster-status':
+    case 'cluster-status':
+      return message.kind;
     case 'job-status':
       return `job-status ${message.job} ${message.status}${message.error ? `, ${message.error.code}` : ''}`;
     case 'register': {
@@ -203,4 +210,30 @@ function describeCounters(counters: TaskCounters | null): string {
   return ` (${Object.entries(counters)
     .map(([name, value]) => `${name} ${value}`)
     .join(', ')})`;
+}
+
+export function describeReplica({ id, state, running, mapOutputs }: ScoreboardEntry): string {
+  return `${nodeName(id)}  ${state.padEnd(9)}  attempts ${running}  outputs ${mapOutputs}`;
+}
+
+/** Formats a cluster status as one line per entry. */
+export function describeStatus({ replicas, jobs, attempts, failures }: ClusterStatus): string[] {
+  const percent = (fraction: number): string => `${Math.round(fraction * 100)}%`;
+  return [
+    ...replicas.map(describeReplica),
+    ...jobs.map(
+      ({ id, status, progress, counters }) =>
+        `job ${id} ${status}, map ${percent(progress.mapProgress)}, ` +
+        `reduce ${percent(progress.reduceProgress)}` +
+        describeCounters(Object.keys(counters).length === 0 ? null : counters),
+    ),
+    ...attempts.map(
+      ({ attempt, replica, progress }) =>
+        `${attemptName(attempt)} on ${nodeName(replica)} at ${percent(progress)}`,
+    ),
+    ...failures.map(
+      ({ attempt, replica, error }) =>
+        `${attemptName(attempt)} on ${nodeName(replica)} failed, ${error.code}`,
+    ),
+  ];
 }

@@ -2,7 +2,7 @@
 import { assert, unreachable } from '../../../src/errors/assert.ts';
 import { attemptName } from '../../../src/protocol/index.ts';
 import type { Effect, JobPlan, JobSpec } from '../../../src/protocol/index.ts';
-import { describeCompletion, describeOperation } from './describe.ts';
+import { describeCompletion, describeOperation, describeStatus } from './describe.ts';
 import { send } from './deliver.ts';
 import { journalEffect } from './journal-effects.ts';
 import type { Process } from './process.ts';
@@ -51,6 +51,9 @@ export function perform(world: World, process: Process, effect: Effect): void {
       return world.log(process.node, null, `steps down: ${effect.reason}`);
     case 'job-completed':
       return world.log(process.node, null, describeCompletion(effect));
+    case 'status-received':
+      for (const line of describeStatus(effect.status)) world.log(process.node, null, line);
+      return;
     default:
       return unreachable(effect);
   }

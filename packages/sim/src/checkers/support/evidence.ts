@@ -37,6 +37,8 @@ export function evidenceOfMessage(
       return undefined;
     case 'submit':
     case 'get-job-status':
+    case 'get-cluster-status':
+    case 'cluster-status':
     case 'cancel':
     case 'register':
     case 'heartbeat':

@@ -109,6 +109,7 @@ export class PrimaryHost implements Host<MapReduce> {
       case 'abandon':
       case 'discard':
       case 'job-completed':
+      case 'status-received':
         assert(false, `a primary cannot perform ${effect.kind}`);
     }
   }

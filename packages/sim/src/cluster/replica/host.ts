@@ -122,6 +122,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       case 'journal-write':
       case 'step-down':
       case 'job-completed':
+      case 'status-received':
         assert(false, `a replica cannot perform ${effect.kind}`);
     }
   }

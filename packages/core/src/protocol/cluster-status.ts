@@ -1,0 +1,64 @@
+/** The primary's summary of the cluster, for `lisping status`, the dashboard and metrics. */
+import type { AttemptId, Epoch, JobId, Microseconds, NodeId } from './ids.ts';
+import type { JobProgress, JobState, TaskCounters, TaskError } from './plan.ts';
+
+/** The primary's view of one replica. */
+export interface ScoreboardEntry {
+  readonly id: NodeId;
+  readonly endpoint: string;
+  readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
+  readonly slots: number;
+  /** The number of live attempts on the replica. */
+  readonly running: number;
+  /** The number of map outputs on the replica. */
+  readonly mapOutputs: number;
+  /** Null if the replica has not contacted this primary, which knows it only from the journal. */
+  readonly lastHeartbeatAge: Microseconds | null;
+}
+
+/** A running or ended job. */
+export interface JobSummary {
+  readonly id: JobId;
+  readonly name: string;
+  readonly status: JobState;
+  readonly progress: JobProgress;
+  /** The sums over the attempts committed so far. Empty once the job has failed or is cancelled. */
+  readonly counters: TaskCounters;
+  /** The number of counters that were left out for lack of space. */
+  readonly omittedCounters: number;
+  readonly error: TaskError | null;
+}
+
+/** A running attempt. */
+export interface AttemptSummary {
+  readonly attempt: AttemptId;
+  readonly replica: NodeId;
+  /** From 0 to 1, as of the replica's last heartbeat. */
+  readonly progress: number;
+  /** The time since this primary assigned or adopted the attempt. */
+  readonly runningTime: Microseconds;
+}
+
+/** An attempt that failed, or whose process crashed. */
+export interface AttemptFailure {
+  readonly attempt: AttemptId;
+  readonly replica: NodeId;
+  readonly error: TaskError;
+}
+
+/**
+ * A snapshot of the cluster. Its JSON encoding is always below 256 KB: a list that does not fit is
+ * cut, and a long text in an error is shortened and ends with `…`.
+ */
+export interface ClusterStatus {
+  readonly epoch: Epoch;
+  /** Lost replicas come last. */
+  readonly replicas: readonly ScoreboardEntry[];
+  /** The running jobs in submission order, then the most recently ended ones, newest first. */
+  readonly jobs: readonly JobSummary[];
+  readonly attempts: readonly AttemptSummary[];
+  /** The most recent failures in this epoch, newest first. */
+  readonly failures: readonly AttemptFailure[];
+  /** The number of entries that were cut from the end of each list. */
+  readonly omitted: Readonly<Record<'replicas' | 'jobs' | 'attempts' | 'failures', number>>;
+}

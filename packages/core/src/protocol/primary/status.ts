@@ -1,0 +1,176 @@
+/**
+ * Reports the status of a job, or of the whole cluster, to clients.
+ */
+import { encodeUtf8 } from '../../bytes/utf8-encode.ts';
+import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
+import { incarnation } from '../ids.ts';
+import type { JobId, Microseconds, NodeId } from '../ids.ts';
+import { NO_PROGRESS } from '../plan.ts';
+import type { JobState, TaskCounters, TaskError } from '../plan.ts';
+import { progressOf, sumCounters } from './apply.ts';
+import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
+
+/** The space for each list of a cluster status, in bytes of JSON. The sum is below 256 KB. */
+const MAX_BYTES = { replicas: 40_000, jobs: 70_000, attempts: 110_000, failures: 30_000 };
+const MAX_COUNTER_BYTES_PER_JOB = 8_000;
+const MAX_ENDED_JOBS = 20;
+const MAX_FAILURES = 20;
+/** The maximum length of an error's message, and of any other text, in UTF-16 code units. */
+const MAX_MESSAGE_LENGTH = 1_000;
+const MAX_TEXT_LENGTH = 250;
+
+/** Sends the job's journaled status and progress. */
+export function sendJobStatus(state: PrimaryState, to: NodeId, id: JobId): void {
+  const job = state.jobsById.get(id);
+  const ended = state.ended.get(id);
+  // Do not respond while the job is being planned or journaled.
+  if (job === undefined && ended === undefined && state.pendingJobs.has(id)) return;
+  const status: JobState | 'unknown' = ended?.status ?? job?.status ?? 'unknown';
+  const progress = ended?.progress ?? (job === undefined ? NO_PROGRESS : progressOf(job));
+  state.effects.push({
+    kind: 'send',
+    to,
+    message: {
+      kind: 'job-status',
+      epoch: state.epoch,
+      incarnation: incarnation(0),
+      job: id,
+      status,
+      progress,
+      error: ended?.error ?? null,
+      counters: ended?.counters ?? null,
+      replicas: countRegistered(state),
+    },
+  });
+}
+
+function countRegistered({ replicas }: PrimaryState): number {
+  let count = 0;
+  for (const { inJournal } of replicas.values()) if (inJournal) count++;
+  return count;
+}
+
+/** Sends a snapshot of the cluster. */
+export function sendClusterStatus(state: PrimaryState, now: Microseconds, to: NodeId): void {
+  const { epoch } = state;
+  const isLost = (entry: ScoreboardEntry): number => Number(entry.state === 'lost');
+  const allReplicas = scoreboard(state, now).sort((a, b) => isLost(a) - isLost(b));
+  const allAttempts = attemptSummaries(state, now);
+  const replicas = takeBytes(allReplicas, MAX_BYTES.replicas);
+  const jobs = takeBytes(jobSummaries(state), MAX_BYTES.jobs);
+  const attempts = takeBytes(allAttempts, MAX_BYTES.attempts);
+  const failures = takeBytes(state.recentFailures, MAX_BYTES.failures);
+  const omitted = {
+    replicas: allReplicas.length - replicas.length,
+    jobs: state.jobs.length + state.ended.size - jobs.length,
+    attempts: allAttempts.length - attempts.length,
+    failures: state.failureCount - failures.length,
+  };
+  const status = { epoch, replicas, jobs, attempts, failures, omitted };
+  state.effects.push({
+    kind: 'send',
+    to,
+    message: { kind: 'cluster-status', epoch, incarnation: incarnation(0), status },
+  });
+}
+
+/** Returns the primary's view of every replica, in the order in which it learned of them. */
+export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEntry[] {
+  return Array.from(state.replicas.values(), (replica) => ({
+    id: replica.id,
+    endpoint: '',
+    state: scoreboardState(replica),
+    slots: replica.slots,
+    running: replica.live.length,
+    mapOutputs: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
+    lastHeartbeatAge: replica.incarnation === 0 ? null : now - replica.lastHeardAt,
+  }));
+}
+
+function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
+  if (replica.status !== 'member') return replica.status;
+  let state: ScoreboardEntry['state'] = 'idle';
+  for (const { task, ended } of replica.live) {
+    if (ended) continue;
+    if (task.kind === 'map') return 'mapping';
+    state = task.job.mapsAvailable < task.job.maps.length ? 'shuffling' : 'reducing';
+  }
+  return state;
+}
+
+/** Yields lazily, because summing the counters of a job visits all of its tasks. */
+function* jobSummaries(state: PrimaryState): Generator<JobSummary> {
+  for (const job of state.jobs) {
+    const { plan, status, error } = job;
+    const summary = { name: plan.job, status, error, progress: progressOf(job) };
+    yield summarizeJob(plan.job, summary, sumCounters(job));
+  }
+  for (const [id, ended] of [...state.ended].slice(-MAX_ENDED_JOBS).reverse()) {
+    yield summarizeJob(id, ended, ended.counters ?? {});
+  }
+}
+
+function summarizeJob(
+  id: JobId,
+  { name, status, progress, error }: Pick<JobSummary, 'name' | 'status' | 'progress' | 'error'>,
+  counters: TaskCounters,
+): JobSummary {
+  const all = Object.entries(counters);
+  const listed = takeBytes(all, MAX_COUNTER_BYTES_PER_JOB);
+  return {
+    id,
+    name: shorten(name),
+    status,
+    progress,
+    counters: Object.fromEntries(listed),
+    omittedCounters: all.length - listed.length,
+    error: error === null ? null : shortenError(error),
+  };
+}
+
+function attemptSummaries(state: PrimaryState, now: Microseconds): AttemptSummary[] {
+  return state.jobs
+    .flatMap(({ running }) => [...running.map, ...running.reduce])
+    .filter(({ ended }) => !ended)
+    .map(({ attempt, replica, progress, startedAt }) => ({
+      attempt,
+      replica: replica.id,
+      progress,
+      runningTime: now - startedAt,
+    }));
+}
+
+/** Adds a failure to the list in the cluster status. */
+export function recordFailure(state: PrimaryState, live: LiveAttempt, error: TaskError): void {
+  const failure = { attempt: live.attempt, replica: live.replica.id, error: shortenError(error) };
+  state.recentFailures = [failure, ...state.recentFailures].slice(0, MAX_FAILURES);
+  state.failureCount++;
+}
+
+/** Returns the longest prefix of `items` whose JSON encoding fits into `maxBytes` of UTF-8. */
+function takeBytes<T>(items: Iterable<T>, maxBytes: number): T[] {
+  const taken: T[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    bytes += encodeUtf8(`${JSON.stringify(item)},`).length;
+    if (bytes > maxBytes) break;
+    taken.push(item);
+  }
+  return taken;
+}
+
+function shortenError(error: TaskError): TaskError {
+  const { message, record, where } = error;
+  return {
+    ...error,
+    message: shorten(message, MAX_MESSAGE_LENGTH),
+    ...(record && {
+      record: { ...record, input: shorten(record.input), text: shorten(record.text) },
+    }),
+    ...(where && { where: { ...where, file: shorten(where.file) } }),
+  };
+}
+
+function shorten(text: string, maxLength = MAX_TEXT_LENGTH): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
