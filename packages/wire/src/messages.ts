@@ -7,15 +7,16 @@ import {
   attemptIdSchema as attempt,
   countersSchema as counters,
   digest,
+  endpoint,
   epoch,
   incarnation,
   jobIdSchema as job,
-  jobPlan,
   jobSpec,
   natural,
   nodeIdSchema,
   partIdentitySchema as part,
   taskErrorSchema as error,
+  taskSpec,
 } from './values.ts';
 
 function message<const Kind extends core.MessageKind, Fields extends v.ObjectEntries>(
@@ -30,9 +31,15 @@ const fraction = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 
 const outcome: Schema<core.Outcome> = exact(
   v.variant('kind', [
-    v.object({ kind: v.literal('mapped'), checksums: list(natural), counters }),
+    v.object({
+      kind: v.literal('mapped'),
+      checksums: list(natural),
+      lengths: list(natural),
+      counters,
+    }),
     v.object({ kind: v.literal('stored'), part, consumed: digest, counters }),
     v.object({ kind: v.literal('failed'), error }),
+    v.object({ kind: v.literal('unavailable'), error }),
     v.object({ kind: v.literal('process-lost'), record: v.nullable(natural) }),
     v.object({
       kind: v.literal('aborted'),
@@ -53,13 +60,40 @@ const location: Schema<core.MapOutputLocation> = exact(
     version: natural,
     source: integer(-1),
     sourceIncarnation: incarnation,
+    endpoint,
     attempt,
-    checksums: list(natural),
+    checksum: natural,
+    length: natural,
   }),
 );
 
 const locationPage: Schema<core.LocationPage> = exact(
-  v.object({ job, from: natural, entries: list(location), more: v.boolean() }),
+  v.object({ job, partition: natural, from: natural, entries: list(location), more: v.boolean() }),
+);
+
+const timing: Schema<core.Timing> = exact(
+  v.object({
+    heartbeatInterval: integer(1),
+    leaseDuration: integer(1),
+    suspectTimeout: natural,
+    expiryTimeout: natural,
+    driftPpm: natural,
+    fetchBackoff: natural,
+    maxFetchBackoff: natural,
+    fetchFailuresPerSource: natural,
+    failedSourcesPerReporter: natural,
+    fetchesInFlight: integer(1),
+    storeRetryDelay: natural,
+    maxUploadTries: natural,
+    maxStoreFullAborts: natural,
+    maxStoreDelay: natural,
+    attemptsPerTask: natural,
+    speculationPercent: natural,
+    speculationDelay: natural,
+    tickInterval: natural,
+    clientPollInterval: natural,
+    pageSize: integer(1),
+  }),
 );
 
 const jobState: Schema<core.JobState> = exact(
@@ -155,6 +189,7 @@ export const primaryToClient: Schema<core.ToClient> = exact(
 export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = exact(
   v.variant('kind', [
     message('register', {
+      endpoint,
       slots: natural,
       heartbeat: natural,
       snapshot: natural,
@@ -170,7 +205,7 @@ export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = 
       progress: list(fraction),
       ended: attempts,
       outputsDigest: digest,
-      cursors: list(v.object({ job, cursor: natural })),
+      cursors: list(v.object({ job, partition: natural, cursor: natural })),
     }),
     message('report', { attempt, outcome }),
     message('fetch-failure', {
@@ -182,7 +217,7 @@ export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = 
       fetchedIntactSinceLastFailure: v.boolean(),
       outputs: attempts,
     }),
-    message('location-request', { job, cursor: natural }),
+    message('location-request', { job, partition: natural, cursor: natural }),
     message('epoch-notice', {}),
   ]),
 );
@@ -193,16 +228,16 @@ export const primaryToReplica: Schema<core.ToReplica> = exact(
       snapshot: natural,
       page: natural,
       registered: v.boolean(),
+      timing,
       attemptsToKill: attempts,
     }),
     message('heartbeat-response', {
       number: natural,
       attemptsToKill: attempts,
       endedJobs: list(job),
-      locations: list(locationPage),
       resync: v.boolean(),
     }),
-    message('assign', { attempt, plan: jobPlan, heartbeatSeen: natural }),
+    message('assign', { attempt, task: taskSpec, heartbeatSeen: natural }),
     message('report-ack', { attempt, verdict: v.picklist(['accepted', 'rejected']) }),
     message('location-response', { locations: locationPage }),
     message('epoch-notice', {}),

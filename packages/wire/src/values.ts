@@ -17,6 +17,9 @@ export const nodeIdSchema: Schema<core.NodeId> = branded(core.nodeId);
 export const epoch: Schema<core.Epoch> = branded(core.epoch);
 export const incarnation: Schema<core.Incarnation> = branded(core.incarnation);
 
+/** Where a replica serves segments. The host that connects to it parses it. */
+export const endpoint: Schema<core.Endpoint> = text(300);
+
 /** A job id. It is safe as a file name and as a segment of a URL. */
 export const jobIdSchema: Schema<core.JobId> = v.pipe(
   v.string(),
@@ -59,15 +62,18 @@ export const partIdentitySchema: Schema<core.PartIdentity> = exact(
 
 const specFields = {
   job: jobIdSchema,
-  inputs: list(text(4096)),
+  name: prose(256),
+  input: text(256),
   splitBytes: natural,
   reduces: natural,
   output: text(4096),
-  code: natural,
+  code: text(256),
+  pass: natural,
+  parameters: dictionary(v.string()),
 };
 const split = v.object({ file: natural, start: natural, length: natural, identity: natural });
 
 export const jobSpec: Schema<core.JobSpec> = exact(v.object(specFields));
-export const jobPlan: Schema<core.JobPlan> = exact(
-  v.object({ ...specFields, splits: list(split) }),
+export const taskSpec: Schema<core.TaskSpec> = exact(
+  v.object({ ...specFields, maps: natural, split: v.nullable(split) }),
 );

@@ -1,6 +1,6 @@
 /**
- * The protocol's configuration: its timeouts and limits. All nodes of a cluster must use the same
- * values. Durations are integer microseconds, measured on the local clock of the node that waits.
+ * The protocol's configuration: its timeouts and limits. A replica adopts the primary's values when
+ * it registers. Durations are integer microseconds, measured on the local clock of the node that waits.
  */
 import type { Microseconds } from './ids.ts';
 
@@ -73,3 +73,24 @@ export const DEFAULT_TIMING: Timing = {
   clientPollInterval: 2_000_000,
   pageSize: 128,
 };
+
+/**
+ * Derives a consistent configuration from the lease duration, for a cluster of real machines. The
+ * failure detector's timeouts keep their default ratios to the lease. Heartbeats are never less
+ * frequent than by default, because they also drive retries, and clients poll twice a second.
+ */
+export function timingForLease(leaseDuration: Microseconds): Timing {
+  const scaled = (duration: Microseconds): Microseconds =>
+    Math.ceil(duration * (leaseDuration / DEFAULT_TIMING.leaseDuration));
+  const { heartbeatInterval, suspectTimeout, expiryTimeout } = DEFAULT_TIMING;
+  const interval = Math.min(heartbeatInterval, scaled(heartbeatInterval));
+  return {
+    ...DEFAULT_TIMING,
+    heartbeatInterval: interval,
+    leaseDuration,
+    suspectTimeout: scaled(suspectTimeout),
+    expiryTimeout: scaled(expiryTimeout),
+    tickInterval: interval,
+    clientPollInterval: 500_000,
+  };
+}

@@ -18,6 +18,7 @@ import type {
   AttemptId,
   ContentChecksum,
   EffectId,
+  Endpoint,
   Epoch,
   JobId,
   Microseconds,
@@ -33,6 +34,7 @@ import type {
   PartIdentity,
   TaskCounters,
   TaskError,
+  TaskSpec,
 } from './plan.ts';
 
 /** Identifies a timer within one state machine. Setting a pending timer reschedules it. */
@@ -63,25 +65,26 @@ export interface CancelTimer {
  * partitions and sorts, then persists the segments, checksums and counters under the attempt's id.
  * In a map-only job, it writes a part to the attempt's workspace instead.
  *
- * Result: `mapped`, `part`, `failed`, `process-lost` or `disk-full`.
+ * Result: `mapped`, `part`, `failed`, `process-lost`, `unavailable` or `disk-full`.
  */
 export interface RunMap {
   readonly kind: 'run-map';
   readonly effect: EffectId;
   readonly attempt: AttemptId;
-  readonly plan: JobPlan;
+  readonly task: TaskSpec;
 }
 /**
  * Copies segments of one partition from a replica (possibly this one) into the attempt's
  * workspace, and verifies their lengths and checksums.
  *
- * Result: `fetched` or `unreachable`.
+ * Result: `fetched`, `unreachable`, or `disk-full` if this replica cannot store the segments.
  */
 export interface Fetch {
   readonly kind: 'fetch';
   readonly effect: EffectId;
   readonly attempt: AttemptId;
   readonly from: NodeId;
+  readonly endpoint: Endpoint;
   readonly partition: number;
   readonly locations: readonly MapOutputLocation[];
 }
@@ -90,13 +93,13 @@ export interface Fetch {
  * function, and writes a part to the attempt's workspace. `sources[m]` identifies the verified
  * segment of map `m`.
  *
- * Result: `part`, `failed`, `process-lost` or `disk-full`.
+ * Result: `part`, `failed`, `process-lost`, `unavailable` or `disk-full`.
  */
 export interface RunReduce {
   readonly kind: 'run-reduce';
   readonly effect: EffectId;
   readonly attempt: AttemptId;
-  readonly plan: JobPlan;
+  readonly task: TaskSpec;
   readonly sources: readonly MapOutputLocation[];
 }
 /**
@@ -299,12 +302,16 @@ export type EffectResult =
   | {
       readonly kind: 'mapped';
       readonly checksums: readonly ContentChecksum[];
+      /** The length of each segment in bytes. */
+      readonly lengths: readonly number[];
       readonly counters: TaskCounters;
     }
   /** The part is in the attempt's workspace, ready for upload. */
   | { readonly kind: 'part'; readonly part: PartIdentity; readonly counters: TaskCounters }
   | { readonly kind: 'failed'; readonly error: TaskError }
   | { readonly kind: 'process-lost'; readonly record: number | null }
+  /** The replica could not get the code or the input. A later attempt may be able to. */
+  | { readonly kind: 'unavailable'; readonly error: TaskError }
   /** The replica's local disk is full. */
   | { readonly kind: 'disk-full' }
   | { readonly kind: 'fetched'; readonly statuses: readonly FetchStatus[] }

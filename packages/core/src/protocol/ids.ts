@@ -5,8 +5,11 @@
 declare const brand: unique symbol;
 type Branded<T, Name extends string> = T & { readonly [brand]: Name };
 
-/** The address of a process: a small integer assigned by the host. */
+/** Identifies a node: a non-negative integer of up to 48 bits, assigned by the host. */
 export type NodeId = Branded<number, 'NodeId'>;
+
+/** Where a replica serves its segments, as `HOST:PORT`. The state machines only pass it on. */
+export type Endpoint = string;
 
 /** The term of one primary process. Each primary that opens the journal gets a higher epoch. */
 export type Epoch = Branded<number, 'Epoch'>;

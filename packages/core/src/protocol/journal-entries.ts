@@ -2,7 +2,7 @@
  * The entries of the primary's write-ahead journal. The primary persists each decision before it
  * acts on it, so a successor that replays the journal learns every decision that took effect.
  */
-import type { AttemptId, Epoch, JobId, NodeId } from './ids.ts';
+import type { AttemptId, Endpoint, Epoch, JobId, NodeId } from './ids.ts';
 import type { JobPlan, PartIdentity, TaskCounters, TaskError } from './plan.ts';
 import type { ContentChecksum } from './ids.ts';
 
@@ -25,6 +25,8 @@ export interface Adoption {
 export interface ReplicaJoined {
   readonly kind: 'replica-joined';
   readonly replica: NodeId;
+  /** The replica's endpoint when it joined. Each later registration overrides it. */
+  readonly endpoint: Endpoint;
 }
 /** A replica was declared lost, so a successor does not wait for it to register. */
 export interface ReplicaLost {
@@ -55,6 +57,7 @@ export interface MapCommitted {
   readonly attempt: AttemptId;
   readonly version: number;
   readonly checksums: readonly ContentChecksum[];
+  readonly lengths: readonly number[];
   readonly counters: TaskCounters;
 }
 /** Commits the part of a reduce, or of a map in a map-only job. */

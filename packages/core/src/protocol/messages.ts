@@ -8,14 +8,15 @@
  * - A client sends the highest epoch that it has seen. Messages to and from clients use
  *   incarnation 0.
  */
-import type { AttemptId, Epoch, Incarnation, JobId } from './ids.ts';
+import type { Timing } from './config.ts';
+import type { AttemptId, Endpoint, Epoch, Incarnation, JobId } from './ids.ts';
 import type {
-  JobPlan,
   JobProgress,
   JobSpec,
   JobState,
   MapOutputLocation,
   Outcome,
+  TaskSpec,
 } from './plan.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { MapOutputSummary } from './digest.ts';
@@ -79,6 +80,7 @@ export interface ClusterStatusResponse extends Envelope {
  */
 export interface RegisterRequest extends Envelope {
   readonly kind: 'register';
+  readonly endpoint: Endpoint;
   readonly slots: number;
   /** The number of the last heartbeat sent before the snapshot was taken. */
   readonly heartbeat: number;
@@ -106,13 +108,14 @@ export interface Heartbeat extends Envelope {
   readonly ended: readonly AttemptId[];
   /** The digest of the local map outputs whose reports were accepted. */
   readonly outputsDigest: number;
-  /** The replica's position in the location log of each job for which it runs a reduce. */
+  /** The position of each of the replica's reduces in its job's location log. */
   readonly cursors: readonly LocationCursor[];
 }
 
-/** The index of the next entry to read in a job's location log. */
+/** The index of the next entry of a job's location log that the reduce of `partition` needs. */
 export interface LocationCursor {
   readonly job: JobId;
+  readonly partition: number;
   readonly cursor: number;
 }
 
@@ -142,10 +145,8 @@ export interface FetchFailure extends Envelope {
 }
 
 /** Requests a page of a job's location log, starting at `cursor`. */
-export interface LocationRequest extends Envelope {
+export interface LocationRequest extends Envelope, LocationCursor {
   readonly kind: 'location-request';
-  readonly job: JobId;
-  readonly cursor: number;
 }
 
 // ---------------------------------------------------------------- primary to replica
@@ -157,6 +158,8 @@ export interface RegisterResponse extends Envelope {
   readonly page: number;
   /** True once the primary has the last page and the replica's membership is journaled. */
   readonly registered: boolean;
+  /** The cluster's configuration, which the replica adopts once it is registered. */
+  readonly timing: Timing;
   /** Attempts that the replica must stop, and whose output it must delete. */
   readonly attemptsToKill: readonly AttemptId[];
 }
@@ -169,15 +172,14 @@ export interface HeartbeatResponse extends Envelope {
   readonly attemptsToKill: readonly AttemptId[];
   /** Jobs that have ended. The replica deletes all their data. */
   readonly endedJobs: readonly JobId[];
-  /** New location log entries for the heartbeat's cursors. */
-  readonly locations: readonly LocationPage[];
   /** The primary's view of this replica is out of date. The replica must send a new snapshot. */
   readonly resync: boolean;
 }
 
-/** Consecutive entries of a job's location log. */
+/** Consecutive entries of a job's location log, with the segments of one partition. */
 export interface LocationPage {
   readonly job: JobId;
+  readonly partition: number;
   /** The log index of the first entry. */
   readonly from: number;
   readonly entries: readonly MapOutputLocation[];
@@ -192,7 +194,7 @@ export interface LocationPage {
 export interface Assign extends Envelope {
   readonly kind: 'assign';
   readonly attempt: AttemptId;
-  readonly plan: JobPlan;
+  readonly task: TaskSpec;
   /** The last heartbeat that the primary had seen from this replica. */
   readonly heartbeatSeen: number;
 }
@@ -207,7 +209,10 @@ export interface TaskReportAck extends Envelope {
   readonly verdict: 'accepted' | 'rejected';
 }
 
-/** The response to a {@link LocationRequest}. */
+/**
+ * The response to a {@link LocationRequest}, or to a heartbeat's cursor that is behind the log. The
+ * primary also sends it unprompted when a job's last missing map output becomes available.
+ */
 export interface LocationResponse extends Envelope {
   readonly kind: 'location-response';
   readonly locations: LocationPage;

@@ -3,23 +3,29 @@
  * record data never reach the state machines; the host handles both.
  */
 import type { ErrorCode } from '../errors/codes.ts';
-import type { AttemptId, ContentChecksum, Incarnation, JobId } from './ids.ts';
+import type { AttemptId, ContentChecksum, Endpoint, Incarnation, JobId } from './ids.ts';
 
 /** A job as submitted by a client. */
 export interface JobSpec {
   readonly job: JobId;
-  /** The input file names, which the host resolves. */
-  readonly inputs: readonly string[];
+  /** The name that is shown to users. */
+  readonly name: string;
+  /** A short reference to the list of input files, which the host resolves. */
+  readonly input: string;
   readonly splitBytes: number;
   /** The number of reduce tasks. With 0, the job is map-only and each map commits its own part. */
   readonly reduces: number;
   /** The output directory in the output store. It must not exist yet. */
   readonly output: string;
-  /** A checksum of the job's code, which identifies the version that replicas must run. */
-  readonly code: ContentChecksum;
+  /** A short reference to the exact code that replicas must run, which the host resolves. */
+  readonly code: string;
+  /** The index of the job within the code's pipeline, or 0 if the code defines a single job. */
+  readonly pass: number;
+  /** The values that user code reads as the job's parameters. */
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** The input of one map task: a byte range of `inputs[file]`. */
+/** The input of one map task: a byte range of the input file with the index `file`. */
 export interface PlannedSplit {
   readonly file: number;
   readonly start: number;
@@ -28,9 +34,17 @@ export interface PlannedSplit {
   readonly identity: ContentChecksum;
 }
 
-/** A job with its splits. Map task `i` reads `splits[i]`. */
+/** A job with its splits. Map task `i` reads `splits[i]`. A plan is never sent in a message. */
 export interface JobPlan extends JobSpec {
   readonly splits: readonly PlannedSplit[];
+}
+
+/** What a replica needs to know to run one task. Its size does not depend on the number of tasks. */
+export interface TaskSpec extends JobSpec {
+  /** The number of map tasks in the job. */
+  readonly maps: number;
+  /** The input of a map task. Null for a reduce task. */
+  readonly split: PlannedSplit | null;
 }
 
 /** Returns the number of part files that a job produces. */
@@ -57,10 +71,11 @@ export interface TaskError {
 
 /** How an attempt ended. Only `failed`, and `process-lost` in a record, count against the task. */
 export type Outcome =
-  /** A map attempt persisted its segments. There is one checksum per partition. */
+  /** A map attempt persisted its segments. There is one checksum and length per partition. */
   | {
       readonly kind: 'mapped';
       readonly checksums: readonly ContentChecksum[];
+      readonly lengths: readonly number[];
       readonly counters: TaskCounters;
     }
   /** An attempt uploaded its part. `consumed` is the digest of the map output versions it read. */
@@ -71,6 +86,8 @@ export type Outcome =
       readonly counters: TaskCounters;
     }
   | { readonly kind: 'failed'; readonly error: TaskError }
+  /** The replica could not get the job's code or the task's input. */
+  | { readonly kind: 'unavailable'; readonly error: TaskError }
   /** The process that ran user code crashed. `record` is null if it was not processing a record. */
   | { readonly kind: 'process-lost'; readonly record: number | null }
   /** The replica stopped the attempt for a reason unrelated to user code (Hadoop's KILLED). */
@@ -80,7 +97,7 @@ export type Outcome =
         'lease-expired' | 'upload-failed' | 'store-full' | 'disk-full' | 'stale-input';
     };
 
-/** An entry of a job's location log, which tells reducers where to fetch a map's output. */
+/** An entry of a job's location log, as read by one reducer: where to fetch its segment of a map. */
 export interface MapOutputLocation {
   readonly map: number;
   /** Increases only when the canonical checksums change. */
@@ -89,16 +106,21 @@ export interface MapOutputLocation {
   readonly source: number;
   /** The incarnation of `source` that reported the output. */
   readonly sourceIncarnation: Incarnation;
+  /** Where `source` serves segments. Empty if the output is lost. */
+  readonly endpoint: Endpoint;
   /** The attempt that produced this copy. The source stores segments by attempt id. */
   readonly attempt: AttemptId;
-  /** The canonical checksums, one per partition. */
-  readonly checksums: readonly ContentChecksum[];
+  /** The checksum of the canonical segment of the reducer's partition. */
+  readonly checksum: ContentChecksum;
+  /** The length of that segment in bytes. */
+  readonly length: number;
 }
 
 /** A map output on a replica's local disk. */
 export interface LocalMapOutput {
   readonly attempt: AttemptId;
   readonly checksums: readonly ContentChecksum[];
+  readonly lengths: readonly number[];
   readonly counters: TaskCounters;
 }
 

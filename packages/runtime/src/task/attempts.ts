@@ -57,7 +57,14 @@ export function runMapAttempt(attempt: Attempt, options: MapOptions): TaskResult
     const { segments, counters } = map(configOf(attempt), data.write);
     data.finish();
     const checksums = segments.map(({ checksum }) => checksum);
-    return { kind: 'mapped', checksums, counters, bytes: store.writeIndex(task, segments) };
+    const lengths = segments.map(({ length }) => length);
+    return {
+      kind: 'mapped',
+      checksums,
+      lengths,
+      counters,
+      bytes: store.writeIndex(task, segments),
+    };
   } finally {
     data.close();
   }

@@ -111,7 +111,6 @@ export class MessageKeys {
         this.digest(message.resync ? 1 : 0);
         this.digestAttempts(message.attemptsToKill);
         this.digest(message.endedJobs.length);
-        for (const page of message.locations) this.digestPage(page);
         // A heartbeat gets only one regular response. Requests to resync can repeat.
         if (!message.resync) this.markUnique();
         if (isBare(message)) this.code = BARE_RESPONSE;
@@ -134,11 +133,13 @@ export class MessageKeys {
       case 'location-request':
         this.begin(MESSAGE_CODE['location-request']);
         this.addJob(message.job);
+        this.add(message.partition);
         this.add(message.cursor);
         return;
       case 'location-response':
         this.begin(MESSAGE_CODE['location-response']);
         this.addJob(message.locations.job);
+        this.add(message.locations.partition);
         this.add(message.locations.from);
         this.digestPage(message.locations);
         return;
@@ -249,8 +250,8 @@ export class MessageKeys {
   }
 }
 
-function isBare({ resync, attemptsToKill, endedJobs, locations }: HeartbeatResponse): boolean {
-  return !resync && attemptsToKill.length === 0 && endedJobs.length === 0 && locations.length === 0;
+function isBare({ resync, attemptsToKill, endedJobs }: HeartbeatResponse): boolean {
+  return !resync && attemptsToKill.length === 0 && endedJobs.length === 0;
 }
 
 function locationKey(location: MapOutputLocation): number {
@@ -291,6 +292,8 @@ function resultDigest(result: EffectResult): number {
       return mixKey(13, result.ok ? 1 : 0);
     case 'disk-full':
       return 14;
+    case 'unavailable':
+      return 15;
   }
 }
 

@@ -80,10 +80,13 @@ export function partCount({ maps, reduces }: ModelJob): number {
 export function jobSpec(job: ModelJob): JobSpec {
   return {
     job: jobId(job.id),
-    inputs: ['model'],
+    name: job.id,
+    input: 'model',
     splitBytes: Math.ceil(job.inputBytes / Math.max(1, job.maps.count)),
     reduces: job.reduces.count,
     output: `output/${job.id}`,
-    code: 0,
+    code: 'model',
+    pass: 0,
+    parameters: {},
   };
 }

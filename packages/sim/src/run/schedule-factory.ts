@@ -18,7 +18,6 @@ import type { Knobs } from '../cluster/knobs.ts';
 import { Schedule } from '../cluster/cluster.ts';
 import type { ClusterConfig } from '../cluster/config.ts';
 import type { SubmittedJob, WorkloadPort } from '../cluster/workload-port.ts';
-import { codeChecksum } from '../workload/job-workload.ts';
 import type { JobWorkload } from '../workload/job-workload.ts';
 import { Arena } from '../cluster/arena.ts';
 
@@ -68,15 +67,18 @@ export class ScheduleFactory {
 
   constructor(options: ScheduleFactoryOptions) {
     this.options = options;
-    const { jobName, splitBytes, reduces, workload } = options;
+    const { jobName, splitBytes, reduces } = options;
     this.spec = {
       job: jobId(jobName),
-      // Numbers instead of paths, so that a replay is identical even if the files have moved.
-      inputs: workload.inputs.map((_, file) => `input ${file}`),
+      name: jobName,
+      // The workload has the input, the code and its parameters, so nothing resolves these.
+      input: 'input',
       splitBytes,
       reduces,
       output: 'output',
-      code: codeChecksum(jobName),
+      code: 'code',
+      pass: 0,
+      parameters: {},
     };
     this.secondSpec = { ...this.spec, job: jobId(`${jobName}-again`), output: 'output-again' };
   }

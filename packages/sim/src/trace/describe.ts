@@ -87,6 +87,7 @@ export function describeResult(result: EffectResult): string {
     case 'mapped':
     case 'part':
     case 'process-lost':
+    case 'unavailable':
     case 'disk-full':
     case 'unreachable':
     case 'planned':

@@ -5,7 +5,6 @@
 import {
   checksum,
   createMapTask,
-  encodeUtf8,
   executeReduce,
   isLispingError,
   LispingError,
@@ -16,7 +15,6 @@ import {
 } from '@lisping/core';
 import type {
   AnyJob,
-  ContentChecksum,
   JobPlan,
   JobSpec,
   MapInput,
@@ -299,9 +297,4 @@ function concat(chunks: readonly Uint8Array[]): Uint8Array {
     at += chunk.length;
   }
   return bytes;
-}
-
-/** The checksum that stands in for the job's code in its spec. */
-export function codeChecksum(jobName: string): ContentChecksum {
-  return checksum(encodeUtf8(jobName));
 }

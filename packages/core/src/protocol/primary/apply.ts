@@ -19,9 +19,12 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
   switch (entry.kind) {
     case 'adoption':
       return;
-    case 'replica-joined':
-      replicaRecord(state, entry.replica).inJournal = true;
+    case 'replica-joined': {
+      const replica = replicaRecord(state, entry.replica);
+      replica.inJournal = true;
+      if (!isThisEpoch) replica.endpoint = entry.endpoint;
       return;
+    }
     case 'replica-lost':
       replicaRecord(state, entry.replica).inJournal = false;
       return;
@@ -76,7 +79,7 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
 function applyMapCommitted(state: PrimaryState, entry: MapCommitted): void {
   const task = findTask(state, entry.attempt);
   if (task === undefined) return;
-  const { attempt, version, checksums, counters } = entry;
+  const { attempt, version, checksums, lengths, counters } = entry;
   const { job, canonical, index } = task;
   if (canonical === null) job.mapsCommitted++;
   else {
@@ -84,7 +87,7 @@ function applyMapCommitted(state: PrimaryState, entry: MapCommitted): void {
   }
   job.versionsDigest = (job.versionsDigest + versionElement(index, version)) | 0;
   const digest = checksumsDigest(checksums);
-  task.canonical = { attempt, version, checksums, checksumsDigest: digest, counters };
+  task.canonical = { attempt, version, checksums, lengths, checksumsDigest: digest, counters };
 }
 
 function applyPartCommitted(state: PrimaryState, entry: PartCommitted): void {

@@ -65,6 +65,7 @@ export function addAttempt(
     failurePending: false,
     fetchFailures: null,
     excludedSources: null,
+    waitingAt: null,
   };
   dequeue(state, task);
   task.live = withItem(task.live, live);

@@ -33,7 +33,7 @@ test('a primary restarts twice after an epoch with more entries than a call can 
   files.set(epoch, [
     ...(files.get(epoch) ?? []),
     ...new Array<JournalEntry>(1_000_000).fill(filler),
-    { kind: 'replica-joined', replica: nodeId(7) },
+    { kind: 'replica-joined', replica: nodeId(7), endpoint: 'host:1' },
   ]);
 
   // The first restart reads the long file as the newest one, the second as an adopted prefix.

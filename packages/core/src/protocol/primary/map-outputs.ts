@@ -4,11 +4,11 @@
  */
 import { assert } from '../../errors/assert.ts';
 import { attemptElement } from '../digest.ts';
-import { incarnation, sameAttempt } from '../ids.ts';
+import { sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
-import type { LocationPage } from '../messages.ts';
 import { enqueue, removeAttempt, killAttempt, dequeue } from './attempts.ts';
+import { appendLocation } from './locations.ts';
 import { taskOf } from './state.ts';
 import type { Job, MapOutputCopy, PrimaryState, ReplicaRecord, Task } from './state.ts';
 
@@ -32,7 +32,7 @@ export function registerMapOutput(
   if (!first) return;
   job.mapsAvailable++;
   job.mapsAvailableAt = now;
-  appendLocation(job, task, replica, attempt);
+  appendLocation(state, task, replica, attempt);
   dequeue(state, task);
   for (const live of task.live.slice()) {
     if (sameAttempt(live.attempt, attempt)) removeAttempt(state, live);
@@ -61,10 +61,10 @@ export function unregisterMapOutput(
   const [next] = task.copies;
   if (next === undefined) {
     job.mapsAvailable--;
-    appendLocation(job, task, null, attempt);
+    appendLocation(state, task, null, attempt);
     enqueue(state, task);
   } else if (advertised !== undefined && isCopy(advertised, replica, attempt)) {
-    appendLocation(job, task, next.replica, next.attempt);
+    appendLocation(state, task, next.replica, next.attempt);
   }
 }
 
@@ -89,33 +89,8 @@ export function forgetJobOutputs(replica: ReplicaRecord, job: Job): void {
   replica.outputs = without(replica.outputs, entry);
 }
 
-/** Reads one page of a job's location log. The page is empty if `cursor` is past the end. */
-export function locationPage(state: PrimaryState, job: Job, cursor: number): LocationPage {
-  const { pageSize } = state.timing;
-  return {
-    job: job.plan.job,
-    from: cursor,
-    entries: job.locations.slice(cursor, cursor + pageSize),
-    more: cursor + pageSize < job.locations.length,
-  };
-}
-
 function isCopy(copy: MapOutputCopy, replica: ReplicaRecord, attempt: AttemptId): boolean {
   return copy.replica === replica && sameAttempt(copy.attempt, attempt);
-}
-
-function appendLocation(
-  job: Job,
-  task: Task,
-  replica: ReplicaRecord | null,
-  attempt: AttemptId,
-): void {
-  const { canonical, index: map } = task;
-  assert(canonical !== null, 'cannot announce an uncommitted map output');
-  const { version, checksums } = canonical;
-  const source = replica?.id ?? -1;
-  const sourceIncarnation = replica?.incarnation ?? incarnation(0);
-  job.locations.push({ map, version, source, sourceIncarnation, attempt, checksums });
 }
 
 function addOutput(replica: ReplicaRecord, job: Job, attempt: AttemptId): void {

@@ -11,15 +11,11 @@ import type { MapOutputSummary } from '../digest.ts';
 import { includesAttempt, indexOfAttempt, sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
 import type { MembershipChange } from '../journal-entries.ts';
-import type { Heartbeat, RegisterRequest, LocationPage } from '../messages.ts';
+import type { Heartbeat, RegisterRequest } from '../messages.ts';
 import { propose } from './journal.ts';
+import { sendUnreadLocations } from './locations.ts';
 import { adoptRunning, endAttempt, offerSlot, revoke, killAttempt } from './attempts.ts';
-import {
-  registerMapOutput,
-  locationPage,
-  unregisterAllOutputs,
-  unregisterMapOutput,
-} from './map-outputs.ts';
+import { registerMapOutput, unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
 import {
   sendEpochNotice,
   endedJobsToSend,
@@ -32,7 +28,6 @@ import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 import { findTask } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
-const NO_PAGES: readonly LocationPage[] = [];
 const NO_JOBS: readonly AttemptId['job'][] = [];
 
 /**
@@ -95,6 +90,7 @@ function beginSnapshot(replica: ReplicaRecord, request: RegisterRequest): void {
   replica.receivesResponses = false;
   replica.heartbeat = request.heartbeat;
   replica.snapshotHeartbeat = request.heartbeat;
+  replica.endpoint = request.endpoint;
   replica.slots = request.slots;
   replica.snapshot = request.snapshot;
   replica.nextSnapshotPage = 0;
@@ -180,7 +176,9 @@ function proposeMembership(
   replica: ReplicaRecord,
   kind: MembershipChange['kind'],
 ): void {
-  const entry: MembershipChange = { kind, replica: replica.id };
+  const { id, endpoint } = replica;
+  const entry: MembershipChange =
+    kind === 'replica-joined' ? { kind, replica: id, endpoint } : { kind, replica: id };
   replica.pendingMembership = entry;
   propose(state, entry);
 }
@@ -227,6 +225,7 @@ function sendRegisterResponse(
       snapshot: replica.snapshot,
       page,
       registered,
+      timing: state.timing,
       attemptsToKill,
     },
   });
@@ -257,6 +256,7 @@ export function onHeartbeat(
   reconcileAttempts(state, replica, message);
   const stale = !digestMatches(replica, message, state.timing.pageSize);
   sendHeartbeatResponse(state, replica, message, stale);
+  if (!stale) sendUnreadLocations(state, replica, message.cursors);
   offerSlot(state, replica);
 }
 
@@ -306,7 +306,6 @@ function sendHeartbeatResponse(
   resync: boolean,
 ): void {
   const { pageSize } = state.timing;
-  const locations = resync ? NO_PAGES : pagesFor(state, message);
   state.effects.push({
     kind: 'send',
     to: replica.id,
@@ -317,21 +316,9 @@ function sendHeartbeatResponse(
       number: message.number,
       attemptsToKill: resync ? NO_ATTEMPTS : killsToSend(replica, pageSize, message.number),
       endedJobs: resync ? NO_JOBS : endedJobsToSend(replica, pageSize, message.number),
-      locations,
       resync,
     },
   });
-}
-
-function pagesFor(state: PrimaryState, message: Heartbeat): readonly LocationPage[] {
-  let pages: LocationPage[] | null = null;
-  for (const { job: id, cursor } of message.cursors) {
-    const job = state.jobsById.get(id);
-    if (job === undefined || cursor >= job.locations.length) continue;
-    pages ??= [];
-    pages.push(locationPage(state, job, cursor));
-  }
-  return pages ?? NO_PAGES;
 }
 
 // -------------------------------------------------------------------- failure detection

@@ -10,7 +10,7 @@ import type { ScoreboardEntry } from '../cluster-status.ts';
 import type { Effect, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
-import type { LocationRequest, Message } from '../messages.ts';
+import type { Message } from '../messages.ts';
 import type { Timing } from '../config.ts';
 import { apply } from './apply.ts';
 import { enqueue } from './attempts.ts';
@@ -41,7 +41,7 @@ import {
   expireReplicas,
 } from './membership.ts';
 import { scoreboard, sendClusterStatus, sendJobStatus } from './status.ts';
-import { locationPage } from './map-outputs.ts';
+import { onLocationRequest, pushLocations } from './locations.ts';
 import { schedule } from './scheduler.ts';
 import { speculate } from './speculation.ts';
 import {
@@ -171,9 +171,10 @@ export class Primary implements Machine {
     state.lastEventAt = now;
   }
 
-  /** Runs after each event: schedules tasks and writes the proposed journal entries. */
+  /** Runs after each event: schedules tasks, notifies reducers and writes to the journal. */
   private flush(now: Microseconds): void {
     schedule(this.state, now);
+    pushLocations(this.state);
     writeBatch(this.state);
   }
 
@@ -187,7 +188,7 @@ export class Primary implements Machine {
       case 'report':
         return onReport(state, now, from, message);
       case 'location-request':
-        return this.onLocationRequest(from, message);
+        return onLocationRequest(state, from, message);
       case 'register':
         return onRegister(state, now, from, message);
       case 'fetch-failure':
@@ -213,21 +214,6 @@ export class Primary implements Machine {
       default:
         return unreachable(message);
     }
-  }
-
-  private onLocationRequest(from: NodeId, message: LocationRequest): void {
-    const { state } = this;
-    const { epoch } = state;
-    const { incarnation } = replicaRecord(state, from);
-    if (message.incarnation < incarnation) return sendEpochNotice(state, from);
-    const job = state.jobsById.get(message.job);
-    if (job === undefined || message.incarnation > incarnation) return;
-    const locations = locationPage(state, job, message.cursor);
-    state.effects.push({
-      kind: 'send',
-      to: from,
-      message: { kind: 'location-response', epoch, incarnation, locations },
-    });
   }
 
   // ------------------------------------------------------------------ the journal

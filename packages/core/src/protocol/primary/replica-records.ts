@@ -18,6 +18,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
     record = {
       id,
       incarnation: asIncarnation(0),
+      endpoint: '',
       slots: 0,
       status: 'lost',
       inJournal: false,

@@ -4,6 +4,7 @@
  */
 import { assert } from '../../errors/assert.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
+import type { TaskSpec } from '../plan.ts';
 import { addAttempt, canAcceptWork, offerSlot, killAttempt, dequeue } from './attempts.ts';
 import { committingTasks } from './state.ts';
 import type { Job, LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
@@ -159,11 +160,18 @@ export function assign(
       epoch: state.epoch,
       incarnation: replica.incarnation,
       attempt,
-      plan: job.plan,
+      task: taskSpec(task),
       heartbeatSeen: replica.heartbeat,
     },
   });
   return live;
+}
+
+function taskSpec({ job: { plan }, kind, index }: Task): TaskSpec {
+  const { job, name, input, splitBytes, reduces, output, code, pass, parameters, splits } = plan;
+  const maps = splits.length;
+  const split = kind === 'map' ? (splits[index] ?? null) : null;
+  return { job, name, input, splitBytes, reduces, output, code, pass, parameters, maps, split };
 }
 
 /**

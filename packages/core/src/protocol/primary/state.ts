@@ -10,6 +10,7 @@ import { epoch } from '../ids.ts';
 import type {
   AttemptId,
   EffectId,
+  Endpoint,
   Epoch,
   Incarnation,
   JobId,
@@ -28,7 +29,6 @@ import type {
   JobProgress,
   JobSpec,
   JobState,
-  MapOutputLocation,
   PartIdentity,
   TaskCounters,
   TaskError,
@@ -56,6 +56,8 @@ export interface LiveAttempt {
   fetchFailures: Map<NodeId, number> | null;
   /** Sources whose outputs were dropped on the reports of this attempt alone. */
   excludedSources: Set<NodeId> | null;
+  /** The cursor of a reduce that has been sent the whole location log so far. Otherwise null. */
+  waitingAt: number | null;
 }
 
 /** A copy of a map's canonical output on a replica's disk. */
@@ -69,8 +71,18 @@ interface CanonicalOutput {
   readonly attempt: AttemptId;
   readonly version: number;
   readonly checksums: readonly ContentChecksum[];
+  readonly lengths: readonly number[];
   readonly checksumsDigest: number;
   readonly counters: TaskCounters;
+}
+
+/** An entry of a job's location log. A reducer receives it as a `MapOutputLocation`. */
+interface LocationLogEntry {
+  readonly output: CanonicalOutput;
+  readonly source: number;
+  readonly sourceIncarnation: Incarnation;
+  readonly endpoint: Endpoint;
+  readonly attempt: AttemptId;
 }
 
 /** The committed part of a reduce, or of a map in a map-only job. Journaled. */
@@ -154,7 +166,7 @@ export interface Job {
   /** Journaled. The digest of all canonical map output versions, which a reduce must match. */
   versionsDigest: number;
   /** The location log: an append-only list of changes to map output locations in this epoch. */
-  readonly locations: MapOutputLocation[];
+  readonly locations: LocationLogEntry[];
   /** The replicas that have had attempts or outputs of this job. They are notified when it ends. */
   readonly workers: Set<ReplicaRecord>;
   /** The output directory and its temporary directory exist. */
@@ -186,6 +198,7 @@ interface JobOutputs {
 export interface ReplicaRecord {
   readonly id: NodeId;
   incarnation: Incarnation;
+  endpoint: Endpoint;
   slots: number;
   status: ReplicaStatus;
   /** Journaled. The latest membership entry for this replica is `replica-joined`. */
@@ -291,6 +304,8 @@ export interface PrimaryState {
   readonly waiting: JobList<Job>;
   readonly jobsById: Map<JobId, Job>;
   readonly ended: Map<JobId, EndedJob>;
+  /** The jobs whose location log has grown during the current event. */
+  readonly jobsWithNewLocations: Set<Job>;
   /** New jobs that are being planned or journaled, with the client that waits for each. */
   readonly pendingJobs: Map<JobId, NodeId>;
   /** The latest failures, newest first, and the number of all failures in this epoch. */
@@ -337,6 +352,7 @@ export function createState(self: NodeId, timing: Timing): PrimaryState {
     waiting: new JobList(),
     jobsById: new Map(),
     ended: new Map(),
+    jobsWithNewLocations: new Set(),
     pendingJobs: new Map(),
     recentFailures: [],
     failureCount: 0,

@@ -67,6 +67,7 @@ export function onReport(
       return onStored(state, replica, task, live, attempt, outcome);
     case 'failed':
     case 'process-lost':
+    case 'unavailable':
     case 'aborted':
       if (live === undefined) return rejectReport(state, replica, attempt);
       return onUnsuccessful(state, live, outcome);
@@ -87,7 +88,7 @@ function onMapped(
   outcome: Extract<Outcome, { kind: 'mapped' }>,
 ): void {
   const { canonical, job, copies } = task;
-  const { checksums, counters } = outcome;
+  const { checksums, lengths, counters } = outcome;
   if (
     canonical !== null &&
     copies.some((copy) => copy.replica === replica && sameAttempt(copy.attempt, attempt))
@@ -98,7 +99,14 @@ function onMapped(
   if (task.pendingCommit !== null || copies.length > 0) return removeAndReject(state, live);
   if (canonical === null) {
     task.pendingCommit = attempt;
-    return propose(state, { kind: 'map-committed', attempt, version: 1, checksums, counters });
+    return propose(state, {
+      kind: 'map-committed',
+      attempt,
+      version: 1,
+      checksums,
+      lengths,
+      counters,
+    });
   }
   // The map was re-run. If the checksums match, this is a new copy of the same canonical output.
   if (sameChecksums(checksums, canonical.checksums)) {
@@ -115,7 +123,7 @@ function onMapped(
   task.pendingCommit = attempt;
   job.pendingVersionBumps++;
   const version = canonical.version + 1;
-  propose(state, { kind: 'map-committed', attempt, version, checksums, counters });
+  propose(state, { kind: 'map-committed', attempt, version, checksums, lengths, counters });
 }
 
 function sameChecksums(a: readonly number[], b: readonly number[]): boolean {
@@ -223,7 +231,7 @@ export function onPartCommitted(
 function onUnsuccessful(
   state: PrimaryState,
   live: LiveAttempt,
-  outcome: Extract<Outcome, { kind: 'failed' | 'process-lost' | 'aborted' }>,
+  outcome: Extract<Outcome, { kind: 'failed' | 'process-lost' | 'unavailable' | 'aborted' }>,
 ): void {
   const { attempt, replica, task } = live;
   // A failure does not count if another attempt has committed or is committing.
@@ -244,6 +252,9 @@ function onUnsuccessful(
         replica: replica.id,
         record: outcome.record,
       });
+    case 'unavailable':
+      retryElsewhere(live);
+      return removeAndReject(state, live);
     case 'aborted':
       if (outcome.reason === 'store-full') task.storeFullAborts++;
       // Another replica may have free disk space.

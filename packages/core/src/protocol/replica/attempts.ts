@@ -21,11 +21,11 @@ const WAITING: Run['phase'] = { kind: 'waiting' };
 
 /** Accepts an assignment, unless it is a duplicate, already killed, or older than the snapshot. */
 export function onAssign(state: ReplicaState, now: Microseconds, message: Assign): void {
-  const { attempt, plan } = message;
+  const { attempt, task } = message;
   if (state.membership !== 'member' || message.heartbeatSeen < state.snapshotHeartbeat) return;
   if (state.outputs.isClosed(attempt)) return;
   if (state.runs.some((run) => sameAttempt(run.attempt, attempt))) return;
-  state.runs = withItem(state.runs, { attempt, plan, phase: WAITING, consumedFraction: 0 });
+  state.runs = withItem(state.runs, { attempt, task, phase: WAITING, consumedFraction: 0 });
   startWaiting(state, now);
 }
 
@@ -41,25 +41,19 @@ export function startWaiting(state: ReplicaState, now: Microseconds): void {
 }
 
 function startRun(state: ReplicaState, now: Microseconds, run: Run): void {
-  const { attempt, plan } = run;
+  const { attempt, task } = run;
   if (attempt.kind === 'map') {
     const effect = nextEffect(state);
     state.pending.push({ kind: 'run', effect, run });
     run.phase = { kind: 'mapping', effect };
-    state.effects.push({ kind: 'run-map', effect, attempt, plan });
+    state.effects.push({ kind: 'run-map', effect, attempt, task });
     return;
   }
   run.phase = {
     kind: 'shuffling',
-    shuffle: new Shuffle(plan.splits.length, state.options.timing),
+    shuffle: new Shuffle(task.maps, state.timing),
   };
-  send(state, {
-    kind: 'location-request',
-    epoch: state.epoch,
-    incarnation: state.options.incarnation,
-    job: attempt.job,
-    cursor: 0,
-  });
+  requestLocations(state, attempt, 0);
   advance(state, now, run);
 }
 
@@ -96,9 +90,9 @@ export function onRunCompleted(
 ): void {
   switch (result.kind) {
     case 'mapped': {
-      const { checksums, counters } = result;
-      state.outputs.add({ attempt: run.attempt, checksums, counters });
-      finishAttempt(state, run, { kind: 'mapped', checksums, counters });
+      const { checksums, lengths, counters } = result;
+      state.outputs.add({ attempt: run.attempt, checksums, lengths, counters });
+      finishAttempt(state, run, { kind: 'mapped', checksums, lengths, counters });
       break;
     }
     case 'part': {
@@ -107,7 +101,8 @@ export function onRunCompleted(
       break;
     }
     case 'failed':
-      finishAttempt(state, run, { kind: 'failed', error: result.error });
+    case 'unavailable':
+      finishAttempt(state, run, { kind: result.kind, error: result.error });
       break;
     case 'process-lost':
       finishAttempt(state, run, { kind: 'process-lost', record: result.record });
@@ -138,26 +133,27 @@ export function onRunCompleted(
 // -------------------------------------------------------------------- shuffle
 
 function advanceShuffle(state: ReplicaState, now: Microseconds, run: Run, shuffle: Shuffle): void {
-  const { attempt, plan } = run;
+  const { attempt, task } = run;
   if (shuffle.complete) {
     const effect = nextEffect(state);
     state.pending.push({ kind: 'run', effect, run });
     run.phase = { kind: 'reducing', shuffle, effect };
     const sources = shuffle.takeSources();
-    assert(sources.length === plan.splits.length, 'reduce started without all its segments');
-    state.effects.push({ kind: 'run-reduce', effect, attempt, plan, sources });
+    assert(sources.length === task.maps, 'reduce started without all its segments');
+    state.effects.push({ kind: 'run-reduce', effect, attempt, task, sources });
     return;
   }
   for (;;) {
     const batch = shuffle.nextBatch(now);
     if (batch === null) return;
-    const { from, locations } = batch;
+    const { from, endpoint, locations } = batch;
     const effect = nextEffect(state);
     const fetch: Fetch = {
       kind: 'fetch',
       effect,
       attempt,
       from,
+      endpoint,
       partition: attempt.task,
       locations,
     };
@@ -167,34 +163,36 @@ function advanceShuffle(state: ReplicaState, now: Microseconds, run: Run, shuffl
 }
 
 /**
- * Passes a page of the location log to the job's reduces, and requests the next page if there is
- * one. Only a page that advances the cursor triggers a request. Otherwise a network that duplicates
- * messages would double the traffic with every page.
+ * Passes a page of the location log to its reduce, and requests the next page if there is one. Only
+ * a page that advances the cursor triggers a request. Otherwise a network that duplicates messages
+ * would double the traffic with every page.
  */
 export function onLocationPage(state: ReplicaState, now: Microseconds, page: LocationPage): void {
-  let before: number | null = null;
-  let cursor: number | null = null;
   for (const run of state.runs) {
-    if (run.attempt.job !== page.job) continue;
-    if (run.phase.kind !== 'shuffling' && run.phase.kind !== 'reducing') continue;
-    const { shuffle } = run.phase;
-    before = Math.min(before ?? shuffle.cursor, shuffle.cursor);
-    const superseded = shuffle.applyPage(page);
-    cursor = Math.min(cursor ?? shuffle.cursor, shuffle.cursor);
-    if (superseded && run.phase.kind === 'reducing') {
+    const { attempt, phase } = run;
+    if (attempt.task !== page.partition || attempt.job !== page.job) continue;
+    if (phase.kind !== 'shuffling' && phase.kind !== 'reducing') continue;
+    const { shuffle } = phase;
+    const before = shuffle.cursor;
+    if (shuffle.applyPage(page) && phase.kind === 'reducing') {
       finishAttempt(state, run, { kind: 'aborted', reason: 'stale-input' });
       startWaiting(state, now);
-    } else advance(state, now, run);
+      continue;
+    }
+    advance(state, now, run);
+    if (page.more && shuffle.cursor > before) requestLocations(state, attempt, shuffle.cursor);
   }
-  if (page.more && cursor !== null && before !== null && cursor > before) {
-    send(state, {
-      kind: 'location-request',
-      epoch: state.epoch,
-      incarnation: state.options.incarnation,
-      job: page.job,
-      cursor,
-    });
-  }
+}
+
+function requestLocations(state: ReplicaState, { job, task }: AttemptId, cursor: number): void {
+  send(state, {
+    kind: 'location-request',
+    epoch: state.epoch,
+    incarnation: state.options.incarnation,
+    job,
+    partition: task,
+    cursor,
+  });
 }
 
 /** Handles the result of a fetch, and reports any failure to the primary. */
@@ -205,6 +203,8 @@ export function onFetched(
   result: EffectResult,
 ): void {
   const { attempt } = run;
+  // The source is not at fault, so this is not a fetch failure.
+  if (result.kind === 'disk-full') return onRunCompleted(state, now, run, result);
   if (result.kind === 'fetched') {
     const { missing, corrupt } = shuffle.onFetched(now, batch, result.statuses);
     const isAnyIntact = missing.length + corrupt.length < batch.locations.length;
@@ -266,14 +266,14 @@ function beginUpload(
 }
 
 function upload(state: ReplicaState, run: Run): void {
-  const { attempt, plan, phase } = run;
+  const { attempt, task, phase } = run;
   assert(phase.kind === 'uploading', 'attempt has no part to upload');
   const { upload } = phase;
   upload.tries++;
   upload.retryAt = null;
   const effect = nextEffect(state);
   state.pending.push({ kind: 'run', effect, run });
-  const { output } = plan;
+  const { output } = task;
   const operation = { kind: 'upload', output, attempt, part: upload.part } as const;
   state.effects.push({ kind: 'store', effect, operation });
 }
@@ -288,8 +288,8 @@ function onUploaded(state: ReplicaState, now: Microseconds, run: Run, status: St
     case 'full':
       return finishAttempt(state, run, { kind: 'aborted', reason: 'store-full' });
     case 'unknown':
-      if (tries < state.options.timing.maxUploadTries) {
-        phase.upload.retryAt = now + state.options.timing.storeRetryDelay;
+      if (tries < state.timing.maxUploadTries) {
+        phase.upload.retryAt = now + state.timing.storeRetryDelay;
         return;
       }
       return finishAttempt(state, run, { kind: 'aborted', reason: 'upload-failed' });

@@ -24,7 +24,7 @@ export function finishAttempt(state: ReplicaState, run: Run, outcome: Outcome): 
 /** Retransmits the oldest page of unacknowledged reports. */
 export function sendReports(state: ReplicaState): void {
   const { ended } = state;
-  const count = Math.min(ended.length, state.options.timing.pageSize);
+  const count = Math.min(ended.length, state.timing.pageSize);
   for (let i = 0; i < count; i++) {
     const entry = ended[i];
     if (entry !== undefined) sendReport(state, entry);
@@ -48,7 +48,7 @@ function sendReport(state: ReplicaState, { attempt, outcome }: EndedAttempt): vo
  */
 function reportNext(state: ReplicaState, acked: AttemptId): void {
   const { ended } = state;
-  const { pageSize } = state.options.timing;
+  const { pageSize } = state.timing;
   const next = ended[pageSize];
   if (next === undefined || state.membership !== 'member') return;
   if (ended.slice(0, pageSize).some(({ attempt }) => sameAttempt(attempt, acked)))

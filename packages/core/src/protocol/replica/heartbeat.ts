@@ -5,6 +5,7 @@
  * heartbeat then renews its lease. If the lease expires, the replica aborts its attempts.
  */
 import { assert } from '../../errors/assert.ts';
+import type { Timing } from '../config.ts';
 import type { AttemptId, Epoch, Microseconds, NodeId } from '../ids.ts';
 import type {
   HeartbeatResponse,
@@ -16,7 +17,7 @@ import { killAttempt, dropJob, finishAttempt, sendReports } from './completion.t
 import { progressOf } from './run.ts';
 import { hasLease, HEARTBEATS_REMEMBERED, send, setTimer } from './state.ts';
 import type { ReplicaState } from './state.ts';
-import { advanceRuns, onLocationPage, startWaiting } from './attempts.ts';
+import { advanceRuns, startWaiting } from './attempts.ts';
 
 export const HEARTBEAT_TIMER = 1;
 export const LEASE_TIMER = 2;
@@ -53,7 +54,7 @@ export function beginSnapshot(state: ReplicaState, now: Microseconds): void {
     heartbeat: state.heartbeatNumber,
     outputs,
     running: running(state),
-    pages: Math.max(1, Math.ceil(outputs.length / state.options.timing.pageSize)),
+    pages: Math.max(1, Math.ceil(outputs.length / state.timing.pageSize)),
     page: 0,
     sentAt: now,
   };
@@ -72,11 +73,12 @@ function running(state: ReplicaState): AttemptId[] {
 function sendPage(state: ReplicaState): void {
   const { snapshot } = state;
   assert(snapshot !== null, 'no snapshot is being sent');
-  const { pageSize } = state.options.timing;
+  const { pageSize } = state.timing;
   const request: RegisterRequest = {
     kind: 'register',
     epoch: state.epoch,
     incarnation: state.options.incarnation,
+    endpoint: state.options.endpoint,
     slots: state.options.slots,
     heartbeat: snapshot.heartbeat,
     snapshot: snapshot.number,
@@ -107,6 +109,7 @@ export function onRegisterResponse(
     state.snapshot = null;
     state.membership = 'member';
     state.snapshotHeartbeat = snapshot.heartbeat;
+    adoptTiming(state, now, message.timing);
     renewLease(state, now, snapshot.sentAt);
     sendReports(state);
     // Send a heartbeat now, because the primary assigns no work until it receives one.
@@ -115,10 +118,16 @@ export function onRegisterResponse(
   }
 }
 
+function adoptTiming(state: ReplicaState, now: Microseconds, timing: Timing): void {
+  const { heartbeatInterval } = state.timing;
+  state.timing = timing;
+  if (timing.heartbeatInterval !== heartbeatInterval) setHeartbeatTimer(state, now);
+}
+
 // -------------------------------------------------------------------- heartbeats
 
 export function setHeartbeatTimer(state: ReplicaState, now: Microseconds): void {
-  const { heartbeatInterval: heartbeat } = state.options.timing;
+  const { heartbeatInterval: heartbeat } = state.timing;
   state.heartbeatDue = now + heartbeat;
   setTimer(state, HEARTBEAT_TIMER, heartbeat);
 }
@@ -157,23 +166,17 @@ function sendHeartbeat(state: ReplicaState, now: Microseconds): void {
 }
 
 function endedPage(state: ReplicaState): AttemptId[] {
-  return state.ended.slice(0, state.options.timing.pageSize).map((ended) => ended.attempt);
+  return state.ended.slice(0, state.timing.pageSize).map((ended) => ended.attempt);
 }
 
-/** Returns the lowest location log cursor among the reduces of each job. */
+/** Returns the location log cursor of each reduce. */
 function cursors(state: ReplicaState): readonly LocationCursor[] {
   let cursors: LocationCursor[] | null = null;
-  for (const run of state.runs) {
-    if (run.phase.kind !== 'shuffling' && run.phase.kind !== 'reducing') continue;
-    const { job } = run.attempt;
-    const { cursor } = run.phase.shuffle;
-    if (cursors === null) {
-      cursors = [{ job, cursor }];
-      continue;
-    }
-    const other = cursors.findIndex((entry) => entry.job === job);
-    if (other < 0) cursors.push({ job, cursor });
-    else if ((cursors[other]?.cursor ?? 0) > cursor) cursors[other] = { job, cursor };
+  for (const { attempt, phase } of state.runs) {
+    if (phase.kind !== 'shuffling' && phase.kind !== 'reducing') continue;
+    const cursor = { job: attempt.job, partition: attempt.task, cursor: phase.shuffle.cursor };
+    if (cursors === null) cursors = [cursor];
+    else cursors.push(cursor);
   }
   return cursors ?? NO_CURSORS;
 }
@@ -194,14 +197,13 @@ export function onHeartbeatResponse(
   renewLease(state, now, sentAt);
   for (const attempt of message.attemptsToKill) killAttempt(state, attempt);
   for (const job of message.endedJobs) dropJob(state, job);
-  for (const page of message.locations) onLocationPage(state, now, page);
   startWaiting(state, now);
 }
 
 // -------------------------------------------------------------------- the lease
 
 function renewLease(state: ReplicaState, now: Microseconds, from: Microseconds): void {
-  const until = from + state.options.timing.leaseDuration;
+  const until = from + state.timing.leaseDuration;
   if (until <= state.leaseUntil) return;
   state.leaseUntil = until;
   setLeaseTimer(state, now);

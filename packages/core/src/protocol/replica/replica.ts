@@ -44,10 +44,10 @@ export class Replica implements Machine {
     const { state } = this;
     const ended: EndedAttempt[] = [];
     for (const output of state.options.outputs) {
-      const { attempt, checksums, counters } = output;
+      const { attempt, checksums, lengths, counters } = output;
       state.outputs.add(output);
       state.outputs.close(attempt);
-      ended.push({ attempt, outcome: { kind: 'mapped', checksums, counters } });
+      ended.push({ attempt, outcome: { kind: 'mapped', checksums, lengths, counters } });
     }
     state.ended = ended;
     beginSnapshot(state, now);

@@ -3,7 +3,7 @@
  */
 import type { EffectId } from '../ids.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
-import type { JobPlan, PartIdentity, TaskCounters } from '../plan.ts';
+import type { PartIdentity, TaskCounters, TaskSpec } from '../plan.ts';
 import type { Shuffle } from './shuffle.ts';
 
 /** A finished part that is being uploaded from the attempt's workspace to the output store. */
@@ -26,7 +26,7 @@ type RunPhase =
 
 export interface Run {
   readonly attempt: AttemptId;
-  readonly plan: JobPlan;
+  readonly task: TaskSpec;
   phase: RunPhase;
   /** The fraction of its input that user code has consumed, as reported by the host. */
   consumedFraction: number;

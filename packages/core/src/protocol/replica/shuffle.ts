@@ -10,7 +10,7 @@
 import { versionElement } from '../digest.ts';
 import type { FetchStatus } from '../effects.ts';
 import { nodeId } from '../ids.ts';
-import type { Microseconds, NodeId } from '../ids.ts';
+import type { Endpoint, Microseconds, NodeId } from '../ids.ts';
 import type { LocationPage } from '../messages.ts';
 import type { MapOutputLocation } from '../plan.ts';
 import type { Timing } from '../config.ts';
@@ -18,6 +18,8 @@ import type { Timing } from '../config.ts';
 /** A replica that this attempt fetches from. */
 interface Source {
   readonly node: NodeId;
+  /** From the latest log entry, because a replica may restart at another endpoint. */
+  endpoint: Endpoint;
   /** The maps to request from this source. May contain duplicates and stale entries. */
   queue: number[];
   /** A request to this source is in flight. */
@@ -30,6 +32,7 @@ interface Source {
 /** The segments to fetch from one source in one request. */
 export interface FetchBatch {
   readonly from: NodeId;
+  readonly endpoint: Endpoint;
   readonly locations: readonly MapOutputLocation[];
 }
 
@@ -105,7 +108,11 @@ export class Shuffle {
     } else if (verified) {
       return 'nothing';
     }
-    if (entry.source >= 0) this.enqueue(this.source(nodeId(entry.source)), map);
+    if (entry.source >= 0) {
+      const source = this.source(nodeId(entry.source));
+      source.endpoint = entry.endpoint;
+      this.enqueue(source, map);
+    }
     return superseded ? 'superseded' : 'wanted';
   }
 
@@ -124,7 +131,7 @@ export class Shuffle {
       if (locations.length === 0) continue;
       source.busy = true;
       this.inFlight++;
-      return { from: source.node, locations };
+      return { from: source.node, endpoint: source.endpoint, locations };
     }
     return null;
   }
@@ -227,7 +234,7 @@ export class Shuffle {
   private source(node: NodeId): Source {
     let source = this.sources.get(node);
     if (source === undefined) {
-      source = { node, queue: [], busy: false, failures: 0, backoffUntil: 0 };
+      source = { node, endpoint: '', queue: [], busy: false, failures: 0, backoffUntil: 0 };
       this.sources.set(node, source);
     }
     return source;

@@ -5,7 +5,15 @@ import { assert } from '../../errors/assert.ts';
 import type { EffectBuffer } from '../effects.ts';
 import type { MapOutputSummary } from '../digest.ts';
 import { effectId, epoch as asEpoch } from '../ids.ts';
-import type { AttemptId, EffectId, Epoch, Incarnation, Microseconds, NodeId } from '../ids.ts';
+import type {
+  AttemptId,
+  EffectId,
+  Endpoint,
+  Epoch,
+  Incarnation,
+  Microseconds,
+  NodeId,
+} from '../ids.ts';
 import type { Message } from '../messages.ts';
 import type { LocalMapOutput, Outcome } from '../plan.ts';
 import { PrimaryAddress } from '../primary-address.ts';
@@ -16,12 +24,15 @@ import type { FetchBatch, Shuffle } from './shuffle.ts';
 
 export interface ReplicaOptions {
   readonly self: NodeId;
+  /** Where other replicas fetch this replica's segments. */
+  readonly endpoint: Endpoint;
   /** Must be higher than that of every earlier run of this replica. */
   readonly incarnation: Incarnation;
   /** The maximum number of attempts that run concurrently. */
   readonly slots: number;
   /** The addresses at which a primary may run, in the order in which to try them. */
   readonly primaries: readonly NodeId[];
+  /** The configuration until the replica has registered and adopted the primary's. */
   readonly timing: Timing;
   /** The complete map outputs that the host found on the local disk at startup. */
   readonly outputs: readonly LocalMapOutput[];
@@ -72,6 +83,7 @@ export type Pending =
 
 export interface ReplicaState {
   readonly options: ReplicaOptions;
+  timing: Timing;
   readonly effects: EffectBuffer;
   /** The highest epoch that this replica has seen, or 0 if it has seen none. */
   epoch: Epoch;
@@ -105,6 +117,7 @@ export function createState(options: ReplicaOptions): ReplicaState {
   assert(options.slots > 0, 'a replica needs at least one slot');
   return {
     options,
+    timing: options.timing,
     effects: options.effects ?? [],
     epoch: asEpoch(0),
     address: new PrimaryAddress(options.primaries, MAX_UNANSWERED_HEARTBEATS),

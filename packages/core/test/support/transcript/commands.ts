@@ -62,11 +62,14 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     callClient(world, (client) =>
       client.submit(world.now, {
         job: jobId(name),
-        inputs: ['input'],
+        name,
+        input: 'input',
         splitBytes: 100,
         reduces: numberOf(args, 'reduces', 1),
         output: args.options.get('output') ?? 'out',
-        code: 1,
+        code: 'code',
+        pass: 0,
+        parameters: {},
       }),
     );
   },

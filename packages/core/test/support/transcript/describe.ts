@@ -32,8 +32,8 @@ export function isRoutine(message: Message): boolean {
     case 'location-request':
       return true;
     case 'heartbeat-response': {
-      const { attemptsToKill, endedJobs, locations, resync } = message;
-      return attemptsToKill.length + endedJobs.length + locations.length === 0 && !resync;
+      const { attemptsToKill, endedJobs, resync } = message;
+      return attemptsToKill.length + endedJobs.length === 0 && !resync;
     }
     case 'location-response':
       return message.locations.entries.length === 0;
@@ -106,11 +106,10 @@ export function describeMessage(contents: Contents, message: Message): string {
 function describeHeartbeatResponse(
   message: Extract<Message, { kind: 'heartbeat-response' }>,
 ): string {
-  const { number, attemptsToKill, endedJobs, locations, resync } = message;
+  const { number, attemptsToKill, endedJobs, resync } = message;
   const ended = endedJobs.length === 0 ? '' : `; ended jobs ${endedJobs.join(', ')}`;
-  const pages = locations.map((page) => `; locations ${describePage(page)}`).join('');
   const again = resync ? '; resync' : '';
-  return `heartbeat-response ${number}${clause('kill', attemptsToKill)}${ended}${pages}${again}`;
+  return `heartbeat-response ${number}${clause('kill', attemptsToKill)}${ended}${again}`;
 }
 
 function describePage({ entries }: LocationPage): string {
@@ -130,7 +129,8 @@ function describeOutcome(contents: Contents, outcome: Outcome): string {
     case 'stored':
       return `stored ${contents.text(outcome.part.checksum)}`;
     case 'failed':
-      return `failed, ${outcome.error.code}`;
+    case 'unavailable':
+      return `${outcome.kind}, ${outcome.error.code}`;
     case 'process-lost':
       return `process lost${outcome.record === null ? '' : ` in record ${outcome.record}`}`;
     case 'aborted':

@@ -56,7 +56,7 @@ export class Disks {
     const stored = this.of(node).get(attemptName(location.attempt));
     if (stored === undefined) return 'missing';
     const isIntact = !stored.corruptPartitions.has(partition);
-    const expected = stored.output.checksums[partition] === location.checksums[partition];
+    const expected = stored.output.checksums[partition] === location.checksum;
     return isIntact && expected ? 'ok' : 'corrupt';
   }
 }

@@ -21,24 +21,25 @@ const FETCH_TIMEOUT = 1_000_000;
 export function runMap(
   world: World,
   process: Process,
-  { attempt, effect, plan }: Extract<Effect, { kind: 'run-map' }>,
+  { attempt, effect, task }: Extract<Effect, { kind: 'run-map' }>,
 ): void {
   const behavior = begin(world, process, attempt);
   world.schedule(process, behavior.duration, () => {
     if (!process.workspaces.has(attemptName(attempt))) return;
     if (isFailure(behavior)) return completeWithFailure(world, process, attempt, effect, behavior);
     const counters = { 'map-runs': 1 };
-    if (plan.reduces === 0) {
+    if (task.reduces === 0) {
       const text = `map-${attempt.task}:${behavior.output}`;
       const part = { length: text.length, checksum: world.contents.checksum(text) };
       return world.complete(process, 0, effect, { kind: 'part', part, counters });
     }
-    const checksums = Array.from({ length: plan.reduces }, (_, partition) =>
+    const checksums = Array.from({ length: task.reduces }, (_, partition) =>
       world.contents.checksum(segmentText(attempt.task, partition, behavior.output)),
     );
+    const lengths = checksums.map((checksum) => world.contents.text(checksum).length);
     process.workspaces.delete(attemptName(attempt));
-    world.disks.save(process.node, { attempt, checksums, counters });
-    world.complete(process, 0, effect, { kind: 'mapped', checksums, counters });
+    world.disks.save(process.node, { attempt, checksums, lengths, counters });
+    world.complete(process, 0, effect, { kind: 'mapped', checksums, lengths, counters });
   });
 }
 
@@ -52,10 +53,7 @@ export function runReduce(
   const letters = sources.map((source, map) => {
     const letter = fetched.get(map);
     assert(letter !== undefined, `${attemptName(attempt)} runs without the segment of map ${map}`);
-    assert(
-      letter === letterAt(world, source, attempt.task),
-      'fetched segment does not match its location',
-    );
+    assert(letter === letterAt(world, source), 'fetched segment does not match its location');
     return letter;
   });
   world.schedule(process, behavior.duration, () => {
@@ -84,7 +82,7 @@ export function fetch(
     }
     const statuses = locations.map((location) => world.disks.read(from, location, partition));
     locations.forEach((location, i) => {
-      if (statuses[i] === 'ok') fetched.set(location.map, letterAt(world, location, partition));
+      if (statuses[i] === 'ok') fetched.set(location.map, letterAt(world, location));
     });
     const bad = locations.flatMap(({ map }, i) =>
       statuses[i] === 'ok' ? [] : `map-${map} ${statuses[i]}`,
@@ -125,9 +123,7 @@ function workspaceOf(process: Process, attempt: AttemptId): Workspace {
   return workspace;
 }
 
-function letterAt(world: World, { checksums }: MapOutputLocation, partition: number): string {
-  const checksum = checksums[partition];
-  assert(checksum !== undefined, 'location has no checksum for this partition');
+function letterAt(world: World, { checksum }: MapOutputLocation): string {
   return letterOf(world.contents.text(checksum));
 }
 

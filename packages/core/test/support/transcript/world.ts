@@ -109,6 +109,7 @@ export class World {
     this.slots.set(node, slots);
     const machine = createReplica({
       self: node,
+      endpoint: nodeName(node),
       incarnation: incarnation((this.incarnations.get(node) ?? 0) + 1),
       slots,
       primaries: [PRIMARY, SUCCESSOR],

@@ -23,12 +23,12 @@ export class CompleteInputChecker extends BaseChecker {
   readonly failureTitle: string = 'A reduce ran with incomplete or stale input';
   readonly interest: Interest = {
     of: 'replicas',
-    messages: ['report', 'location-response', 'heartbeat-response'],
+    messages: ['report', 'location-response'],
     bareAnswers: false,
     effects: ['run-reduce'],
   };
-  /** By node and map: the latest version that this incarnation has seen, if it is above 1. */
-  private readonly versions: number[][] = [];
+  /** By node, partition and map: the latest version that the incarnation has seen, if above 1. */
+  private readonly versions: number[][][] = [];
   /** By node: reduces that have started. */
   private readonly started: RunReduce[][] = [];
 
@@ -44,20 +44,17 @@ export class CompleteInputChecker extends BaseChecker {
     message: Message,
     effects: readonly Effect[],
   ): void {
-    let isNewer = false;
-    if (message.kind === 'location-response') isNewer = this.noteVersions(node, message.locations);
-    else if (message.kind === 'heartbeat-response') {
-      for (const page of message.locations) isNewer = this.noteVersions(node, page) || isNewer;
-    }
-    if (isNewer) this.checkRunningReduces(now, node, effects);
+    if (message.kind !== 'location-response') return;
+    if (this.noteVersions(node, message.locations)) this.checkRunningReduces(now, node, effects);
   }
 
   /** Records the versions on a page of locations. Returns true if any of them is new. */
-  private noteVersions(node: NodeId, { job, entries }: LocationPage): boolean {
+  private noteVersions(node: NodeId, { job, partition, entries }: LocationPage): boolean {
     if (job !== this.context.job) return false;
-    const versions = (this.versions[node] ??= []);
     let isNewer = false;
     for (const { map, version } of entries) {
+      if (version === 1) continue;
+      const versions = ((this.versions[node] ??= [])[partition] ??= []);
       if (version <= (versions[map] ?? 1)) continue;
       versions[map] = version;
       isNewer = true;
@@ -81,7 +78,7 @@ export class CompleteInputChecker extends BaseChecker {
       effect.kind === 'abandon' ? [effect.attempt] : [],
     );
     for (const { attempt, sources } of this.started[node] ?? []) {
-      const old = this.supersededSource(node, sources);
+      const old = this.supersededSource(node, attempt.task, sources);
       if (
         old === undefined ||
         includesAttempt(attempt, stopped) ||
@@ -95,9 +92,10 @@ export class CompleteInputChecker extends BaseChecker {
 
   private supersededSource(
     node: NodeId,
+    partition: number,
     sources: RunReduce['sources'],
   ): MapOutputLocation | undefined {
-    const versions = this.versions[node] ?? [];
+    const versions = this.versions[node]?.[partition] ?? [];
     return sources.find(({ map, version }) => version < (versions[map] ?? 1));
   }
 
@@ -116,7 +114,7 @@ export class CompleteInputChecker extends BaseChecker {
         `${name} started with ${sources.length} of ${maps} segments`,
       );
     }
-    const old = this.supersededSource(node, sources);
+    const old = this.supersededSource(node, attempt.task, sources);
     if (old === undefined) return void (this.started[node] ??= []).push(effect);
     const input = `superseded version ${old.version} of map ${old.map}`;
     this.violation.report(now, `${attemptName(attempt)} started on ${input}`);

@@ -250,9 +250,6 @@ function isReduceOfSameJob(part: AttemptId, map: AttemptId): boolean {
 function isAbout(message: Message, job: JobId): boolean {
   if (message.kind === 'job-status') return message.job === job;
   if (message.kind === 'location-response') return message.locations.job === job;
-  if (message.kind === 'heartbeat-response') {
-    return message.locations.some((located) => located.job === job);
-  }
   if (message.kind !== 'assign' && message.kind !== 'report-ack') return false;
   return message.attempt.job === job;
 }

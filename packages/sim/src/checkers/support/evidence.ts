@@ -31,10 +31,6 @@ export function evidenceOfMessage(
     case 'location-response':
       return ofLocations(journal, message.locations.entries);
     case 'heartbeat-response':
-      for (const { job, entries } of message.locations) {
-        if (job === journal.job && ofLocations(journal, entries) === null) return null;
-      }
-      return undefined;
     case 'submit':
     case 'get-job-status':
     case 'get-cluster-status':

@@ -5,7 +5,11 @@ import { Journal } from './journal.ts';
 
 const one = epoch(1);
 const entries = (count: number): JournalEntry[] =>
-  Array.from({ length: count }, (_, i) => ({ kind: 'replica-joined', replica: nodeId(i) }));
+  Array.from({ length: count }, (_, i) => ({
+    kind: 'replica-joined',
+    replica: nodeId(i),
+    endpoint: 'host:1',
+  }));
 
 describe('the journal', () => {
   test('creates the marker of an epoch only once', () => {

@@ -57,11 +57,12 @@ export class PackedEntries {
     }
   }
 
-  private pushMap({ attempt, version, checksums }: MapCommitted): void {
+  private pushMap({ attempt, version, checksums, lengths }: MapCommitted): void {
     this.write(MAP_COMMITTED + 4 * version);
     this.pushAttempt(attempt);
     this.write(checksums.length);
     for (const checksum of checksums) this.write(checksum);
+    for (const length of lengths) this.write(length);
   }
 
   private pushPart({ attempt, part }: PartCommitted): void {
@@ -138,7 +139,8 @@ export class PackedEntries {
     const partitions = this.word(cursor);
     const checksums: ContentChecksum[] = [];
     for (let i = 0; i < partitions; i++) checksums.push(this.word(cursor));
-    return { kind: 'map-committed', attempt, version, checksums, counters: NO_COUNTERS };
+    const lengths = checksums.map(() => this.word(cursor));
+    return { kind: 'map-committed', attempt, version, checksums, lengths, counters: NO_COUNTERS };
   }
 
   private word(cursor: Cursor): number {

@@ -20,7 +20,7 @@ export class StoredMapOutput implements LocalMapOutput {
   readonly segments: readonly Segment[];
   readonly checksums: readonly ContentChecksum[];
   readonly counters: TaskCounters;
-  private readonly sizes: readonly number[];
+  readonly lengths: readonly number[];
   /**
    * The partitions whose stored bytes no longer match their checksums, or null if there are none.
    */
@@ -29,14 +29,14 @@ export class StoredMapOutput implements LocalMapOutput {
   constructor(attempt: AttemptId, { segments, sizes, checksums, counters }: MapResult) {
     this.attempt = attempt;
     this.segments = segments;
-    this.sizes = sizes;
+    this.lengths = sizes;
     this.checksums = checksums;
     this.counters = counters;
   }
 
   /** The size of a partition's segment in bytes. */
   sizeOf(partition: number): number {
-    return this.sizes[partition] ?? 0;
+    return this.lengths[partition] ?? 0;
   }
 
   /** Corrupts one segment, chosen by `draw` modulo the number of partitions. */

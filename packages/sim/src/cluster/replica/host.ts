@@ -56,6 +56,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   boot(process: ClusterProcess): Machine {
     return createReplica({
       self: process.node,
+      endpoint: `node-${process.node}:7070`,
       incarnation: incarnation(process.incarnation),
       slots: this.options.slots,
       primaries: [PRIMARY, SUCCESSOR],
@@ -128,9 +129,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   }
 
   private beginMap(now: Microseconds, process: ClusterProcess, effect: RunMap): void {
-    const { attempt, plan } = effect;
+    const { attempt, task } = effect;
     const operation = this.begin(now, process, effect, attempt, attemptKey(attempt));
-    const bytes = plan.splits[attempt.task]?.length ?? 0;
+    const bytes = task.split?.length ?? 0;
     const duration = taskDuration(this.context, this.context.config.map, bytes, attempt);
     const working = duration * process.slowdown;
     const { syncWindow } = this.context.config;
@@ -313,8 +314,8 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const when = crashPoint?.fault.when;
     if (when !== 'before') this.disk.add(output);
     if (when === 'torn') output.tear(this.context.crashes.bits(operation.key));
-    const { checksums, counters } = output;
-    operation.result = { kind: 'mapped', checksums, counters };
+    const { checksums, lengths, counters } = output;
+    operation.result = { kind: 'mapped', checksums, lengths, counters };
     // The attempt's directory has become its output.
     if (operation.workspace !== null) this.removeDir(operation.workspace);
     return crashPoint;
@@ -475,11 +476,7 @@ function statusOf(
     return 'missing';
   }
   if (output.corruptPartitions?.has(partition) === true) return 'corrupt';
-  // Fast path: the location usually carries the very array that the map reported.
-  const isSame =
-    output.checksums === location.checksums ||
-    output.checksums[partition] === location.checksums[partition];
-  return isSame ? 'ok' : 'corrupt';
+  return output.checksums[partition] === location.checksum ? 'ok' : 'corrupt';
 }
 
 /** The result of a fetch under reader-side corruption: every segment fails its checksum. */
