@@ -2,13 +2,13 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { isJob, isLispingError, isPipeline, LispingError, type AnyJob } from '@lisping/core';
+import type { AnyJob } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
+import { defaultOf, evaluateJobFile, jobsOf } from './evaluate.ts';
 import { makeJobDirectory } from './job-directory.ts';
 import { findJobFile } from './job-file.ts';
 import { createSourceLocator, type SourceLocator } from './source-locator.ts';
-import { displayPath } from './display-path.ts';
 
 export interface LoadedJob {
   /** The absolute path of the job file. */
@@ -96,70 +96,6 @@ async function importBundle(bundle: Bundle, running: RunningCopy): Promise<Impor
   }
 }
 
-interface ImportOptions {
-  readonly file: string;
-  readonly locator: SourceLocator;
-  readonly running: RunningCopy;
-}
-
 async function importDefault(url: string): Promise<unknown> {
   return defaultOf(await import(url));
-}
-
-async function evaluateJobFile(
-  evaluate: () => Promise<unknown>,
-  { file, locator, running }: ImportOptions,
-): Promise<unknown> {
-  try {
-    const exported = await evaluate();
-    // A job that tsc compiled to CommonJS has its export at `default.default`.
-    return isTranspiled(exported) ? defaultOf(exported) : exported;
-  } catch (error) {
-    const where = locator.find(error);
-    if (isLispingError(error)) throw error.with({ where });
-    const reason = error instanceof Error ? error.message : String(error);
-    const missing = missingExport(reason, running);
-    if (missing !== null)
-      throw new LispingError('LISPING_E_JOB_COMPILE', missing, {
-        where,
-        hint: 'Check the spelling of the imported name.',
-      });
-    throw new LispingError('LISPING_E_JOB_LOAD', `Failed to load ${displayPath(file)}: ${reason}`, {
-      where,
-      cause: error,
-    });
-  }
-}
-
-function defaultOf(module: unknown): unknown {
-  return typeof module === 'object' && module !== null && 'default' in module
-    ? module.default
-    : undefined;
-}
-
-function isTranspiled(exported: unknown): boolean {
-  return typeof exported === 'object' && exported !== null && '__esModule' in exported;
-}
-
-/** Rewords Node's link error for an external module, whose exports esbuild cannot check. */
-function missingExport(reason: string, running: RunningCopy): string | null {
-  const match = /^The requested module '(.*)' does not provide an export named '(.*)'$/.exec(
-    reason,
-  );
-  if (match === null) return null;
-  const [, url, name] = match;
-  const known = Object.entries(running).find(([, running]) => running === url);
-  return `Module "${known?.[0] ?? url}" has no export named "${name}"`;
-}
-
-function jobsOf(exported: unknown, file: string): readonly AnyJob[] {
-  if (isJob(exported)) return [exported];
-  if (isPipeline(exported)) return exported.jobs;
-  const path = displayPath(file);
-  throw new LispingError(
-    'LISPING_E_NOT_A_JOB',
-    exported === undefined
-      ? `${path} has no default export`
-      : `The default export of ${path} is not a job or a pipeline`,
-  );
 }

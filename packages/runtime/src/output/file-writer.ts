@@ -36,7 +36,9 @@ export function createFileWriter(path: string, displayPath: string): FileWriter 
     },
     finish(options) {
       flush();
-      if (options?.sync === true) withWriteErrors(displayPath, () => fsyncSync(fd));
+      // Node's permission model disables fsync. The primary syncs the part of a sandboxed task.
+      const canSync = !('permission' in process);
+      if (options?.sync === true && canSync) withWriteErrors(displayPath, () => fsyncSync(fd));
       close();
     },
     close,

@@ -26,6 +26,9 @@ export interface OutputPlan {
   readonly missingParents: readonly string[];
 }
 
+/** The paths to which a task writes. */
+export type TaskPaths = Pick<OutputPlan, 'displayPath' | 'workspace' | 'parts'>;
+
 /**
  * Plans an output directory, and cleans up after any crashed run that used it.
  *

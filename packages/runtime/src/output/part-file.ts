@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { PartIdentity } from '@lisping/core';
 import { createFileWriter } from './file-writer.ts';
-import type { OutputPlan } from './output-plan.ts';
+import type { TaskPaths } from './output-plan.ts';
 
 /** A finished part, as printed by `--json`. */
 export interface Part {
@@ -27,7 +27,7 @@ export interface PartFile {
 }
 
 /** Opens a part in the workspace, truncating anything that an earlier attempt wrote. */
-export function createPart(plan: OutputPlan, name: string): PartFile {
+export function createPart(plan: TaskPaths, name: string): PartFile {
   // Errors show the final path rather than the one in the workspace.
   const file = createFileWriter(join(plan.parts, name), join(plan.displayPath, name));
   const hash = createHash('sha256');

@@ -15,7 +15,8 @@ import { validateInputs } from './validate-inputs.ts';
 interface RunJobs
   extends
     Pick<EngineContext, 'jobFile' | 'inputs' | 'signal'>,
-    Pick<PassRequest, 'plan' | 'parameters' | 'splitBytes' | 'capturesResults'> {
+    Pick<PassRequest, 'parameters' | 'splitBytes' | 'capturesResults'> {
+  readonly plan: OutputPlan;
   /** Loads the job file and calls `final`, whichever engine runs the tasks. */
   readonly pool: Pool;
   /** Called once the job and its input have been checked. */

@@ -16,9 +16,9 @@ import type { InputPort } from '../input/input-port.ts';
 import { readSplit } from '../input/read-split.ts';
 import { createPart, identityOf } from '../output/part-file.ts';
 import type { CurrentRecord } from '../worker/current-record.ts';
-import type { MapRequest, Pass, TaskResult } from './messages.ts';
+import type { MapRequest, Pass, ReduceRequest, TaskResult } from './messages.ts';
 import { captureResults } from './result-capture.ts';
-import { SegmentStore } from './segment-store.ts';
+import { segmentIn, SegmentStore } from './segment-store.ts';
 
 export interface Attempt extends Required<Pick<TaskConfig, 'onAttempt' | 'onLate'>> {
   readonly job: AnyJob;
@@ -70,16 +70,22 @@ export function runMapAttempt(attempt: Attempt, options: MapOptions): TaskResult
   }
 }
 
-export function runReduceAttempt(attempt: Attempt): TaskResult {
+export function runReduceAttempt(
+  attempt: Attempt,
+  { fetched }: ReduceRequest,
+  trackPosition: BoundedHost['trackPosition'],
+): TaskResult {
   const { pass, task, onRead } = attempt;
   const store = new SegmentStore(pass.segments, pass.plan.displayPath);
   let read = 0;
-  const segments = Array.from({ length: pass.maps }, (_, map) =>
-    store.segment(map, task, (bytes) => onRead((read += bytes))),
-  );
+  const count = (bytes: number): void => onRead((read += bytes));
+  const segments =
+    fetched?.segments.map((entry) => segmentIn(fetched.path, entry, count)) ??
+    Array.from({ length: pass.maps }, (_, map) => store.segment(map, task, count));
+  const { memoryBytes } = pass;
   return writePart(attempt, (config, write) =>
     store.withScratch(`reduce-${task}`, (scratch) =>
-      runBoundedReduceTask(config, segments, { memoryBytes: pass.memoryBytes, scratch, write }),
+      runBoundedReduceTask(config, segments, { memoryBytes, scratch, write, trackPosition }),
     ),
   );
 }

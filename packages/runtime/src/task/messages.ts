@@ -1,7 +1,7 @@
 // The requests that a task worker takes and the responses that it gives. All are plain data.
-import type { Counters, EffectResult, Split } from '@lisping/core';
+import type { Counters, EffectResult, SegmentInfo, Split } from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
-import type { OutputPlan } from '../output/output-plan.ts';
+import type { TaskPaths } from '../output/output-plan.ts';
 import type { Part } from '../output/part-file.ts';
 
 /** What the coordinator needs to know about a job. As in a job, null means an absent function. */
@@ -29,7 +29,7 @@ export interface Pass {
   /** The directory of the segment store. */
   readonly segments: string;
   /** The parts are written to `plan.parts`. */
-  readonly plan: OutputPlan;
+  readonly plan: TaskPaths;
   /** Whether to record the output pairs for `readResults`. */
   readonly capturesResults: boolean;
 }
@@ -41,9 +41,21 @@ export interface MapRequest {
   readonly input: { readonly file: ResolvedFile; readonly split: Split } | null;
 }
 
+/** A segment, and its offset in a file. */
+export interface SegmentEntry extends SegmentInfo {
+  readonly offset: number;
+}
+
+export interface ReduceRequest {
+  readonly kind: 'reduce';
+  readonly task: number;
+  /** The file that holds each map's segment, if they are not in the segment store. */
+  readonly fetched?: { readonly path: string; readonly segments: readonly SegmentEntry[] };
+}
+
 export type TaskRequest =
   | MapRequest
-  | { readonly kind: 'reduce'; readonly task: number }
+  | ReduceRequest
   /** Calls the job's `final` with the results of `tasks` tasks. */
   | { readonly kind: 'final'; readonly tasks: number };
 

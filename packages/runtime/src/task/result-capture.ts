@@ -11,7 +11,7 @@ import {
   type Result,
 } from '@lisping/core';
 import { createFileWriter } from '../output/file-writer.ts';
-import type { OutputPlan } from '../output/output-plan.ts';
+import type { TaskPaths } from '../output/output-plan.ts';
 
 /** Records the output pairs of one attempt. */
 interface Capture {
@@ -24,7 +24,7 @@ interface Capture {
 const LENGTH_BYTES = 4;
 
 /** Starts an attempt's capture, discarding that of the task's earlier attempts. */
-export function captureResults(plan: OutputPlan, task: number): Capture {
+export function captureResults(plan: TaskPaths, task: number): Capture {
   const file = createFileWriter(pathOf(plan, task), plan.displayPath);
   const errors: unknown[] = [];
   return {
@@ -44,7 +44,7 @@ export function captureResults(plan: OutputPlan, task: number): Capture {
   };
 }
 
-function pathOf(plan: OutputPlan, task: number): string {
+function pathOf(plan: TaskPaths, task: number): string {
   return join(plan.workspace, `results-${task}`);
 }
 
@@ -56,7 +56,7 @@ function encodeResult(result: Result): Buffer {
 }
 
 /** Calls the job's `final` with the results of all tasks. */
-export function callFinal({ final }: AnyJob, plan: OutputPlan, tasks: number): void {
+export function callFinal({ final }: AnyJob, plan: TaskPaths, tasks: number): void {
   try {
     // The results can be iterated more than once, like an array.
     const returned: unknown = final?.({ [Symbol.iterator]: () => readResults(plan, tasks) });
@@ -71,7 +71,7 @@ export function callFinal({ final }: AnyJob, plan: OutputPlan, tasks: number): v
 }
 
 /** Yields the captured pairs in task order. */
-export function* readResults(plan: OutputPlan, tasks: number): Generator<Result> {
+export function* readResults(plan: TaskPaths, tasks: number): Generator<Result> {
   for (let task = 0; task < tasks; task++) yield* resultsIn(pathOf(plan, task));
 }
 

@@ -15,6 +15,7 @@ import {
 } from '@lisping/core';
 import { createFileWriter, writeFully, type FileWriter } from '../output/file-writer.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
+import type { SegmentEntry } from './messages.ts';
 
 const ENTRY_FIELDS = 5;
 const NO_HADOOP_LENGTH = -1;
@@ -55,17 +56,14 @@ export class SegmentStore {
       throw unreadableError('its index is truncated');
     }
     const [offset = 0, length = 0, records = 0, checksum, hadoopLength = NO_HADOOP_LENGTH] = entry;
-    return {
+    const stored = {
+      offset,
       length,
       records,
       checksum: checksum as Checksum, // written by `writeIndex`
       ...(hadoopLength === NO_HADOOP_LENGTH ? {} : { hadoopLength }),
-      read: (buffer, position) => {
-        const got = readAt(this.#pathOf(map, 'data'), buffer, offset + position);
-        onRead(got);
-        return got;
-      },
     };
+    return segmentIn(this.#pathOf(map, 'data'), stored, onRead);
   }
 
   /** Lends `use` a scratch file, which is created on the first append and removed afterward. */
@@ -91,6 +89,22 @@ export class SegmentStore {
   #pathOf(map: number, kind: 'data' | 'index'): string {
     return join(this.#directory, `map-${map}.${kind}`);
   }
+}
+
+/** Returns the segment at `entry` of the file at `path`. */
+export function segmentIn(
+  path: string,
+  { offset, ...info }: SegmentEntry,
+  onRead: (bytes: number) => void,
+): StoredSegment {
+  return {
+    ...info,
+    read: (buffer, position) => {
+      const got = readAt(path, buffer, offset + position);
+      onRead(got);
+      return got;
+    },
+  };
 }
 
 function readAt(path: string, buffer: NodeJS.ArrayBufferView, position: number): number {

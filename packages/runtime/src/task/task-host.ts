@@ -20,6 +20,8 @@ import { withRetries } from './retry.ts';
 const EXIT_ENVIRONMENT = 4;
 const READ_EVENT_INTERVAL_MS = 50;
 
+type AttemptRequest = Exclude<TaskRequest, { kind: 'final' }>;
+
 export class TaskHost {
   readonly #factory: JobFactory;
   readonly #port: Pick<InputPort, 'open'>;
@@ -30,7 +32,8 @@ export class TaskHost {
   #lateError: LispingError | null = null;
   /** A task left a timer or callback behind. */
   #pendingError: LispingError | null = null;
-  /** Returns the record that the running map task is processing. */
+  #readsAttemptNumber = false;
+  /** Returns the record or key that the running task is processing. */
   where: () => RecordRef | undefined = () => undefined;
   /** Whether the job file's top level is being evaluated. */
   isLoading = false;
@@ -64,6 +67,20 @@ export class TaskHost {
     }
   }
 
+  /** Runs one attempt, for a caller that does its own retries. */
+  async runOnce(
+    pass: Pass,
+    request: AttemptRequest,
+    number: number,
+    onEvent: OnTaskEvent,
+  ): Promise<TaskResult> {
+    try {
+      return await this.#attempt(pass, request, number, onEvent);
+    } catch (error) {
+      throw this.#located(error);
+    }
+  }
+
   /** Call after the last task. Awaits `settled`, then throws if a job deferred any work. */
   async finish(settled: () => Promise<void>): Promise<void> {
     try {
@@ -76,35 +93,8 @@ export class TaskHost {
     }
   }
 
-  #runWithRetries(
-    pass: Pass,
-    request: Exclude<TaskRequest, { kind: 'final' }>,
-    onEvent: OnTaskEvent,
-  ): Promise<TaskResult> {
-    let readsAttemptNumber = false;
-    const runAttempt = (job: AnyJob, number: number): TaskResult => {
-      let reportedAt = Number.NEGATIVE_INFINITY;
-      const attempt: Attempt = {
-        job,
-        pass,
-        task: request.task,
-        number,
-        onAttempt: () => void (readsAttemptNumber = true),
-        onLate: (error) => void (this.#lateError ??= error),
-        onRead(bytes) {
-          if (performance.now() - reportedAt < READ_EVENT_INTERVAL_MS) return;
-          reportedAt = performance.now();
-          onEvent({ kind: 'read', bytes });
-        },
-      };
-      if (request.kind === 'reduce') return runReduceAttempt(attempt);
-      return runMapAttempt(attempt, {
-        input: request.input,
-        port: this.#port,
-        currentRecord: this.#currentRecord,
-        trackPosition: (where) => void (this.where = where),
-      });
-    };
+  #runWithRetries(pass: Pass, request: AttemptRequest, onEvent: OnTaskEvent): Promise<TaskResult> {
+    this.#readsAttemptNumber = false;
     return withRetries(
       `${request.kind} task ${request.task}`,
       (task, number, { message }) =>
@@ -112,11 +102,43 @@ export class TaskHost {
           kind: 'notice',
           message: `Retrying ${task} after attempt ${number} failed: ${message}`,
         }),
-      (number) => this.#withJob(pass, (job) => runAttempt(job, number)),
+      (number) => this.#attempt(pass, request, number, onEvent),
       // A failed attempt may have mutated the records of a `source`. So retry a task that reads
       // one only if the job reads `context.attempt`, and thus expects it.
-      () => request.kind === 'reduce' || request.input !== null || readsAttemptNumber,
+      () => request.kind === 'reduce' || request.input !== null || this.#readsAttemptNumber,
     );
+  }
+
+  #attempt(
+    pass: Pass,
+    request: AttemptRequest,
+    number: number,
+    onEvent: OnTaskEvent,
+  ): Promise<TaskResult> {
+    return this.#withJob(pass, (job) => {
+      let reportedAt = Number.NEGATIVE_INFINITY;
+      const attempt: Attempt = {
+        job,
+        pass,
+        task: request.task,
+        number,
+        onAttempt: () => void (this.#readsAttemptNumber = true),
+        onLate: (error) => void (this.#lateError ??= error),
+        onRead(bytes) {
+          if (performance.now() - reportedAt < READ_EVENT_INTERVAL_MS) return;
+          reportedAt = performance.now();
+          onEvent({ kind: 'read', bytes });
+        },
+      };
+      const trackPosition = (where: () => RecordRef): void => void (this.where = where);
+      if (request.kind === 'reduce') return runReduceAttempt(attempt, request, trackPosition);
+      return runMapAttempt(attempt, {
+        input: request.input,
+        port: this.#port,
+        currentRecord: this.#currentRecord,
+        trackPosition,
+      });
+    });
   }
 
   /** Calls `action` with a new instance of the job, and notes any work that it leaves pending. */

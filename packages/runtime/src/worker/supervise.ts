@@ -110,7 +110,8 @@ function workerError(error: Error): LispingError {
 /** Node's exit code for an unsettled top-level await. Only the job file's top level can cause it. */
 const UNSETTLED_TOP_LEVEL_AWAIT = 13;
 
-function unexpectedExitError(code: number): LispingError {
+/** The error for a job that ended its thread or process outside a task. */
+export function unexpectedExitError(code: number): LispingError {
   if (code === UNSETTLED_TOP_LEVEL_AWAIT) {
     return new LispingError('LISPING_E_JOB_LOAD', 'The job file never finished loading', {
       hint: 'Check its top-level `await` expressions for a promise that never settles.',

@@ -1,0 +1,200 @@
+// The entry point of a task process. It runs one attempt with the local engine's task host, and
+// reports to its replica. All I/O is blocking, because the job's functions are synchronous.
+import { openSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { findPortableSourceLocation } from '@lisping/bundle/source-map';
+import {
+  assert,
+  causesOf,
+  internalError,
+  isLispingError,
+  LispingError,
+  type AnyJob,
+  type RecordRef,
+} from '@lisping/core';
+import {
+  evaluateJobFile,
+  jobsOf,
+  listenForAsyncErrors,
+  processExitError,
+  SegmentStore,
+  TaskHost,
+  unexpectedExitError,
+  type OpenInput,
+} from '@lisping/runtime/task';
+import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from './messages.ts';
+
+/** Runs the attempt that stdin describes, and exits. `importJob` evaluates the job file `file`. */
+export async function main(
+  file: string,
+  importJob: () => Promise<{ default?: unknown }>,
+): Promise<void> {
+  const order = JSON.parse(readFileSync(0, 'utf8')) as TaskOrder; // written by the replica
+  const { pass, request, number } = order;
+  // `import.meta.url` is a placeholder in a portable bundle.
+  const { href } = pathToFileURL(process.argv[1] ?? '');
+  const locator = { find: (error: unknown) => findPortableSourceLocation(error, href) };
+  let bytes = 0;
+  const reportProgress = (): void => send({ kind: 'progress', bytes });
+  const instantiate = async (): Promise<readonly AnyJob[]> => {
+    const exported = await evaluateJobFile(async () => (await importJob()).default, {
+      file,
+      locator,
+    });
+    const around =
+      order.recordFile === null
+        ? pace(reportProgress)
+        : trace(order.recordFile, () => host.where(), reportProgress);
+    return jobsOf(exported, file).map((job) => instrument(job, around));
+  };
+  const host: TaskHost = new TaskHost({ instantiate, locator }, { open: () => openInput(order) });
+  const onExit = (code: number): void => {
+    const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
+    send({ kind: 'failed', error: error.with({ where: locator.find(error) }).toJSON() });
+  };
+  process.once('exit', onExit);
+  // The permission model does not cover signals, which could stop the replica or start its debugger.
+  for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
+  const late = listenForAsyncErrors();
+  try {
+    const result = await host.runOnce(pass, request, number, (event) => {
+      if (event.kind === 'read') bytes = event.bytes;
+      reportProgress();
+    });
+    await host.finish(() => late.settled());
+    const { counters } = result;
+    if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
+    else send({ kind: 'mapped', segments: segmentsOf(order), counters });
+  } catch (error) {
+    send({
+      kind: 'failed',
+      error: explainDenial(isLispingError(error) ? error : internalError(error)).toJSON(),
+    });
+  }
+  process.off('exit', onExit);
+  process.exit(0); // do not wait for timers that the job left running
+}
+
+function send(message: TaskMessage): void {
+  const line = Buffer.from(`${JSON.stringify(message)}\n`);
+  for (let done = 0; done < line.length;) done += writeSync(CHANNEL_FD, line, done);
+}
+
+/** A split is read once and in order, so its input is a stream. The replica detects changes. */
+function openInput({ request }: TaskOrder): OpenInput {
+  assert(request.kind === 'map' && request.input !== null, 'only a map with a split reads input');
+  const { file, split } = request.input;
+  const ranges = inputRanges(split, file.size);
+  let range = ranges.next().value;
+  return {
+    size: file.size,
+    read(buffer, position) {
+      if (position === range?.end) {
+        range = ranges.next().value;
+        send({ kind: 'more' });
+      }
+      return readSync(CHANNEL_FD, buffer);
+    },
+    verify: () => undefined,
+    close: () => undefined,
+  };
+}
+
+function segmentsOf({ pass, request }: TaskOrder): ReturnType<SegmentStore['segment']>[] {
+  const store = new SegmentStore(pass.segments, pass.plan.displayPath);
+  return Array.from({ length: pass.reduces }, (_, partition) =>
+    store.segment(request.task, partition, () => undefined),
+  );
+}
+
+/** Runs before and after each call of `map` or `reduce`. */
+interface Around {
+  readonly before: () => void;
+  readonly after?: () => void;
+}
+
+function instrument(job: AnyJob, { before, after }: Around): AnyJob {
+  const { map, reduce } = job;
+  return {
+    ...job,
+    map(record, emit, context) {
+      before();
+      const result = map(record, emit, context);
+      after?.();
+      return result;
+    },
+    reduce:
+      reduce &&
+      ((key, values, emit, context) => {
+        before();
+        const result = reduce(key, values, emit, context);
+        after?.();
+        return result;
+      }),
+  };
+}
+
+const PROGRESS_INTERVAL_MS = 100;
+const FAST_RECORDS_PER_CHECK = 32;
+
+/** Reports progress while records are being processed. Fast records rarely read the clock. */
+function pace(reportProgress: () => void): Around {
+  let unchecked = 0;
+  let checkedAt = 0;
+  let reportedAt = 0;
+  return {
+    before() {
+      if (unchecked-- > 0) return;
+      const now = performance.now();
+      unchecked = now - checkedAt < 1 ? FAST_RECORDS_PER_CHECK : 0;
+      checkedAt = now;
+      if (now - reportedAt < PROGRESS_INTERVAL_MS) return;
+      reportedAt = now;
+      reportProgress();
+    },
+  };
+}
+
+/** Also keeps the current record on the first line of a file, which outlives a crash. */
+function trace(
+  path: string,
+  where: () => RecordRef | undefined,
+  reportProgress: () => void,
+): Around {
+  const fd = openSync(path, 'w');
+  const { before } = pace(reportProgress);
+  const write = (line: string): void => {
+    try {
+      writeSync(fd, `${line}\n`, 0);
+    } catch {
+      // A full disk must not be blamed on the job's function.
+    }
+  };
+  return {
+    before() {
+      before();
+      write(JSON.stringify(where()));
+    },
+    after: () => write(''),
+  };
+}
+
+const DENIED = 'ERR_ACCESS_DENIED';
+
+function denySignal(): never {
+  throw Object.assign(new Error('Access to this API has been restricted'), { code: DENIED });
+}
+
+/** Node's error for a denied access mentions neither the sandbox nor the path. */
+function explainDenial(error: LispingError): LispingError {
+  const denial = causesOf(error).find((cause) => 'code' in cause && cause.code === DENIED);
+  if (denial === undefined) return error;
+  const resource: unknown = Reflect.get(denial, 'resource');
+  const subject = typeof resource === 'string' && resource !== '' ? `access to ${resource}` : 'it';
+  const { code, message, where, record } = error;
+  return new LispingError(code, `${message} (the task sandbox denies ${subject})`, {
+    hint: 'On a cluster, a task can use only files in its working directory, and cannot start processes or threads. Import a data file into the job, or pass it with --input or --param.',
+    where,
+    record,
+  });
+}

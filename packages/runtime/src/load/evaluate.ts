@@ -1,0 +1,72 @@
+// Evaluates a bundled job file, explains its failures, and checks its default export.
+import { isJob, isLispingError, isPipeline, LispingError, type AnyJob } from '@lisping/core';
+import type { RunningCopy } from './bundle.ts';
+import { displayPath } from './display-path.ts';
+import type { SourceLocator } from './source-locator.ts';
+
+interface ImportOptions {
+  readonly file: string;
+  readonly locator: SourceLocator;
+  /** Absent if the bundle contains Lisping. */
+  readonly running?: Partial<RunningCopy>;
+}
+
+/** Returns the job file's default export, which `evaluate` imports. */
+export async function evaluateJobFile(
+  evaluate: () => Promise<unknown>,
+  { file, locator, running = {} }: ImportOptions,
+): Promise<unknown> {
+  try {
+    const exported = await evaluate();
+    // A job that tsc compiled to CommonJS has its export at `default.default`.
+    return isTranspiled(exported) ? defaultOf(exported) : exported;
+  } catch (error) {
+    const where = locator.find(error);
+    if (isLispingError(error)) throw error.with({ where });
+    const reason = error instanceof Error ? error.message : String(error);
+    const missing = missingExport(reason, running);
+    if (missing !== null)
+      throw new LispingError('LISPING_E_JOB_COMPILE', missing, {
+        where,
+        hint: 'Check the spelling of the imported name.',
+      });
+    throw new LispingError('LISPING_E_JOB_LOAD', `Failed to load ${displayPath(file)}: ${reason}`, {
+      where,
+      cause: error,
+    });
+  }
+}
+
+export function defaultOf(module: unknown): unknown {
+  return typeof module === 'object' && module !== null && 'default' in module
+    ? module.default
+    : undefined;
+}
+
+function isTranspiled(exported: unknown): boolean {
+  return typeof exported === 'object' && exported !== null && '__esModule' in exported;
+}
+
+/** Rewords Node's link error for an external module, whose exports esbuild cannot check. */
+function missingExport(reason: string, running: Partial<RunningCopy>): string | null {
+  const match = /^The requested module '(.*)' does not provide an export named '(.*)'$/.exec(
+    reason,
+  );
+  if (match === null) return null;
+  const [, url, name] = match;
+  const known = Object.entries(running).find(([, running]) => running === url);
+  return `Module "${known?.[0] ?? url}" has no export named "${name}"`;
+}
+
+/** Returns the exported job, or the jobs of the exported pipeline. */
+export function jobsOf(exported: unknown, file: string): readonly AnyJob[] {
+  if (isJob(exported)) return [exported];
+  if (isPipeline(exported)) return exported.jobs;
+  const path = displayPath(file);
+  throw new LispingError(
+    'LISPING_E_NOT_A_JOB',
+    exported === undefined
+      ? `${path} has no default export`
+      : `The default export of ${path} is not a job or a pipeline`,
+  );
+}
