@@ -20,6 +20,8 @@ export interface CommandIO {
   readonly jobOutput: NodeJS.WritableStream;
   /** Replaces the Ctrl-C handler. The process prints the handler's outcome and exits. */
   onInterrupt(handler: InterruptHandler): void;
+  /** Prints the outcome's object on one line, for a command whose --json output is JSON Lines. */
+  useJsonLines(): void;
 }
 
 /** Runs `command`, prints its outcome and sets the exit code. Call it once per process. */
@@ -27,12 +29,14 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
   const json = hasFlag('--json');
   const stderr = createOutput(process.stderr);
   let onInterrupt: InterruptHandler = async () => interrupted('during startup');
+  let indent = 2;
   const io: CommandIO = {
     json,
     stdout: createOutput(process.stdout),
     progress: json || hasFlag('--quiet') ? NO_PROGRESS : createProgress(stderr),
     jobOutput: json ? process.stderr : process.stdout,
     onInterrupt: (handler) => void (onInterrupt = handler),
+    useJsonLines: () => void (indent = 0),
   };
 
   let finish: (outcome: Outcome) => void;
@@ -44,7 +48,7 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
 
   io.progress.clear();
   // A stdout error interrupts the command. Report that error rather than the interruption.
-  if ((await signals.stdoutError()) === null) await print(outcome, json, stderr);
+  if ((await signals.stdoutError()) === null) await print(outcome, json, indent, stderr);
   const stdoutError = await signals.stdoutError();
   if (stdoutError !== null) await printError(stdoutError, stderr);
   process.exitCode = stdoutError?.exit ?? outcome.exit;
@@ -73,10 +77,15 @@ function toFailure(error: unknown): Outcome {
   return failure(bug);
 }
 
-async function print(outcome: Outcome, json: boolean, stderr: Output): Promise<void> {
+async function print(
+  outcome: Outcome,
+  json: boolean,
+  indent: number,
+  stderr: Output,
+): Promise<void> {
   if (json) {
     const object = { version: lispingVersion(), ...outcome.json };
-    return await write(process.stdout, `${JSON.stringify(object, null, 2)}\n`);
+    return await write(process.stdout, `${JSON.stringify(object, null, indent)}\n`);
   }
   await write(process.stdout, outcome.text);
   if (outcome.error !== undefined) await printError(outcome.error, stderr);

@@ -1,2 +1,3 @@
-// The exports of @lisping/cluster.
-export {};
+// The exports of @lisping/cluster: the daemons and the client of a live cluster.
+export type { Daemon } from './transport/daemon.ts';
+export { createLogger, type Logger, type LogOptions } from './transport/log.ts';

@@ -9,7 +9,8 @@ export { localFiles } from './input/local-files.ts';
 export { readWhole } from './input/read-whole.ts';
 export { planOutput, type OutputPlan } from './output/output-plan.ts';
 export { commitOutput, discardOutput, prepareOutput } from './output/output-directory.ts';
-export { createPart, type Part } from './output/part-file.ts';
+export { createPart, identityOf, type Part } from './output/part-file.ts';
+export { withWriteErrors, writeError } from './output/write-errors.ts';
 export { run, type RunResults } from './run/run.ts';
 export type { RunOptions } from './run/run-options.ts';
 export type {

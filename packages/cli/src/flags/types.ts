@@ -4,7 +4,7 @@ import { parseSize } from './size.ts';
 import { InvalidFlagValue, usageError } from './usage-error.ts';
 
 /** Adapts a parser that returns undefined for invalid input to oclif's `parse` option. */
-function parser<T>(expected: string, parse: (input: string) => T | undefined) {
+export function parser<T>(expected: string, parse: (input: string) => T | undefined) {
   return async (input: string, _context: unknown, { name }: { name: string }): Promise<T> => {
     const value = parse(input);
     if (value === undefined) throw new InvalidFlagValue(name, input, expected);

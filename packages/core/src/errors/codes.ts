@@ -397,6 +397,36 @@ export const ERRORS = {
     title: 'The job failed on Hadoop',
     hint: 'See the logs of the failed attempt: `yarn logs -applicationId ID`.',
   },
+  LISPING_E_CLUSTER_SECRET: {
+    exit: 4,
+    title: "The server does not have the cluster's secret",
+    hint: "Check the address, and that --secret-file is a copy of the primary's secret file.",
+  },
+  LISPING_E_CLUSTER_VERSION: {
+    exit: 4,
+    title: 'The primary runs another version of Lisping',
+    hint: "Install the primary's version of Lisping on every machine of the cluster.",
+  },
+  LISPING_E_CLUSTER_MISMATCH: {
+    exit: 4,
+    title: 'The primary belongs to another cluster',
+    hint: "Check the primary's address and data directory. To move a replica to this cluster, give it an empty --data-dir.",
+  },
+  LISPING_E_CLUSTER_UNREACHABLE: {
+    exit: 4,
+    title: 'Cannot reach a node of the cluster',
+    hint: 'Check the address, that `lisping primary` is running there, and that no firewall blocks the port.',
+  },
+  LISPING_E_PORT_IN_USE: {
+    exit: 4,
+    title: 'The port is already in use',
+    hint: 'Stop the process that listens on it, or choose another port. Port 0 picks a free one.',
+  },
+  LISPING_E_DATA_DIR_IN_USE: {
+    exit: 2,
+    title: 'The data directory is in use by another process',
+    hint: 'Stop that process, or give each primary and replica a --data-dir of its own.',
+  },
   LISPING_E_JOURNAL: {
     exit: 4,
     title: 'The journal cannot be read or written',

@@ -14,7 +14,8 @@ export function withWriteErrors<T>(path: string, action: () => T): T {
   }
 }
 
-function writeError(path: string, error: unknown): unknown {
+/** Converts a system error as {@link withWriteErrors} does. Returns any other error unchanged. */
+export function writeError(path: string, error: unknown): unknown {
   if (isLispingError(error)) return error;
   if (!(error instanceof Error && 'code' in error)) return error;
   const code = String(error.code);

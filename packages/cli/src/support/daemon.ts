@@ -1,0 +1,23 @@
+// Runs the primary or a replica until it fails, or until SIGTERM or Ctrl-C stops it.
+import { createLogger, type Daemon, type Logger, type LogOptions } from '@lisping/cluster';
+import type { CommandIO } from '../lifecycle.ts';
+import { success, type Outcome } from '../outcome.ts';
+
+/** A signal drains the daemon, and the process exits with 0. */
+export async function runDaemon(
+  io: CommandIO,
+  level: LogOptions['level'] | undefined,
+  start: (log: Logger) => Promise<Daemon>,
+): Promise<Outcome> {
+  io.useJsonLines();
+  const started = start(createLogger({ json: io.json, level: level ?? 'info' }));
+  const outcome = started.then(async ({ stopped }) => {
+    await stopped;
+    return success({ event: 'stopped' }, '');
+  });
+  io.onInterrupt(async () => {
+    (await started).stop();
+    return await outcome;
+  });
+  return await outcome;
+}

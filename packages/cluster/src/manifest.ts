@@ -1,0 +1,68 @@
+// The manifest describes the input of one pass. The client uploads it as a blob, whose SHA-256 is
+// the job's `input`. The primary plans the splits from it, and replicas find their input in it.
+import { LispingError } from '@lisping/core';
+import { jobIdSchema } from '@lisping/wire';
+import * as v from 'valibot';
+import { parseJson } from './transport/http.ts';
+import { Count, PartName, Sha256 } from './transport/primary-api.ts';
+
+/** Where the bytes of an input file are. */
+export type FileSource =
+  | { readonly kind: 'blob'; readonly sha256: string }
+  /** A part of the previous pass, which is still on the primary. */
+  | { readonly kind: 'part'; readonly job: string; readonly name: string }
+  /** A file that replicas read directly. `version` differs if the file has changed. */
+  | { readonly kind: 'url'; readonly url: string; readonly version: string };
+
+export interface ManifestFile {
+  /** The path that the job sees. */
+  readonly path: string;
+  readonly size: number;
+  readonly blockSize?: number;
+  readonly source: FileSource;
+}
+
+export interface Manifest {
+  readonly files: readonly ManifestFile[];
+  readonly isSplittable: boolean;
+  /** The job has a `source` instead of files. It gets one empty split. */
+  readonly hasSource: boolean;
+  /** Whether each part is uploaded with its captured pairs. */
+  readonly capturesResults: boolean;
+  /** The client's `--namenode`. */
+  readonly nameNode?: string;
+}
+
+const ManifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
+  files: v.array(
+    v.object({
+      path: v.string(),
+      size: Count,
+      blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
+      source: v.variant('kind', [
+        v.object({ kind: v.literal('blob'), sha256: Sha256 }),
+        v.object({
+          kind: v.literal('part'),
+          job: jobIdSchema,
+          name: PartName,
+        }),
+        v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
+      ]),
+    }),
+  ),
+  isSplittable: v.boolean(),
+  hasSource: v.boolean(),
+  capturesResults: v.boolean(),
+  nameNode: v.exactOptional(v.string()),
+});
+
+export function encodeManifest(manifest: Manifest): Buffer {
+  return Buffer.from(JSON.stringify(manifest));
+}
+
+/** @throws LISPING_E_INPUT_READ if `data` is not a manifest. */
+export function decodeManifest(data: Buffer): Manifest {
+  const result = v.safeParse(ManifestSchema, parseJson(data.toString()), { abortEarly: true });
+  if (result.success) return result.output;
+  throw new LispingError('LISPING_E_INPUT_READ', "The job's input manifest is malformed");
+}

@@ -1,0 +1,130 @@
+// A daemon's data directory: its lock, and the file that says which node it belongs to.
+//
+// The lock is a Unix socket on which the owner listens. The kernel accepts connections to it for
+// exactly as long as the owner exists, even while it is stopped, so a lock is never stolen and never
+// outlives a crash. Each contender binds its own socket before it probes the others.
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { open, rename, writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import { dirname, join, resolve } from 'node:path';
+import { LispingError } from '@lisping/core';
+import { withWriteErrors, writeError } from '@lisping/runtime';
+import * as v from 'valibot';
+import { errorCode } from './errors.ts';
+import { parseJson } from './http.ts';
+
+const LOCK = /^lock-(\d+)-[0-9a-f]{8}$/;
+/** A socket's path is limited to 103 bytes on macOS and 107 on Linux. */
+const SOCKET_PATH_BYTES_MAX = 103;
+
+/** A locked data directory. */
+export interface DataDirectory {
+  /** The absolute path. */
+  readonly path: string;
+  /** Returns the node's identity, or null if the directory is new. */
+  readIdentity<T>(schema: v.GenericSchema<unknown, T>): T | null;
+  /** Replaces the identity atomically and durably. Call it before creating any other file. */
+  writeIdentity(identity: object): Promise<void>;
+  /** Releases the lock. */
+  close(): void;
+}
+
+/**
+ * Creates a data directory if necessary, and locks it. `folders` are the names that the daemon
+ * manages in it. A new directory must not have them, because the daemon deletes files there.
+ *
+ * @throws LISPING_E_DATA_DIR_IN_USE, or LISPING_E_FILE if the directory has another purpose.
+ */
+export async function openDataDirectory(
+  given: string,
+  role: 'primary' | 'replica',
+  folders: readonly string[],
+): Promise<DataDirectory> {
+  const path = resolve(given);
+  const file = join(path, `${role}.json`);
+  withWriteErrors(given, () => mkdirSync(path, { recursive: true, mode: 0o700 }));
+  const close = await lock(path, given);
+  const hint = `Give each primary and replica a --data-dir of its own.`;
+  const foreign = ['primary.json', 'replica.json', ...folders].find((name) =>
+    existsSync(join(path, name)),
+  );
+  if (foreign !== undefined && !existsSync(file)) {
+    close();
+    const message = `${given} is not the data directory of a ${role}, but contains ${foreign}`;
+    throw new LispingError('LISPING_E_FILE', message, { hint });
+  }
+  return {
+    path,
+    readIdentity(schema) {
+      if (!existsSync(file)) return null;
+      const identity = v.safeParse(schema, parseJson(readFileSync(file, 'utf8')));
+      if (identity.success) return identity.output;
+      throw new LispingError('LISPING_E_FILE', `${file} is corrupt`, {
+        hint: 'Restore the data directory from a backup, or delete it to start afresh.',
+      });
+    },
+    async writeIdentity(identity) {
+      try {
+        await writeFile(`${file}.new`, `${JSON.stringify(identity)}\n`, { flush: true });
+        await rename(`${file}.new`, file);
+        await Promise.all([syncDirectory(path), syncDirectory(dirname(path)).catch(() => null)]);
+      } catch (error) {
+        throw writeError(file, error);
+      }
+    },
+    close,
+  };
+}
+
+/** Makes the creation, renaming or deletion of a directory's entries durable. */
+export async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r');
+  await directory.sync().finally(() => directory.close());
+}
+
+/** Returns the function that releases the lock. */
+async function lock(path: string, given: string): Promise<() => void> {
+  const name = `lock-${process.pid}-${randomBytes(4).toString('hex')}`;
+  const server = createServer((socket) => socket.destroy()).unref();
+  const release = (): void => {
+    server.close();
+    rmSync(join(path, name), { force: true });
+  };
+  // Leave room for the longer process id of another contender.
+  const isTooLong = Buffer.byteLength(join(path, name)) + 8 > SOCKET_PATH_BYTES_MAX;
+  const shortPath = isTooLong ? `/tmp/lisping-${name}` : path;
+  try {
+    if (isTooLong) symlinkSync(path, shortPath);
+    await once(server.listen(join(shortPath, name)), 'listening');
+    for (const other of readdirSync(path)) {
+      const pid = LOCK.exec(other)?.[1];
+      if (pid === undefined || other === name) continue;
+      if (await isListening(join(shortPath, other))) {
+        const message = `The data directory ${given} is in use by process ${pid}`;
+        throw new LispingError('LISPING_E_DATA_DIR_IN_USE', message);
+      }
+      rmSync(join(path, other), { force: true });
+    }
+    return release;
+  } catch (error) {
+    release();
+    throw writeError(given, error);
+  } finally {
+    if (isTooLong) rmSync(shortPath, { force: true });
+  }
+}
+
+async function isListening(path: string): Promise<boolean> {
+  const socket = connect(path);
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch (error) {
+    // A stopped owner's backlog can be full, which gives EAGAIN.
+    return !['ECONNREFUSED', 'ENOENT'].includes(errorCode(error));
+  } finally {
+    socket.destroy();
+  }
+}

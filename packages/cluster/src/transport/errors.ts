@@ -1,0 +1,29 @@
+// Classifies the errors of Node's file system and network calls.
+import { describeThrown, isLispingError, LispingError } from '@lisping/core';
+
+/** Returns the code of a system error, such as `ENOENT`, or else a description of `error`. */
+export function errorCode(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : describeThrown(error);
+}
+
+/** The TLS alerts with which OpenSSL versions reject a different pre-shared key. */
+const WRONG_KEY = /alert (illegal parameter|decrypt error)/;
+/** A server that answers with a certificate has not proved that it knows the secret. */
+const CERTIFICATE = /CERT|UNABLE_TO_VERIFY/;
+
+/**
+ * Converts the failure of a connection to `endpoint` into LISPING_E_CLUSTER_SECRET or
+ * LISPING_E_CLUSTER_UNREACHABLE. Only the latter is worth retrying.
+ */
+export function connectionError(endpoint: string, cause: unknown): LispingError {
+  if (isLispingError(cause)) return cause;
+  const text = cause instanceof Error ? cause.message : String(cause);
+  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : text;
+  if (WRONG_KEY.test(text) || CERTIFICATE.test(code)) {
+    const message = `The server at ${endpoint} does not have the same secret`;
+    return new LispingError('LISPING_E_CLUSTER_SECRET', message, { cause });
+  }
+  const reason = /^(EPROTO|ERR_SSL)/.test(code) ? 'it is not a Lisping node' : code;
+  const message = `Cannot reach ${endpoint} (${reason})`;
+  return new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, { cause });
+}

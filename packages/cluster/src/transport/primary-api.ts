@@ -1,0 +1,156 @@
+// The primary's data plane as replicas and clients call it. primary/routes.ts is the other side.
+import { createHash } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import type { AttemptId, StoreStatus } from '@lisping/core';
+import { isLispingError } from '@lisping/core';
+import type { Part } from '@lisping/runtime';
+import * as v from 'valibot';
+import { connectionError } from './errors.ts';
+import type { HttpClient } from './http.ts';
+
+/** The length and the SHA-256, in hexadecimal, of some bytes. */
+export interface Digest {
+  readonly bytes: number;
+  readonly sha256: string;
+}
+
+/** Describes an attempt's upload: a part, followed by its captured pairs, if any. */
+export interface Upload {
+  readonly part: Omit<Part, 'name'>;
+  readonly results: Digest | null;
+}
+
+/** A part of a finished job. */
+export interface StoredPart extends Upload {
+  readonly part: Part;
+}
+
+/** A file on the primary: a blob, a part of a finished job, or that part's captured pairs. */
+export type StoredFile =
+  | { readonly kind: 'blob'; readonly sha256: string }
+  | { readonly kind: 'part' | 'results'; readonly job: string; readonly name: string };
+
+/** The header that carries an {@link Upload} as JSON. */
+export const UPLOAD_HEADER = 'lisping-upload';
+
+export const Count: v.GenericSchema<number> = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+export const Sha256: v.GenericSchema<string> = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
+export const PartName: v.GenericSchema<string> = v.pipe(v.string(), v.regex(/^part-\d{5,10}$/));
+
+const digest = { bytes: Count, sha256: Sha256 };
+const part = { bytes: Count, records: Count, sha256: Sha256 };
+const results = v.nullable(v.object(digest));
+export const UploadSchema: v.GenericSchema<Upload> = v.object({ part: v.object(part), results });
+const StoredParts = v.array(v.object({ part: v.object({ name: PartName, ...part }), results }));
+const Status = v.picklist(['ok', 'exists', 'taken', 'no-source', 'no-parent', 'full', 'unknown']);
+
+export function sha256Of(data: string | Uint8Array): string {
+  return createHash('sha256').update(data).digest('hex');
+}
+
+/** Names an attempt within its job, in paths: `reduce-3.1.0`. */
+export function attemptFileName({ kind, task, epoch, number }: AttemptId): string {
+  return `${kind}-${task}.${epoch}.${number}`;
+}
+
+/**
+ * Calls the primary. A method throws LISPING_E_CLUSTER_UNREACHABLE if it is worth retrying, and
+ * LISPING_E_INPUT_MISSING if the primary does not have a file. All methods are idempotent.
+ */
+export class PrimaryApi {
+  readonly #http: HttpClient;
+  readonly #endpoint: string;
+
+  constructor(http: HttpClient, endpoint: string) {
+    this.#http = http;
+    this.#endpoint = endpoint;
+  }
+
+  /** Whether the primary has a blob. If so, its retention period starts again. */
+  async hasBlob(sha256: string, signal?: AbortSignal): Promise<boolean> {
+    const request = { method: 'HEAD', path: `/blobs/${sha256}`, signal };
+    return (await this.#http.request(this.#endpoint, request)).resume().statusCode === 200;
+  }
+
+  /** @throws LISPING_E_INPUT_CHANGED if `body` has another hash, or LISPING_E_DISK_FULL. */
+  async putBlob(
+    sha256: string,
+    body: Uint8Array | AsyncIterable<Uint8Array>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const request = { method: 'PUT', path: `/blobs/${sha256}`, body, signal };
+    (await this.#http.request(this.#endpoint, request)).resume();
+  }
+
+  /** Reads a whole blob into memory, and verifies it. */
+  async getBlob(sha256: string, signal?: AbortSignal): Promise<Buffer> {
+    const data = await buffer(this.read({ kind: 'blob', sha256 }, { signal }));
+    if (sha256Of(data) === sha256) return data;
+    throw connectionError(this.#endpoint, `blob ${sha256} is corrupt`);
+  }
+
+  /**
+   * Yields `length` bytes from `offset`, by default the whole file. A transfer that breaks after
+   * making progress is resumed, so the consumer may pause for longer than the idle timeout.
+   */
+  async *read(
+    file: StoredFile,
+    options: { offset?: number; length?: number; signal?: AbortSignal | undefined } = {},
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const { length = Infinity, signal } = options;
+    const folder = file.kind === 'part' ? 'parts' : 'results';
+    const path =
+      file.kind === 'blob' ? `/blobs/${file.sha256}` : `/jobs/${file.job}/${folder}/${file.name}`;
+    let offset = options.offset ?? 0;
+    const end = offset + length;
+    while (offset < end) {
+      const start = offset;
+      const headers = { range: `bytes=${start}-${end === Infinity ? '' : end - 1}` };
+      const request = { method: 'GET', path, headers, signal };
+      const chunks: AsyncIterable<Buffer> = await this.#http.request(this.#endpoint, request);
+      try {
+        for await (const chunk of chunks) {
+          offset += chunk.length;
+          yield chunk;
+        }
+        return;
+      } catch (error) {
+        signal?.throwIfAborted();
+        if (offset === start) throw connectionError(this.#endpoint, error);
+      }
+    }
+  }
+
+  /**
+   * Performs the store operation `upload`. `body` is the part, followed by its captured pairs. A
+   * failed request gives `unknown`.
+   */
+  async upload(
+    attempt: AttemptId,
+    upload: Upload,
+    body: Uint8Array | AsyncIterable<Uint8Array>,
+    signal?: AbortSignal,
+  ): Promise<StoreStatus> {
+    const path = `/jobs/${attempt.job}/attempts/${attemptFileName(attempt)}`;
+    const headers = { [UPLOAD_HEADER]: JSON.stringify(upload) };
+    const request = { method: 'PUT', path, headers, body, signal };
+    try {
+      return await this.#http.json(this.#endpoint, request, Status);
+    } catch (error) {
+      if (isLispingError(error) || signal?.aborted === true) return 'unknown';
+      throw error;
+    }
+  }
+
+  /** Lists the parts of a job that has succeeded, in order. */
+  listParts(job: string, signal?: AbortSignal): Promise<StoredPart[]> {
+    const request = { method: 'GET', path: `/jobs/${job}/parts`, signal };
+    return this.#http.json(this.#endpoint, request, StoredParts);
+  }
+
+  /** Deletes the output of a job that has succeeded, once no running job reads it. */
+  async deleteOutput(job: string, signal?: AbortSignal): Promise<void> {
+    const request = { method: 'DELETE', path: `/jobs/${job}`, signal };
+    (await this.#http.request(this.#endpoint, request)).resume();
+  }
+}
