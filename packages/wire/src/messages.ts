@@ -205,6 +205,7 @@ export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = 
       progress: list(fraction),
       ended: attempts,
       outputsDigest: digest,
+      draining: v.boolean(),
       cursors: list(v.object({ job, partition: natural, cursor: natural })),
     }),
     message('report', { attempt, outcome }),

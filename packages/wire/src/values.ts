@@ -50,6 +50,7 @@ export const taskErrorSchema: Schema<core.TaskError> = exact(
       (code) => typeof code === 'string' && Object.hasOwn(core.ERRORS, code),
     ),
     message: prose(8192),
+    hint: v.exactOptional(prose(4096)),
     record: v.exactOptional(v.object({ input: prose(4096), offset: natural, text: prose(4096) })),
     where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
   }),

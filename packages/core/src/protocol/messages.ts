@@ -110,6 +110,8 @@ export interface Heartbeat extends Envelope {
   readonly outputsDigest: number;
   /** The position of each of the replica's reduces in its job's location log. */
   readonly cursors: readonly LocationCursor[];
+  /** The replica is about to shut down, and wants no new attempts. */
+  readonly draining: boolean;
 }
 
 /** The index of the next entry of a job's location log that the reduce of `partition` needs. */

@@ -65,6 +65,8 @@ export interface PartIdentity {
 export interface TaskError {
   readonly code: ErrorCode;
   readonly message: string;
+  /** Overrides the code's default hint. */
+  readonly hint?: string;
   readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
 }

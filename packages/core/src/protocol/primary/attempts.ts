@@ -161,9 +161,7 @@ function hasFailed({ failures, processesLost }: Task, attempt: AttemptId): boole
 
 /** Returns true if the replica is a healthy member that receives responses and has a free slot. */
 export function canAcceptWork(replica: ReplicaRecord): boolean {
-  return (
-    replica.status === 'member' && replica.receivesResponses && replica.busySlots < replica.slots
-  );
+  return replica.status === 'member' && replica.acceptsWork && replica.busySlots < replica.slots;
 }
 
 /** Adds a replica to the offer queue if it can accept work and is not queued yet. */

@@ -87,7 +87,7 @@ function onNewIncarnation(
 
 function beginSnapshot(replica: ReplicaRecord, request: RegisterRequest): void {
   replica.status = 'joining';
-  replica.receivesResponses = false;
+  replica.acceptsWork = false;
   replica.heartbeat = request.heartbeat;
   replica.snapshotHeartbeat = request.heartbeat;
   replica.endpoint = request.endpoint;
@@ -251,7 +251,8 @@ export function onHeartbeat(
   replica.heartbeat = message.number;
   const lastReceived = Math.max(message.lastAcked, replica.snapshotHeartbeat);
   replica.status = 'member';
-  replica.receivesResponses = message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
+  replica.acceptsWork =
+    !message.draining && message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
   dropAcknowledged(replica, message.lastAcked);
   reconcileAttempts(state, replica, message);
   const stale = !digestMatches(replica, message, state.timing.pageSize);

@@ -25,7 +25,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       pendingMembership: null,
       lastHeardAt: 0,
       heartbeat: 0,
-      receivesResponses: false,
+      acceptsWork: false,
       snapshotHeartbeat: 0,
       snapshot: 0,
       nextSnapshotPage: 0,

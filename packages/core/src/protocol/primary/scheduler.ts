@@ -130,7 +130,7 @@ function takeFrom(
 function avoids(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
   if (!task.avoid.includes(replica.id)) return false;
   for (const other of state.replicas.values()) {
-    if (other.status === 'member' && other.receivesResponses && !task.avoid.includes(other.id))
+    if (other.status === 'member' && other.acceptsWork && !task.avoid.includes(other.id))
       return true;
   }
   return false;
@@ -201,8 +201,7 @@ export function youngestReduce(
   let youngest: LiveAttempt | null = null;
   for (const task of job.reduces) {
     for (const live of task.live) {
-      if (live.ended || live.replica.status !== 'member' || !live.replica.receivesResponses)
-        continue;
+      if (live.ended || live.replica.status !== 'member' || !live.replica.acceptsWork) continue;
       if (isEligible !== undefined && !isEligible(live.replica)) continue;
       if (map !== undefined && avoids(state, map, live.replica)) continue;
       if (youngest === null || live.startedAt >= youngest.startedAt) youngest = live;

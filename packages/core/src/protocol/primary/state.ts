@@ -208,8 +208,8 @@ export interface ReplicaRecord {
   lastHeardAt: Microseconds;
   /** The highest heartbeat number received. */
   heartbeat: number;
-  /** The last heartbeat showed that the primary's responses reach the replica. */
-  receivesResponses: boolean;
+  /** The last heartbeat showed that responses reach the replica, and that it is not draining. */
+  acceptsWork: boolean;
   /** The replica's heartbeat number when it took its latest snapshot. */
   snapshotHeartbeat: number;
   /** The sequence number of the latest snapshot. The next three fields accumulate its pages. */

@@ -148,6 +148,12 @@ export function onHeartbeatTimer(state: ReplicaState, now: Microseconds): void {
   sendHeartbeat(state, now);
 }
 
+/** Announces at once that the replica wants no new attempts. Every later heartbeat repeats it. */
+export function beginDrain(state: ReplicaState, now: Microseconds): void {
+  state.drainHeartbeat ??= state.heartbeatNumber + 1;
+  if (state.membership === 'member') sendHeartbeat(state, now);
+}
+
 function sendHeartbeat(state: ReplicaState, now: Microseconds): void {
   const number = ++state.heartbeatNumber;
   state.heartbeatSentAt[number % HEARTBEATS_REMEMBERED] = now;
@@ -162,6 +168,7 @@ function sendHeartbeat(state: ReplicaState, now: Microseconds): void {
     ended: state.ended.length === 0 ? NO_ATTEMPTS : endedPage(state),
     outputsDigest: state.outputs.digest,
     cursors: cursors(state),
+    draining: state.drainHeartbeat !== null,
   });
 }
 

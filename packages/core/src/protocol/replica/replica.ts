@@ -10,6 +10,7 @@ import type { AttemptId, EffectId, Epoch, Microseconds, NodeId } from '../ids.ts
 import type { Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
 import {
+  beginDrain,
   beginSnapshot,
   followPrimary,
   HEARTBEAT_TIMER,
@@ -108,6 +109,19 @@ export class Replica implements Machine {
       if (sameAttempt(run.attempt, attempt) && fraction > run.consumedFraction)
         run.consumedFraction = Math.min(1, fraction);
     }
+  }
+
+  /** Asks the primary for no new attempts, before a shutdown. Running attempts continue. */
+  drain(now: Microseconds): void {
+    beginDrain(this.state, now);
+  }
+
+  /** Whether the primary has acknowledged `drain`, and the outcome of every attempt. */
+  get isDrained(): boolean {
+    const { drainHeartbeat, lastAcked, runs, ended } = this.state;
+    return (
+      drainHeartbeat !== null && lastAcked >= drainHeartbeat && runs.length + ended.length === 0
+    );
   }
 
   timer(now: Microseconds, timer: number): void {

@@ -97,6 +97,8 @@ export interface ReplicaState {
   heartbeatNumber: number;
   /** The highest heartbeat number whose response has arrived. */
   lastAcked: number;
+  /** The first heartbeat that announces draining, or null if the replica is not draining. */
+  drainHeartbeat: number | null;
   /** A ring buffer indexed by heartbeat number modulo {@link HEARTBEATS_REMEMBERED}. */
   readonly heartbeatSentAt: Microseconds[];
   leaseUntil: Microseconds;
@@ -127,6 +129,7 @@ export function createState(options: ReplicaOptions): ReplicaState {
     snapshotHeartbeat: 0,
     heartbeatNumber: 0,
     lastAcked: 0,
+    drainHeartbeat: null,
     heartbeatSentAt: new Array<Microseconds>(HEARTBEATS_REMEMBERED).fill(0),
     leaseUntil: -1,
     heartbeatDue: 0,

@@ -5,6 +5,7 @@ import { ERRORS } from '../../../src/errors/codes.ts';
 import type { ErrorCode } from '../../../src/errors/codes.ts';
 import { attemptName, jobId } from '../../../src/protocol/index.ts';
 import type { Client, StoreOperation } from '../../../src/protocol/index.ts';
+import { Replica } from '../../../src/protocol/replica/replica.ts';
 import { release } from './deliver.ts';
 import { describeEntry, describeMessage, describeReplica } from './describe.ts';
 import type { PausePoint } from './process.ts';
@@ -137,6 +138,15 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   /** `crash NODE` */
   crash(world, args) {
     world.crash(parseNode(wordOf(args, 0)));
+  },
+
+  /** `drain REPLICA` begins a graceful shutdown. */
+  drain(world, args) {
+    const process = world.process(parseNode(wordOf(args, 0)));
+    const { machine } = process;
+    assert(machine instanceof Replica, 'only a replica can be drained');
+    world.log(process.node, null, 'drains');
+    world.call(process, () => machine.drain(world.now));
   },
 
   /** `restart NODE [disk=wiped]` */

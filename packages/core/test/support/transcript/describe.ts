@@ -75,7 +75,8 @@ export function describeMessage(contents: Contents, message: Message): string {
     }
     case 'heartbeat': {
       const { number, running, ended } = message;
-      return `heartbeat ${number}${clause('running', running)}${clause('ended', ended)}`;
+      const draining = message.draining ? '; draining' : '';
+      return `heartbeat ${number}${clause('running', running)}${clause('ended', ended)}${draining}`;
     }
     case 'report':
       return `report ${attemptName(message.attempt)} ${describeOutcome(contents, message.outcome)}`;
