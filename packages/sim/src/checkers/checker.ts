@@ -25,7 +25,7 @@ export interface CheckContext {
   readonly faults: readonly Fault[];
   /** The oracle's output, or the errors that the job may fail with. */
   readonly expected: Expected;
-  /** How long the protocol may take to detect a fault and resume work. */
+  /** How long the protocol may take to detect a fault and resume work, including long transfers. */
   readonly recovery: Microseconds;
   /** The longest packet latency on a healthy network. */
   readonly latency: Microseconds;

@@ -15,11 +15,12 @@ import type {
   Microseconds,
   NodeId,
 } from '@lisping/core';
+import { encodedSize } from '@lisping/wire';
 import type { WorldView } from '../cluster/observer.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fate } from '../kernel/observer.ts';
 
-/** Costs, summed over any number of schedules. */
+/** Costs, summed over any number of schedules unless stated otherwise. */
 export interface Cost {
   /** The time until the last job finished. */
   makespanSeconds: number;
@@ -31,6 +32,8 @@ export interface Cost {
   idleSlotSeconds: number;
   /** The control messages sent before the last job finished. */
   messages: number;
+  /** The encoded size of the largest control message of any schedule. */
+  largestMessageBytes: number;
   /** The fetches of a segment that some attempt of the same reduce had already fetched. */
   refetchedSegments: number;
 }
@@ -43,6 +46,7 @@ export function noCost(): Cost {
     wastedSlotSeconds: 0,
     idleSlotSeconds: 0,
     messages: 0,
+    largestMessageBytes: 0,
     refetchedSegments: 0,
   };
 }
@@ -78,6 +82,7 @@ export class CostObserver implements Observer {
   sent(_now: Microseconds, _from: NodeId, _to: NodeId, message: Message, fate: Fate): void {
     if (fate === 'duplicate') return;
     this.pending.messages++;
+    this.total.largestMessageBytes = Math.max(this.total.largestMessageBytes, encodedSize(message));
     if (message.kind === 'assign') this.total.attempts++;
     else if (message.kind === 'heartbeat') this.sample(message);
   }

@@ -31,6 +31,7 @@ import {
 import {
   convergenceBound,
   locationLogReadTime,
+  extraTransferBound,
   journalOpenTime,
   makespanBound,
   recoveryDelay,
@@ -38,6 +39,7 @@ import {
 } from './deadline.ts';
 import type { RemainingWork } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
+import { ROUND_TRIP, SIZE_ONLY } from './codec.ts';
 import { Draws, mixKey } from '../kernel/random.ts';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
@@ -158,6 +160,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const network = new Network<MapReduce>(seed, options.config.network);
     this.world = new World<MapReduce>(options.arena, network);
     this.world.controller = this;
+    this.world.codec = options.config.roundTripsMessages ? ROUND_TRIP : SIZE_ONLY;
     this.world.queue.reserveLanes([
       timing.heartbeatInterval,
       timing.tickInterval,
@@ -465,20 +468,17 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     if (makespan !== undefined) return makespan;
     const { work, config } = this.options;
     const { map, reduce } = config;
+    const maps = Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
     const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
       tasks
         .filter(({ attempt }) => attempt.kind === kind)
         .map(({ attempt, bytes }) =>
-          longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt),
+          longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) + extraTransferBound(config, kind === 'map' ? 0 : maps),
         );
     const reduces = durations('reduce');
-    const maps =
-      reduces.length === 0
-        ? 0
-        : Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
     return (
       makespanBound(durations('map'), reduces, slots) +
-      locationLogReadTime(maps, this.timing, config)
+      locationLogReadTime(reduces.length === 0 ? 0 : maps, this.timing, config)
     );
   }
 

@@ -1,5 +1,6 @@
 /** The simulated hardware and hosts: latencies, durations and host-side timeouts. */
 import type { Microseconds } from '@lisping/core';
+import { transferTime } from '../kernel/network.ts';
 import type { NetworkConfig } from '../kernel/network.ts';
 
 /** A duration of `base + bytes / bytesPerMicrosecond`, plus a random amount below `jitter`. */
@@ -12,6 +13,10 @@ export interface StepDuration {
 /** The speed of a healthy cluster. The protocol's own timeouts are in `Timing`. */
 export interface ClusterConfig {
   readonly network: NetworkConfig;
+  /** Lengthens every transfer of segments or of a part, as if the data were large. */
+  readonly extraTransferTime: Microseconds;
+  /** Whether control messages are encoded and decoded, as in a live cluster. */
+  readonly roundTripsMessages: boolean;
   /** A map attempt, from its start until its segments are synced. */
   readonly map: StepDuration;
   /** A reduce attempt, from when it holds all its segments. */
@@ -47,6 +52,8 @@ export interface ClusterConfig {
 /** A rack of commodity machines on which a task takes 3 to 10 seconds. */
 export const DEFAULT_CLUSTER_CONFIG: ClusterConfig = {
   network: { latency: 300, jitter: 1_200, bytesPerMicrosecond: 100 },
+  extraTransferTime: 0,
+  roundTripsMessages: false,
   map: { base: 3_000_000, jitter: 6_400_000, bytesPerMicrosecond: 20 },
   reduce: { base: 3_000_000, jitter: 6_400_000, bytesPerMicrosecond: 20 },
   attemptJitter: 500_000,
@@ -63,6 +70,11 @@ export const DEFAULT_CLUSTER_CONFIG: ClusterConfig = {
   clientStart: 50_000,
   replicaStartWindow: 200_000,
 };
+
+/** The time it takes to transmit segments or a part of this size, excluding latency. */
+export function dataTransferTime(config: ClusterConfig, bytes: number): Microseconds {
+  return bytes === 0 ? 0 : transferTime(config.network, bytes) + config.extraTransferTime;
+}
 
 /** An upper bound on the duration of a step on a healthy node. */
 export function maxStepDuration(step: StepDuration, bytes: number): Microseconds {

@@ -53,6 +53,11 @@ export function maxLatency({ network }: ClusterConfig): Microseconds {
   return network.latency + network.jitter;
 }
 
+/** The most that `extraTransferTime` adds to an attempt that fetches `segments` and uploads a part. */
+export function extraTransferBound(config: ClusterConfig, segments: number): Microseconds {
+  return (segments + 1) * config.extraTransferTime;
+}
+
 /** How long the primary lets an attempt run before it speculates, given maps of average length. */
 export function speculationDelay(timing: Timing, { map }: ClusterConfig): Microseconds {
   const ordinary = map.base + map.jitter / 2;

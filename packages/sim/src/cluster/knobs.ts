@@ -21,6 +21,10 @@ export interface Knobs {
   readonly latency?: Microseconds | undefined;
   /** The maximum random addition to `latency`. */
   readonly jitter?: Microseconds | undefined;
+  /** Lengthens every transfer of segments or of a part. */
+  readonly extraTransferTime?: Microseconds | undefined;
+  /** Passes every control message through the wire codec. */
+  readonly roundTripsMessages?: true | undefined;
   /** Submits a copy of the job this long after the first, so that the two can overlap. */
   readonly secondJob?: Microseconds | undefined;
   /** About half of the map attempts produce equivalent output with different bytes. */
@@ -70,7 +74,9 @@ export function timingWithKnobs(timing: Timing, knobs: Knobs): Timing {
 export function configWithKnobs(config: ClusterConfig, knobs: Knobs): ClusterConfig {
   const { network } = config;
   const { latency = network.latency, jitter = network.jitter } = knobs;
-  return { ...config, network: { ...network, latency, jitter } };
+  const { extraTransferTime = config.extraTransferTime } = knobs;
+  const { roundTripsMessages = config.roundTripsMessages } = knobs;
+  return { ...config, network: { ...network, latency, jitter }, extraTransferTime, roundTripsMessages };
 }
 
 /**
@@ -90,6 +96,10 @@ export function describeKnobs(knobs: Knobs): string[] {
   if (attemptsPerTask !== undefined) phrases.push(`attempt limit ${attemptsPerTask}`);
   if (latency !== undefined) phrases.push(`network latency ${time(latency)}`);
   if (jitter !== undefined) phrases.push(`network jitter ${time(jitter)}`);
+  if (knobs.extraTransferTime !== undefined) {
+    phrases.push(`transfers take ${time(knobs.extraTransferTime)} longer`);
+  }
+  if (knobs.roundTripsMessages === true) phrases.push('messages pass through the wire codec');
   if (knobs.secondJob !== undefined) phrases.push(`a second job after ${time(knobs.secondJob)}`);
   if (knobs.noInput === true) phrases.push('missing input');
   if (knobs.outputExists === 'whole') phrases.push('existing output directory');

@@ -226,6 +226,7 @@ export class FaultInjector<P extends InjectableProtocol> {
     const { targets } = this;
     for (const { from, to } of parseLink(fault.target, (name) => targets.nodeOf(name)) ?? []) {
       targets.world.network.addFault(fault, from, to);
+      if (fault.kind === 'cut') targets.world.interruptTransfers(from, to);
     }
   }
 

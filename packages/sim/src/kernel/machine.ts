@@ -37,6 +37,14 @@ export interface StateMachine<P extends Protocol> {
   readonly effects: P['effect'][];
 }
 
+/** What the wire format does to a message. */
+export interface MessageCodec<P extends Protocol> {
+  /** The size in bytes, which determines the transfer time. */
+  sizeOf(message: P['message']): number;
+  /** Returns the message as its receiver gets it. */
+  transmit(from: NodeId, to: NodeId, message: P['message']): P['message'];
+}
+
 /**
  * Reduces messages and results to integers for keyed draws and the trace hash. `read` stores its
  * output in the fields, because allocating an object per message would cost more than the hashing.

@@ -79,11 +79,13 @@ export class Network<P extends Protocol> {
     return held;
   }
 
-  /** Decides the fate of one packet. Stores the result in fields to avoid an allocation. */
-  route(from: number, to: number, key: number, bytes: number): void {
+  /**
+   * Decides the fate of one packet that takes `duration` to transmit. Stores the result in fields
+   * to avoid an allocation.
+   */
+  route(from: number, to: number, key: number, duration: Microseconds): void {
     const { latency, jitter } = this.config;
-    this.delay = latency + this.latencies.below(jitter, key);
-    if (bytes > 0) this.delay += transferTime(this.config, bytes);
+    this.delay = latency + this.latencies.below(jitter, key) + duration;
     this.fate = 'in-flight';
     this.duplicateDelay = -1;
     this.held = null;

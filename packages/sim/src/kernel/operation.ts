@@ -38,6 +38,10 @@ export class Operation<P extends Protocol> {
   due = 0;
   /** Transfer time by which the timeout has yet to be extended. */
   transferTime = 0;
+  /** The idle timeout of a remote operation. */
+  timeout = 0;
+  /** True once a fault has cut the transfer of the request or response. No response arrives. */
+  interrupted = false;
 
   constructor(
     request: P['request'],

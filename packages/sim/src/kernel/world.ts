@@ -6,15 +6,16 @@
 import { assert } from '@lisping/core';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/core';
 import { mixKey } from './random.ts';
-import { transferTime } from './network.ts';
+import { ANY_NODE, transferTime } from './network.ts';
 import type { Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';
 import type { OperationOf } from './operation.ts';
 import type { Process } from './process.ts';
-import type { KeyReader, Protocol, StateMachine } from './machine.ts';
+import type { KeyReader, MessageCodec, Protocol, StateMachine } from './machine.ts';
 import { EVENT, EventQueue } from './event-queue.ts';
 import type { QueuedEvent } from './event-queue.ts';
+import { Transfers } from './transfers.ts';
 import { TraceHash } from './trace-hash.ts';
 import { Dispatcher } from './dispatch.ts';
 
@@ -54,7 +55,10 @@ export class World<P extends Protocol> {
   readonly network: Network<P>;
   dispatcher: Dispatcher<P> = new Dispatcher<P>([]);
   controller: Controller<P> | null = null;
+  /** Without a codec, messages have no size. */
+  codec: MessageCodec<P> | null = null;
 
+  private readonly transfers = new Transfers<OperationOf<P>>();
   private readonly keys: KeyReader<P>;
   private readonly occurrences: Occurrences;
 
@@ -206,6 +210,7 @@ export class World<P extends Protocol> {
     if (!operation.open || !process.up || process.incarnation !== operation.incarnation) return;
     if (event.type === EVENT.timeout && operation.transferTime > 0)
       return this.extendTimeout(operation);
+    if (event.type === EVENT.response && operation.interrupted) return;
     if (process.paused) return park(process, event);
     if (event.type === EVENT.timeout) process.host.timedOut(operation);
     else process.host.answered(operation, event.payload);
@@ -304,16 +309,17 @@ export class World<P extends Protocol> {
   }
 
   private send(process: Process<P>, to: NodeId, message: P['message']): void {
-    const { keys, network } = this;
+    const { codec, keys, network } = this;
     const from = process.node;
     keys.read(from, to, message);
     let key = keys.low;
     if (keys.repeats) key = mixKey(key, this.occurrences.next(keys.low, keys.high, this.now));
-    network.route(from, to, key, 0);
+    network.route(from, to, key, transferTime(network.config, codec?.sizeOf(message) ?? 0));
     if (network.fate === 'in-flight') {
-      this.enqueueMessage(network.delay, from, to, key, message);
+      const received = codec === null ? message : codec.transmit(from, to, message);
+      this.enqueueMessage(network.delay, from, to, key, received);
       if (network.duplicateDelay >= 0)
-        this.enqueueMessage(network.duplicateDelay, from, to, key, message);
+        this.enqueueMessage(network.duplicateDelay, from, to, key, received);
     }
     this.notifySent(process, to, message, network.fate);
     if (network.duplicateDelay >= 0) this.notifySent(process, to, message, 'duplicate');
@@ -388,9 +394,13 @@ export class World<P extends Protocol> {
     event.key = key;
   }
 
-  /** Sends an operation to the node that serves it, and starts its timeout. */
-  request(operation: OperationOf<P>, to: NodeId, bytes: number, timeout: Microseconds): void {
-    this.sendRequest(operation, to, bytes);
+  /**
+   * Sends an operation to the node that serves it, and starts its timeout. The request's body takes
+   * `duration` to transfer.
+   */
+  request(operation: OperationOf<P>, to: NodeId, duration: Microseconds, timeout: Microseconds): void {
+    operation.timeout = timeout;
+    this.sendRequest(operation, to, duration);
     this.startTimeout(operation, timeout);
   }
 
@@ -407,6 +417,18 @@ export class World<P extends Protocol> {
     operation.transferTime = 0;
   }
 
+  /**
+   * Cuts the transfers that are under way on a link, either end of which may be {@link ANY_NODE}.
+   * Their operations time out. A request still reaches its host, which may keep a part of its body.
+   */
+  interruptTransfers(from: number, to: number): void {
+    for (const operation of this.transfers.remove(this.now, from, to)) {
+      operation.interrupted = true;
+      operation.transferTime = 0;
+      this.startTimeout(operation, operation.timeout);
+    }
+  }
+
   /** Delivers a request that has already arrived at node `at` again after `delay`. */
   postpone(operation: OperationOf<P>, at: NodeId, delay: Microseconds): void {
     const event = this.queue.add(this.now + delay, EVENT.request, at);
@@ -416,33 +438,47 @@ export class World<P extends Protocol> {
   }
 
   /**
-   * Sends a response from `from` to the issuer after a service time of `after`. Responses are never
-   * duplicated, because the issuer would ignore the second one.
+   * Sends a response from `from` to the issuer after a service time of `after`. Its body takes
+   * `duration` to transfer. Responses are never duplicated: the issuer would ignore the second one.
    */
   respond(
     operation: OperationOf<P>,
     from: NodeId,
     payload: P['payload'],
-    bytes: number,
+    duration: Microseconds,
     after: Microseconds,
   ): void {
     const { issuer, key } = operation;
     const { network } = this;
     const to = issuer.node;
-    network.route(from, to, mixKey(key, 2), bytes);
+    network.route(from, to, mixKey(key, 2), duration);
     network.delay += after;
-    if (network.fate === 'in-flight')
-      this.enqueueOperation(operation, EVENT.response, to, payload, bytes);
+    if (network.fate !== 'in-flight') return;
+    this.beginTransfer(operation, from, to, duration, after);
+    this.enqueueOperation(operation, EVENT.response, to, payload);
   }
 
-  private sendRequest(operation: OperationOf<P>, to: NodeId, bytes: number): void {
+  private sendRequest(operation: OperationOf<P>, to: NodeId, duration: Microseconds): void {
     const { network } = this;
-    network.route(operation.issuer.node, to, mixKey(operation.key, 1), bytes);
+    network.route(operation.issuer.node, to, mixKey(operation.key, 1), duration);
     if (network.fate !== 'in-flight') return;
-    this.enqueueOperation(operation, EVENT.request, to, null, bytes);
+    this.beginTransfer(operation, operation.issuer.node, to, duration, 0);
+    this.enqueueOperation(operation, EVENT.request, to, null);
     if (network.duplicateDelay < 0) return;
     network.delay = network.duplicateDelay;
-    this.enqueueOperation(operation, EVENT.request, to, null, bytes);
+    this.enqueueOperation(operation, EVENT.request, to, null);
+  }
+
+  private beginTransfer(
+    operation: OperationOf<P>,
+    from: NodeId,
+    to: NodeId,
+    duration: Microseconds,
+    after: Microseconds,
+  ): void {
+    if (duration === 0 || operation.interrupted) return;
+    operation.transferTime = duration;
+    this.transfers.add(this.now, { operation, from, to, end: this.now + after + duration });
   }
 
   private enqueueOperation(
@@ -450,9 +486,7 @@ export class World<P extends Protocol> {
     type: number,
     to: NodeId,
     payload: P['payload'] | null,
-    bytes: number,
   ): void {
-    if (bytes > 0) operation.transferTime = transferTime(this.network.config, bytes);
     const event = this.enqueuePacket(this.network.delay, type, to);
     event.operation = operation;
     event.key = operation.key;
@@ -492,6 +526,8 @@ export class World<P extends Protocol> {
       this.queue.release(event);
     }
     process.parked = [];
+    this.interruptTransfers(process.node, ANY_NODE);
+    this.interruptTransfers(ANY_NODE, process.node);
     for (const observer of this.dispatcher.subscribers('processStopped')) {
       observer.processStopped(this.now, process.node, why);
     }

@@ -5,7 +5,7 @@
  */
 import { jobId } from '@lisping/core';
 import type { JobSpec, Microseconds, Timing } from '@lisping/core';
-import { maxLatency, recoveryDelay, speculationDelay } from '../cluster/deadline.ts';
+import { extraTransferBound, maxLatency, recoveryDelay, speculationDelay } from '../cluster/deadline.ts';
 import { createCheckers } from '../checkers/index.ts';
 import type { CheckContext, Checks } from '../checkers/index.ts';
 import { MemoizingExecutor } from '../workload/memo.ts';
@@ -170,7 +170,7 @@ export class ScheduleFactory {
       faults,
       expected: this.expectedFor(knobs, jobIndex),
       nondeterministicMaps: this.variesMapOutput(knobs),
-      recovery: recoveryDelay(timing, cluster),
+      recovery: recoveryDelay(timing, cluster) + extraTransferBound(cluster, this.maps),
       latency: maxLatency(cluster),
       speculation: knobs.noSpeculation === true ? null : speculationDelay(timing, cluster),
       faultFreeMakespan: () => {

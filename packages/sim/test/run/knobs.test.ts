@@ -50,6 +50,7 @@ test('the swarm sets every knob sometimes, and often none', () => {
   const names = new Set(generated.flatMap((knobs) => Object.keys(knobs)));
   expect([...names].sort()).toEqual([
     'attemptsPerTask',
+    'extraTransferTime',
     'fetchesInFlight',
     'heartbeat',
     'jitter',
@@ -60,6 +61,7 @@ test('the swarm sets every knob sometimes, and often none', () => {
     'nondeterministicMaps',
     'outputExists',
     'page',
+    'roundTripsMessages',
     'secondJob',
     'slots',
   ]);

@@ -75,6 +75,8 @@ const KnobsSchema = v.strictObject({
   attemptsPerTask: v.optional(Positive),
   latency: v.optional(Positive),
   jitter: v.optional(Positive),
+  extraTransferTime: v.optional(NonNegative),
+  roundTripsMessages: v.optional(v.literal(true)),
   secondJob: v.optional(NonNegative),
   nondeterministicMaps: v.optional(v.literal(true)),
   noInput: v.optional(v.literal(true)),

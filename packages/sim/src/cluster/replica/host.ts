@@ -17,6 +17,7 @@ import type {
   Store,
 } from '@lisping/core';
 import { PRIMARY, SUCCESSOR } from '../nodes.ts';
+import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';
 import { ReplicaDisk, StoredMapOutput } from './disk.ts';
 import { mixKey } from '../../kernel/random.ts';
@@ -389,8 +390,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const found = this.lookUp(request);
     let bytes = 0;
     for (const output of found) bytes += output?.sizeOf(request.partition) ?? 0;
-    const reading = slowDiskDelay(this.faults.slowDisks, now, this.context.config.diskRead);
-    this.context.world.respond(operation, process.node, found, bytes, reading);
+    const { world, config } = this.context;
+    const reading = slowDiskDelay(this.faults.slowDisks, now, config.diskRead);
+    world.respond(operation, process.node, found, dataTransferTime(config, bytes), reading);
   }
 
   private lookUp({ locations }: Fetch): readonly (StoredMapOutput | null)[] {

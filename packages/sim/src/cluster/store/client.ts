@@ -3,6 +3,7 @@
  * operation may have been applied, or may still be applied later, even if its issuer has crashed.
  */
 import type { Microseconds, Store, StoreOperation } from '@lisping/core';
+import { dataTransferTime } from '../config.ts';
 import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';
 import { mixKey, textKey } from '../../kernel/random.ts';
@@ -24,7 +25,8 @@ export function requestStore(
   const key = mixKey(name, world.occurrence(name, process.node));
   const operation = new ClusterOperation(effect, process, key, now);
   operation.content = content;
-  world.request(operation, STORE, content === null ? 0 : sizeOfPart(content), config.storeTimeout);
+  const duration = dataTransferTime(config, content === null ? 0 : sizeOfPart(content));
+  world.request(operation, STORE, duration, config.storeTimeout);
   return operation;
 }
 

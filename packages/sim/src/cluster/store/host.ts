@@ -5,7 +5,7 @@ import { mixKey } from '../../kernel/random.ts';
 import { stepDuration } from '../context.ts';
 import type { HostContext } from '../context.ts';
 import { sizeOfPart } from '../task-result.ts';
-import { transferTime } from '../../kernel/network.ts';
+import { dataTransferTime } from '../config.ts';
 import type { ClusterOperation, ClusterProcess, MapReduce } from '../protocol.ts';
 import type { Host } from '../../kernel/process.ts';
 import { OutputStore } from './store.ts';
@@ -35,7 +35,7 @@ export class StoreHost implements Host<MapReduce> {
     // A request expires `maxStoreDelay` after its last byte was sent, and is then dropped
     // unapplied.
     const bytes = operation.content === null ? 0 : sizeOfPart(operation.content);
-    const sent = operation.issued + transferTime(config.network, bytes);
+    const sent = operation.issued + dataTransferTime(config, bytes);
     if (now - sent > timing.maxStoreDelay) return;
     const answer = this.apply(request, operation);
     for (const observer of world.dispatcher.subscribers('storeApplied')) {
@@ -46,10 +46,10 @@ export class StoreHost implements Host<MapReduce> {
   }
 
   private apply({ operation: storeOperation }: Store, operation: ClusterOperation): StoreStatus {
-    const { content } = operation;
-    if (storeOperation.kind === 'upload' && content !== null && operation.orphaned) {
-      // The sender crashed during the upload, so none, part or all of it arrived.
-      const fate = this.context.crashes.below(3, mixKey(operation.key, 5));
+    const { content, interrupted, orphaned } = operation;
+    if (storeOperation.kind === 'upload' && content !== null && (interrupted || orphaned)) {
+      // None or a part of the upload arrived, or all of it if the sender crashed after the last byte.
+      const fate = this.context.crashes.below(interrupted ? 2 : 3, mixKey(operation.key, 5));
       if (fate === 0) return 'unknown';
       if (fate === 1) {
         this.store.abortUpload(storeOperation, content);

@@ -33,7 +33,10 @@ export const BASELINE_TIMING: Timing = {
 };
 
 export const BASELINE_CLUSTER: ClusterConfig = {
-  network: { latency: 1_000, jitter: NO_JITTER, bytesPerMicrosecond: 100 },
+  // Packets of all sizes take equally long, so that different schedules reach equal states.
+  network: { latency: 1_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000_000 },
+  extraTransferTime: 0,
+  roundTripsMessages: false,
   map: { base: 500_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000 },
   reduce: { base: 500_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000 },
   attemptJitter: NO_JITTER,

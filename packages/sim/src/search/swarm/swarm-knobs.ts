@@ -1,6 +1,6 @@
 /**
  * Draws the knobs of a swarm schedule. Knobs reach code that faults alone do not: paging, scarce slots,
- * overlapping jobs, nondeterministic maps. Each knob has its own random key, so adding one leaves the
+ * overlapping jobs, long transfers. Each knob has its own random key, so adding one leaves the
  * others unchanged.
  */
 import { NO_KNOBS } from '../../cluster/knobs.ts';
@@ -45,6 +45,9 @@ export function swarmKnobs(seed: string, { makespan }: KnobContext): Knobs {
     ...maybe(300, 11, { attemptsPerTask: 1 }, { attemptsPerTask: 2 }),
     ...maybe(400, 12, { noSpeculation: true }),
     ...maybe(400, 13, { livenessMode: true }),
+    ...maybe(200, 14, { roundTripsMessages: true }),
+    // The longer transfers outlast the expiry timeout.
+    ...maybe(250, 15, { extraTransferTime: 1_500_000 }, { extraTransferTime: 6_000_000 }),
     // These two fail the job and so exercise little else.
     ...maybe(25, 8, { noInput: true }),
     ...maybe(50, 10, { outputExists: 'whole' }, { outputExists: 'part' }),
