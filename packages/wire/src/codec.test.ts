@@ -1,7 +1,9 @@
 // Tests what the decoder accepts, changes and rejects.
 import { epoch, incarnation, jobId, type Message, type Outcome } from '@lisping/core';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeMessage, encodeMessage } from './codec.ts';
+import { encodedSize } from './size.ts';
 
 const attempt = { job: jobId('j'), kind: 'map', task: 0, epoch: epoch(1), number: 0 } as const;
 
@@ -10,6 +12,9 @@ function report(outcome: Outcome): Message {
 }
 function stored(counters: Record<string, number>): Message {
   return report({ kind: 'stored', part: { length: 1, checksum: 2 }, consumed: -3, counters });
+}
+function failed(message: string): Message {
+  return report({ kind: 'failed', error: { code: 'LISPING_E_COUNTER', message } });
 }
 const valid = encodeMessage(stored({ lines: 7 }));
 
@@ -47,10 +52,20 @@ test('keeps counters that are named like properties of Object', () => {
   expect(JSON.stringify(decodeMessage(text, 'replica-to-primary'))).toBe(text);
 });
 
+test('encodedSize is the length of the encoding in UTF-8', () => {
+  const text = fc.string({ unit: 'binary' });
+  const messages = fc.oneof(
+    fc.dictionary(text, fc.oneof(fc.maxSafeInteger(), fc.double())).map(stored),
+    text.map(failed),
+  );
+  fc.assert(
+    fc.property(messages, (message) => {
+      expect(encodedSize(message)).toBe(Buffer.byteLength(encodeMessage(message)));
+    }),
+  );
+});
+
 test('truncates a long error message, so that the failure is still reported', () => {
-  function failed(message: string): Message {
-    return report({ kind: 'failed', error: { code: 'LISPING_E_COUNTER', message } });
-  }
   const text = encodeMessage(failed('x'.repeat(100_000)));
   expect(decodeMessage(text, 'replica-to-primary')).toEqual(failed(`${'x'.repeat(8191)}…`));
 });

@@ -472,8 +472,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
       tasks
         .filter(({ attempt }) => attempt.kind === kind)
-        .map(({ attempt, bytes }) =>
-          longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) + extraTransferBound(config, kind === 'map' ? 0 : maps),
+        .map(
+          ({ attempt, bytes }) =>
+            longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) +
+            extraTransferBound(config, kind === 'map' ? 0 : maps),
         );
     const reduces = durations('reduce');
     return (

@@ -76,7 +76,12 @@ export function configWithKnobs(config: ClusterConfig, knobs: Knobs): ClusterCon
   const { latency = network.latency, jitter = network.jitter } = knobs;
   const { extraTransferTime = config.extraTransferTime } = knobs;
   const { roundTripsMessages = config.roundTripsMessages } = knobs;
-  return { ...config, network: { ...network, latency, jitter }, extraTransferTime, roundTripsMessages };
+  return {
+    ...config,
+    network: { ...network, latency, jitter },
+    extraTransferTime,
+    roundTripsMessages,
+  };
 }
 
 /**

@@ -398,7 +398,12 @@ export class World<P extends Protocol> {
    * Sends an operation to the node that serves it, and starts its timeout. The request's body takes
    * `duration` to transfer.
    */
-  request(operation: OperationOf<P>, to: NodeId, duration: Microseconds, timeout: Microseconds): void {
+  request(
+    operation: OperationOf<P>,
+    to: NodeId,
+    duration: Microseconds,
+    timeout: Microseconds,
+  ): void {
     operation.timeout = timeout;
     this.sendRequest(operation, to, duration);
     this.startTimeout(operation, timeout);

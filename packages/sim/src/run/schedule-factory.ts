@@ -5,7 +5,12 @@
  */
 import { jobId } from '@lisping/core';
 import type { JobSpec, Microseconds, Timing } from '@lisping/core';
-import { extraTransferBound, maxLatency, recoveryDelay, speculationDelay } from '../cluster/deadline.ts';
+import {
+  extraTransferBound,
+  maxLatency,
+  recoveryDelay,
+  speculationDelay,
+} from '../cluster/deadline.ts';
 import { createCheckers } from '../checkers/index.ts';
 import type { CheckContext, Checks } from '../checkers/index.ts';
 import { MemoizingExecutor } from '../workload/memo.ts';

@@ -1,7 +1,7 @@
 // Each fault kind has its documented effect on a cluster, and the job still ends correctly.
 import type { AttemptId, Microseconds } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { replicaIndex, replicaNode } from '../../src/cluster/nodes.ts';
+import { nodeName, replicaIndex, replicaNode } from '../../src/cluster/nodes.ts';
 import { StoredMapOutput } from '../../src/cluster/replica/disk.ts';
 import { FAULT_KINDS } from '../../src/cluster/faults/fault.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -11,6 +11,7 @@ import { referenceWorkload } from '../../src/workload/reference/workload.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import type { SimulationResult } from '../../src/run/result.ts';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import { runSchedule } from '../support/run-schedule.ts';
 
 const reference = referenceWorkload();
 const MAPS = 6;
@@ -152,6 +153,27 @@ describe('disk faults', () => {
       }),
     );
     expect([atFull, failures]).toEqual([0, 0]);
+  });
+
+  test('a full disk moves a reduce that cannot store its segments, and no source is blamed', () => {
+    const first = runSchedule('default', {}).assignments.find(
+      ({ attempt }) => attempt.kind === 'reduce',
+    );
+    if (first === undefined) throw new Error('Expected a reduce');
+    const { messages, effects, statuses } = runSchedule('default', {
+      faults: [{ at: first.at, kind: 'disk-full', target: nodeName(first.to), until: FOREVER }],
+    });
+    const sent = messages.map(({ message }) => message);
+    expect(sent).toContainEqual(
+      expect.objectContaining({
+        attempt: first.attempt,
+        outcome: { kind: 'aborted', reason: 'disk-full' },
+      }),
+    );
+    expect(sent.map(({ kind }) => kind)).not.toContain('fetch-failure');
+    const onFullDisk = effects.filter(({ node }) => node === first.to);
+    expect(onFullDisk.map(({ effect }) => effect.kind)).not.toContain('run-reduce');
+    expect(statuses).toEqual(['succeeded']);
   });
 
   test('slow disks delay the job', () => {

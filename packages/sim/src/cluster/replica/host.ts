@@ -286,13 +286,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     let crashPoint: CrashPoint | null = null;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
+    else if (this.faults.diskFull) return diskFull(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
-    else if (this.faults.diskFull) {
-      operation.result = { kind: 'disk-full' };
-      return;
-    } else {
-      crashPoint = this.store(operation, new StoredMapOutput(attempt, result));
-    }
+    else crashPoint = this.store(operation, new StoredMapOutput(attempt, result));
     if (crashPoint?.fault.when === 'before') return crashPoint.trigger();
     this.notifyExecuted(now, operation, {
       attempt,
@@ -330,6 +326,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const { part, counters } = result;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
+    else if (this.faults.diskFull) return diskFull(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
     this.notifyExecuted(now, operation, {
       attempt,
@@ -415,6 +412,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     request: Fetch,
     found: readonly (StoredMapOutput | null)[],
   ): void {
+    if (this.faults.diskFull) return diskFull(operation);
     const { locations, partition } = request;
     let allIntact = true;
     for (let i = 0; i < locations.length; i++) {
@@ -467,6 +465,10 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
 
 /** The duration of a fetch from the replica's own disk. */
 const LOCAL_FETCH_TIME: Microseconds = 1_000;
+
+function diskFull(operation: ClusterOperation): void {
+  operation.result = { kind: 'disk-full' };
+}
 
 /** Verifies one fetched segment against the checksum in its location. */
 function statusOf(

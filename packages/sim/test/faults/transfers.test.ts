@@ -1,0 +1,117 @@
+// Control messages have their encoded size, and a fault can cut a long transfer of data.
+import type { Effect, EffectResult, Message, NodeId } from '@lisping/core';
+import { encodeMessage } from '@lisping/wire';
+import { describe, expect, test } from 'vitest';
+import { CostObserver, noCost } from '../../src/checkers/cost.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';
+import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Knobs } from '../../src/cluster/knobs.ts';
+import { nodeName } from '../../src/cluster/nodes.ts';
+import type { Observer } from '../../src/cluster/protocol.ts';
+import { simulate } from '../../src/run/simulate.ts';
+import { clusterOptions } from '../support/run-schedule.ts';
+
+function run(knobs: Knobs, faults: readonly Fault[], ...observers: Observer[]): void {
+  const options = { ...clusterOptions('default'), knobs, faults };
+  const { checks } = simulate({ ...options, observe: () => observers });
+  expect(checks.filter(({ ok }) => !ok)).toEqual([]);
+}
+
+describe('control messages', () => {
+  test('take as long as their encoding, and the largest is recorded', () => {
+    const sentAt = new Map<Message, number>();
+    const sizes: number[] = [];
+    const cost = noCost();
+    const { bytesPerMicrosecond, latency } = DEFAULT_CLUSTER_CONFIG.network;
+    const observer: Observer = {
+      sent: (now, _from, _to, message) => sentAt.set(message, now),
+      delivered(now, _node, _from, message) {
+        const size = Buffer.byteLength(encodeMessage(message));
+        sizes.push(size);
+        expect(sentAt.get(message)).toBe(now - latency - Math.floor(size / bytesPerMicrosecond));
+      },
+    };
+    run({ jitter: 1 }, [], observer, new CostObserver(cost));
+    expect(cost.largestMessageBytes).toBe(Math.max(...sizes));
+  });
+
+  test('arrive as equal copies when they pass through the codec', () => {
+    function deliveries(knobs: Knobs): { messages: Message[]; copies: number } {
+      const sent = new Set<Message>();
+      const messages: Message[] = [];
+      run(knobs, [], {
+        sent: (_now, _from, _to, message) => sent.add(message),
+        delivered: (_now, _node, _from, message) => messages.push(message),
+      });
+      return { messages, copies: messages.filter((message) => !sent.has(message)).length };
+    }
+    const { messages, copies } = deliveries({});
+    expect(copies).toBe(0);
+    expect(deliveries({ roundTripsMessages: true })).toEqual({ messages, copies: messages.length });
+  });
+});
+
+describe('a transfer that outlasts the expiry timeout', () => {
+  const DURATION = 6_000_000;
+
+  interface Transfer {
+    readonly from: string;
+    readonly to: string;
+    readonly start: number;
+    readonly end: number;
+    readonly result: EffectResult;
+  }
+
+  function endsOf(node: NodeId, effect: Effect): Pick<Transfer, 'from' | 'to'> | null {
+    if (effect.kind === 'fetch' && effect.from !== node) {
+      return { from: nodeName(effect.from), to: nodeName(node) };
+    }
+    const isUpload = effect.kind === 'store' && effect.operation.kind === 'upload';
+    return isUpload ? { from: nodeName(node), to: 'store' } : null;
+  }
+
+  /** Runs a job, and returns its first completed transfer for which `matches` holds. */
+  function findTransfer(faults: Fault[], matches: (transfer: Transfer) => boolean): Transfer {
+    const starts = new Map<Effect, number>();
+    const transfers: Transfer[] = [];
+    run({ extraTransferTime: DURATION }, faults, {
+      asked: (now, _node, effect) => starts.set(effect, now),
+      completed(end, node, request, result) {
+        const ends = endsOf(node, request);
+        if (ends !== null)
+          transfers.push({ ...ends, start: starts.get(request) ?? 0, end, result });
+      },
+    });
+    const transfer = transfers.find(matches);
+    if (transfer === undefined) throw new Error('No transfer matches');
+    return transfer;
+  }
+
+  const { fetchTimeout, storeTimeout } = DEFAULT_CLUSTER_CONFIG;
+  const fetch = { data: 'segments', timeout: fetchTimeout, result: { kind: 'unreachable' } };
+  const upload = {
+    data: 'a part',
+    timeout: storeTimeout,
+    result: { kind: 'store', status: 'unknown' },
+  };
+
+  test.each([
+    { ...fetch, kind: 'cut' },
+    { ...fetch, kind: 'crash' },
+    { ...upload, kind: 'cut' },
+  ] as const)('of $data times out after a $kind', ({ kind, timeout, result }) => {
+    const isUpload = result.kind === 'store';
+    const { from, to, start, end } = findTransfer([], (one) => (one.to === 'store') === isUpload);
+    expect(end - start).toBeGreaterThan(DURATION);
+    const during = { at: start + DURATION / 2, until: start + DURATION / 2 + 1_000 };
+    const fault: Fault =
+      kind === 'cut'
+        ? { ...during, kind, target: `${from}->${to}` }
+        : { ...during, kind, target: from, disk: 'kept' };
+    const cut = findTransfer(
+      [fault],
+      (one) => one.start === start && one.from === from && one.to === to,
+    );
+    expect(cut).toMatchObject({ end: during.at + timeout, result });
+  });
+});
