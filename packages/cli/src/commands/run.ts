@@ -64,7 +64,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RunCommand);
-    const { runLocally } = await import('../support/run.ts');
+    const { runJob } = await import('../support/run.ts');
     const options = {
       input: flags.input,
       output: flags.output,
@@ -77,6 +77,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,
     };
-    return await runLocally(args.job, options, io);
+    return await runJob(args.job, options, io);
   }
 }

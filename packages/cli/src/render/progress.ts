@@ -81,7 +81,8 @@ function progressLog({ write }: Output): Progress {
 }
 
 function formatUpdate({ label, done, total, unit, details = [] }: ProgressUpdate): string {
-  if (unit === 'percent') return `${label} ${Math.round((100 * done) / total)}%`;
   const format = unit === 'bytes' ? formatBytes : formatCount;
-  return [`${label} ${format(done)}/${format(total)}`, ...details].join(', ');
+  const amount =
+    unit === 'percent' ? `${Math.round((100 * done) / total)}%` : `${format(done)}/${format(total)}`;
+  return [`${label} ${amount}`, ...details].join(', ');
 }

@@ -1,4 +1,4 @@
-// Turns the progress of a local run into updates with tasks, throughput and time left.
+// Turns the progress of a run into updates with tasks, throughput and time left.
 import type { RunProgress } from '@lisping/runtime';
 import { formatBytes, formatCount, formatDuration } from './numbers.ts';
 import type { ProgressUpdate } from './progress.ts';
@@ -6,14 +6,24 @@ import type { ProgressUpdate } from './progress.ts';
 /** Rates over a shorter time are too noisy to show. */
 const RATE_AFTER_MS = 500;
 
+const PHASES = {
+  upload: { label: 'Upload', items: 'files' },
+  map: { label: 'Map', items: 'tasks' },
+  reduce: { label: 'Reduce', items: 'tasks' },
+  download: { label: 'Download', items: 'parts' },
+} as const;
+
 /** Describes a phase that has been running for `elapsedMs`. */
 export function describeRunProgress(
-  { phase, tasks, bytes }: RunProgress,
+  { phase, tasks, bytes, fraction }: RunProgress,
   elapsedMs: number,
 ): ProgressUpdate {
-  const label = phase === 'map' ? 'Map' : 'Reduce';
-  if (bytes.total === 0) return { label, ...tasks };
-  const details = [`${formatCount(tasks.done)}/${formatCount(tasks.total)} tasks`];
+  const { label, items } = PHASES[phase];
+  const details = [`${formatCount(tasks.done)}/${formatCount(tasks.total)} ${items}`];
+  if (bytes.total === 0) {
+    if (fraction === undefined) return { label, ...tasks };
+    return { label, done: fraction, total: 1, unit: 'percent', details };
+  }
   if (elapsedMs >= RATE_AFTER_MS && bytes.done > 0) {
     const perSecond = (1000 * bytes.done) / elapsedMs;
     const seconds = Math.ceil((bytes.total - bytes.done) / perSecond);

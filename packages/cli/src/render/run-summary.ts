@@ -28,6 +28,7 @@ export function formatJobSummary(
     .map(([name, value]) => `${escapeControls(name)} ${formatCount(value)}`);
   if (shownCounters.length > 0) lines.push(row('Counters', shownCounters, output));
   if (isSubmit) lines.push(row('YARN', [...result.applications, `via ${result.via}`], output));
+  else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
   const warning = emptyOutputWarning(result);
   if (warning !== null) lines.push(row('Warning', warning, output));

@@ -8,7 +8,7 @@ import type { Progress } from '../render/progress.ts';
 import { describeRunProgress } from '../render/run-progress.ts';
 import { emptyOutputWarning, formatJobSummary } from '../render/run-summary.ts';
 
-export async function runLocally(
+export async function runJob(
   job: string,
   options: RunOptions & { readonly output: string },
   io: CommandIO,
@@ -42,14 +42,14 @@ export async function runLocally(
 }
 
 function showProgress(progress: Progress): (event: RunProgress) => void {
-  let began: number | null = null;
+  let current: { readonly phase: string; readonly began: number } | null = null;
   return (event) => {
-    began ??= performance.now();
+    if (current?.phase !== event.phase) current = { phase: event.phase, began: performance.now() };
     if (event.tasks.done < event.tasks.total) {
-      return progress.update(describeRunProgress(event, performance.now() - began));
+      return progress.update(describeRunProgress(event, performance.now() - current.began));
     }
     // The phase is over, and `final` or the output may now be printed.
-    began = null;
+    current = null;
     progress.clear();
   };
 }
