@@ -83,6 +83,8 @@ function progressLog({ write }: Output): Progress {
 function formatUpdate({ label, done, total, unit, details = [] }: ProgressUpdate): string {
   const format = unit === 'bytes' ? formatBytes : formatCount;
   const amount =
-    unit === 'percent' ? `${Math.round((100 * done) / total)}%` : `${format(done)}/${format(total)}`;
+    unit === 'percent'
+      ? `${Math.round((100 * done) / total)}%`
+      : `${format(done)}/${format(total)}`;
   return [`${label} ${amount}`, ...details].join(', ');
 }

@@ -24,6 +24,8 @@ test('gives the same parts as a local file', async () => {
       offsets.push(offset);
       yield bytes.subarray(offset, offset + length);
     },
+    locate: () => expect.unreachable(),
+    reopen: () => expect.unreachable(),
     async verify() {},
     close() {},
   };

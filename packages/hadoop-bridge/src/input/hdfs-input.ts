@@ -1,6 +1,6 @@
 // Lets a local run read its input from HDFS. Files are found as for `submit` and read by range.
 import { isLispingError, LispingError, type InputFile } from '@lisping/core';
-import type { Hdfs } from '../hdfs/hdfs.ts';
+import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
 import { createHdfsResolver } from '../hdfs/resolve.ts';
 import { isSameFile } from '../hdfs/http/schemas.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
@@ -18,6 +18,10 @@ export interface HdfsInputOptions {
 export interface HdfsInput {
   /** Expands an `hdfs://` or `webhdfs://` URL or pattern. Each `path` is an absolute HDFS path. */
   resolve(url: string): Promise<InputFile[]>;
+  /** Describes a file returned by `resolve`, so that another machine can `reopen` it. */
+  locate(file: InputFile): { readonly url: string; readonly version: string };
+  /** @throws LISPING_E_INPUT_CHANGED if the file has changed since `locate` described it. */
+  reopen(location: { readonly url: string; readonly version: string }): Promise<InputFile>;
   /**
    * Reads a byte range of a file returned by `resolve`.
    *
@@ -40,23 +44,42 @@ export interface HdfsInput {
 export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): HdfsInput {
   let resolver: ReturnType<typeof createHdfsResolver> | null = null;
   const clients = new Map<string, Hdfs>();
-  const found = new Map<InputFile, ResolvedFile>();
+  const found = new WeakMap<InputFile, ResolvedFile>();
   const lookUp = (file: InputFile): ResolvedFile => {
     const known = found.get(file);
     if (known === undefined) throw new Error(`${file.path} was not returned by resolve()`);
     return known;
   };
+  const connect = (url: string): { hdfs: Hdfs; origin: string; path: string } => {
+    const origin = /^(s?webhdfs|hdfs):\/\/[^/]*/.exec(url)?.[0];
+    if (origin === undefined) throw unknownScheme(url);
+    resolver ??= createHdfsResolver({ nameNode, environment });
+    const { options, path } = resolver(url);
+    const key = options.nameNodes.join();
+    const hdfs = clients.get(key) ?? webHdfs({ ...options, onWait });
+    clients.set(key, hdfs);
+    return { hdfs, origin, path };
+  };
   return {
     resolve: async (url) => {
-      if (!/^(s?webhdfs|hdfs):/.test(url)) throw unknownScheme(url);
-      resolver ??= createHdfsResolver({ nameNode, environment });
-      const { options, path } = resolver(url);
-      const key = options.nameNodes.join();
-      const hdfs = clients.get(key) ?? webHdfs({ ...options, onWait });
-      clients.set(key, hdfs);
+      const { hdfs, origin, path } = connect(url);
       const files = await findInputs(hdfs, [path]);
-      for (const file of files) found.set(file, { hdfs, file });
+      for (const file of files) found.set(file, { hdfs, origin, file });
       return files;
+    },
+    locate: (file) => {
+      const { origin, file: known } = lookUp(file);
+      return { url: origin + known.path, version: versionOf(known.status) };
+    },
+    reopen: async ({ url, version }) => {
+      const { hdfs, origin, path } = connect(url);
+      const status = await hdfs.status(path).catch((error: unknown) => {
+        throw asInputChanged({ path }, error);
+      });
+      if (versionOf(status) !== version) throw changed({ path });
+      const file = { path, size: status.length, blockSize: status.blockSize, status };
+      found.set(file, { hdfs, origin, file });
+      return file;
     },
     read: (file, offset, length) => {
       const { hdfs, file: known } = lookUp(file);
@@ -79,7 +102,14 @@ export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): 
 
 interface ResolvedFile {
   readonly hdfs: Hdfs;
+  /** The scheme and authority of the URL that named the file. */
+  readonly origin: string;
   readonly file: HdfsInputFile;
+}
+
+/** Consists of the fields that `isSameFile` compares. */
+function versionOf({ fileId, length, modificationTimeMs }: FileStatus): string {
+  return `${fileId} ${length} ${modificationTimeMs}`;
 }
 
 type Chunks = AsyncIterable<Uint8Array, void, undefined>;
@@ -96,14 +126,14 @@ async function* translateErrors(
 }
 
 /** Reports a file that was replaced or deleted during the job as LISPING_E_INPUT_CHANGED. */
-function asInputChanged(file: InputFile, error: unknown): unknown {
+function asInputChanged(file: Pick<InputFile, 'path'>, error: unknown): unknown {
   const hasChanged =
     isLispingError(error) &&
     ['LISPING_E_HDFS_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(error.code);
   return hasChanged ? changed(file, error) : error;
 }
 
-function changed({ path }: InputFile, cause?: unknown): LispingError {
+function changed({ path }: Pick<InputFile, 'path'>, cause?: unknown): LispingError {
   const message = `Input ${path} changed while the job was running`;
   return new LispingError('LISPING_E_INPUT_CHANGED', message, { cause });
 }

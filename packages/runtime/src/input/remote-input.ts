@@ -4,10 +4,21 @@ import type { ErrorReport, InputFile } from '@lisping/core';
 import type { MessagePort } from 'node:worker_threads';
 import type { RingMemory } from './byte-ring.ts';
 
+/** Identifies one version of a remote file on any machine. */
+export interface RemoteLocation {
+  /** Names exactly one file. It is not a glob. */
+  readonly url: string;
+  readonly version: string;
+}
+
 /** A source of inputs that are named by URLs, such as HDFS. */
 export interface RemoteInput {
   /** Resolves a URL, which may be a glob, by Hadoop's rules. */
   resolve(url: string): Promise<readonly InputFile[]>;
+  /** Describes a resolved file, so that another machine can `reopen` it. */
+  locate(file: InputFile): RemoteLocation;
+  /** Resolves the file that `locate` described. Throws if it has changed since. */
+  reopen(location: RemoteLocation): Promise<InputFile>;
   /** Yields exactly `length` bytes, or throws. Ending the iteration early cancels the transfer. */
   read(file: InputFile, offset: number, length: number): AsyncIterable<Uint8Array, void, undefined>;
   /** Throws if the file has changed since it was resolved. */

@@ -6,7 +6,7 @@ import { assert, LispingError, splitPathList, type InputFile } from '@lisping/co
 import { isUrl, type ResolvedFile } from '../input/input-port.ts';
 import { localFiles, withReadErrors } from '../input/local-files.ts';
 import { inputChangedError } from '../input/read-split.ts';
-import type { RemoteFiles, RemoteInput } from '../input/remote-input.ts';
+import type { RemoteFiles, RemoteInput, RemoteLocation } from '../input/remote-input.ts';
 import type { OutputPlan } from '../output/output-plan.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
 
@@ -95,6 +95,11 @@ export class RunInputs implements RemoteFiles {
   verify(remoteId: number): Promise<void> {
     const [remote, file] = this.#lookUp(remoteId);
     return remote.verify(file);
+  }
+
+  locate(remoteId: number): RemoteLocation {
+    const [remote, file] = this.#lookUp(remoteId);
+    return remote.locate(file);
   }
 
   close(): void {
