@@ -89,6 +89,8 @@ test.each([
     async *read() {
       yield Buffer.from('a\nb\n');
     },
+    locate: () => expect.unreachable(),
+    reopen: () => expect.unreachable(),
     async verify() {
       if (hasChanged) throw new Error('changed');
     },
