@@ -87,6 +87,8 @@ const timing: Schema<core.Timing> = exact(
     maxUploadTries: natural,
     maxStoreFullAborts: natural,
     maxStoreDelay: natural,
+    outageBackoff: natural,
+    outageTimeout: natural,
     attemptsPerTask: natural,
     speculationPercent: natural,
     speculationDelay: natural,

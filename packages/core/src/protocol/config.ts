@@ -36,6 +36,10 @@ export interface Timing {
   readonly maxStoreFullAborts: number;
   /** The assumed upper bound on the time between sending a store operation and its effect. */
   readonly maxStoreDelay: Microseconds;
+  /** How long a replica gets no work after it reports a full disk, or unavailable code or input. */
+  readonly outageBackoff: Microseconds;
+  /** A job fails when every replica has kept reporting such problems with it for this long. */
+  readonly outageTimeout: Microseconds;
   /** The job fails when this many attempts of one task have failed. */
   readonly attemptsPerTask: number;
   /** An attempt is a straggler once it has run for this percentage of the mean task duration. */
@@ -66,6 +70,8 @@ export const DEFAULT_TIMING: Timing = {
   maxUploadTries: 5,
   maxStoreFullAborts: 8,
   maxStoreDelay: 30_000_000,
+  outageBackoff: 1_000_000,
+  outageTimeout: 30_000_000,
   attemptsPerTask: 4,
   speculationPercent: 150,
   speculationDelay: 5_000_000,

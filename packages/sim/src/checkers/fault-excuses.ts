@@ -2,16 +2,16 @@
 import type { TaskError } from '@lisping/core';
 import type { FaultKind } from '../cluster/faults/fault.ts';
 
-const CAUSES: Readonly<Record<string, FaultKind>> = {
-  LISPING_E_DISK_FULL: 'store-full',
-  LISPING_E_TASK_FAILED: 'task',
-  LISPING_E_TASK_STUCK: 'task',
-  LISPING_E_TASK_DIED: 'task',
+const CAUSES: Readonly<Record<string, readonly FaultKind[]>> = {
+  LISPING_E_DISK_FULL: ['store-full', 'disk-full'],
+  LISPING_E_TASK_FAILED: ['task'],
+  LISPING_E_TASK_STUCK: ['task'],
+  LISPING_E_TASK_DIED: ['task'],
 };
 
-/** Returns the kind of fault that can cause this error, or null if no fault can. */
-export function faultCausing(error: TaskError | null): FaultKind | null {
-  return error === null ? null : (CAUSES[error.code] ?? null);
+/** Returns the kinds of fault that can cause this error. */
+export function faultsCausing(error: TaskError | null): readonly FaultKind[] {
+  return error === null ? [] : (CAUSES[error.code] ?? []);
 }
 
 /** Returns true if one of the injected kinds of fault explains the job's error. */
@@ -19,6 +19,5 @@ export function isCausedByFault(
   error: TaskError | null,
   injected: { has(kind: FaultKind): boolean },
 ): boolean {
-  const cause = faultCausing(error);
-  return cause !== null && injected.has(cause);
+  return faultsCausing(error).some((kind) => injected.has(kind));
 }

@@ -102,7 +102,7 @@ function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   const job = state.jobsById.get(entry.job);
   if (job === undefined) return;
   state.ended.set(entry.job, {
-    name: job.plan.job,
+    name: job.plan.name,
     status: entry.status,
     error: job.error,
     counters: entry.status === 'succeeded' ? sumCounters(job) : null,

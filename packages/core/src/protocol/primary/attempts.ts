@@ -159,9 +159,14 @@ function hasFailed({ failures, processesLost }: Task, attempt: AttemptId): boole
   return processesLost.some((lost) => sameAttempt(lost.attempt, attempt));
 }
 
-/** Returns true if the replica is a healthy member that receives responses and has a free slot. */
+/** Returns true if the replica is a healthy member that receives responses and is not draining. */
+export function isActive(replica: ReplicaRecord): boolean {
+  return replica.status === 'member' && replica.acceptsWork;
+}
+
+/** Returns true if the replica is active, is not backing off, and has a free slot. */
 export function canAcceptWork(replica: ReplicaRecord): boolean {
-  return replica.status === 'member' && replica.acceptsWork && replica.busySlots < replica.slots;
+  return isActive(replica) && replica.backoffUntil === null && replica.busySlots < replica.slots;
 }
 
 /** Adds a replica to the offer queue if it can accept work and is not queued yet. */

@@ -253,6 +253,7 @@ export function onHeartbeat(
   replica.status = 'member';
   replica.acceptsWork =
     !message.draining && message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
+  if (replica.backoffUntil !== null && now >= replica.backoffUntil) replica.backoffUntil = null;
   dropAcknowledged(replica, message.lastAcked);
   reconcileAttempts(state, replica, message);
   const stale = !digestMatches(replica, message, state.timing.pageSize);

@@ -5,7 +5,14 @@
 import { assert } from '../../errors/assert.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
 import type { TaskSpec } from '../plan.ts';
-import { addAttempt, canAcceptWork, offerSlot, killAttempt, dequeue } from './attempts.ts';
+import {
+  addAttempt,
+  canAcceptWork,
+  isActive,
+  offerSlot,
+  killAttempt,
+  dequeue,
+} from './attempts.ts';
 import { committingTasks } from './state.ts';
 import type { Job, LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
 import type { Queue } from './queue.ts';
@@ -130,8 +137,7 @@ function takeFrom(
 function avoids(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
   if (!task.avoid.includes(replica.id)) return false;
   for (const other of state.replicas.values()) {
-    if (other.status === 'member' && other.acceptsWork && !task.avoid.includes(other.id))
-      return true;
+    if (isActive(other) && !task.avoid.includes(other.id)) return true;
   }
   return false;
 }
@@ -201,7 +207,7 @@ export function youngestReduce(
   let youngest: LiveAttempt | null = null;
   for (const task of job.reduces) {
     for (const live of task.live) {
-      if (live.ended || live.replica.status !== 'member' || !live.replica.acceptsWork) continue;
+      if (live.ended || !isActive(live.replica) || live.replica.backoffUntil !== null) continue;
       if (isEligible !== undefined && !isEligible(live.replica)) continue;
       if (map !== undefined && avoids(state, map, live.replica)) continue;
       if (youngest === null || live.startedAt >= youngest.startedAt) youngest = live;

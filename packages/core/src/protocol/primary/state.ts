@@ -126,6 +126,13 @@ export interface Task {
   revokedFromEarlierEpochs: readonly AttemptId[];
 }
 
+/** A period in which replicas cannot run a job's tasks. See outages.ts. */
+interface Outage {
+  readonly since: Microseconds;
+  /** For each replica that has reported the outage, how often it has backed off. */
+  readonly backoffs: Map<NodeId, number>;
+}
+
 /** A job that has been accepted and has not ended. */
 export interface Job {
   /** The job's position in submission order. */
@@ -172,6 +179,8 @@ export interface Job {
   /** The output directory and its temporary directory exist. */
   prepared: boolean;
   storeOperationsInFlight: number;
+  /** Null if no replica has reported an outage since the job's last successful attempt. */
+  outage: Outage | null;
   /** The counts and total durations of successful attempts, for straggler detection. */
   readonly durations: { maps: number; mapSum: number; reduces: number; reduceSum: number };
 }
@@ -210,6 +219,8 @@ export interface ReplicaRecord {
   heartbeat: number;
   /** The last heartbeat showed that responses reach the replica, and that it is not draining. */
   acceptsWork: boolean;
+  /** After an outage report, the replica gets no work until its first heartbeat from this time on. */
+  backoffUntil: Microseconds | null;
   /** The replica's heartbeat number when it took its latest snapshot. */
   snapshotHeartbeat: number;
   /** The sequence number of the latest snapshot. The next three fields accumulate its pages. */
@@ -404,6 +415,7 @@ export function createJob(
     workers: new Set(),
     prepared: false,
     storeOperationsInFlight: 0,
+    outage: null,
     durations: { maps: 0, mapSum: 0, reduces: 0, reduceSum: 0 },
   };
   for (let i = 0; i < plan.splits.length; i++) job.maps.push(createTask(job, 'map', i));

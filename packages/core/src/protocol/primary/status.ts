@@ -78,7 +78,7 @@ export function sendClusterStatus(state: PrimaryState, now: Microseconds, to: No
 export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEntry[] {
   return Array.from(state.replicas.values(), (replica) => ({
     id: replica.id,
-    endpoint: '',
+    endpoint: replica.endpoint,
     state: scoreboardState(replica),
     slots: replica.slots,
     running: replica.live.length,
@@ -102,7 +102,7 @@ function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
 function* jobSummaries(state: PrimaryState): Generator<JobSummary> {
   for (const job of state.jobs) {
     const { plan, status, error } = job;
-    const summary = { name: plan.job, status, error, progress: progressOf(job) };
+    const summary = { name: plan.name, status, error, progress: progressOf(job) };
     yield summarizeJob(plan.job, summary, sumCounters(job));
   }
   for (const [id, ended] of [...state.ended].slice(-MAX_ENDED_JOBS).reverse()) {

@@ -26,6 +26,7 @@ import {
 import { publishPart, proposeOutcome } from './commit.ts';
 import { fatalFailure, replicasOf } from './task-failures.ts';
 import { propose } from './journal.ts';
+import { recordOutage } from './outages.ts';
 import { workingSince } from './speculation.ts';
 import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
@@ -70,7 +71,7 @@ export function onReport(
     case 'unavailable':
     case 'aborted':
       if (live === undefined) return rejectReport(state, replica, attempt);
-      return onUnsuccessful(state, live, outcome);
+      return onUnsuccessful(state, now, live, outcome);
     default:
       return unreachable(outcome);
   }
@@ -110,7 +111,7 @@ function onMapped(
   }
   // The map was re-run. If the checksums match, this is a new copy of the same canonical output.
   if (sameChecksums(checksums, canonical.checksums)) {
-    recordDuration(state, now, live);
+    recordSuccess(state, now, live);
     registerMapOutput(state, now, task, replica, attempt);
     return acceptReport(state, replica, attempt);
   }
@@ -154,7 +155,7 @@ export function onMapCommitted(state: PrimaryState, now: Microseconds, entry: Ma
     enqueue(state, task);
     return;
   }
-  recordDuration(state, now, live);
+  recordSuccess(state, now, live);
   const { replica } = live;
   registerMapOutput(state, now, task, replica, entry.attempt);
   acceptReport(state, replica, entry.attempt);
@@ -218,7 +219,7 @@ export function onPartCommitted(
   const winner = task.live.find((live) => sameAttempt(live.attempt, entry.attempt));
   if (winner !== undefined) {
     // Do this before the other attempts are killed: it uses them to identify slow replicas.
-    recordDuration(state, now, winner);
+    recordSuccess(state, now, winner);
     removeAttempt(state, winner);
     acceptReport(state, winner.replica, entry.attempt);
   }
@@ -230,6 +231,7 @@ export function onPartCommitted(
 
 function onUnsuccessful(
   state: PrimaryState,
+  now: Microseconds,
   live: LiveAttempt,
   outcome: Extract<Outcome, { kind: 'failed' | 'process-lost' | 'unavailable' | 'aborted' }>,
 ): void {
@@ -253,13 +255,14 @@ function onUnsuccessful(
         record: outcome.record,
       });
     case 'unavailable':
+      recordOutage(state, now, live, outcome.error);
       retryElsewhere(live);
       return removeAndReject(state, live);
     case 'aborted':
       if (outcome.reason === 'store-full') task.storeFullAborts++;
-      // Another replica may have free disk space.
-      if (outcome.reason === 'disk-full') task.avoid = [replica.id];
-      if (outcome.reason === 'lease-expired') retryElsewhere(live);
+      if (outcome.reason === 'disk-full') recordOutage(state, now, live, DISK_FULL);
+      if (outcome.reason === 'disk-full' || outcome.reason === 'lease-expired')
+        retryElsewhere(live);
       removeAndReject(state, live);
       if (task.storeFullAborts >= state.timing.maxStoreFullAborts) {
         proposeOutcome(state, task.job, 'failing', storeFull());
@@ -288,6 +291,11 @@ function proposeFailure(
   live.task.pendingFailures++;
   propose(state, entry);
 }
+
+const DISK_FULL: TaskError = {
+  code: 'LISPING_E_DISK_FULL',
+  message: "The disk that holds the replica's data directory is full",
+};
 
 function storeFull(): TaskError {
   return {
@@ -373,10 +381,11 @@ function sendReportAck(
 }
 
 /**
- * Updates the speculation statistics with a successful attempt. Its replica no longer counts as
- * slow, and the replica of any older attempt that it overtook does.
+ * Ends any outage of the job, and updates the speculation statistics. The attempt's replica no
+ * longer counts as slow, and the replica of any older attempt that it overtook does.
  */
-function recordDuration(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
+function recordSuccess(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
+  live.task.job.outage = null;
   state.slowReplicas.delete(live.replica);
   for (const other of live.task.live) {
     if (other.startedAt < live.startedAt) state.slowReplicas.add(other.replica);

@@ -3,7 +3,7 @@
 import { assert } from '../../../src/errors/assert.ts';
 import { ERRORS } from '../../../src/errors/codes.ts';
 import type { ErrorCode } from '../../../src/errors/codes.ts';
-import { attemptName, jobId } from '../../../src/protocol/index.ts';
+import { attemptName, jobId, timingForLease } from '../../../src/protocol/index.ts';
 import type { Client, StoreOperation } from '../../../src/protocol/index.ts';
 import { Replica } from '../../../src/protocol/replica/replica.ts';
 import { release } from './deliver.ts';
@@ -91,10 +91,12 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   },
 
   /**
-   * `task NAME [on=NODE] [run=N] [takes=DURATION] [output=LETTER] [fails=CODE] [crashes=RECORD]`
+   * `task NAME [on=NODE] [run=N] [takes=DURATION] [output=LETTER] [fails=CODE] [crashes=RECORD]
+   * [unavailable=CODE]` adds a rule. `task reset` removes all rules.
    */
   task(world, args) {
-    world.tasks.add(parseTaskRule(args));
+    if (args.rest === 'reset') world.tasks.clear();
+    else world.tasks.add(parseTaskRule(args));
   },
 
   // ------------------------------------------------------------------ time
@@ -158,8 +160,10 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     else world.startReplica(node);
   },
 
-  /** `start successor` starts a second primary at another address. */
+  /** `start successor [lease=DURATION]` starts a second primary at another address. */
   start(world, args) {
+    const lease = args.options.get('lease');
+    if (lease !== undefined) world.timing = timingForLease(parseDuration(lease));
     const node = parseNode(wordOf(args, 0));
     assert(isPrimaryNode(node), 'only a primary can be started; `cluster` starts the replicas');
     world.log(node, null, 'starts');
@@ -184,6 +188,13 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   corrupt(world, args) {
     const map = Number(wordOf(args, 0).slice('map-'.length));
     world.disks.corrupt(parseNode(wordOf(args, 2)), map, numberOf(args, 'partition', 0));
+  },
+
+  /** `disk full|free at NODE`. A replica with a full disk cannot store the segments it fetches. */
+  disk(world, args) {
+    const node = parseNode(wordOf(args, 2));
+    if (wordOf(args, 0) === 'full') world.disks.full.add(node);
+    else world.disks.full.delete(node);
   },
 
   /**
@@ -323,6 +334,7 @@ function parseTaskRule(args: Arguments): TaskRule {
     else if (name === 'takes') rule.duration = parseDuration(value);
     else if (name === 'output') rule.output = value;
     else if (name === 'crashes') rule.crashesAt = Number(value);
+    else if (name === 'unavailable' && isErrorCode(value)) rule.unavailable = value;
     else if (name === 'fails' && isErrorCode(value)) rule.fails = value;
     else assert(false, `invalid task option ${name}=${value}`);
   }

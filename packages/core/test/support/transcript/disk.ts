@@ -16,6 +16,8 @@ interface Stored {
 }
 
 export class Disks {
+  /** The replicas whose disk is full. */
+  readonly full = new Set<NodeId>();
   private readonly disks = new Map<NodeId, Map<string, Stored>>();
 
   private of(node: NodeId): Map<string, Stored> {

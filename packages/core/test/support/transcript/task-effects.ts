@@ -80,6 +80,9 @@ export function fetch(
       world.logVerbose(process.node, null, `cannot reach ${nodeName(from)} to fetch ${what}`);
       return world.complete(process, FETCH_TIMEOUT, effect, { kind: 'unreachable' });
     }
+    if (world.disks.full.has(process.node)) {
+      return world.complete(process, 0, effect, { kind: 'disk-full' });
+    }
     const statuses = locations.map((location) => world.disks.read(from, location, partition));
     locations.forEach((location, i) => {
       if (statuses[i] === 'ok') fetched.set(location.map, letterAt(world, location));
@@ -127,22 +130,26 @@ function letterAt(world: World, { checksum }: MapOutputLocation): string {
   return letterOf(world.contents.text(checksum));
 }
 
-function isFailure({ fails, crashesAt }: Behavior): boolean {
-  return fails !== null || crashesAt !== null;
+function isFailure({ fails, crashesAt, unavailable }: Behavior): boolean {
+  return fails !== null || crashesAt !== null || unavailable !== null;
 }
 
-/** Completes an attempt whose user code threw or crashed its process. */
+/** Completes an attempt whose user code threw, crashed its process or could not start. */
 function completeWithFailure(
   world: World,
   process: Process,
   attempt: AttemptId,
   effect: EffectId,
-  { fails, crashesAt }: Behavior,
+  { fails, crashesAt, unavailable }: Behavior,
 ): void {
   workspaceOf(process, attempt).ended = true;
+  const code = fails ?? unavailable;
   const result: EffectResult =
-    fails === null
+    code === null
       ? { kind: 'process-lost', record: crashesAt }
-      : { kind: 'failed', error: { code: fails, message: 'Injected by the transcript' } };
+      : {
+          kind: fails === null ? 'unavailable' : 'failed',
+          error: { code, message: 'Injected by the transcript' },
+        };
   world.complete(process, 0, effect, result);
 }

@@ -18,6 +18,8 @@ export interface TaskRule {
   readonly fails?: ErrorCode;
   /** The record in which the task's process crashes. */
   readonly crashesAt?: number;
+  /** The error code with which the replica fails to get the task's code or input. */
+  readonly unavailable?: ErrorCode;
 }
 
 /** How one execution of a task behaves. */
@@ -26,6 +28,7 @@ export interface Behavior {
   readonly output: string;
   readonly fails: ErrorCode | null;
   readonly crashesAt: number | null;
+  readonly unavailable: ErrorCode | null;
 }
 
 const DEFAULT_DURATION: Record<AttemptId['kind'], Microseconds> = {
@@ -39,6 +42,10 @@ export class Tasks {
 
   add(rule: TaskRule): void {
     this.rules.push(rule);
+  }
+
+  clear(): void {
+    this.rules.length = 0;
   }
 
   /** Counts a new execution and returns its behavior. Later rules override earlier ones. */
@@ -59,6 +66,7 @@ export class Tasks {
       output: merged.output ?? 'A',
       fails: merged.fails ?? null,
       crashesAt: merged.crashesAt ?? null,
+      unavailable: merged.unavailable ?? null,
     };
   }
 }

@@ -43,7 +43,7 @@ export class World {
   now: Microseconds = 0;
   /** Whether routine events such as heartbeats are logged. */
   verbose = false;
-  /** Shared by all nodes. The `cluster` command may change it before it starts them. */
+  /** The configuration that the next node starts with. */
   timing: Timing;
   /** All logged events, including skipped ones. */
   readonly lines: Line[] = [];

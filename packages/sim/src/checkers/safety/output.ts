@@ -9,7 +9,7 @@ import type {
   JobCompleted,
 } from '@lisping/core';
 import type { Execution, OutputView } from '../../cluster/observer.ts';
-import { faultCausing } from '../fault-excuses.ts';
+import { faultsCausing } from '../fault-excuses.ts';
 import { BaseChecker } from '../base-checker.ts';
 import {
   deathsByRecord,
@@ -74,8 +74,8 @@ export class OutputChecker extends BaseChecker {
   private checkFailure(now: Microseconds, error: TaskError | null): void {
     const { expected } = this.context;
     const code = error?.code ?? 'no error';
-    const excuse = faultCausing(error);
-    if (excuse !== null && this.hasFault(excuse)) {
+    const excuse = faultsCausing(error).find((kind) => this.hasFault(kind));
+    if (excuse !== undefined) {
       if (excuse === 'task' && !this.hasExhaustedRetries(error)) {
         this.violation.report(
           now,
