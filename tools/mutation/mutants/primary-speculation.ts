@@ -8,6 +8,6 @@ export const mutants: readonly Mutant[] = [
     name: 'no-speculation',
     description: 'A straggler never gets a speculative attempt',
     seenIn: 'MAPREDUCE-3895',
-    edits: [{ file, anchor: 'if (mean === 0) return [];', replacement: 'return [];' }],
+    edits: [{ file, anchor: '(live) => wouldBeOvertaken(state, now, live)', replacement: '() => false' }],
   },
 ];

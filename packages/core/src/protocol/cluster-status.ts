@@ -1,11 +1,11 @@
 /** The primary's summary of the cluster, for `lisping status`, the dashboard and metrics. */
-import type { AttemptId, Epoch, JobId, Microseconds, NodeId } from './ids.ts';
+import type { AttemptId, Endpoint, Epoch, JobId, Microseconds, NodeId } from './ids.ts';
 import type { JobProgress, JobState, TaskCounters, TaskError } from './plan.ts';
 
 /** The primary's view of one replica. */
 export interface ScoreboardEntry {
   readonly id: NodeId;
-  readonly endpoint: string;
+  readonly endpoint: Endpoint;
   readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
   readonly slots: number;
   /** The number of live attempts on the replica. */
@@ -19,6 +19,7 @@ export interface ScoreboardEntry {
 /** A running or ended job. */
 export interface JobSummary {
   readonly id: JobId;
+  /** Empty if the job ended before it was planned. */
   readonly name: string;
   readonly status: JobState;
   readonly progress: JobProgress;

@@ -42,7 +42,7 @@ export interface Timing {
   readonly outageTimeout: Microseconds;
   /** The job fails when this many attempts of one task have failed. */
   readonly attemptsPerTask: number;
-  /** An attempt is a straggler once it has run for this percentage of the mean task duration. */
+  /** A straggler takes more than this percentage of the expected duration of its task. */
   readonly speculationPercent: number;
   /** The minimum straggler threshold, however short the mean task duration is. */
   readonly speculationDelay: Microseconds;

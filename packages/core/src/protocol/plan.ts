@@ -146,6 +146,9 @@ export interface JobProgress {
   readonly reduceProgress: number;
 }
 
+/** The share of the shuffle in a reduce attempt's progress, as in Hadoop. */
+export const SHUFFLE_SHARE: number = 1 / 3;
+
 /** The progress of a job that has not been planned. */
 export const NO_PROGRESS: JobProgress = {
   maps: 0,

@@ -102,6 +102,7 @@ export class MessageKeys {
         this.digest(message.lastAcked);
         this.digest(message.outputsDigest);
         this.digestAttempts(message.running);
+        for (const fraction of message.progress) this.digest(Math.floor(fraction * 1_000_000));
         this.digestAttempts(message.ended);
         for (const { cursor } of message.cursors) this.digest(cursor);
         return;

@@ -52,7 +52,6 @@ export function chooseMinority(faults: readonly Fault[], replicaCount: number): 
     const targets = targetedReplicas(fault);
     const [first] = targets;
     if (first === undefined || !PERMANENT_KINDS.has(fault.kind)) continue;
-    if (makesReplicaFlap(fault)) continue;
     // A link lies outside the core as soon as one of its ends does.
     if (!targets.some((name) => replicas.has(name))) {
       if (replicas.size === limit) continue;
@@ -75,19 +74,6 @@ export function deadlineFactor({ faults }: Minority): number {
 }
 
 const SLACK = 5;
-
-/** The longest extra round-trip time that still lets a replica renew its lease, in microseconds. */
-const ROUND_TRIP_MAX = 2_000_000;
-
-/**
- * A known livelock: a replica whose responses always arrive too late is lost and registers again
- * forever, and each cycle preempts the running reduces. Such a fault heals until that is fixed. See
- * the expected failure in test/regressions/membership.test.ts.
- */
-function makesReplicaFlap(fault: Fault): boolean {
-  if (fault.kind !== 'delay' && fault.kind !== 'reorder') return false;
-  return fault.by * (fault.target.includes('<->') ? 2 : 1) > ROUND_TRIP_MAX;
-}
 
 function neverRestarts(fault: Fault): boolean {
   if (fault.kind === 'crash') return fault.until === null;

@@ -43,6 +43,9 @@ export class ClusterOperation extends Operation<MapReduce> {
   workspace: AttemptDir<ClusterOperation> | null = null;
   /** For a task execution, the fault that makes its user code fail. */
   taskFault: TaskFault | null = null;
+  /** For a task execution, the fraction that was done at `progressAt`. */
+  progress = 0;
+  progressAt: number = this.issued;
   /** For an upload, the part being uploaded. */
   content: PartContent | null = null;
 }

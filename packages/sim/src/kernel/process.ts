@@ -25,6 +25,8 @@ export interface Host<P extends Protocol> {
   boot(process: Process<P>): StateMachine<P> | null;
   /** Called right after the state machine's `start`, for example to give it work. */
   started?(now: Microseconds, machine: StateMachine<P>): void;
+  /** Called before a timer fires, so that the host can pass on state without events of its own. */
+  beforeTimer?(now: Microseconds, process: Process<P>): void;
   /** Executes an effect other than a send or a timer. */
   perform(now: Microseconds, process: Process<P>, effect: P['effect']): void;
   /**

@@ -168,6 +168,7 @@ export class World<P extends Protocol> {
     if (process.paused) return park(process, event);
     this.record(event, 0);
     process.timers[event.timer] = null;
+    process.host.beforeTimer?.(this.now, process);
     machine.timer(process.clock(this.now), event.timer);
     const { observers } = this.dispatcher;
     const { indices, methods } = this.dispatcher.forTimerFired(process.role);

@@ -180,9 +180,9 @@ test.each([
   expect(finishedAt).toBeLessThan(120_000_000);
 });
 
-// Known livelock. The replica's lease keeps expiring, so it is lost and registers again. Each loss
-// unregisters its map outputs, and rerunning those maps preempts the reduces before they finish.
-test.fails('a job finishes while a replica with map outputs keeps losing its lease', () => {
+// The replica was lost and registered again in a loop. Each return cancelled the re-runs of its maps,
+// and each loss started them again and preempted the reduces.
+test('a job finishes while a replica with map outputs keeps losing its lease', () => {
   const until = 300_000_000;
   const target = 'replica-0<->primary';
   const { finishedAt } = runSchedule('more reduces than slots', {

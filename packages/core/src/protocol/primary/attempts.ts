@@ -61,6 +61,8 @@ export function addAttempt(
     startedAt: now,
     heartbeatSeen: replica.heartbeat,
     progress: 0,
+    advancedAt: now,
+    progressRate: 0,
     ended: false,
     failurePending: false,
     fetchFailures: null,

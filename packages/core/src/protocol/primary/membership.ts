@@ -12,6 +12,7 @@ import { includesAttempt, indexOfAttempt, sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
 import type { MembershipChange } from '../journal-entries.ts';
 import type { Heartbeat, RegisterRequest } from '../messages.ts';
+import { recordProgress } from './estimator.ts';
 import { propose } from './journal.ts';
 import { sendUnreadLocations } from './locations.ts';
 import { adoptRunning, endAttempt, offerSlot, revoke, killAttempt } from './attempts.ts';
@@ -162,6 +163,12 @@ function adoptOutput(
   if (task === undefined || task.job.status !== 'running') return false;
   if (task.canonical === null) return adoptRunning(state, now, replica, attempt, true);
   if (task.canonical.checksumsDigest !== summary.checksums) return false;
+  if (task.copies.length === 0 && task.live.some((live) => live.replica !== replica)) {
+    // A lost output cancels its map's re-run only once. Otherwise a replica that keeps leaving and
+    // returning would never let the re-run finish, and each new re-run would preempt a reduce.
+    if (task.rerunCancelled) return false;
+    task.rerunCancelled = true;
+  }
   registerMapOutput(state, now, task, replica, attempt);
   return true;
 }
@@ -255,15 +262,15 @@ export function onHeartbeat(
     !message.draining && message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
   if (replica.backoffUntil !== null && now >= replica.backoffUntil) replica.backoffUntil = null;
   dropAcknowledged(replica, message.lastAcked);
-  reconcileAttempts(state, replica, message);
+  reconcileAttempts(state, now, replica, message);
   const stale = !digestMatches(replica, message, state.timing.pageSize);
   sendHeartbeatResponse(state, replica, message, stale);
   if (!stale) sendUnreadLocations(state, replica, message.cursors);
   offerSlot(state, replica);
 }
 
-/** Frees the slots of ended attempts, and kills attempts whose assignment never arrived. */
-function reconcileAttempts(state: PrimaryState, replica: ReplicaRecord, message: Heartbeat): void {
+/** Records progress, frees the slots of ended attempts, and kills those that never arrived. */
+function reconcileAttempts(state: PrimaryState, now: Microseconds, replica: ReplicaRecord, message: Heartbeat): void {
   const { running, ended, number } = message;
   // If the list is truncated, a missing attempt may have ended rather than been lost.
   const isTruncated = ended.length >= state.timing.pageSize;
@@ -272,7 +279,7 @@ function reconcileAttempts(state: PrimaryState, replica: ReplicaRecord, message:
     if (live === undefined) continue;
     const index = indexOfAttempt(live.attempt, running);
     if (includesAttempt(live.attempt, ended)) endAttempt(state, live);
-    else if (index >= 0) live.progress = message.progress[index] ?? 0;
+    else if (index >= 0) recordProgress(live, now, message.progress[index] ?? 0);
     else if (live.ended || isTruncated) continue;
     else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);
   }

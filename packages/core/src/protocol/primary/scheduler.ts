@@ -4,6 +4,7 @@
  */
 import { assert } from '../../errors/assert.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
+import { SHUFFLE_SHARE } from '../plan.ts';
 import type { TaskSpec } from '../plan.ts';
 import {
   addAttempt,
@@ -208,6 +209,8 @@ export function youngestReduce(
   for (const task of job.reduces) {
     for (const live of task.live) {
       if (live.ended || !isActive(live.replica) || live.replica.backoffUntil !== null) continue;
+      // A reduce that has all its segments does not wait for the map, and will free its slot.
+      if (live.progress > SHUFFLE_SHARE) continue;
       if (isEligible !== undefined && !isEligible(live.replica)) continue;
       if (map !== undefined && avoids(state, map, live.replica)) continue;
       if (youngest === null || live.startedAt >= youngest.startedAt) youngest = live;

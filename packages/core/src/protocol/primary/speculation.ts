@@ -1,12 +1,13 @@
 /**
  * Speculative execution, the "backup tasks" of Dean and Ghemawat's MapReduce paper (section 3.6).
- * An attempt that runs much longer than the mean for its kind of task gets a second attempt on
- * another replica. The first one to commit wins, and the other is killed.
+ * A straggler gets a second attempt on another replica, if that is likely to finish sooner. The
+ * first one to commit wins, and the other is killed.
  */
 import type { Microseconds } from '../ids.ts';
 import { killAttempt, offerSlot } from './attempts.ts';
+import { expectedDuration, meanDuration, remainingTime, stalledFor, workingSince } from './estimator.ts';
 import { assign, isSchedulable, takeOffer, youngestReduce } from './scheduler.ts';
-import type { Job, LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
 
 /**
  * Starts speculative attempts for stragglers. Call it after `schedule`, so queued tasks go first.
@@ -14,19 +15,9 @@ import type { Job, LiveAttempt, PrimaryState, ReplicaRecord, Task } from './stat
 export function speculate(state: PrimaryState, now: Microseconds): void {
   for (const job of state.jobs) {
     if (!isSchedulable(state, job)) continue;
-    speculateOn(state, now, job.running.map, meanMapDuration(job));
-    speculateOn(state, now, job.running.reduce, meanReduceDuration(job));
+    speculateOn(state, now, job.running.map, meanDuration(job, 'map'));
+    speculateOn(state, now, job.running.reduce, meanDuration(job, 'reduce'));
   }
-}
-
-function meanMapDuration({ durations }: Job): Microseconds {
-  return durations.maps === 0 ? 0 : durations.mapSum / durations.maps;
-}
-
-/** Falls back to the mean map duration until the first reduce has finished. */
-function meanReduceDuration(job: Job): Microseconds {
-  const { reduces, reduceSum } = job.durations;
-  return reduces === 0 ? meanMapDuration(job) : reduceSum / reduces;
 }
 
 function speculateOn(
@@ -74,26 +65,39 @@ function findStragglers(
   running: ReadonlySet<LiveAttempt>,
   mean: Microseconds,
 ): LiveAttempt[] {
-  // There is no baseline until a task has finished.
-  if (mean === 0) return [];
   const threshold = stragglerThreshold(state, mean);
   const found: LiveAttempt[] = [];
   for (const live of running) {
     // The set is ordered by start time, so the remaining attempts are younger.
-    if (now - workingSince(live.task, live) <= threshold) break;
+    if (now - workingSince(live) <= threshold) break;
     if (isOnlyAttempt(live)) found.push(live);
   }
   // Attempts on a replica that is known to be slow do not have to reach the threshold.
   for (const replica of state.slowReplicas) {
     for (const live of replica.live) {
       if (!running.has(live) || !isOnlyAttempt(live) || found.includes(live)) continue;
-      if (workingSince(live.task, live) < now) found.push(live);
+      if (workingSince(live) < now) found.push(live);
     }
   }
-  return found.sort((a, b) => a.task.index - b.task.index);
+  return found
+    .filter((live) => wouldBeOvertaken(state, now, live))
+    .sort((a, b) => a.task.index - b.task.index);
 }
 
-/** Returns the running time above which an attempt is a straggler. */
+/** Returns true if an attempt is slow for its size, and a new attempt would finish before it. */
+function wouldBeOvertaken({ timing }: PrimaryState, now: Microseconds, live: LiveAttempt): boolean {
+  const elapsed = now - workingSince(live);
+  const expected = expectedDuration(live.task);
+  // There is no baseline until a task has finished. Only an attempt that stops advancing stands out.
+  if (expected === 0) {
+    const stalled = stalledFor(live, now);
+    return live.progress > 0 && stalled > Math.max(timing.speculationDelay, elapsed / 2);
+  }
+  const remaining = remainingTime(live, now);
+  return remaining > expected && elapsed + remaining > (expected * timing.speculationPercent) / 100;
+}
+
+/** Returns the running time above which an attempt may be a straggler. */
 function stragglerThreshold({ timing }: PrimaryState, mean: Microseconds): Microseconds {
   const { speculationPercent, speculationDelay } = timing;
   return Math.max(speculationDelay, Math.floor((mean * speculationPercent) / 100));
@@ -101,13 +105,6 @@ function stragglerThreshold({ timing }: PrimaryState, mean: Microseconds): Micro
 
 function isOnlyAttempt({ task, ended }: LiveAttempt): boolean {
   return task.live.length === 1 && task.pendingCommit === null && !ended;
-}
-
-/** Returns when an attempt's running time starts. For a reduce, waiting for maps does not count. */
-export function workingSince(task: Task, live: LiveAttempt): Microseconds {
-  if (task.kind === 'map') return live.startedAt;
-  if (task.job.mapsAvailable < task.job.maps.length) return Number.POSITIVE_INFINITY;
-  return Math.max(live.startedAt, task.job.mapsAvailableAt);
 }
 
 function takeOfferForSpeculation(

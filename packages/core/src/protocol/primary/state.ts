@@ -48,6 +48,9 @@ export interface LiveAttempt {
   readonly heartbeatSeen: number;
   /** From 0 to 1, as of the replica's last heartbeat. */
   progress: number;
+  /** When the progress last increased, and its smoothed rate per microsecond. */
+  advancedAt: Microseconds;
+  progressRate: number;
   /** The attempt has stopped running and its slot is free. Its report may not have arrived yet. */
   ended: boolean;
   /** The attempt's failure is being journaled. */
@@ -110,6 +113,8 @@ export interface Task {
   canonical: CanonicalOutput | null;
   /** The available copies of the canonical output. Reducers are directed to the first one. */
   copies: readonly MapOutputCopy[];
+  /** A lost copy has come back and made a re-run of the map unnecessary. */
+  rerunCancelled: boolean;
   /** Journaled. Null until the task commits its part, and always null if it produces none. */
   committed: CommittedPart | null;
   /** Journaled. The attempts that count toward the retry limit. */
@@ -181,8 +186,14 @@ export interface Job {
   storeOperationsInFlight: number;
   /** Null if no replica has reported an outage since the job's last successful attempt. */
   outage: Outage | null;
-  /** The counts and total durations of successful attempts, for straggler detection. */
-  readonly durations: { maps: number; mapSum: number; reduces: number; reduceSum: number };
+  readonly finished: Readonly<Record<Task['kind'], TaskStats>>;
+}
+
+/** Sums over the successful attempts of a job's maps or reduces. See estimator.ts. */
+export interface TaskStats {
+  count: number;
+  duration: Microseconds;
+  cost: number;
 }
 
 /** What the primary retains of an ended job, to answer status requests and late submissions. */
@@ -416,7 +427,7 @@ export function createJob(
     prepared: false,
     storeOperationsInFlight: 0,
     outage: null,
-    durations: { maps: 0, mapSum: 0, reduces: 0, reduceSum: 0 },
+    finished: { map: { count: 0, duration: 0, cost: 0 }, reduce: { count: 0, duration: 0, cost: 0 } },
   };
   for (let i = 0; i < plan.splits.length; i++) job.maps.push(createTask(job, 'map', i));
   for (let i = 0; i < plan.reduces; i++) job.reduces.push(createTask(job, 'reduce', i));
@@ -438,6 +449,7 @@ function createTask(job: Job, kind: 'map' | 'reduce', index: number): Task {
     pendingFailures: 0,
     canonical: null,
     copies: NONE,
+    rerunCancelled: false,
     committed: null,
     failures: NONE,
     error: null,

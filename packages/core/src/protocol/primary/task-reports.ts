@@ -27,7 +27,7 @@ import { publishPart, proposeOutcome } from './commit.ts';
 import { fatalFailure, replicasOf } from './task-failures.ts';
 import { propose } from './journal.ts';
 import { recordOutage } from './outages.ts';
-import { workingSince } from './speculation.ts';
+import { recordDuration } from './estimator.ts';
 import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
 import { recordFailure } from './status.ts';
@@ -380,25 +380,8 @@ function sendReportAck(
   });
 }
 
-/**
- * Ends any outage of the job, and updates the speculation statistics. The attempt's replica no
- * longer counts as slow, and the replica of any older attempt that it overtook does.
- */
+/** Ends any outage of the job, and updates the speculation statistics. */
 function recordSuccess(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
   live.task.job.outage = null;
-  state.slowReplicas.delete(live.replica);
-  for (const other of live.task.live) {
-    if (other.startedAt < live.startedAt) state.slowReplicas.add(other.replica);
-  }
-  const { durations } = live.task.job;
-  // The duration is unknown for an adopted attempt, and for a reduce while a map output is lost.
-  const duration = now - workingSince(live.task, live);
-  if (live.attempt.epoch !== state.epoch || duration < 0) return;
-  if (live.task.kind === 'map') {
-    durations.maps++;
-    durations.mapSum += duration;
-  } else {
-    durations.reduces++;
-    durations.reduceSum += duration;
-  }
+  recordDuration(state, now, live);
 }

@@ -4,6 +4,7 @@
 import type { EffectId } from '../ids.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
 import type { PartIdentity, TaskCounters, TaskSpec } from '../plan.ts';
+import { SHUFFLE_SHARE } from '../plan.ts';
 import type { Shuffle } from './shuffle.ts';
 
 /** A finished part that is being uploaded from the attempt's workspace to the output store. */
@@ -31,9 +32,6 @@ export interface Run {
   /** The fraction of its input that user code has consumed, as reported by the host. */
   consumedFraction: number;
 }
-
-/** The share of the shuffle in a reduce attempt's progress, as in Hadoop. */
-const SHUFFLE_SHARE = 1 / 3;
 
 /** Returns an attempt's progress, from 0 to 1. */
 export function progressOf({ phase, consumedFraction }: Run): number {

@@ -91,8 +91,8 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   },
 
   /**
-   * `task NAME [on=NODE] [run=N] [takes=DURATION] [output=LETTER] [fails=CODE] [crashes=RECORD]
-   * [unavailable=CODE]` adds a rule. `task reset` removes all rules.
+   * `task NAME [on=NODE] [run=N] [takes=DURATION] [stalls=PERCENT] [bytes=N] [output=LETTER]
+   * [fails=CODE] [crashes=RECORD] [unavailable=CODE]` adds a rule. `task reset` removes all rules.
    */
   task(world, args) {
     if (args.rest === 'reset') world.tasks.clear();
@@ -157,6 +157,7 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     if (args.options.get('disk') === 'wiped') world.disks.wipe(node);
     world.log(node, null, 'restarts');
     if (isPrimaryNode(node)) world.startPrimary(node);
+    else if (node === CLIENT) world.startClient();
     else world.startReplica(node);
   },
 
@@ -332,6 +333,8 @@ function parseTaskRule(args: Arguments): TaskRule {
     if (name === 'on') rule.on = value;
     else if (name === 'run') rule.run = Number(value);
     else if (name === 'takes') rule.duration = parseDuration(value);
+    else if (name === 'stalls') rule.stallsAt = Number.parseInt(value) / 100;
+    else if (name === 'bytes') rule.bytes = Number(value);
     else if (name === 'output') rule.output = value;
     else if (name === 'crashes') rule.crashesAt = Number(value);
     else if (name === 'unavailable' && isErrorCode(value)) rule.unavailable = value;

@@ -6,7 +6,7 @@ import { describeCompletion, describeOperation, describeStatus } from './describ
 import { send } from './deliver.ts';
 import { journalEffect } from './journal-effects.ts';
 import type { Process } from './process.ts';
-import { abandon, discard, fetch, runMap, runReduce } from './task-effects.ts';
+import { abandon, discard, fetch, reportProgress, runMap, runReduce } from './task-effects.ts';
 import type { World } from './world.ts';
 
 const PLAN_LATENCY = 1_000;
@@ -64,6 +64,7 @@ function setTimer(world: World, process: Process, timer: number, after: number):
   process.timers.set(timer, setting);
   world.schedule(process, after, () => {
     if (process.timers.get(timer) !== setting) return;
+    reportProgress(world, process);
     world.call(process, () => process.machine.timer(world.now, timer));
   });
 }
@@ -92,7 +93,7 @@ function planOf(world: World, spec: JobSpec): JobPlan {
   const splits = Array.from({ length: maps }, (_, index) => ({
     file: 0,
     start: index * 100,
-    length: 100,
+    length: world.tasks.splitLength(index),
     identity: 1,
   }));
   return { ...spec, splits };

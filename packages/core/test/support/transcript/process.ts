@@ -1,5 +1,5 @@
 // A process: one incarnation of a node, with its state machine and its host-side state.
-import type { Machine, NodeId, TimerId } from '../../../src/protocol/index.ts';
+import type { AttemptId, Machine, NodeId, TimerId } from '../../../src/protocol/index.ts';
 
 /** Where a primary can be paused: before an append, before its epoch check, or after that check. */
 export type PausePoint = 'before-append' | 'before-check' | 'after-check';
@@ -21,8 +21,11 @@ export interface ScheduledEvent {
 
 /** The working directory of a running attempt. */
 export interface Workspace {
+  readonly attempt: AttemptId;
   /** The letters of the fetched segments, by map. */
   readonly letters: Map<number, string>;
+  /** The fraction of its input that user code has consumed. Null until user code starts. */
+  progress: (() => number) | null;
   /** The attempt ended by itself, so its cleanup is not logged as a stop. */
   ended: boolean;
 }

@@ -8,6 +8,7 @@ import type {
   MapOutputLocation,
   EffectResult,
 } from '../../../src/protocol/index.ts';
+import { Replica } from '../../../src/protocol/replica/replica.ts';
 import { letterOf, segmentText } from './contents.ts';
 import type { Process, Workspace } from './process.ts';
 import { nodeName } from './names.ts';
@@ -110,9 +111,19 @@ export function discard(world: World, process: Process, attempt: AttemptId): voi
 }
 
 function begin(world: World, process: Process, attempt: AttemptId): Behavior {
-  workspaceOf(process, attempt);
+  const behavior = world.tasks.begin(process.node, attempt);
+  const startedAt = world.now;
+  workspaceOf(process, attempt).progress = () => behavior.progress(world.now - startedAt);
   world.log(process.node, null, `runs ${attemptName(attempt)}`);
-  return world.tasks.begin(process.node, attempt);
+  return behavior;
+}
+
+/** Tells a replica the progress of its attempts. */
+export function reportProgress(world: World, { machine, workspaces }: Process): void {
+  if (!(machine instanceof Replica)) return;
+  for (const { attempt, progress } of workspaces.values()) {
+    if (progress !== null) machine.reportProgress(world.now, attempt, progress());
+  }
 }
 
 /** Returns an attempt's workspace, creating it on first use. */
@@ -120,7 +131,7 @@ function workspaceOf(process: Process, attempt: AttemptId): Workspace {
   const name = attemptName(attempt);
   let workspace = process.workspaces.get(name);
   if (workspace === undefined) {
-    workspace = { letters: new Map(), ended: false };
+    workspace = { attempt, letters: new Map(), progress: null, ended: false };
     process.workspaces.set(name, workspace);
   }
   return workspace;

@@ -12,6 +12,10 @@ export interface TaskRule {
   /** Restricts the rule to the task's n-th execution in the cluster, counting from 1. */
   readonly run?: number;
   readonly duration?: Microseconds;
+  /** The task advances at the default rate to this fraction, and stalls until its time is up. */
+  readonly stallsAt?: number;
+  /** The length of a map's split, in bytes. */
+  readonly bytes?: number;
   /** The letter that stands for the task's output. */
   readonly output?: string;
   /** The error code with which the task fails. */
@@ -25,6 +29,8 @@ export interface TaskRule {
 /** How one execution of a task behaves. */
 export interface Behavior {
   readonly duration: Microseconds;
+  /** The fraction that is done after a given running time. */
+  readonly progress: (elapsed: Microseconds) => number;
   readonly output: string;
   readonly fails: ErrorCode | null;
   readonly crashesAt: number | null;
@@ -48,6 +54,10 @@ export class Tasks {
     this.rules.length = 0;
   }
 
+  splitLength(map: number): number {
+    return this.rules.findLast(({ task, bytes }) => task === `map-${map}` && bytes !== undefined)?.bytes ?? 100;
+  }
+
   /** Counts a new execution and returns its behavior. Later rules override earlier ones. */
   begin(node: NodeId, attempt: AttemptId): Behavior {
     const task = `${attempt.kind}-${attempt.task}`;
@@ -61,8 +71,11 @@ export class Tasks {
         (rule.run ?? run) === run,
     );
     const merged = matching.reduce<Partial<TaskRule>>((all, rule) => ({ ...all, ...rule }), {});
+    const usual = DEFAULT_DURATION[attempt.kind];
+    const { duration = usual, stallsAt } = merged;
     return {
-      duration: merged.duration ?? DEFAULT_DURATION[attempt.kind],
+      duration,
+      progress: (elapsed) => stallsAt === undefined ? elapsed / duration : Math.min(stallsAt, elapsed / usual),
       output: merged.output ?? 'A',
       fails: merged.fails ?? null,
       crashesAt: merged.crashesAt ?? null,

@@ -10,6 +10,11 @@ export interface PendingOperation {
   open: boolean;
 }
 
+/** Whether an operation is a task execution that is still running. */
+export function isExecuting({ open, request }: PendingOperation): boolean {
+  return open && (request.kind === 'run-map' || request.kind === 'run-reduce');
+}
+
 export class AttemptDir<Op extends PendingOperation> {
   readonly attempt: AttemptId;
   /** For a reduce, the outputs whose segment has been fetched and verified, indexed by map. */
@@ -28,9 +33,7 @@ export class AttemptDir<Op extends PendingOperation> {
 
   /** Whether the attempt's user code is running. */
   get executing(): boolean {
-    return this.operations.some(
-      ({ open, request }) => open && (request.kind === 'run-map' || request.kind === 'run-reduce'),
-    );
+    return this.operations.some(isExecuting);
   }
 
   add(operation: Op): void {

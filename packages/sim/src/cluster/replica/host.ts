@@ -12,6 +12,7 @@ import type {
   MapOutputLocation,
   Machine,
   Microseconds,
+  Replica,
   RunMap,
   RunReduce,
   Store,
@@ -31,7 +32,7 @@ import type { Host } from '../../kernel/process.ts';
 import { requestStore, storeAnswered, storeTimedOut } from '../store/client.ts';
 import { slowDiskDelay } from '../../faults/active.ts';
 import { faultedDuration, taskFaultError, ReplicaFaults } from './task-faults.ts';
-import { AttemptDir } from './attempt-dir.ts';
+import { AttemptDir, isExecuting } from './attempt-dir.ts';
 import { triggeredCrashPoint } from '../../faults/crash-point.ts';
 import type { CrashPoint } from '../../faults/crash-point.ts';
 import { sizeOfPart } from '../task-result.ts';
@@ -47,6 +48,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   private readonly options: ReplicaHostOptions;
   /** The attempts in progress. Replaced instead of mutated, so that it can change during a loop. */
   private dirs: readonly AttemptDir<ClusterOperation>[] = [];
+  private replica: Replica | null = null;
   private isCrashing = false;
 
   constructor(context: HostContext, options: ReplicaHostOptions) {
@@ -55,7 +57,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   }
 
   boot(process: ClusterProcess): Machine {
-    return createReplica({
+    this.replica = createReplica({
       self: process.node,
       endpoint: `node-${process.node}:7070`,
       incarnation: incarnation(process.incarnation),
@@ -65,6 +67,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       outputs: this.disk.outputs(),
       effects: this.context.effects,
     });
+    return this.replica;
   }
 
   // ------------------------------------------------------------------ ReplicaView
@@ -360,13 +363,23 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     }
   }
 
+  /** Reports the progress of the running executions. Heartbeats are sent from a timer. */
+  beforeTimer(now: Microseconds, process: ClusterProcess): void {
+    for (const { attempt, operations } of this.dirs) {
+      // An execution starts after all fetches have completed, so it is the latest operation.
+      const operation = operations.at(-1);
+      if (operation === undefined || !isExecuting(operation)) continue;
+      advanceProgress(operation, now);
+      this.replica?.reportProgress(process.clock(now), attempt, operation.progress);
+    }
+  }
+
   /** Sets the slowdown factor, and rescales the remaining time of the running executions. */
   changeSpeed(now: Microseconds, process: ClusterProcess, factor: number): void {
     for (const { operations } of this.dirs) {
       for (const operation of operations) {
-        const { kind } = operation.request;
-        if (!operation.open || operation.due <= now) continue;
-        if (kind !== 'run-map' && kind !== 'run-reduce') continue;
+        if (!isExecuting(operation) || operation.due <= now) continue;
+        advanceProgress(operation, now);
         const left = Math.ceil(((operation.due - now) * factor) / process.slowdown);
         this.context.world.completeAt(operation, now + left);
       }
@@ -461,6 +474,15 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     this.dirs = [];
     this.isCrashing = false;
   }
+}
+
+/** Moves an execution's progress linearly toward its end. One that hangs makes no progress. */
+function advanceProgress(operation: ClusterOperation, now: Microseconds): void {
+  const { progress, progressAt, due, taskFault } = operation;
+  if (taskFault?.effect === 'hangs') return;
+  const share = now >= due ? 1 : (now - progressAt) / (due - progressAt);
+  operation.progress = progress + (1 - progress) * share;
+  operation.progressAt = now;
 }
 
 /** The duration of a fetch from the replica's own disk. */
