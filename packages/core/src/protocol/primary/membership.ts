@@ -15,7 +15,7 @@ import type { Heartbeat, RegisterRequest } from '../messages.ts';
 import { recordProgress } from './estimator.ts';
 import { propose } from './journal.ts';
 import { sendUnreadLocations } from './locations.ts';
-import { adoptRunning, endAttempt, offerSlot, revoke, killAttempt } from './attempts.ts';
+import { adoptRunning, endAttempt, findAttempt, offerSlot, revoke, killAttempt } from './attempts.ts';
 import { registerMapOutput, unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
 import {
   sendEpochNotice,
@@ -163,7 +163,8 @@ function adoptOutput(
   if (task === undefined || task.job.status !== 'running') return false;
   if (task.canonical === null) return adoptRunning(state, now, replica, attempt, true);
   if (task.canonical.checksumsDigest !== summary.checksums) return false;
-  if (task.copies.length === 0 && task.live.some((live) => live.replica !== replica)) {
+  const isRerunning = task.copies.length === 0 && task.live.length > 0;
+  if (isRerunning && findAttempt(replica, attempt) === undefined) {
     // A lost output cancels its map's re-run only once. Otherwise a replica that keeps leaving and
     // returning would never let the re-run finish, and each new re-run would preempt a reduce.
     if (task.rerunCancelled) return false;
