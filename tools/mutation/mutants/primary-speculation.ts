@@ -8,6 +8,8 @@ export const mutants: readonly Mutant[] = [
     name: 'no-speculation',
     description: 'A straggler never gets a speculative attempt',
     seenIn: 'MAPREDUCE-3895',
-    edits: [{ file, anchor: '(live) => wouldBeOvertaken(state, now, live)', replacement: '() => false' }],
+    edits: [
+      { file, anchor: '(live) => wouldBeOvertaken(state, now, live)', replacement: '() => false' },
+    ],
   },
 ];

@@ -15,7 +15,14 @@ import type { Heartbeat, RegisterRequest } from '../messages.ts';
 import { recordProgress } from './estimator.ts';
 import { propose } from './journal.ts';
 import { sendUnreadLocations } from './locations.ts';
-import { adoptRunning, endAttempt, findAttempt, offerSlot, revoke, killAttempt } from './attempts.ts';
+import {
+  adoptRunning,
+  endAttempt,
+  findAttempt,
+  offerSlot,
+  revoke,
+  killAttempt,
+} from './attempts.ts';
 import { registerMapOutput, unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
 import {
   sendEpochNotice,
@@ -271,7 +278,12 @@ export function onHeartbeat(
 }
 
 /** Records progress, frees the slots of ended attempts, and kills those that never arrived. */
-function reconcileAttempts(state: PrimaryState, now: Microseconds, replica: ReplicaRecord, message: Heartbeat): void {
+function reconcileAttempts(
+  state: PrimaryState,
+  now: Microseconds,
+  replica: ReplicaRecord,
+  message: Heartbeat,
+): void {
   const { running, ended, number } = message;
   // If the list is truncated, a missing attempt may have ended rather than been lost.
   const isTruncated = ended.length >= state.timing.pageSize;

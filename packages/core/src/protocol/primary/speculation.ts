@@ -5,7 +5,13 @@
  */
 import type { Microseconds } from '../ids.ts';
 import { killAttempt, offerSlot } from './attempts.ts';
-import { expectedDuration, meanDuration, remainingTime, stalledFor, workingSince } from './estimator.ts';
+import {
+  expectedDuration,
+  meanDuration,
+  remainingTime,
+  stalledFor,
+  workingSince,
+} from './estimator.ts';
 import { assign, isSchedulable, takeOffer, youngestReduce } from './scheduler.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
 

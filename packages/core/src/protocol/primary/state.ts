@@ -427,7 +427,10 @@ export function createJob(
     prepared: false,
     storeOperationsInFlight: 0,
     outage: null,
-    finished: { map: { count: 0, duration: 0, cost: 0 }, reduce: { count: 0, duration: 0, cost: 0 } },
+    finished: {
+      map: { count: 0, duration: 0, cost: 0 },
+      reduce: { count: 0, duration: 0, cost: 0 },
+    },
   };
   for (let i = 0; i < plan.splits.length; i++) job.maps.push(createTask(job, 'map', i));
   for (let i = 0; i < plan.reduces; i++) job.reduces.push(createTask(job, 'reduce', i));

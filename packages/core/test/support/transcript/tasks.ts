@@ -55,7 +55,10 @@ export class Tasks {
   }
 
   splitLength(map: number): number {
-    return this.rules.findLast(({ task, bytes }) => task === `map-${map}` && bytes !== undefined)?.bytes ?? 100;
+    return (
+      this.rules.findLast(({ task, bytes }) => task === `map-${map}` && bytes !== undefined)
+        ?.bytes ?? 100
+    );
   }
 
   /** Counts a new execution and returns its behavior. Later rules override earlier ones. */
@@ -75,7 +78,8 @@ export class Tasks {
     const { duration = usual, stallsAt } = merged;
     return {
       duration,
-      progress: (elapsed) => stallsAt === undefined ? elapsed / duration : Math.min(stallsAt, elapsed / usual),
+      progress: (elapsed) =>
+        stallsAt === undefined ? elapsed / duration : Math.min(stallsAt, elapsed / usual),
       output: merged.output ?? 'A',
       fails: merged.fails ?? null,
       crashesAt: merged.crashesAt ?? null,
