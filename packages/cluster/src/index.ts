@@ -2,3 +2,4 @@
 export type { Daemon } from './transport/daemon.ts';
 export { createLogger, type Logger, type LogOptions } from './transport/log.ts';
 export { readStatus, type ConnectionOptions } from './client/connection.ts';
+export { startPrimary } from './primary/primary.ts';

@@ -6,6 +6,7 @@ import { LsCommand } from './hdfs/ls.ts';
 import { MkdirCommand } from './hdfs/mkdir.ts';
 import { PutCommand } from './hdfs/put.ts';
 import { RmCommand } from './hdfs/rm.ts';
+import { PrimaryCommand } from './primary.ts';
 import { ReplayCommand } from './replay.ts';
 import { RunCommand } from './run.ts';
 import { SimCommand } from './sim.ts';
@@ -16,6 +17,7 @@ export const COMMANDS = {
   sim: SimCommand,
   replay: ReplayCommand,
   run: RunCommand,
+  primary: PrimaryCommand,
   submit: SubmitCommand,
   doctor: DoctorCommand,
   'hdfs:ls': LsCommand,

@@ -1,5 +1,6 @@
 // The addresses and ids of nodes.
 import { randomInt } from 'node:crypto';
+import { networkInterfaces } from 'node:os';
 import { LispingError, nodeId, type NodeId } from '@lisping/core';
 
 export const PRIMARY: NodeId = nodeId(1);
@@ -40,4 +41,14 @@ export function formatEndpoint({ host, port }: Address): string {
 /** Whether a server that listens on `host` accepts connections on every interface. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
+}
+
+/** Replaces a wildcard host by an address at which other machines can probably reach this one. */
+export function reachableEndpoint(endpoint: string): string {
+  const { host, port } = parseEndpoint(endpoint);
+  if (!isWildcard(host)) return endpoint;
+  const external = Object.values(networkInterfaces())
+    .flat()
+    .find((address) => address?.family === 'IPv4' && !address.internal);
+  return formatEndpoint({ host: external?.address ?? '127.0.0.1', port });
 }

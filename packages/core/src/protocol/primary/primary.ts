@@ -11,6 +11,7 @@ import type { Effect, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
 import type { Message } from '../messages.ts';
+import type { JobSpec } from '../plan.ts';
 import type { Timing } from '../config.ts';
 import { apply } from './apply.ts';
 import { enqueue } from './attempts.ts';
@@ -333,6 +334,11 @@ export class Primary implements Machine {
   }
 
   // ------------------------------------------------------------------ monitoring
+
+  /** Returns the jobs that have not ended. The host must keep their code, input and output. */
+  jobs(): JobSpec[] {
+    return [...this.state.jobsById.values()].map((job) => job.plan);
+  }
 
   /** Returns the primary's view of every replica, in the order in which it learned of them. */
   scoreboard(): ScoreboardEntry[] {

@@ -1,0 +1,68 @@
+// `lisping primary`: runs the primary of a live cluster.
+import { BaseCommand } from '../base-command.ts';
+import { addressFlag, dataDirFlag, logLevelFlag, SECRET_FILE } from '../flags/cluster.ts';
+import { integerFlag, nonEmptyFlag } from '../flags/types.ts';
+import type { CommandIO } from '../lifecycle.ts';
+import type { Outcome } from '../outcome.ts';
+import { lispingVersion } from '../version.ts';
+
+export class PrimaryCommand extends BaseCommand {
+  static override summary = 'Start the primary of a cluster';
+  static override usage = 'primary --listen HOST:PORT --secret-file FILE --data-dir DIR [FLAGS]';
+  static override description = `The primary accepts jobs from "lisping run --on", schedules their tasks on the replicas (its workers), and stores their input and output. It runs until SIGTERM or Ctrl-C. When it is started again on the same data directory, even after a crash, its jobs continue.
+
+Anyone who has the secret can run code on every replica. The log goes to stderr, or with --json to stdout, one object per line.
+
+Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data directory, 4 port, disk or journal error.`;
+
+  static override examples = [
+    {
+      description: 'Accept replicas from other machines',
+      command: 'lisping primary --listen 0.0.0.0:7070 --secret-file secret --data-dir primary',
+    },
+  ];
+
+  static override flags = {
+    listen: addressFlag({
+      required: true,
+      summary: 'Address to listen on; 0.0.0.0 is every interface, and port 0 picks a free port',
+    }),
+    'secret-file': nonEmptyFlag({
+      ...SECRET_FILE,
+      required: true,
+      summary: `${SECRET_FILE.summary}; created if it is missing`,
+    }),
+    'data-dir': dataDirFlag('Directory for the journal, uploaded input and job output'),
+    lease: integerFlag({
+      min: 1,
+      max: 3600,
+      helpValue: 'SECONDS',
+      summary:
+        'Time after which a replica that cannot reach the primary stops its tasks; they restart elsewhere soon after [default: 10]',
+    }),
+    retention: integerFlag({
+      min: 1,
+      max: 100_000,
+      helpValue: 'HOURS',
+      summary: 'Time to keep uploads and unfetched output after their last use [default: 24]',
+    }),
+    'log-level': logLevelFlag,
+  };
+
+  protected async execute(io: CommandIO): Promise<Outcome> {
+    const { flags } = await this.parse(PrimaryCommand);
+    const { runDaemon } = await import('../support/daemon.ts');
+    const { startPrimary } = await import('@lisping/cluster');
+    return await runDaemon(io, flags['log-level'], (log) =>
+      startPrimary({
+        listen: flags.listen,
+        secretFile: flags['secret-file'],
+        dataDir: flags['data-dir'],
+        version: lispingVersion(),
+        log,
+        leaseMs: (flags.lease ?? 10) * 1000,
+        retentionMs: (flags.retention ?? 24) * 3_600_000,
+      }),
+    );
+  }
+}

@@ -1,0 +1,78 @@
+// Plans a job from its manifest. The primary never runs user code, and never reads the input.
+import { BLOCK_BYTES_DEFAULT, compressionOf, internalError, isLispingError } from '@lisping/core';
+import { LispingError, planSplits } from '@lisping/core';
+import type { EffectResult, JobSpec, Split } from '@lisping/core';
+import * as v from 'valibot';
+import { decodeManifest, type Manifest } from '../manifest.ts';
+import { Sha256 } from '../transport/primary-api.ts';
+import { badRequest } from '../transport/server.ts';
+import { missing } from './files.ts';
+import type { Stores } from './retention.ts';
+
+// These limits keep one job from exhausting the primary's memory. Part names have five digits.
+const MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
+const TASKS_MAX = 100_000;
+/** The primary keeps a checksum and a length for each pair of a map task and a reduce task. */
+const SEGMENTS_MAX = 10_000_000;
+
+/** Performs the effect `plan`, and renews the retention of the job's files. Never rejects. */
+export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResult> {
+  try {
+    const splits = splitsOf(spec, await checkFiles(spec, stores));
+    // The manifest fixes the content of every file, so a split needs no fingerprint of its own.
+    const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
+    return { kind: 'planned', plan };
+  } catch (cause) {
+    const { code, message, hint } = isLispingError(cause) ? cause : internalError(cause);
+    return { kind: 'plan-failed', error: { code, message, hint } };
+  }
+}
+
+/** Returns the manifest, having checked that the primary has everything that the job needs. */
+async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Manifest> {
+  if (spec.output !== spec.job || !v.is(Sha256, spec.input) || !v.is(Sha256, spec.code)) {
+    throw badRequest("malformed name of the job's code, input or output");
+  }
+  if (blobs.locate(spec.code) === null) throw missing("the job's code");
+  const manifestBytes = blobs.locate(spec.input)?.length;
+  if (manifestBytes === undefined) throw missing("the job's list of input files");
+  if (manifestBytes > MANIFEST_BYTES_MAX) {
+    throw tooLarge('it has too many input files', 'Merge small files.');
+  }
+  const manifest = decodeManifest(await blobs.read(spec.input));
+  for (const { path, size, source } of manifest.files) {
+    if (source.kind === 'url') continue;
+    const stored = source.kind === 'blob' ? blobs.locate(source.sha256) : outputs.locate(source);
+    if (stored?.length !== size) throw missing(`the input ${path.slice(0, 1000)}`);
+  }
+  return manifest;
+}
+
+function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[] {
+  const { files, isSplittable, hasSource } = manifest;
+  const checkSize = (maps: number): void => {
+    if (maps <= TASKS_MAX && reduces <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
+    const [m, r] = [maps, reduces].map((count) => count.toLocaleString('en-US'));
+    throw tooLarge(
+      `${m} map tasks and ${r} reduce tasks`,
+      'Raise --split-bytes or lower --reduces, or run the job on Hadoop.',
+    );
+  };
+  // Check a lower bound first, because the splits themselves may not fit in memory.
+  let atLeast = 0;
+  for (const { path, size, blockSize = BLOCK_BYTES_DEFAULT } of files) {
+    const canSplit = isSplittable && compressionOf(path) === null;
+    atLeast += canSplit ? Math.floor(size / (splitBytes || blockSize)) : 1;
+  }
+  checkSize(atLeast);
+  const splits = hasSource
+    ? [{ file: 0, start: 0, length: 0 }]
+    : planSplits(files, splitBytes || null, isSplittable);
+  checkSize(splits.length);
+  return splits;
+}
+
+function tooLarge(detail: string, hint: string): LispingError {
+  const message = `The job is too large for a live cluster: ${detail}`;
+  return new LispingError('LISPING_E_USAGE', message, { hint });
+}

@@ -1,0 +1,131 @@
+// The primary's data plane. transport/primary-api.ts is the other side. The patterns admit only
+// names that are safe in a path.
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import type { JobSpec } from '@lisping/core';
+import { parseJson } from '../transport/http.ts';
+import { UPLOAD_HEADER, UploadSchema } from '../transport/primary-api.ts';
+import { badRequest, parseRequest, sendJson, type Route } from '../transport/server.ts';
+import { missing, type Extent } from './files.ts';
+import { usedBy, type Stores } from './retention.ts';
+
+const BLOB = /^\/blobs\/([0-9a-f]{64})$/;
+const PART = String.raw`(part-\d{5,10})`;
+const ATTEMPT = String.raw`((?:map|reduce)-\d{1,16}\.\d{1,16}\.\d{1,16})`;
+const READ_BYTES = 256 * 1024;
+
+function jobPath(rest: string): RegExp {
+  return new RegExp(String.raw`^/jobs/([A-Za-z0-9][\w-]{0,99})${rest}$`);
+}
+
+/** `running` returns the unfinished jobs, or null while the journal is being read. */
+export function primaryRoutes(stores: Stores, running: () => readonly JobSpec[] | null): Route[] {
+  const { blobs, outputs } = stores;
+  return [
+    {
+      method: 'HEAD',
+      path: BLOB,
+      // A response to HEAD has no body for an error, so a missing blob is not one.
+      handle: async (_request, response, sha256) => {
+        response
+          .writeHead(blobs.locate(sha256) === null ? 204 : 200, { 'content-length': 0 })
+          .end();
+      },
+    },
+    {
+      method: 'GET',
+      path: BLOB,
+      handle: (request, response, sha256) =>
+        sendRange(request, response, blobs.locate(sha256) ?? notFound(`blob ${sha256}`)),
+    },
+    {
+      method: 'PUT',
+      path: BLOB,
+      handle: async (request, response, sha256) => {
+        await blobs.put(sha256, bodyOf(request));
+        response.writeHead(204).end();
+      },
+    },
+    {
+      method: 'PUT',
+      path: jobPath(`/attempts/${ATTEMPT}`),
+      handle: async (request, response, job, attempt) => {
+        const upload = parseRequest(UploadSchema, parseJson(request.headers[UPLOAD_HEADER]));
+        sendJson(response, await outputs.upload(job, attempt, upload, bodyOf(request)));
+        request.resume();
+      },
+    },
+    {
+      method: 'GET',
+      path: jobPath('/parts'),
+      handle: async (_request, response, job) => {
+        sendJson(response, outputs.list(job) ?? notFound(`the output of job ${job}`));
+      },
+    },
+    {
+      method: 'GET',
+      path: jobPath(`/(parts|results)/${PART}`),
+      handle: (request, response, job, folder, name) => {
+        const extent = outputs.locate({ kind: folder === 'parts' ? 'part' : 'results', job, name });
+        return sendRange(request, response, extent ?? notFound(`${name} of job ${job}`));
+      },
+    },
+    {
+      method: 'DELETE',
+      path: jobPath(''),
+      // An output that is still in use is left to the retention period.
+      handle: async (_request, response, job) => {
+        const jobs = running();
+        if (jobs !== null && !(await usedBy(jobs, stores)).outputs.has(job)) {
+          await outputs.delete(job);
+        }
+        response.writeHead(204).end();
+      },
+    },
+  ];
+}
+
+/** Keeps the connection open if the reader stops early, so that the response can say why. */
+function bodyOf(request: IncomingMessage): AsyncIterable<Uint8Array> {
+  return request.iterator({ destroyOnReturn: false });
+}
+
+function notFound(what: string): never {
+  throw missing(what);
+}
+
+/** Sends `extent`, or the range `bytes=FIRST-[LAST]` of it, which must lie within it. */
+async function sendRange(
+  { headers: { range } }: IncomingMessage,
+  response: ServerResponse,
+  { path, start, length }: Extent,
+): Promise<void> {
+  const match = /^bytes=(\d{1,16})-(\d{0,16})$/.exec(range ?? 'bytes=0-');
+  const from = Number(match?.[1]);
+  const to = match?.[2] ? Number(match[2]) + 1 : length;
+  if (!(from <= to && to <= length)) throw badRequest(`the range is not within ${length} bytes`);
+  if (from === to) return void response.writeHead(200, { 'content-length': 0 }).end();
+  const bounds = { start: start + from, end: start + to - 1 };
+  const file = createReadStream(path, { ...bounds, highWaterMark: READ_BYTES });
+  await once(file, 'ready');
+  response.setHeader('content-length', to - from);
+  if (range !== undefined) {
+    response.statusCode = 206;
+    response.setHeader('content-range', `bytes ${from}-${to - 1}/${length}`);
+  }
+  await pipeline(file, exactly(to - from), response);
+}
+
+/** Throws if a file is truncated, which breaks the connection instead of leaving the peer waiting. */
+function exactly(length: number) {
+  return async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    let left = length;
+    for await (const chunk of chunks) {
+      left -= chunk.length;
+      yield chunk;
+    }
+    if (left > 0) throw new Error('The file is truncated');
+  };
+}
