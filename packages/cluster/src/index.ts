@@ -3,3 +3,5 @@ export type { Daemon } from './transport/daemon.ts';
 export { createLogger, type Logger, type LogOptions } from './transport/log.ts';
 export { readStatus, type ConnectionOptions } from './client/connection.ts';
 export { startPrimary } from './primary/primary.ts';
+export { cancelJob, type Cancellation } from './client/cancel.ts';
+export { createSession, type SessionOptions } from './client/session.ts';

@@ -1,9 +1,11 @@
 // The exports of @lisping/runtime: job loading, local files, the local engine and worker threads.
 export { findJobFile } from './load/job-file.ts';
+export { displayPath } from './load/display-path.ts';
+export { resultsFileName } from './task/result-capture.ts';
 export { loadJob, type LoadedJob } from './load/load-job.ts';
 export type { RunningCopy } from './load/bundle.ts';
 export type { SourceLocator } from './load/source-locator.ts';
-export type { InputPort, OpenInput } from './input/input-port.ts';
+export type { InputPort, OpenInput, ResolvedFile } from './input/input-port.ts';
 export type { RemoteInput } from './input/remote-input.ts';
 export { localFiles } from './input/local-files.ts';
 export { readWhole } from './input/read-whole.ts';

@@ -1,19 +1,22 @@
-// The public `run()`: the local engine, with HDFS as its source of input URLs.
+// The public `run()`: runtime's, with HDFS as its source of input URLs, and the live cluster.
 import type { Job, Pipeline } from '@lisping/core';
-import type { RunOptions, RunResult, RunResults } from '@lisping/runtime';
+import type { ClusterSession, RunOptions, RunResult, RunResults } from '@lisping/runtime';
 import { RUNNING_COPY } from '../running-copy.ts';
+import { lispingVersion } from '../version.ts';
 
 /**
- * Runs a job or a pipeline on this machine, as `lisping run` does, and resolves to its parts and
- * counters. The output directory appears atomically, and only on success. Without `output`, the
- * result is an async iterable of the `[key, value]` pairs.
+ * Runs a job or a pipeline as `lisping run` does, on this machine or on the cluster at `on`, and
+ * resolves to its parts and counters. The output directory appears atomically, and only on success.
+ * Without `output`, the result is an async iterable of the `[key, value]` pairs.
  *
  * @param job - The path of a job file, which runs on worker threads with a fresh instance of its
  * module per task. Or a job object, which runs on the calling thread: its tasks share their state.
+ * Only a job file can run on a cluster.
  * @throws A `LispingError` for invalid options, an input or output problem, a failed job, or an
  * aborted `signal` (`LISPING_E_INTERRUPTED`).
  * @example
  * const { parts } = await run('word-count.ts', { input: 'books', output: 'counts' });
+ * await run('word-count.ts', { input: 'books', output: 'out', on: 'host:7070', secretFile: 'secret' });
  * for await (const [word, count] of await run(wordCount, { input: 'books' })) console.log(word, count);
  */
 export function run(
@@ -36,5 +39,14 @@ export async function run(
       const { hdfsInput } = await import('@lisping/hadoop-bridge');
       return hdfsInput({ nameNode: options.nameNode, environment: process.env, onWait });
     },
+    cluster: await clusterSession(options),
   });
+}
+
+async function clusterSession(options: RunOptions): Promise<ClusterSession | undefined> {
+  const { on, secretFile, nameNode = process.env['LISPING_NAMENODE'] } = options;
+  if (on === undefined || secretFile === undefined) return undefined;
+  const { createSession } = await import('@lisping/cluster');
+  const installation = { version: lispingVersion(), jobApi: import.meta.resolve('lisping/job') };
+  return createSession({ ...options, ...installation, on, secretFile, nameNode });
 }

@@ -1,4 +1,5 @@
 // The command table, loaded through oclif's explicit discovery strategy (see package.json).
+import { CancelCommand } from './cancel.ts';
 import { DoctorCommand } from './doctor.ts';
 import { CatCommand } from './hdfs/cat.ts';
 import { GetCommand } from './hdfs/get.ts';
@@ -18,6 +19,7 @@ export const COMMANDS = {
   replay: ReplayCommand,
   run: RunCommand,
   primary: PrimaryCommand,
+  cancel: CancelCommand,
   submit: SubmitCommand,
   doctor: DoctorCommand,
   'hdfs:ls': LsCommand,

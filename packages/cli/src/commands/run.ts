@@ -1,17 +1,22 @@
-// `lisping run`: runs a job on this machine.
+// `lisping run`: runs a job on this machine, or on a live cluster.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
+import { addressFlag, SECRET_FILE } from '../flags/cluster.ts';
 import { inputFlag, jobArg, jobFlags, namenodeFlag } from '../flags/common.ts';
 import { integerFlag, memoryFlag, nonEmptyFlag, toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
+const CLUSTER = { helpGroup: 'CLUSTER' } as const;
+
 export class RunCommand extends BaseCommand {
-  static override summary = 'Run a job on this machine';
+  static override summary = 'Run a job on this machine or on a cluster';
   static override usage = 'run JOB --input PATH... --output DIR [FLAGS]';
   static override description = `Splits, partitions and sorts as Hadoop does, so the output is byte-identical to that of "lisping submit".
 
 As on Hadoop, input files whose names start with _ or . are skipped, and a subdirectory in an input directory is an error.
+
+With --on, the job runs on the replicas of a "lisping primary". Local input is uploaded unless the primary already has it, and the output is downloaded. Ctrl-C cancels the job.
 
 Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 disk, HDFS or network error, 130 interrupted.`;
 
@@ -27,6 +32,10 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     {
       description: 'Use a job in a pipe',
       command: 'cat access.log | lisping run job.ts --input - --output - | head',
+    },
+    {
+      description: 'Run on a cluster',
+      command: 'lisping run job.ts --input logs --output out --on host:7070 --secret-file secret',
     },
   ];
 
@@ -60,6 +69,20 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       helpValue: 'hadoop',
       summary: "Pass each key's values to reduce in the order that Hadoop would",
     }),
+    on: addressFlag({ ...CLUSTER, summary: 'Run on the cluster whose primary has this address' }),
+    'secret-file': nonEmptyFlag({ ...CLUSTER, ...SECRET_FILE }),
+    attach: nonEmptyFlag({
+      ...CLUSTER,
+      helpValue: 'JOB_ID',
+      summary: 'Follow a job that the same command submitted earlier, and fetch its output',
+    }),
+    'reconnect-timeout': integerFlag({
+      ...CLUSTER,
+      min: 1,
+      max: 1_000_000,
+      helpValue: 'SECONDS',
+      summary: 'Time to wait for a primary that goes away during the run [default: 600]',
+    }),
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
@@ -76,6 +99,10 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       parameters: toRecord('param', flags.param),
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,
+      on: flags.on,
+      secretFile: flags['secret-file'],
+      attach: flags.attach,
+      reconnectTimeout: flags['reconnect-timeout'],
     };
     return await runJob(args.job, options, io);
   }

@@ -40,6 +40,8 @@ export interface RunOptions {
    * input and options must be those that the job was submitted with.
    */
   readonly attach?: string | undefined;
+  /** The seconds to wait for a primary that has gone away during the run. [default: 600] */
+  readonly reconnectTimeout?: number | undefined;
   /** Stops the run, cancels its job on a cluster, and removes its files. A job object stops only between tasks. */
   readonly signal?: AbortSignal | undefined;
   /** Called as tasks read their input and finish. */
@@ -64,6 +66,7 @@ const OPTION_NAMES = Object.keys({
   on: true,
   secretFile: true,
   attach: true,
+  reconnectTimeout: true,
   signal: true,
   onProgress: true,
   onNotice: true,
@@ -135,9 +138,10 @@ function validateClusterOptions(job: unknown, options: RunOptions): void {
   const refuse = (message: string, hint: string): never => {
     throw new LispingError('LISPING_E_USAGE', message, { hint });
   };
-  for (const name of ['on', 'secretFile', 'attach'] as const) {
+  for (const name of ['on', 'secretFile', 'attach', 'reconnectTimeout'] as const) {
     if (options[name] === undefined) continue;
-    if (typeof options[name] !== 'string') {
+    if (name === 'reconnectTimeout') requireInteger(`The run() option "${name}"`, options[name], 1);
+    else if (typeof options[name] !== 'string') {
       throw optionError(`"${name}" must be a string`, 'Pass a string, or omit the option.');
     }
     if (options.on === undefined) {

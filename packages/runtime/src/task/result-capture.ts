@@ -45,7 +45,12 @@ export function captureResults(plan: TaskPaths, task: number): Capture {
 }
 
 function pathOf(plan: TaskPaths, task: number): string {
-  return join(plan.workspace, `results-${task}`);
+  return join(plan.workspace, resultsFileName(task));
+}
+
+/** Names the file in the workspace that holds a task's captured pairs. */
+export function resultsFileName(task: number): string {
+  return `results-${task}`;
 }
 
 function encodeResult(result: Result): Buffer {

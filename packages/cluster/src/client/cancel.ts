@@ -1,0 +1,73 @@
+// Cancels a job, or whichever pass of its pipeline is running.
+import { LispingError, type JobId, type JobStatus } from '@lisping/core';
+import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
+import { parseJobId } from './job-ids.ts';
+
+/** How a job has ended, or is certain to end. */
+type Ending = 'succeeded' | 'failed' | 'cancelled' | 'expired';
+
+export interface Cancellation {
+  readonly status: Exclude<Ending, 'expired'>;
+  /** True if the request had no effect. */
+  readonly hadEnded: boolean;
+}
+
+/**
+ * Cancels the job with this id, and the later passes of its pipeline. It resolves once the primary
+ * has journaled the outcome, which may be before the tasks have stopped.
+ *
+ * @throws LISPING_E_JOB_UNKNOWN, or an error of the connection.
+ */
+export function cancelJob(id: string, options: ConnectionOptions): Promise<Cancellation> {
+  const passes = parseJobId(id);
+  const remaining = passes.slice(passes.findIndex((pass) => pass === id));
+  return withConnection(options, async (connection) => {
+    // Attach first, because the primary would accept the cancellation of an unknown job.
+    connection.driver.call('attach', remaining[0]!);
+    const before = await connection.waitFor(
+      (event) => (event.kind === 'job-status' ? event.status : undefined),
+      options.signal,
+    );
+    let status = before === 'unknown' ? 'expired' : endingOf(before);
+    if (status === 'failed' || status === 'cancelled') return { status, hadEnded: true };
+    // A pass that has not been submitted yet is rejected when it arrives.
+    for (const pass of remaining) {
+      if (status === undefined || status === 'succeeded') {
+        status = await requestCancel(connection, pass, options.signal);
+      }
+    }
+    if (status === undefined || status === 'expired') {
+      throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
+    }
+    return { status, hadEnded: status !== 'cancelled' };
+  });
+}
+
+/** Cancels one job, and waits until its outcome is decided. */
+export function requestCancel(
+  connection: Connection,
+  job: JobId,
+  signal: AbortSignal | undefined,
+): Promise<Ending> {
+  connection.driver.call('cancel', job);
+  return connection.waitFor(
+    (event) =>
+      event.kind === 'job-status' && event.job === job ? endingOf(event.status) : undefined,
+    signal,
+  );
+}
+
+function endingOf(status: JobStatus['status']): Ending | undefined {
+  const endings: Readonly<Record<string, Ending>> = ENDINGS;
+  return endings[status];
+}
+
+const ENDINGS = {
+  succeeding: 'succeeded',
+  succeeded: 'succeeded',
+  failing: 'failed',
+  failed: 'failed',
+  cancelling: 'cancelled',
+  cancelled: 'cancelled',
+  expired: 'expired',
+} as const;

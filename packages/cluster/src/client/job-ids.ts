@@ -1,0 +1,37 @@
+// The ids of a run's jobs: `DIGEST-RANDOM`, or `DIGEST-RANDOM-1of2` for a pass of a pipeline. The
+// digest covers everything that determines the output, so that a client can attach only with the
+// same command. The id of any pass gives those of the others (ADR 41).
+import { randomBytes } from 'node:crypto';
+import { jobId, LispingError, type JobId } from '@lisping/core';
+import { sha256Of } from '../transport/primary-api.ts';
+
+const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,3})of([1-9]\d{0,3}))?$/;
+
+/** Returns the ids of a run's passes: new ones, or those of the run that `attach` belongs to. */
+export function passIds(identity: unknown, passes: number, attach: string | undefined): JobId[] {
+  const digest = sha256Of(JSON.stringify(identity)).slice(0, 10);
+  if (attach === undefined) return idsOf(`${digest}-${randomBytes(4).toString('hex')}`, passes);
+  const ids = parseJobId(attach);
+  if (attach.startsWith(digest) && ids.length === passes) return ids;
+  const message = `Cannot attach to job ${attach}: its code, input or options differ from this command's`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: 'Repeat the command that submitted it, with the same job file, --input, --param, --reduces and --split-bytes. To start a new job instead, remove --attach.',
+  });
+}
+
+/**
+ * Returns the ids of all passes of the run that `id` belongs to.
+ *
+ * @throws LISPING_E_JOB_UNKNOWN if no client can have created the id.
+ */
+export function parseJobId(id: string): JobId[] {
+  const [, run, , passes = 1] = ID.exec(id) ?? [];
+  const ids = run === undefined ? [] : idsOf(run, Number(passes));
+  if (ids.some((each) => each === id)) return ids;
+  throw new LispingError('LISPING_E_JOB_UNKNOWN', `${JSON.stringify(id)} is not a job id`);
+}
+
+function idsOf(run: string, passes: number): JobId[] {
+  if (passes === 1) return [jobId(run)];
+  return Array.from({ length: passes }, (_, pass) => jobId(`${run}-${pass + 1}of${passes}`));
+}

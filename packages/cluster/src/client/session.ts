@@ -1,0 +1,196 @@
+// Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
+// until the run has ended, so that a client can attach to a pipeline at any point (ADR 41).
+import { basename } from 'node:path';
+import { assert, isLispingError, LispingError, sumCounters } from '@lisping/core';
+import type { ErrorCode, JobId } from '@lisping/core';
+import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
+import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
+import { encodeManifest, type FileSource } from '../manifest.ts';
+import { bundleForCluster } from '../task/bundle.ts';
+import { sha256Of } from '../transport/primary-api.ts';
+import { requestCancel } from './cancel.ts';
+import { Connection, type ConnectionOptions } from './connection.ts';
+import { follow, outcomeOf } from './follow.ts';
+import { passIds } from './job-ids.ts';
+import { downloadOutput, uploadBytes, uploadInput, type TransferContext } from './transfers.ts';
+
+const RECONNECT_TIMEOUT_DEFAULT = 600;
+/** How long the end of a run waits for the primary. Its retention removes any output that is left. */
+const CLEANUP_TIMEOUT_MS = 5000;
+
+/** Failures of the client's own disk or connection, after which the job is still good. */
+const RESUMABLE: readonly ErrorCode[] = [
+  'LISPING_E_CLUSTER_UNREACHABLE',
+  'LISPING_E_CLUSTER_SECRET',
+  'LISPING_E_DISK_FULL',
+  'LISPING_E_FILE',
+  'LISPING_E_OUTPUT_EXISTS',
+  'LISPING_E_OUTPUT_WRITE',
+  'LISPING_E_INTERRUPTED',
+];
+
+export interface SessionOptions
+  extends ConnectionOptions, Pick<RunOptions, 'attach' | 'output' | 'reduces' | 'nameNode'> {
+  /** The file URL of `lisping/job`. */
+  readonly jobApi: string;
+}
+
+/**
+ * Creates the cluster's side of one call of runtime's `run()`. It does nothing until that connects.
+ *
+ * @example
+ * await run(file, options, { running, connect, cluster: createSession({ ...options, version, jobApi }) });
+ */
+export function createSession(options: SessionOptions): ClusterSession {
+  return new Session(options);
+}
+
+class Session implements ClusterSession {
+  readonly #options: SessionOptions;
+  #connection: Connection | null = null;
+  /** The ids of all passes. They are known once the input has been hashed. */
+  #ids: readonly JobId[] = [];
+  /** The passes that have been submitted, and the state of the last one. */
+  readonly #submitted: JobId[] = [];
+  #state: 'running' | 'succeeded' | 'failed' = 'failed';
+
+  constructor(options: SessionOptions) {
+    this.#options = options;
+  }
+
+  async connect(context: EngineContext): Promise<Engine> {
+    const { jobFile, signal, onNotice } = context;
+    const { jobApi, reconnectTimeout = RECONNECT_TIMEOUT_DEFAULT } = this.#options;
+    assert(jobFile !== null, 'only a job file runs on a cluster');
+    const options = { ...this.#options, reconnectTimeout, signal, onNotice };
+    const connection = (this.#connection = await Connection.open(options));
+    const { code } = await bundleForCluster({ file: jobFile, jobApi });
+    return (request) => this.#runPass({ ...context, connection, jobFile }, code, request);
+  }
+
+  async release(): Promise<string> {
+    await this.#close(true);
+    return this.#ids.at(-1)!;
+  }
+
+  async abandon(error: unknown): Promise<unknown> {
+    const [connection, job] = [this.#connection, this.#submitted.at(-1)];
+    if (connection === null || job === undefined || this.#state === 'failed') {
+      await this.#close(true);
+      return error;
+    }
+    if (this.#state === 'running' && !connection.hasFailed) {
+      const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
+      const ending = await requestCancel(connection, job, signal).catch(() => null);
+      await this.#close(ending !== null);
+      const { on, secretFile } = this.#options;
+      const command = `lisping cancel ${job} --on ${on} --secret-file ${secretFile}`;
+      return withHint(error, (hint) =>
+        ending === null
+          ? `The primary did not respond, so the job may still be running. Cancel it with \`${command}\`.`
+          : `Job ${job} was canceled. ${hint}`,
+      );
+    }
+    const isResumable = isLispingError(error) && RESUMABLE.includes(error.code);
+    await this.#close(!isResumable);
+    if (!isResumable) return error;
+    const attach = `To continue with this job, repeat the command with \`--attach ${job}\`.`;
+    return withHint(error, (hint) => `${hint} ${attach}`);
+  }
+
+  async #runPass(
+    context: TransferContext & { readonly jobFile: string },
+    bundle: Uint8Array,
+    request: PassRequest,
+  ): Promise<PassResult> {
+    const { connection, signal } = context;
+    const { index, passes, reduces, parameters, splitBytes } = request;
+    const { on, attach, output } = this.#options;
+    // Later passes are submitted even when attaching. The primary runs each id only once.
+    const attaches = attach !== undefined && index === 0;
+    const sources =
+      index === 0 ? await uploadInput(context, request, attaches) : this.#partsOf(request);
+    const manifest = this.#manifestOf(request, sources);
+    const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
+    if (index === 0) {
+      const sorted = Object.entries(parameters).sort(([a], [b]) => (a < b ? -1 : 1));
+      const settings = [splitBytes, this.#options.reduces, sorted, output === undefined];
+      this.#ids = passIds([code, input, settings], passes, attach);
+    }
+    const job = this.#ids[index]!;
+    if (!attaches) await Promise.all([bundle, manifest].map((data) => uploadBytes(context, data)));
+
+    const { name } = request.job;
+    context.onNotice(
+      `${attach === undefined ? 'Running' : 'Following'} ${name} on ${on} as job ${job}`,
+    );
+    signal.throwIfAborted();
+    this.#submitted.push(job);
+    this.#state = 'running';
+    const spec = { job, name, input, code, pass: index, reduces, parameters, output: job };
+    if (attaches) connection.driver.call('attach', job);
+    else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
+    const completed = await follow(context, request, job, this.#options);
+    this.#state = completed.status === 'succeeded' ? 'succeeded' : 'failed';
+    const counters = sumCounters([outcomeOf(completed, context.jobFile)]);
+
+    try {
+      const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
+      const withParts = index === passes - 1 && output !== undefined;
+      await downloadOutput(context, request, { job, parts, withParts });
+      return { parts: parts.map(({ part }) => part), counters };
+    } catch (error) {
+      if (!isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING') throw error;
+      throw new LispingError(
+        'LISPING_E_JOB_UNKNOWN',
+        `The primary has deleted the output of job ${job}`,
+        {
+          hint: 'It was fetched already, or its retention period has ended. Run the job again, without --attach.',
+        },
+      );
+    }
+  }
+
+  /** The input of a later pass is the output of the one before. */
+  #partsOf({ index, files }: PassRequest): FileSource[] {
+    const job = this.#ids[index - 1]!;
+    return files.map(({ path }) => ({ kind: 'part', job, name: basename(path) }));
+  }
+
+  #manifestOf(
+    { job, files, capturesResults }: PassRequest,
+    sources: readonly FileSource[],
+  ): Buffer {
+    const { nameNode } = this.#options;
+    return encodeManifest({
+      files: files.map(({ path, size, blockSize }, file) => ({
+        path,
+        size,
+        ...(blockSize !== undefined && { blockSize }),
+        source: sources[file]!,
+      })),
+      isSplittable: job.isSplittable,
+      hasSource: job.source !== null,
+      capturesResults,
+      ...(nameNode !== undefined && sources.some(({ kind }) => kind === 'url') && { nameNode }),
+    });
+  }
+
+  async #close(deletesOutput: boolean): Promise<void> {
+    const connection = this.#connection;
+    if (connection === null) return;
+    const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
+    for (const job of deletesOutput ? this.#submitted : []) {
+      await connection
+        .retry((abort) => connection.api.deleteOutput(job, abort), signal)
+        .catch(() => null);
+    }
+    connection.close();
+  }
+}
+
+function withHint(error: unknown, change: (hint: string) => string): unknown {
+  if (!isLispingError(error)) return error;
+  const { code, message, hint, where, record, cause } = error;
+  return new LispingError(code, message, { hint: change(hint), where, record, cause });
+}
