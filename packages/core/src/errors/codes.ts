@@ -412,6 +412,11 @@ export const ERRORS = {
     title: 'The primary belongs to another cluster',
     hint: "Check the primary's address and data directory. To move a replica to this cluster, give it an empty --data-dir.",
   },
+  LISPING_E_CLUSTER_LIMIT: {
+    exit: 2,
+    title: 'The job exceeds a limit of the cluster',
+    hint: 'Use at most 5,000 reduce tasks, 100 KB of parameters and 100 KB of counters.',
+  },
   LISPING_E_CLUSTER_UNREACHABLE: {
     exit: 4,
     title: 'Cannot reach a node of the cluster',

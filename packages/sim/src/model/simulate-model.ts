@@ -55,6 +55,8 @@ export interface ModelOptions {
   /** The makespan without faults. Measured on demand if omitted. */
   readonly makespan?: Microseconds;
   readonly trace?: (event: TraceEvent) => void;
+  /** Creates additional observers for each schedule. */
+  readonly observe?: () => readonly Observer[];
   /** Called with the number of finished schedules. Return `false` to stop. */
   readonly onSchedule?: (done: number) => boolean;
   /** Reports task progress within a schedule, including the initial fault-free run. */
@@ -156,7 +158,8 @@ class ModelSimulation {
     const faults = this.generateFaults(seed);
     const schedule = this.schedule(seed, faults);
     const { observers, checkers } = this.createCheckers(schedule, faults);
-    const outcome = schedule.run([...observers, ...this.progressFor(number)]);
+    const extra = options.observe?.() ?? [];
+    const outcome = schedule.run([...observers, ...extra, ...this.progressFor(number)]);
     const checks: Check[] = checkers.map((checker) => ({
       name: checker.name,
       title: checker.title,

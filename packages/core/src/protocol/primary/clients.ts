@@ -3,6 +3,7 @@
  */
 import type { EffectResult } from '../effects.ts';
 import type { JobId, NodeId } from '../ids.ts';
+import { shortenError } from '../limits.ts';
 import type { Submit } from '../messages.ts';
 import { isKnown } from './apply.ts';
 import { proposeOutcome } from './commit.ts';
@@ -30,7 +31,12 @@ export function onPlanned(
   if (result.kind === 'planned') {
     return propose(state, { kind: 'job-submitted', plan: result.plan, client });
   }
-  propose(state, { kind: 'job-rejected', job, status: 'failed', error: result.error });
+  propose(state, {
+    kind: 'job-rejected',
+    job,
+    status: 'failed',
+    error: shortenError(result.error),
+  });
 }
 
 /**

@@ -11,8 +11,10 @@ import type { StoreStatus, StoreOperation } from '../effects.ts';
 import type { JobId, Microseconds } from '../ids.ts';
 import type { JobEnded, JobOutcome } from '../journal-entries.ts';
 import type { TaskError } from '../plan.ts';
+import { counterLimitError } from '../limits.ts';
 import { partCount } from '../plan.ts';
 import { killAttempt, dequeue } from './attempts.ts';
+import { sumCounters } from './apply.ts';
 import { fatalFailure } from './task-failures.ts';
 import { sendJobStatus } from './status.ts';
 import { propose, expectEffect } from './journal.ts';
@@ -158,7 +160,10 @@ function onPublished(
     return proposeOutcome(state, job, 'failing', storeError(operation, status));
   }
   job.partsPublished++;
-  if (job.partsPublished === partCount(job.plan)) proposeOutcome(state, job, 'succeeding', null);
+  if (job.partsPublished < partCount(job.plan)) return;
+  // Each task's counters fit into a message, but with different names their sums might not.
+  const error = counterLimitError(sumCounters(job));
+  proposeOutcome(state, job, error === null ? 'succeeding' : 'failing', error);
 }
 
 /** Completes a job that has no parts (map-only, with no splits) as soon as its directory exists. */

@@ -1,10 +1,10 @@
 /**
  * Reports the status of a job, or of the whole cluster, to clients.
  */
-import { encodeUtf8 } from '../../bytes/utf8-encode.ts';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation } from '../ids.ts';
 import type { JobId, Microseconds, NodeId } from '../ids.ts';
+import { jsonBytes, shorten, shortenError } from '../limits.ts';
 import { NO_PROGRESS } from '../plan.ts';
 import type { JobState, TaskCounters, TaskError } from '../plan.ts';
 import { progressOf, sumCounters } from './apply.ts';
@@ -15,9 +15,9 @@ const MAX_BYTES = { replicas: 40_000, jobs: 70_000, attempts: 110_000, failures:
 const MAX_COUNTER_BYTES_PER_JOB = 8_000;
 const MAX_ENDED_JOBS = 20;
 const MAX_FAILURES = 20;
-/** The maximum length of an error's message, and of any other text, in UTF-16 code units. */
+/** The maximum length of an error's message, and of a job's name, in UTF-16 code units. */
 const MAX_MESSAGE_LENGTH = 1_000;
-const MAX_TEXT_LENGTH = 250;
+const MAX_NAME_LENGTH = 250;
 
 /** Sends the job's journaled status and progress. */
 export function sendJobStatus(state: PrimaryState, to: NodeId, id: JobId): void {
@@ -119,12 +119,12 @@ function summarizeJob(
   const listed = takeBytes(all, MAX_COUNTER_BYTES_PER_JOB);
   return {
     id,
-    name: shorten(name),
+    name: shorten(name, MAX_NAME_LENGTH),
     status,
     progress,
     counters: Object.fromEntries(listed),
     omittedCounters: all.length - listed.length,
-    error: error === null ? null : shortenError(error),
+    error: error === null ? null : shortenError(error, MAX_MESSAGE_LENGTH),
   };
 }
 
@@ -142,7 +142,11 @@ function attemptSummaries(state: PrimaryState, now: Microseconds): AttemptSummar
 
 /** Adds a failure to the list in the cluster status. */
 export function recordFailure(state: PrimaryState, live: LiveAttempt, error: TaskError): void {
-  const failure = { attempt: live.attempt, replica: live.replica.id, error: shortenError(error) };
+  const failure = {
+    attempt: live.attempt,
+    replica: live.replica.id,
+    error: shortenError(error, MAX_MESSAGE_LENGTH),
+  };
   state.recentFailures = [failure, ...state.recentFailures].slice(0, MAX_FAILURES);
   state.failureCount++;
 }
@@ -152,25 +156,9 @@ function takeBytes<T>(items: Iterable<T>, maxBytes: number): T[] {
   const taken: T[] = [];
   let bytes = 0;
   for (const item of items) {
-    bytes += encodeUtf8(`${JSON.stringify(item)},`).length;
+    bytes += jsonBytes(item) + 1;
     if (bytes > maxBytes) break;
     taken.push(item);
   }
   return taken;
-}
-
-function shortenError(error: TaskError): TaskError {
-  const { message, record, where } = error;
-  return {
-    ...error,
-    message: shorten(message, MAX_MESSAGE_LENGTH),
-    ...(record && {
-      record: { ...record, input: shorten(record.input), text: shorten(record.text) },
-    }),
-    ...(where && { where: { ...where, file: shorten(where.file) } }),
-  };
-}
-
-function shorten(text: string, maxLength = MAX_TEXT_LENGTH): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

@@ -6,6 +6,7 @@ import { assert, unreachable } from '../../errors/assert.ts';
 import type { Fetch, EffectResult, StoreStatus } from '../effects.ts';
 import { sameAttempt } from '../ids.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
+import { counterLimitError, shortenError } from '../limits.ts';
 import { withItem } from '../lists.ts';
 import type { Assign, FetchFailure, LocationPage } from '../messages.ts';
 import type { MapOutputLocation, TaskCounters } from '../plan.ts';
@@ -88,6 +89,11 @@ export function onRunCompleted(
   run: Run,
   result: EffectResult,
 ): void {
+  const error = 'counters' in result ? counterLimitError(result.counters) : null;
+  if (error !== null) {
+    if (result.kind === 'mapped') state.effects.push({ kind: 'discard', attempt: run.attempt });
+    return onRunCompleted(state, now, run, { kind: 'failed', error });
+  }
   switch (result.kind) {
     case 'mapped': {
       const { checksums, lengths, counters } = result;
@@ -102,7 +108,7 @@ export function onRunCompleted(
     }
     case 'failed':
     case 'unavailable':
-      finishAttempt(state, run, { kind: result.kind, error: result.error });
+      finishAttempt(state, run, { kind: result.kind, error: shortenError(result.error) });
       break;
     case 'process-lost':
       finishAttempt(state, run, { kind: 'process-lost', record: result.record });

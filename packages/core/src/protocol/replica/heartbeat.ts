@@ -61,13 +61,16 @@ export function beginSnapshot(state: ReplicaState, now: Microseconds): void {
   sendPage(state);
 }
 
-/** Lists running attempts and unacknowledged ended ones. Map outputs are listed separately. */
+/**
+ * Lists running attempts and unacknowledged ended ones. Map outputs are listed separately. The list
+ * is bounded: a new primary rejects the report of an omitted attempt, and runs its task again.
+ */
 function running(state: ReplicaState): AttemptId[] {
   const running = state.runs.map((run) => run.attempt);
   for (const { attempt, outcome } of state.ended) {
     if (outcome.kind !== 'mapped') running.push(attempt);
   }
-  return running;
+  return running.slice(0, state.runs.length + state.options.slots + state.timing.pageSize);
 }
 
 function sendPage(state: ReplicaState): void {

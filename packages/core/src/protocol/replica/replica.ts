@@ -7,6 +7,7 @@ import { assert, unreachable } from '../../errors/assert.ts';
 import type { EffectBuffer, Machine, EffectResult } from '../effects.ts';
 import { sameAttempt } from '../ids.ts';
 import type { AttemptId, EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
+import { counterLimitError } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
 import {
@@ -46,6 +47,10 @@ export class Replica implements Machine {
     const ended: EndedAttempt[] = [];
     for (const output of state.options.outputs) {
       const { attempt, checksums, lengths, counters } = output;
+      if (counterLimitError(counters) !== null) {
+        state.effects.push({ kind: 'discard', attempt });
+        continue;
+      }
       state.outputs.add(output);
       state.outputs.close(attempt);
       ended.push({ attempt, outcome: { kind: 'mapped', checksums, lengths, counters } });

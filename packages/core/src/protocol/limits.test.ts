@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { checkJobLimits, jsonBytes, shortenError } from './limits.ts';
+
+test('a job may have 5,000 reduces and 100 KB of parameters', () => {
+  const parameters = { a: 'x'.repeat(99_992) };
+  expect(() => checkJobLimits({ reduces: 5_000, parameters })).not.toThrow();
+  expect(() => checkJobLimits({ reduces: 5_001, parameters })).toThrow('5,001 reduce tasks');
+  expect(() => checkJobLimits({ reduces: 1, parameters: { a: 'é'.repeat(50_000) } })).toThrow(
+    'take 100,008 bytes',
+  );
+});
+
+test('a shortened error fits into a message even if every character is escaped', () => {
+  const text = '\0'.repeat(100_000);
+  const error = shortenError({
+    code: 'LISPING_E_MAP_THREW',
+    message: text,
+    hint: text,
+    record: { input: text, offset: 7, text },
+    where: { file: text, line: 1, column: 2 },
+  });
+  expect(jsonBytes(error)).toBeLessThan(100_000);
+  expect(error).toMatchObject({ record: { offset: 7 }, where: { line: 1, column: 2 } });
+  expect(error.message.at(-1)).toBe('…');
+});

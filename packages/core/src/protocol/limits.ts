@@ -1,0 +1,79 @@
+/**
+ * The limits that keep every control message below 256 KB of JSON. Lists that grow with a job are
+ * paginated. These limits cover the values that users and their code choose.
+ */
+import { encodeUtf8 } from '../bytes/utf8-encode.ts';
+import { LispingError } from '../errors/lisping-error.ts';
+import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
+
+/** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
+export const MAX_SLOTS = 256;
+/** A map's report has a checksum and a length per reduce. */
+const MAX_REDUCES = 5_000;
+const MAX_PARAMETER_BYTES = 100_000;
+const MAX_COUNTER_BYTES = 100_000;
+/** In UTF-16 code units, each of which takes up to six bytes of JSON. */
+const MAX_ERROR_MESSAGE_LENGTH = 8_000;
+
+/**
+ * Checks that a job's messages will fit the limit. A host calls this before it submits or plans a
+ * job. The simulator does not, because workload models may be larger.
+ *
+ * @throws `LISPING_E_CLUSTER_LIMIT` if the job has too many reduces or too large parameters.
+ */
+export function checkJobLimits({
+  reduces,
+  parameters,
+}: Pick<JobSpec, 'reduces' | 'parameters'>): void {
+  if (reduces > MAX_REDUCES) {
+    const message = `The job has ${format(reduces)} reduce tasks, and the limit is ${format(MAX_REDUCES)}`;
+    throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint: 'Lower --reduces.' });
+  }
+  const bytes = jsonBytes(parameters);
+  if (bytes > MAX_PARAMETER_BYTES) {
+    const message = `The job's parameters take ${format(bytes)} bytes, and the limit is ${format(MAX_PARAMETER_BYTES)}`;
+    const hint = 'Put large values into a module that the job imports.';
+    throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
+  }
+}
+
+/** Returns an error if the counters of a task or job are too large to send, and otherwise null. */
+export function counterLimitError(counters: TaskCounters): TaskError | null {
+  const bytes = jsonBytes(counters);
+  if (bytes <= MAX_COUNTER_BYTES) return null;
+  return {
+    code: 'LISPING_E_CLUSTER_LIMIT',
+    message: `The job's counters take at least ${format(bytes)} bytes, and the limit is ${format(MAX_COUNTER_BYTES)}`,
+    hint: 'Use fewer counter names. To count by key, emit the key and sum in reduce.',
+  };
+}
+
+/** Truncates an error's message to `maxLength`, and each of its other texts to a quarter of that. */
+export function shortenError(
+  error: TaskError,
+  maxLength: number = MAX_ERROR_MESSAGE_LENGTH,
+): TaskError {
+  const { message, hint, record, where } = error;
+  const short = (text: string): string => shorten(text, maxLength / 4);
+  return {
+    ...error,
+    message: shorten(message, maxLength),
+    ...(hint !== undefined && { hint: short(hint) }),
+    ...(record && { record: { ...record, input: short(record.input), text: short(record.text) } }),
+    ...(where && { where: { ...where, file: short(where.file) } }),
+  };
+}
+
+/** Truncates a text to `maxLength` UTF-16 code units, and marks the cut with an ellipsis. */
+export function shorten(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** Returns the length of a value's JSON in UTF-8. */
+export function jsonBytes(value: unknown): number {
+  return encodeUtf8(JSON.stringify(value)).length;
+}
+
+function format(count: number): string {
+  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
+}
