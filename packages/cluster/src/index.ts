@@ -5,3 +5,4 @@ export { readStatus, type ConnectionOptions } from './client/connection.ts';
 export { startPrimary } from './primary/primary.ts';
 export { cancelJob, type Cancellation } from './client/cancel.ts';
 export { createSession, type SessionOptions } from './client/session.ts';
+export { startReplica } from './replica/replica.ts';

@@ -9,6 +9,7 @@ import { PutCommand } from './hdfs/put.ts';
 import { RmCommand } from './hdfs/rm.ts';
 import { PrimaryCommand } from './primary.ts';
 import { ReplayCommand } from './replay.ts';
+import { ReplicaCommand } from './replica.ts';
 import { RunCommand } from './run.ts';
 import { SimCommand } from './sim.ts';
 import { SubmitCommand } from './submit.ts';
@@ -19,6 +20,7 @@ export const COMMANDS = {
   replay: ReplayCommand,
   run: RunCommand,
   primary: PrimaryCommand,
+  replica: ReplicaCommand,
   cancel: CancelCommand,
   submit: SubmitCommand,
   doctor: DoctorCommand,

@@ -6,6 +6,7 @@ import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import {
   assert,
   causesOf,
+  compressionOf,
   internalError,
   isLispingError,
   LispingError,
@@ -35,7 +36,9 @@ export async function main(
   const { href } = pathToFileURL(process.argv[1] ?? '');
   const locator = { find: (error: unknown) => findPortableSourceLocation(error, href) };
   let bytes = 0;
-  const reportProgress = (): void => send({ kind: 'progress', bytes });
+  const reportProgress = (): void => {
+    send({ kind: 'progress', bytes: Math.max(bytes, bytesMapped(order, host.where())) });
+  };
   const instantiate = async (): Promise<readonly AnyJob[]> => {
     const exported = await evaluateJobFile(async () => (await importJob()).default, {
       file,
@@ -78,6 +81,15 @@ export async function main(
 function send(message: TaskMessage): void {
   const line = Buffer.from(`${JSON.stringify(message)}\n`);
   for (let done = 0; done < line.length;) done += writeSync(CHANNEL_FD, line, done);
+}
+
+/** Measures a slow map more finely than its reads do. */
+function bytesMapped({ request }: TaskOrder, record: RecordRef | undefined): number {
+  if (request.kind !== 'map' || request.input === null) return 0;
+  const { file, split } = request.input;
+  // In a compressed file, the offset of a record counts decompressed bytes.
+  const isComparable = record?.input === file.path && compressionOf(file.path) === null;
+  return isComparable ? record.offset - split.start : 0;
 }
 
 /** A split is read once and in order, so its input is a stream. The replica detects changes. */

@@ -4,7 +4,7 @@
 //   stdout, stderr  whatever the job prints
 //   descriptor 3    to the replica: TaskMessages, one line of JSON each
 //                   to a map task: the bytes of its file, from the start of its split
-import type { Counters, ErrorReport, SegmentInfo, Split } from '@lisping/core';
+import type { Counters, SegmentInfo, Split, TaskError } from '@lisping/core';
 import type { MapRequest, Pass, ReduceRequest } from '@lisping/runtime/task';
 
 export const CHANNEL_FD = 3;
@@ -31,7 +31,7 @@ export type TaskMessage =
       readonly counters: Counters;
     }
   | { readonly kind: 'part'; readonly records: number; readonly counters: Counters }
-  | { readonly kind: 'failed'; readonly error: ErrorReport };
+  | { readonly kind: 'failed'; readonly error: TaskError };
 
 const READ_AHEAD_BYTES = 64 * 1024;
 

@@ -30,6 +30,11 @@ export class SegmentStore {
     this.#displayPath = displayPath;
   }
 
+  /** Returns the path of a map's data file. */
+  dataPath(map: number): string {
+    return this.#pathOf(map, 'data');
+  }
+
   /** Opens a map's data file, truncating anything that an earlier attempt wrote. */
   createData(map: number): FileWriter {
     return createFileWriter(this.#pathOf(map, 'data'), this.#displayPath);

@@ -1,0 +1,104 @@
+// `lisping replica`: runs a worker of a live cluster.
+import { availableParallelism } from 'node:os';
+import { BaseCommand } from '../base-command.ts';
+import { addressFlag, dataDirFlag, logLevelFlag, secretFileFlag } from '../flags/cluster.ts';
+import { integerFlag, memoryFlag } from '../flags/types.ts';
+import { usageError } from '../flags/usage-error.ts';
+import type { CommandIO } from '../lifecycle.ts';
+import type { Outcome } from '../outcome.ts';
+import { lispingVersion } from '../version.ts';
+
+const TASK_MEMORY_MIB_DEFAULT = 1024;
+const TASK_MEMORY_MIB_MIN = 32;
+const TASK_TIMEOUT_SECONDS_DEFAULT = 600;
+const DRAIN_TIMEOUT_SECONDS_DEFAULT = 30;
+const SECONDS_MAX = 7 * 24 * 3600;
+
+export class ReplicaCommand extends BaseCommand {
+  static override summary = 'Run tasks for the primary of a cluster';
+  static override usage = 'replica --join HOST:PORT --secret-file FILE --data-dir DIR [FLAGS]';
+  static override description = `A replica is a worker. Start one on each machine, at any time: it waits for the primary, and reconnects if the primary restarts. Replicas fetch map output from each other, so they must be able to reach each other's --listen port.
+
+Each task runs in a process of its own, with an empty environment and no access to files outside its working directory. The sandbox does not restrict the network. What a job prints goes to this replica's log.
+
+SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one exits at once.`;
+
+  static override examples = [
+    {
+      description: 'Join a cluster',
+      command: 'lisping replica --join host:7070 --secret-file secret --data-dir replica',
+    },
+    {
+      description: 'Use a fixed port, for a firewall',
+      command:
+        'lisping replica --join host:7070 --secret-file secret --data-dir replica --listen 0.0.0.0:7071',
+    },
+  ];
+
+  static override flags = {
+    join: addressFlag({ required: true, summary: 'Address of the primary' }),
+    'secret-file': secretFileFlag,
+    'data-dir': dataDirFlag("Directory for map output and this replica's identity"),
+    listen: addressFlag({
+      summary: 'Address on which to serve map output [default: a free port on all interfaces]',
+    }),
+    advertise: addressFlag({
+      summary: 'Address at which other replicas reach this one [default: as the primary sees it]',
+    }),
+    slots: integerFlag({
+      min: 1,
+      max: 256,
+      helpValue: 'N',
+      summary: 'Tasks to run at the same time [default: the available cores]',
+    }),
+    'task-memory': memoryFlag({
+      summary: `Heap limit of a task. Its sort buffers take up to a quarter more [default: ${TASK_MEMORY_MIB_DEFAULT}]`,
+    }),
+    'task-timeout': integerFlag({
+      min: 1,
+      max: SECONDS_MAX,
+      helpValue: 'SECONDS',
+      summary: `Fail an attempt that makes no progress for this long [default: ${TASK_TIMEOUT_SECONDS_DEFAULT}]`,
+    }),
+    'drain-timeout': integerFlag({
+      min: 0,
+      max: SECONDS_MAX,
+      helpValue: 'SECONDS',
+      summary: `Time that running tasks get to finish after SIGTERM [default: ${DRAIN_TIMEOUT_SECONDS_DEFAULT}]`,
+    }),
+    'log-level': logLevelFlag,
+  };
+
+  protected async execute(io: CommandIO): Promise<Outcome> {
+    const { flags } = await this.parse(ReplicaCommand);
+    const taskMemoryMiB = Math.floor(flags['task-memory'] ?? TASK_MEMORY_MIB_DEFAULT);
+    if (taskMemoryMiB < TASK_MEMORY_MIB_MIN) {
+      throw usageError(
+        `--task-memory of ${taskMemoryMiB} MiB is too small to start a task`,
+        `Pass at least ${TASK_MEMORY_MIB_MIN}.`,
+      );
+    }
+    const { startReplica } = await import('@lisping/cluster');
+    const { runDaemon } = await import('../support/daemon.ts');
+    return await runDaemon(io, flags['log-level'], (log) =>
+      startReplica({
+        join: flags.join,
+        secretFile: flags['secret-file'],
+        dataDir: flags['data-dir'],
+        listen: flags.listen,
+        advertise: flags.advertise,
+        slots: flags.slots ?? availableParallelism(),
+        taskMemoryMiB,
+        taskTimeoutSeconds: flags['task-timeout'] ?? TASK_TIMEOUT_SECONDS_DEFAULT,
+        drainTimeoutSeconds: flags['drain-timeout'] ?? DRAIN_TIMEOUT_SECONDS_DEFAULT,
+        version: lispingVersion(),
+        log,
+        async connectRemote(nameNode) {
+          const { hdfsInput } = await import('@lisping/hadoop-bridge');
+          const onWait = (message: string): void => log.warn({ event: 'hdfs-retry' }, message);
+          return hdfsInput({ nameNode, environment: process.env, onWait });
+        },
+      }),
+    );
+  }
+}

@@ -1,0 +1,147 @@
+// Gets what a task needs to start: its code and manifest from the primary, and its input from the
+// primary or from HDFS.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLispingError, LispingError } from '@lisping/core';
+import type { RemoteInput } from '@lisping/runtime';
+import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
+import type { PrimaryApi } from '../transport/primary-api.ts';
+
+/** The limit of each of the two caches. */
+const CACHE_BYTES_MAX = 32 * 1024 * 1024;
+const CACHE_ENTRIES_MAX = 16;
+/** Rides out a restart of the primary. After a longer outage, the lease ends the attempt anyway. */
+const TRIES_MAX = 20;
+const RETRY_DELAY_MS = 500;
+
+/** Opens a source of `hdfs://` input, for the NameNode that the client named. */
+export type ConnectRemote = (nameNode: string | undefined) => Promise<RemoteInput>;
+
+/** An input file that a map task reads. */
+export interface TaskInput {
+  readonly read: (start: number, end: number) => AsyncIterable<Uint8Array>;
+  /** Call after the last read. Throws `LISPING_E_INPUT_CHANGED` if the file has changed. */
+  readonly verify?: () => Promise<void>;
+  readonly close?: () => void;
+}
+
+export class JobFiles {
+  readonly bundles: BlobCache<Buffer>;
+  readonly manifests: BlobCache<Manifest>;
+  readonly #primary: PrimaryApi;
+  readonly #connect: ConnectRemote;
+
+  /** `signal` stops the downloads into the caches, which attempts share. */
+  constructor(primary: PrimaryApi, connect: ConnectRemote, signal: AbortSignal) {
+    this.#primary = primary;
+    this.#connect = connect;
+    const download = async (sha256: string): Promise<Buffer> => {
+      for (let tries = 1; ; tries++) {
+        try {
+          return await primary.getBlob(sha256, signal);
+        } catch (error) {
+          await awaitRetry(error, tries, signal);
+        }
+      }
+    };
+    this.bundles = new BlobCache(download, (data) => data);
+    this.manifests = new BlobCache(download, decodeManifest);
+  }
+
+  /** Reads are streams, so the network's buffers read ahead while the task maps. */
+  async open(
+    { source }: ManifestFile,
+    nameNode: string | undefined,
+    signal: AbortSignal,
+  ): Promise<TaskInput> {
+    if (source.kind === 'url') return await openRemote(await this.#connect(nameNode), source);
+    const primary = this.#primary;
+    return {
+      async *read(start, end) {
+        for (let offset = start, tries = 1; offset < end; tries++) {
+          try {
+            for await (const chunk of primary.read(source, {
+              offset,
+              length: end - offset,
+              signal,
+            })) {
+              offset += chunk.length;
+              tries = 1;
+              yield chunk;
+            }
+            if (offset < end)
+              throw new LispingError(
+                'LISPING_E_INPUT_READ',
+                "The primary's copy of the input is truncated",
+              );
+          } catch (error) {
+            await awaitRetry(error, tries, signal);
+          }
+        }
+      },
+    };
+  }
+}
+
+async function openRemote(
+  remote: RemoteInput,
+  location: Parameters<RemoteInput['reopen']>[0],
+): Promise<TaskInput> {
+  const close = (): void => remote.close();
+  try {
+    const file = await remote.reopen(location);
+    return {
+      read: (start, end) => remote.read(file, start, end - start),
+      verify: () => remote.verify(file),
+      close,
+    };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+/** Waits if `error` is worth another try, and otherwise throws it. */
+async function awaitRetry(error: unknown, tries: number, signal: AbortSignal): Promise<void> {
+  const isTransient = isLispingError(error) && error.code === 'LISPING_E_CLUSTER_UNREACHABLE';
+  if (!isTransient || tries >= TRIES_MAX) throw error;
+  await sleep(RETRY_DELAY_MS, undefined, { signal });
+}
+
+/** Keeps the most recently used blobs in memory, decoded. Concurrent misses share one download. */
+class BlobCache<T> {
+  readonly #download: (sha256: string) => Promise<Buffer>;
+  readonly #decode: (data: Buffer) => T;
+  /** The least recently used entry comes first. */
+  readonly #entries = new Map<string, { readonly value: Promise<T>; bytes: number }>();
+
+  constructor(download: (sha256: string) => Promise<Buffer>, decode: (data: Buffer) => T) {
+    this.#download = download;
+    this.#decode = decode;
+  }
+
+  get(sha256: string): Promise<T> {
+    const entry = this.#entries.get(sha256) ?? {
+      bytes: 0,
+      value: this.#download(sha256).then((data): T => {
+        entry.bytes = data.length;
+        this.#evict();
+        return this.#decode(data);
+      }),
+    };
+    this.#entries.delete(sha256);
+    this.#entries.set(sha256, entry);
+    entry.value.catch(() => this.#entries.delete(sha256));
+    return entry.value;
+  }
+
+  /** Keeps the newest entry even if it exceeds the limit, since the job's next task needs it. */
+  #evict(): void {
+    let total = [...this.#entries.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+    for (const [sha256, { bytes }] of this.#entries) {
+      const { size } = this.#entries;
+      if (size === 1 || (size <= CACHE_ENTRIES_MAX && total <= CACHE_BYTES_MAX)) return;
+      this.#entries.delete(sha256);
+      total -= bytes;
+    }
+  }
+}

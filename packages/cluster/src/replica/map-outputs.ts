@@ -1,0 +1,143 @@
+// A replica's map outputs on disk. Each is one file, which is synced before it is moved here:
+//
+//   the segments, back to back in partition order
+//   the index, as JSON: the attempt, its counters, and the length, records and checksum per segment
+//   the length and the checksum of the index, as two doubles
+//
+// A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
+import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  checksum,
+  type AttemptId,
+  type LocalMapOutput,
+  type SegmentInfo,
+  type TaskCounters,
+} from '@lisping/core';
+import { attemptIdSchema, countersSchema } from '@lisping/wire';
+import * as v from 'valibot';
+import { syncDirectory } from '../transport/data-directory.ts';
+import { InvalidResultError, openTaskFile, segmentInfoSchema } from './task-process.ts';
+import { attemptKey } from './workspace.ts';
+
+interface Index {
+  readonly attempt: AttemptId;
+  readonly counters: TaskCounters;
+  readonly segments: readonly SegmentInfo[];
+}
+
+const indexSchema: v.GenericSchema<unknown, Index> = v.object({
+  attempt: attemptIdSchema,
+  counters: countersSchema,
+  segments: v.array(segmentInfoSchema),
+});
+
+const FOOTER_BYTES = 16;
+
+/** An open segment. The caller closes `file`. */
+interface OpenSegment extends SegmentInfo {
+  readonly file: FileHandle;
+  readonly offset: number;
+}
+
+export class MapOutputs {
+  readonly #directory: string;
+  readonly #segments = new Map<string, readonly SegmentInfo[]>();
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Returns the complete outputs on disk, and deletes everything else. Call it first. */
+  async recover(): Promise<LocalMapOutput[]> {
+    await mkdir(this.#directory, { recursive: true });
+    const outputs: LocalMapOutput[] = [];
+    for (const name of (await readdir(this.#directory)).sort()) {
+      const path = join(this.#directory, name);
+      const index = await readIndex(path).catch(() => null);
+      if (index !== null && attemptKey(index.attempt) === name) outputs.push(this.#add(index));
+      else await rm(path, { recursive: true, force: true });
+    }
+    return outputs;
+  }
+
+  /** Durably turns the file of segments that a task process wrote into an output. */
+  async commit(path: string, index: Index): Promise<LocalMapOutput> {
+    const file = await openTaskFile(path);
+    try {
+      const { size } = await file.stat();
+      if (size !== totalLength(index.segments)) throw new InvalidResultError(path);
+      const json = Buffer.from(JSON.stringify(index));
+      const footer = Buffer.alloc(FOOTER_BYTES);
+      footer.writeDoubleLE(json.length, 0);
+      footer.writeDoubleLE(checksum(json), 8);
+      await writeAt(file, Buffer.concat([json, footer]), size);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await mkdir(this.#directory, { recursive: true });
+    await rename(path, join(this.#directory, attemptKey(index.attempt)));
+    await syncDirectory(this.#directory);
+    return this.#add(index);
+  }
+
+  /** Opens one segment of an output. Returns null if it is missing, truncated or unreadable. */
+  async open(attempt: AttemptId, partition: number): Promise<OpenSegment | null> {
+    const key = attemptKey(attempt);
+    const segments = this.#segments.get(key) ?? [];
+    const segment = segments[partition];
+    if (segment === undefined) return null;
+    const offset = totalLength(segments.slice(0, partition));
+    const file = await open(join(this.#directory, key)).catch(() => null);
+    const stats = await file?.stat().catch(() => null);
+    if (file && stats && stats.size >= offset + segment.length) return { ...segment, file, offset };
+    await file?.close();
+    return null;
+  }
+
+  /** Deletes an output, if it exists. */
+  async discard(attempt: AttemptId): Promise<void> {
+    this.#segments.delete(attemptKey(attempt));
+    await rm(join(this.#directory, attemptKey(attempt)), { force: true });
+  }
+
+  #add({ attempt, counters, segments }: Index): LocalMapOutput {
+    this.#segments.set(attemptKey(attempt), segments);
+    const checksums = segments.map((segment) => segment.checksum);
+    return { attempt, counters, checksums, lengths: segments.map(({ length }) => length) };
+  }
+}
+
+export function totalLength(segments: readonly { readonly length: number }[]): number {
+  return segments.reduce((sum, { length }) => sum + length, 0);
+}
+
+/** Writes all of `bytes`. A write is short just before the disk is full. */
+export async function writeAt(
+  file: FileHandle,
+  bytes: Uint8Array,
+  position: number,
+): Promise<void> {
+  for (let done = 0; done < bytes.length;) {
+    done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
+  }
+}
+
+/** Returns null or throws if the file is not a complete output. */
+async function readIndex(path: string): Promise<Index | null> {
+  const file = await open(path);
+  try {
+    const end = (await file.stat()).size - FOOTER_BYTES;
+    if (end < 0) return null;
+    const { buffer: footer } = await file.read(Buffer.alloc(FOOTER_BYTES), { position: end });
+    const length = footer.readDoubleLE(0);
+    if (!Number.isInteger(length) || length > end) return null;
+    const { buffer: json } = await file.read(Buffer.alloc(length), { position: end - length });
+    if (checksum(json) !== footer.readDoubleLE(8)) return null;
+    const index = v.parse(indexSchema, JSON.parse(json.toString()));
+    return totalLength(index.segments) === end - length ? index : null;
+  } finally {
+    await file.close();
+  }
+}

@@ -1,0 +1,334 @@
+// The replica daemon: hosts core's replica state machine, and owns its data directory.
+//
+//   replica.json   the node id, the incarnation and the cluster id
+//   map-outputs/   the outputs of finished maps, which survive a restart
+//   attempts/      the workspaces of running attempts, which do not
+import { realpath, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  createReplica,
+  DEFAULT_TIMING,
+  incarnation,
+  LispingError,
+  type AttemptId,
+  type EffectResult,
+  type LocalMapOutput,
+  type Replica,
+} from '@lisping/core';
+import { writeError } from '@lisping/runtime';
+import { nodeIdSchema } from '@lisping/wire';
+import * as v from 'valibot';
+import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
+import { logListening, type Daemon } from '../transport/daemon.ts';
+import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
+import { Driver, type HostEffect } from '../transport/driver.ts';
+import { errorCode } from '../transport/errors.ts';
+import { HttpClient } from '../transport/http.ts';
+import { connectToPrimary, type Link } from '../transport/links.ts';
+import type { Logger } from '../transport/log.ts';
+import { Count, PrimaryApi } from '../transport/primary-api.ts';
+import { readSecret, type Secret } from '../transport/secret.ts';
+import { startServer, type Server } from '../transport/server.ts';
+import { advertisedEndpoint, defaultListenAddress } from './advertise.ts';
+import { Attempt, type AttemptHost } from './attempt.ts';
+import { JobFiles, type ConnectRemote } from './job-files.ts';
+import { MapOutputs } from './map-outputs.ts';
+import { Sandbox } from './sandbox.ts';
+import { segmentsRoute } from './shuffle.ts';
+import { attemptKey } from './workspace.ts';
+
+/** The options of {@link startReplica}. Addresses are `HOST:PORT`. */
+export interface ReplicaDaemonOptions {
+  /** The primary's address. */
+  readonly join: string;
+  readonly secretFile: string;
+  readonly dataDir: string;
+  /** Where to serve map output. [default: a free port on all interfaces] */
+  readonly listen?: string | undefined;
+  /** Where other replicas reach this one. [default: the address at which the primary sees it] */
+  readonly advertise?: string | undefined;
+  /** The number of attempts that run at the same time. */
+  readonly slots: number;
+  /** The heap limit of a task process. */
+  readonly taskMemoryMiB: number;
+  /** A task process is killed after this long without progress. */
+  readonly taskTimeoutSeconds: number;
+  /** How long `stop` waits for running attempts. */
+  readonly drainTimeoutSeconds: number;
+  /** The version of Lisping, which must be the primary's. */
+  readonly version: string;
+  readonly log: Logger;
+  readonly connectRemote: ConnectRemote;
+}
+
+const identitySchema = v.object({
+  node: nodeIdSchema,
+  incarnation: Count,
+  cluster: v.nullable(v.string()),
+});
+type Identity = v.InferOutput<typeof identitySchema>;
+
+const OUTPUTS = 'map-outputs';
+const ATTEMPTS = 'attempts';
+const DRAIN_POLL_MS = 50;
+const FETCH_GRACE_MS = 2000;
+const WAITING_LOG_INTERVAL_MS = 60_000;
+
+/**
+ * Starts a replica. It resolves once the replica listens, and then waits for the primary as long as
+ * it takes. `stopped` rejects if the primary has another secret, version or cluster.
+ *
+ * @throws `LISPING_E_DATA_DIR_IN_USE`, `LISPING_E_PORT_IN_USE`, or an error about one of its files.
+ */
+export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemon> {
+  const { dataDir, log, listen = defaultListenAddress(options.join) } = options;
+  const secret = readSecret(options.secretFile);
+  const directory = await openDataDirectory(dataDir, 'replica', [OUTPUTS, ATTEMPTS]);
+  try {
+    // The permission model compares real paths, and takes `*` for a wildcard.
+    const path = await realpath(directory.path);
+    if (path.includes('*')) {
+      const hint = 'Choose another --data-dir. The task sandbox cannot confine tasks to this one.';
+      throw new LispingError('LISPING_E_USAGE', `The path ${path} contains a "*"`, { hint });
+    }
+    const previous = directory.readIdentity(identitySchema) ?? {
+      node: randomNodeId(),
+      incarnation: 0,
+      cluster: null,
+    };
+    const identity = { ...previous, incarnation: previous.incarnation + 1 };
+    // Free the space first, in case the disk is full.
+    await rm(join(path, ATTEMPTS), { recursive: true, force: true });
+    await directory.writeIdentity(identity);
+    const outputs = new MapOutputs(join(path, OUTPUTS));
+    const recovered = await outputs.recover();
+    const server = await startServer({
+      listen,
+      secret,
+      log,
+      routes: [segmentsRoute(identity.node, outputs)],
+    });
+    const fields = {
+      replica: formatNodeId(identity.node),
+      slots: options.slots,
+      mapOutputs: recovered.length,
+    };
+    logListening(log, server.address, secret, fields);
+    return new ReplicaDaemon(options, {
+      secret,
+      directory,
+      path,
+      identity,
+      outputs,
+      recovered,
+      server,
+    });
+  } catch (error) {
+    directory.close();
+    throw writeError(dataDir, error);
+  }
+}
+
+interface Resources {
+  readonly secret: Secret;
+  readonly directory: DataDirectory;
+  /** The real path of `directory`. */
+  readonly path: string;
+  readonly identity: Identity;
+  readonly outputs: MapOutputs;
+  readonly recovered: readonly LocalMapOutput[];
+  readonly server: Server;
+}
+
+class ReplicaDaemon implements Daemon {
+  readonly address: string;
+  readonly stopped: Promise<void>;
+  readonly #options: ReplicaDaemonOptions;
+  readonly #resources: Resources;
+  readonly #host: AttemptHost;
+  readonly #link: Link;
+  /** Aborts when the replica shuts down. */
+  readonly #ended = new AbortController();
+  readonly #attempts = new Map<string, Attempt>();
+  /** The deletions in progress. */
+  readonly #cleanups = new Set<Promise<void>>();
+  /** Null until the first connection to the primary, which determines the replica's endpoint. */
+  #machine: { readonly replica: Replica; readonly driver: Driver<Replica> } | null = null;
+  #hasConnected = false;
+  #isConnected = false;
+  #loggedWaitingAt = Number.NEGATIVE_INFINITY;
+  #drainTimer: NodeJS.Timeout | undefined;
+  #failure: { readonly error: unknown } | null = null;
+
+  constructor(options: ReplicaDaemonOptions, resources: Resources) {
+    const { secret, identity, outputs } = resources;
+    this.#options = options;
+    this.#resources = resources;
+    this.address = resources.server.address;
+    const { signal } = this.#ended;
+    const http = new HttpClient(secret);
+    const primary = new PrimaryApi(http, options.join);
+    this.#host = {
+      self: identity.node,
+      outputs,
+      http,
+      primary,
+      directory: join(resources.path, ATTEMPTS),
+      files: new JobFiles(primary, options.connectRemote, signal),
+      sandbox: new Sandbox(options.taskMemoryMiB),
+      timeoutSeconds: options.taskTimeoutSeconds,
+      log: options.log,
+      onProgress: (attempt, fraction) =>
+        this.#machine?.driver.call('reportProgress', attempt, fraction),
+    };
+    this.#link = connectToPrimary({
+      role: 'replica',
+      node: identity.node,
+      cluster: identity.cluster,
+      version: options.version,
+      endpoint: options.join,
+      secret,
+      onUp: (link) => void this.#onUp(link).catch((error: unknown) => this.#fail(error)),
+      onDown: (error) => this.#onDown(error),
+      onMessage: (message) => this.#machine?.driver.call('receive', PRIMARY, message),
+    });
+    this.stopped = new Promise((resolve) =>
+      signal.addEventListener('abort', () => resolve(this.#shutDown())),
+    );
+  }
+
+  stop(): void {
+    if (this.#drainTimer !== undefined || this.#ended.signal.aborted) return;
+    const { log, drainTimeoutSeconds } = this.#options;
+    log.info(
+      { event: 'draining', attempts: this.#attempts.size },
+      'Draining: waiting for running attempts',
+    );
+    this.#machine?.driver.call('drain');
+    const deadline = performance.now() + drainTimeoutSeconds * 1000;
+    this.#drainTimer = setInterval(() => {
+      const canReport = this.#isConnected && this.#machine !== null;
+      if (canReport ? this.#machine?.replica.isDrained : this.#attempts.size === 0)
+        return this.#ended.abort();
+      if (performance.now() < deadline) return;
+      const fields = { event: 'drain-timeout', attempts: this.#attempts.size };
+      log.warn(
+        fields,
+        `Stopping after ${drainTimeoutSeconds}s. Unfinished attempts will run elsewhere`,
+      );
+      this.#ended.abort();
+    }, DRAIN_POLL_MS);
+  }
+
+  async #onUp({ cluster, localAddress }: { cluster: string; localAddress: string }): Promise<void> {
+    const { log, slots, advertise, join: primary } = this.#options;
+    const { identity, directory, recovered } = this.#resources;
+    this.#isConnected = true;
+    this.#loggedWaitingAt = Number.NEGATIVE_INFINITY;
+    log.info({ event: 'connected', cluster }, `Connected to the primary at ${primary}`);
+    if (this.#hasConnected) return;
+    this.#hasConnected = true;
+    if (identity.cluster === null) await directory.writeIdentity({ ...identity, cluster });
+    if (this.#ended.signal.aborted || this.#drainTimer !== undefined) return;
+    const { endpoint, problem } = advertisedEndpoint(this.address, advertise, localAddress);
+    if (problem !== null) log.warn({ event: 'unreachable-endpoint', endpoint }, problem);
+    const options = {
+      self: identity.node,
+      incarnation: incarnation(identity.incarnation),
+      endpoint,
+      slots,
+      primaries: [PRIMARY],
+      timing: DEFAULT_TIMING,
+      outputs: recovered,
+    };
+    const replica = createReplica(options);
+    const driver = new Driver(replica, {
+      role: 'replica',
+      options,
+      send: (_to, message) => this.#link.send(message),
+      perform: (effect) => this.#perform(effect),
+      onError: (error) => this.#fail(error),
+    });
+    this.#machine = { replica, driver };
+    driver.call('start');
+  }
+
+  #onDown(error: LispingError): void {
+    this.#isConnected = false;
+    if (error.code !== 'LISPING_E_CLUSTER_UNREACHABLE') return this.#fail(error);
+    if (performance.now() - this.#loggedWaitingAt < WAITING_LOG_INTERVAL_MS) return;
+    this.#loggedWaitingAt = performance.now();
+    this.#options.log.warn(
+      { event: 'primary-unreachable' },
+      `Waiting for the primary. ${error.message}`,
+    );
+  }
+
+  #perform(effect: HostEffect): Promise<EffectResult | null> | void {
+    if (effect.kind === 'fetch') return this.#attemptOf(effect.attempt).fetch(effect);
+    if (effect.kind === 'run-map' || effect.kind === 'run-reduce') {
+      return this.#attemptOf(effect.attempt)
+        .run(effect)
+        .then((result) => {
+          // The state machine abandons every attempt when it ends, except a map that has an output.
+          if (result?.kind === 'mapped') this.#cleanUp(this.#remove(effect.attempt));
+          return result;
+        });
+    }
+    if (effect.kind === 'store' && effect.operation.kind === 'upload') {
+      return this.#attemptOf(effect.operation.attempt).upload();
+    }
+    if (effect.kind !== 'abandon' && effect.kind !== 'discard') {
+      throw new Error(`A replica cannot perform the effect ${effect.kind}`);
+    }
+    // An abandoned map may be committing its output, so delete that after the attempt has stopped.
+    const { attempt } = effect;
+    this.#cleanUp(this.#remove(attempt).finally(() => this.#host.outputs.discard(attempt)));
+  }
+
+  #attemptOf(id: AttemptId): Attempt {
+    const attempt = this.#attempts.get(attemptKey(id)) ?? new Attempt(id, this.#host);
+    this.#attempts.set(attemptKey(id), attempt);
+    return attempt;
+  }
+
+  async #remove(id: AttemptId): Promise<void> {
+    const attempt = this.#attempts.get(attemptKey(id));
+    this.#attempts.delete(attemptKey(id));
+    await attempt?.workspace.remove();
+  }
+
+  /** Runs a deletion in the background. Its failure only wastes space until the next start. */
+  #cleanUp(deletion: Promise<void>): void {
+    const cleanup = deletion
+      .catch((error: unknown) => {
+        this.#options.log.warn(
+          { event: 'cleanup-failed', code: errorCode(error) },
+          "Cannot delete an attempt's files",
+        );
+      })
+      .finally(() => this.#cleanups.delete(cleanup));
+    this.#cleanups.add(cleanup);
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#ended.abort();
+  }
+
+  async #shutDown(): Promise<void> {
+    clearInterval(this.#drainTimer);
+    this.#machine?.driver.stop();
+    this.#link.close();
+    for (const { workspace } of this.#attempts.values()) this.#cleanUp(workspace.remove());
+    // Reducers elsewhere may be fetching from this replica.
+    await Promise.all([
+      ...this.#cleanups,
+      this.#resources.server.close(this.#failure === null ? FETCH_GRACE_MS : 0),
+    ]);
+    this.#host.http.close();
+    this.#host.sandbox.close();
+    this.#resources.directory.close();
+    if (this.#failure !== null) throw this.#failure.error;
+  }
+}

@@ -1,0 +1,221 @@
+// The shuffle's data plane. `POST /segments` names a partition and some map attempts. For each
+// attempt, the response has two doubles, the segment's length and records, and then its bytes. A
+// length of -1 means that the segment is missing.
+import { constants, open, type FileHandle } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import {
+  assert,
+  createChecksummer,
+  type AttemptId,
+  type Fetch,
+  type FetchStatus,
+  type MapOutputLocation,
+  type NodeId,
+} from '@lisping/core';
+import type { ReduceRequest, SegmentEntry } from '@lisping/runtime/task';
+import { attemptIdSchema, nodeIdSchema } from '@lisping/wire';
+import * as v from 'valibot';
+import { connectionError } from '../transport/errors.ts';
+import type { HttpClient } from '../transport/http.ts';
+import { Count } from '../transport/primary-api.ts';
+import { badRequest, readJsonRequest, type Route } from '../transport/server.ts';
+import { writeAt, type MapOutputs } from './map-outputs.ts';
+import { attemptKey } from './workspace.ts';
+
+const HEADER_BYTES = 16;
+const MISSING = -1;
+const CHUNK_BYTES = 256 * 1024;
+/** Shorter than for other transfers, because the primary can have a source's maps run again. */
+const FETCH_IDLE_TIMEOUT_MS = 10_000;
+
+const requestSchema = v.object({
+  node: nodeIdSchema,
+  partition: Count,
+  attempts: v.pipe(v.array(attemptIdSchema), v.maxLength(4096)),
+});
+
+/** Serves the segments of the replica `self`. */
+export function segmentsRoute(self: NodeId, outputs: MapOutputs): Route {
+  return {
+    method: 'POST',
+    path: /^\/segments$/,
+    async handle(request, response) {
+      const { node, partition, attempts } = await readJsonRequest(requestSchema, request);
+      // This address may have belonged to another replica, which may be alive elsewhere.
+      if (node !== self) throw badRequest('this address belongs to another replica');
+      await pipeline(encodeSegments(outputs, partition, attempts), response);
+    },
+  };
+}
+
+async function* encodeSegments(
+  outputs: MapOutputs,
+  partition: number,
+  attempts: readonly AttemptId[],
+): AsyncGenerator<Buffer> {
+  for (const attempt of attempts) {
+    const segment = await outputs.open(attempt, partition);
+    try {
+      const header = Buffer.alloc(HEADER_BYTES);
+      header.writeDoubleLE(segment?.length ?? MISSING, 0);
+      header.writeDoubleLE(segment?.records ?? 0, 8);
+      yield header;
+      if (segment === null || segment.length === 0) continue;
+      const { file, offset: start, length } = segment;
+      yield* file.createReadStream({
+        start,
+        end: start + length - 1,
+        highWaterMark: CHUNK_BYTES,
+        autoClose: false,
+      });
+    } finally {
+      await segment?.file.close();
+    }
+  }
+}
+
+/** Where a reducer gets segments from. */
+export interface SegmentSources {
+  readonly self: NodeId;
+  readonly outputs: MapOutputs;
+  readonly http: HttpClient;
+}
+
+/** The segments that one reduce attempt has fetched. They share one file, however many they are. */
+export class FetchedSegments {
+  readonly #path: string;
+  /** The verified segments, by the key of their map attempt. */
+  readonly #entries = new Map<string, SegmentEntry>();
+  /** The end of the space that has been reserved. Concurrent fetches write to their own ranges. */
+  #end = 0;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /**
+   * Fetches and verifies segments, and returns a status for each.
+   *
+   * @throws A `LispingError` if the source fails, or a system error if the local disk does.
+   */
+  async fetch(effect: Fetch, sources: SegmentSources, signal: AbortSignal): Promise<FetchStatus[]> {
+    const reader = new ByteReader(requestSegments(effect, sources, signal), effect.endpoint);
+    const file = await open(
+      this.#path,
+      constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW,
+    );
+    try {
+      const statuses: FetchStatus[] = [];
+      for (const location of effect.locations) {
+        signal.throwIfAborted();
+        statuses.push(await this.#receive(reader, location, file));
+      }
+      await reader.finish();
+      return statuses;
+    } finally {
+      await Promise.all([reader.cancel(), file.close()]);
+    }
+  }
+
+  /** Describes the segments of `locations`, which have all been fetched, for a task process. */
+  select(locations: readonly MapOutputLocation[]): NonNullable<ReduceRequest['fetched']> {
+    const segments = locations.map(({ attempt }) => {
+      const entry = this.#entries.get(attemptKey(attempt));
+      assert(entry !== undefined, 'a reduce has fetched its segments');
+      return entry;
+    });
+    return { path: this.#path, segments };
+  }
+
+  async #receive(
+    reader: ByteReader,
+    location: MapOutputLocation,
+    file: FileHandle,
+  ): Promise<FetchStatus> {
+    const chunks: Uint8Array[] = [];
+    await reader.read(HEADER_BYTES, (chunk) => void chunks.push(chunk));
+    const header = Buffer.concat(chunks);
+    const [length, records] = [header.readDoubleLE(0), header.readDoubleLE(8)];
+    if (length === MISSING) return 'missing';
+    if (!v.is(Count, length) || !v.is(Count, records)) throw reader.error('malformed response');
+    if (length !== location.length) {
+      await reader.read(length, () => undefined);
+      return 'corrupt';
+    }
+    const offset = this.#end;
+    this.#end += length;
+    const checksummer = createChecksummer();
+    let position = offset;
+    await reader.read(length, async (chunk) => {
+      checksummer.update(chunk);
+      await writeAt(file, chunk, position);
+      position += chunk.length;
+    });
+    const checksum = checksummer.digest();
+    if (checksum !== location.checksum) return 'corrupt';
+    this.#entries.set(attemptKey(location.attempt), { offset, length, records, checksum });
+    return 'ok';
+  }
+}
+
+async function* requestSegments(
+  { from: node, endpoint, partition, locations }: Fetch,
+  { self, outputs, http }: SegmentSources,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
+  const attempts = locations.map(({ attempt }) => attempt);
+  const body = JSON.stringify({ node, partition, attempts });
+  const request = {
+    method: 'POST',
+    path: '/segments',
+    body,
+    signal,
+    idleTimeoutMs: FETCH_IDLE_TIMEOUT_MS,
+  };
+  try {
+    yield* node === self
+      ? encodeSegments(outputs, partition, attempts)
+      : await http.request(endpoint, request);
+  } catch (error) {
+    throw connectionError(endpoint, error);
+  }
+}
+
+/** Reads given numbers of bytes from a response. */
+class ByteReader {
+  readonly #chunks: AsyncGenerator<Uint8Array, void>;
+  readonly #endpoint: string;
+  #unread: Uint8Array = new Uint8Array(0);
+
+  constructor(chunks: AsyncGenerator<Uint8Array, void>, endpoint: string) {
+    this.#chunks = chunks;
+    this.#endpoint = endpoint;
+  }
+
+  async read(length: number, onChunk: (chunk: Uint8Array) => Promise<void> | void): Promise<void> {
+    for (let left = length; left > 0;) {
+      if (this.#unread.length === 0) {
+        const next = await this.#chunks.next();
+        if (next.done === true) throw this.error('truncated response');
+        this.#unread = next.value;
+      }
+      const chunk = this.#unread.subarray(0, left);
+      this.#unread = this.#unread.subarray(chunk.length);
+      left -= chunk.length;
+      await onChunk(chunk);
+    }
+  }
+
+  /** Reads the end of the response, so that its connection can be reused. */
+  async finish(): Promise<void> {
+    await this.#chunks.next();
+  }
+
+  async cancel(): Promise<void> {
+    await this.#chunks.return();
+  }
+
+  error(problem: string): Error {
+    return connectionError(this.#endpoint, problem);
+  }
+}
