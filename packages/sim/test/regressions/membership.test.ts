@@ -192,3 +192,17 @@ test('a job finishes while a replica with map outputs keeps losing its lease', (
   });
   expect(finishedAt).toBeLessThan(until);
 });
+
+// The same livelock, with a replica that is lost because its process keeps stalling.
+test('a job finishes while a replica with map outputs keeps pausing', () => {
+  const faults = Array.from({ length: 30 }, (_, i): Fault => {
+    const at = 11_000_000 + i * 7_500_000;
+    return { at, kind: 'pause', target: 'replica-0', until: at + 5_500_000 };
+  });
+  const { finishedAt } = runSchedule('more reduces than slots', {
+    seed: 'f1',
+    faults,
+    knobs: { slots: 1 },
+  });
+  expect(finishedAt).toBeLessThan(120_000_000);
+});
