@@ -38,7 +38,7 @@ export function recordProgress(live: LiveAttempt, now: Microseconds, progress: n
   live.progressRate = (live.progressRate * window + gain) / (window + now - previous);
 }
 
-/** Returns how long an attempt's progress has stood still. */
+/** Returns the time since an attempt last made progress. */
 export function stalledFor(live: LiveAttempt, now: Microseconds): Microseconds {
   return now - Math.max(workingSince(live), live.advancedAt);
 }

@@ -34,7 +34,9 @@ function speculateOn(
 ): void {
   // Wait for a free slot at first. Preempt only once the straggler reaches twice the threshold.
   const preemptAfter = 2 * stragglerThreshold(state, mean);
-  for (const { task, replica: original, startedAt } of findStragglers(state, now, running, mean)) {
+  const stragglers = findStragglers(state, now, running, mean);
+  for (const { replica } of stragglers) state.slowReplicas.add(replica);
+  for (const { task, replica: original, startedAt } of stragglers) {
     const mayPreempt = now - startedAt > preemptAfter;
     const replica =
       takeOfferForSpeculation(state, original) ??
@@ -96,8 +98,9 @@ function wouldBeOvertaken({ timing }: PrimaryState, now: Microseconds, live: Liv
   const expected = expectedDuration(live.task);
   // There is no baseline until a task has finished. Only an attempt that stops advancing stands out.
   if (expected === 0) {
-    const stalled = stalledFor(live, now);
-    return live.progress > 0 && stalled > Math.max(timing.speculationDelay, elapsed / 2);
+    // Progress measures neither the start of an attempt nor its final sort or upload.
+    if (live.progress === 0 || live.progress === 1) return false;
+    return stalledFor(live, now) > Math.max(timing.speculationDelay, elapsed / 2);
   }
   const remaining = remainingTime(live, now);
   return remaining > expected && elapsed + remaining > (expected * timing.speculationPercent) / 100;

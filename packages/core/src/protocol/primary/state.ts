@@ -333,7 +333,7 @@ export interface PrimaryState {
   /** The latest failures, newest first, and the number of all failures in this epoch. */
   recentFailures: readonly AttemptFailure[];
   failureCount: number;
-  /** Replicas on which an attempt was overtaken by a speculative attempt. */
+  /** Replicas on which an attempt has straggled or been overtaken since their last success. */
   readonly slowReplicas: Set<ReplicaRecord>;
   /** The number of reduce attempts that occupy a slot, across all jobs. */
   liveReduces: number;

@@ -106,7 +106,7 @@ export class Replica implements Machine {
   /**
    * Records the fraction of its input, from 0 to 1, that a `run-map` or `run-reduce` effect has
    * consumed. The next heartbeat carries it. The host should call this at least once per heartbeat
-   * interval while user code advances: an attempt whose progress stands still is a straggler.
+   * interval while user code advances: an attempt that makes no progress is a straggler.
    * Emits no effects, and ignores an attempt that has ended and a fraction that is not an increase.
    */
   reportProgress(_now: Microseconds, attempt: AttemptId, fraction: number): void {
