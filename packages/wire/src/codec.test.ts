@@ -33,6 +33,7 @@ test.each([
   ['a fraction', '"task":0', '"task":0.5'],
   ['an unsafe integer', '"task":0', '"task":9007199254740992'],
   ['an infinite counter', '"lines":7', '"lines":1e999'],
+  ['a counter that could overflow a sum', '"lines":7', '"lines":1e308'],
   ['a list of counters', '{"lines":7}', '[7]'],
   ['a path as a job id', '"j"', '"../x"'],
   ['a long job id', '"j"', `"${'j'.repeat(101)}"`],
@@ -53,7 +54,9 @@ test('keeps counters that are named like properties of Object', () => {
 });
 
 test('encodedSize is the length of the encoding in UTF-8', () => {
-  const text = fc.string({ unit: 'binary' });
+  const text = fc.string({
+    unit: fc.constantFrom('a', '"', '\\', '\n', '\x01', '\x7f', 'é', '😀', '\ud800'),
+  });
   const messages = fc.oneof(
     fc.dictionary(text, fc.oneof(fc.maxSafeInteger(), fc.double())).map(stored),
     text.map(failed),

@@ -1,6 +1,6 @@
 // The schemas of the control messages, by route. They check the shape of a message and the range
 // of each value. Whether a message fits the receiver's state is for the state machine to check.
-import type * as core from '@lisping/core';
+import * as core from '@lisping/core';
 import * as v from 'valibot';
 import { exact, integer, list, type Schema, text } from './schema.ts';
 import {
@@ -17,6 +17,7 @@ import {
   partIdentitySchema as part,
   taskErrorSchema as error,
   taskSpec,
+  totals,
 } from './values.ts';
 
 function message<const Kind extends core.MessageKind, Fields extends v.ObjectEntries>(
@@ -27,14 +28,15 @@ function message<const Kind extends core.MessageKind, Fields extends v.ObjectEnt
 }
 
 const attempts = list(attempt);
+const perPartition = list(natural, core.MAX_PARTS);
 const fraction = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 
 const outcome: Schema<core.Outcome> = exact(
   v.variant('kind', [
     v.object({
       kind: v.literal('mapped'),
-      checksums: list(natural),
-      lengths: list(natural),
+      checksums: perPartition,
+      lengths: perPartition,
       counters,
     }),
     v.object({ kind: v.literal('stored'), part, consumed: digest, counters }),
@@ -71,10 +73,13 @@ const locationPage: Schema<core.LocationPage> = exact(
   v.object({ job, partition: natural, from: natural, entries: list(location), more: v.boolean() }),
 );
 
+/** A delay that a host's timer can represent, and that is no busy loop: 1 ms to 24 days. */
+const timerDelay = integer(1_000, 24 * 86_400_000_000);
+
 const timing: Schema<core.Timing> = exact(
   v.object({
-    heartbeatInterval: integer(1),
-    leaseDuration: integer(1),
+    heartbeatInterval: timerDelay,
+    leaseDuration: timerDelay,
     suspectTimeout: natural,
     expiryTimeout: natural,
     driftPpm: natural,
@@ -149,7 +154,7 @@ const clusterStatus: Schema<core.ClusterStatus> = exact(
         name: text(4096),
         status: jobState,
         progress: jobProgress,
-        counters,
+        counters: totals,
         omittedCounters: natural,
         error: v.nullable(error),
       }),
@@ -181,7 +186,7 @@ export const primaryToClient: Schema<core.ToClient> = exact(
       status: v.union([jobState, v.picklist(['unknown'])]),
       progress: jobProgress,
       error: v.nullable(error),
-      counters: v.nullable(counters),
+      counters: v.nullable(totals),
       replicas: natural,
     }),
     message('cluster-status', { status: clusterStatus }),

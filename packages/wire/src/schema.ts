@@ -1,4 +1,5 @@
 // The building blocks of the schemas, and the type that ties a schema to a type of core.
+import { shorten } from '@lisping/core';
 import * as v from 'valibot';
 
 /** `T` with every property required and read-only, at every depth. */
@@ -20,8 +21,9 @@ export function exact<T>(schema: v.GenericSchema<unknown, T>): Schema<T> {
   return schema;
 }
 
-/** The maximum number of items in a list or entries in a dictionary. */
-const MAX_ITEMS = 1 << 20;
+/** More than any page or number of slots, yet few enough for the state machines' quadratic loops. */
+const MAX_ITEMS = 4096;
+const MAX_DICTIONARY_ENTRIES = 100_000;
 
 /** A safe integer from `min` to `max`, inclusive. */
 export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
@@ -37,15 +39,16 @@ export function text(maxLength: number): Schema<string> {
 export function prose(maxLength: number): Schema<string> {
   return v.pipe(
     v.string(),
-    v.transform((value) =>
-      value.length > maxLength ? `${value.slice(0, maxLength - 1)}…` : value,
-    ),
+    v.transform((value) => shorten(value, maxLength)),
   );
 }
 
 /** An array of bounded length. */
-export function list<T>(item: v.GenericSchema<unknown, T>): v.GenericSchema<unknown, T[]> {
-  return v.pipe(v.array(item), v.maxLength(MAX_ITEMS));
+export function list<T>(
+  item: v.GenericSchema<unknown, T>,
+  maxLength: number = MAX_ITEMS,
+): v.GenericSchema<unknown, T[]> {
+  return v.pipe(v.array(item), v.maxLength(maxLength));
 }
 
 /**
@@ -60,7 +63,7 @@ export function dictionary<T>(
       (input) => typeof input === 'object' && input !== null && !Array.isArray(input),
     ),
     v.transform((input): unknown => Object.entries(input)),
-    list(v.tuple([v.string(), value])),
+    list(v.tuple([v.string(), value]), MAX_DICTIONARY_ENTRIES),
     v.transform((entries) => Object.fromEntries(entries)),
   );
 }

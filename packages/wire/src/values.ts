@@ -38,9 +38,12 @@ export const attemptIdSchema: Schema<core.AttemptId> = exact(
   }),
 );
 
-/** Counters by name. A total may be negative, and a sum of safe integers need not be safe. */
+/** A job's counters by name. A total may be negative, and a sum of safe integers need not be safe. */
+export const totals: Schema<core.TaskCounters> = exact(dictionary(v.pipe(v.number(), v.integer())));
+
+/** A task's counters by name. They are small enough for their sum over all tasks to be finite. */
 export const countersSchema: Schema<core.TaskCounters> = exact(
-  dictionary(v.pipe(v.number(), v.integer())),
+  dictionary(v.pipe(v.number(), v.integer(), v.minValue(-(2 ** 128)), v.maxValue(2 ** 128))),
 );
 
 /** The error of a task or job. Parsing truncates long texts. */
@@ -61,12 +64,15 @@ export const partIdentitySchema: Schema<core.PartIdentity> = exact(
   v.object({ length: natural, checksum: natural }),
 );
 
+/** More than a primary plans. A reduce allocates an entry per map as soon as it is assigned. */
+const MAX_MAPS = 1_000_000;
+
 const specFields = {
   job: jobIdSchema,
   name: prose(256),
   input: text(256),
   splitBytes: natural,
-  reduces: natural,
+  reduces: integer(0, core.MAX_PARTS),
   output: text(4096),
   code: text(256),
   pass: natural,
@@ -76,5 +82,5 @@ const split = v.object({ file: natural, start: natural, length: natural, identit
 
 export const jobSpec: Schema<core.JobSpec> = exact(v.object(specFields));
 export const taskSpec: Schema<core.TaskSpec> = exact(
-  v.object({ ...specFields, maps: natural, split: v.nullable(split) }),
+  v.object({ ...specFields, maps: integer(0, MAX_MAPS), split: v.nullable(split) }),
 );

@@ -1,4 +1,5 @@
 // Flags, arguments and help text that several commands share.
+import { MAX_PARTS } from '@lisping/core';
 import { Flags, type Interfaces } from '@oclif/core';
 import {
   integerFlag,
@@ -22,7 +23,7 @@ export function inputFlag(summary: string) {
 export const jobFlags = {
   reduces: integerFlag({
     min: 0,
-    max: 100_000, // Part names have five digits.
+    max: MAX_PARTS,
     helpValue: 'R',
     summary: "Number of reduce tasks [default: the job's setting, or 1]",
   }),

@@ -39,7 +39,8 @@ interface Problem {
 type Check = (value: unknown) => Problem | undefined;
 
 const NAME = /^[^\p{Cc}\p{Cs}]{1,200}$/u;
-const REDUCES_MAX = 100_000; // part names have five digits
+/** The most reduce tasks that a job may have. Part names have five digits. */
+export const MAX_PARTS = 100_000;
 
 const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
   name: (value) =>
@@ -57,10 +58,10 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
   value: checkCodec,
   output: checkCodec,
   reduces: (value) =>
-    Number.isInteger(value) && Number(value) >= 0 && Number(value) <= REDUCES_MAX
+    Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_PARTS
       ? undefined
       : {
-          expected: `an integer from 0 to ${REDUCES_MAX}`,
+          expected: `an integer from 0 to ${MAX_PARTS}`,
           hint: 'Set the number of reduce tasks, or omit `reduces` to use the default.',
         },
   input: (value) =>

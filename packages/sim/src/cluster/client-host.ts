@@ -54,6 +54,7 @@ export class ClientHost implements Host<MapReduce> {
 
   perform(now: Microseconds, process: ClusterProcess, effect: Effect): void {
     const { world, listener } = this.context;
+    if (effect.kind === 'status-received') return;
     assert(effect.kind === 'job-completed', `${process.name} cannot perform ${effect.kind}`);
     for (const observer of world.dispatcher.subscribers('jobCompleted')) {
       observer.jobCompleted(now, process.node, effect);

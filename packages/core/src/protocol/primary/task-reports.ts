@@ -61,6 +61,10 @@ export function onReport(
   const live = findAttempt(replica, attempt);
   if (live?.failurePending === true) return;
   if (live !== undefined) endAttempt(state, live);
+  if (live !== undefined && !isPossible(outcome, task)) {
+    retryElsewhere(live);
+    return removeAndReject(state, live);
+  }
   switch (outcome.kind) {
     case 'mapped':
       return onMapped(state, now, replica, task, live, attempt, outcome);
@@ -75,6 +79,14 @@ export function onReport(
     default:
       return unreachable(outcome);
   }
+}
+
+/** Returns false for a result that the task cannot have, which must never reach the journal. */
+function isPossible(outcome: Outcome, { kind, job }: Task): boolean {
+  const { reduces } = job.plan;
+  const writesPart = kind === 'reduce' || reduces === 0;
+  if (outcome.kind !== 'mapped') return outcome.kind !== 'stored' || writesPart;
+  return !writesPart && outcome.checksums.length === reduces && outcome.lengths.length === reduces;
 }
 
 // -------------------------------------------------------------------- maps

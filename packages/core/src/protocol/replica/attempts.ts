@@ -9,7 +9,7 @@ import type { AttemptId, Microseconds } from '../ids.ts';
 import { counterLimitError, shortenError } from '../limits.ts';
 import { withItem } from '../lists.ts';
 import type { Assign, FetchFailure, LocationPage } from '../messages.ts';
-import type { MapOutputLocation, TaskCounters } from '../plan.ts';
+import type { MapOutputLocation, TaskCounters, TaskSpec } from '../plan.ts';
 import { finishAttempt } from './completion.ts';
 import type { Run } from './run.ts';
 import { Shuffle } from './shuffle.ts';
@@ -23,11 +23,20 @@ const WAITING: Run['phase'] = { kind: 'waiting' };
 /** Accepts an assignment, unless it is a duplicate, already killed, or older than the snapshot. */
 export function onAssign(state: ReplicaState, now: Microseconds, message: Assign): void {
   const { attempt, task } = message;
+  if (!isTaskOf(attempt, task)) return;
   if (state.membership !== 'member' || message.heartbeatSeen < state.snapshotHeartbeat) return;
   if (state.outputs.isClosed(attempt)) return;
   if (state.runs.some((run) => sameAttempt(run.attempt, attempt))) return;
   state.runs = withItem(state.runs, { attempt, task, phase: WAITING, consumedFraction: 0 });
   startWaiting(state, now);
+}
+
+/** Returns false if an assignment contradicts itself, which no correct primary sends. */
+function isTaskOf(attempt: AttemptId, { job, maps, reduces, split }: TaskSpec): boolean {
+  const isMap = attempt.kind === 'map';
+  return (
+    attempt.job === job && attempt.task < (isMap ? maps : reduces) && isMap === (split !== null)
+  );
 }
 
 /** Starts waiting attempts in FIFO order, if the lease is valid and slots are free. */

@@ -198,7 +198,8 @@ export function onHeartbeatResponse(
   message: HeartbeatResponse,
 ): void {
   if (message.number <= state.lastAcked || state.membership !== 'member') return;
-  if (message.number <= state.heartbeatNumber - HEARTBEATS_REMEMBERED) return;
+  const age = state.heartbeatNumber - message.number;
+  if (age < 0 || age >= HEARTBEATS_REMEMBERED) return;
   state.lastAcked = message.number;
   state.address.recordResponse();
   const sentAt = state.heartbeatSentAt[message.number % HEARTBEATS_REMEMBERED];

@@ -98,6 +98,7 @@ export class Shuffle {
 
   private applyEntry(entry: MapOutputLocation): EntryEffect {
     const { map } = entry;
+    if (map >= this.maps) return 'nothing';
     const verified = this.verified[map];
     this.known[map] = entry;
     const superseded =
