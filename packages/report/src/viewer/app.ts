@@ -2,7 +2,7 @@
 import { fillHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './chrome.ts';
 import { compareView } from './compare.ts';
 import { Diagram } from './diagram.ts';
-import { button, h } from './dom.ts';
+import { button, h } from '../page/dom.ts';
 import type { Layers } from './draw-work.ts';
 import type { Report } from '../format/report.ts';
 import { helpDialog, listenToKeys } from './keys.ts';
@@ -18,7 +18,7 @@ import { summaryView } from './summary.ts';
 import { DARK, LIGHT } from './theme.ts';
 import { firstRun, firstView, hashOf, spanWithin, TABS, viewOfHash } from './view.ts';
 import type { Tab, View } from './view.ts';
-import { counted } from './text.ts';
+import { counted } from '../page/numbers.ts';
 
 export class App {
   private readonly report: Report;

@@ -1,5 +1,5 @@
 /** The controls around the views: header, tabs, run picker, legend and theme. */
-import { button, h } from './dom.ts';
+import { button, h } from '../page/dom.ts';
 import type { Report } from '../format/report.ts';
 import type { Run } from './model.ts';
 import type { Tab } from './view.ts';

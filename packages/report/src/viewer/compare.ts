@@ -1,12 +1,12 @@
 /** Shows the minimized failing schedule next to the original. */
 import { Diagram } from './diagram.ts';
 import type { DiagramState } from './diagram.ts';
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 import type { Run } from './model.ts';
 import { faultsPart, keyEventsPart } from './summary.ts';
 import type { Palette } from './theme.ts';
 import { firstView, spanWithin } from './view.ts';
-import { counted } from './text.ts';
+import { counted } from '../page/numbers.ts';
 
 export function compareView(runs: readonly Run[], palette: Palette): HTMLElement {
   const minimal = runs.findLast(({ role }) => role === 'minimal');

@@ -1,5 +1,5 @@
 /** The space-time diagram of a run: a canvas with one lane per node and a zoomable time axis. */
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw-scoreboard.ts';
 import { drawAxes, drawFaults, drawBackground, drawMarkers } from './draw-frame.ts';
 import type { Scene } from './draw-frame.ts';

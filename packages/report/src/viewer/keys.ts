@@ -1,5 +1,5 @@
 /** Keyboard shortcuts. One table drives both the key handler and the help dialog. */
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 
 export interface Key {
   /** As in KeyboardEvent.key. */

@@ -1,5 +1,5 @@
 /** A minimap of the whole run: running attempts, faults, and the range that the diagram shows. */
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 import { GUTTER } from './lanes.ts';
 import type { Run } from './model.ts';
 import type { Palette } from './theme.ts';

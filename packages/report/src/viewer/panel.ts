@@ -1,10 +1,11 @@
 /** The side panel, which shows the selected record and the state of the selected node after it. */
-import { h, term } from './dom.ts';
+import { h, term } from '../page/dom.ts';
 import { faultsAt } from './draw-frame.ts';
 import { nodeName, shapeOf } from './model.ts';
 import type { Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
-import { counted, grouped, recordText, timeText } from './text.ts';
+import { counted, grouped } from '../page/numbers.ts';
+import { recordText, timeText } from './text.ts';
 
 export interface PanelEvents {
   /** Selects a record and its node. */

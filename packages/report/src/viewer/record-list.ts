@@ -1,5 +1,5 @@
 /** A virtualized list of records, which renders only the visible rows. */
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 import { lowerBound, nodeName } from './model.ts';
 import type { Run } from './model.ts';
 import { recordText } from './text.ts';

@@ -1,5 +1,5 @@
 /** The summary tab: the error, the checks, the key events and the faults. */
-import { h } from './dom.ts';
+import { h } from '../page/dom.ts';
 import type { Report, ReportedError } from '../format/report.ts';
 import type { Run } from './model.ts';
 import { timeText } from './text.ts';

@@ -1,20 +1,10 @@
-/** Formats times, counts and records for display. */
+/** Formats times and records for display. */
 import { nodeName, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */
 export function timeText(at: number, digits: number = 3): string {
   return `${(at / 1e6).toFixed(digits)} s`;
-}
-
-/** Formats an integer with thousands separators: `5,801`. */
-export function grouped(value: number): string {
-  return Math.round(value).toLocaleString('en-US');
-}
-
-/** `1 fault`, `3 faults`. */
-export function counted(count: number, one: string, many: string = `${one}s`): string {
-  return `${grouped(count)} ${count === 1 ? one : many}`;
 }
 
 /** Describes a record without naming its node: `sends assign map-3/1.0 to replica-7`. */

@@ -1,5 +1,5 @@
-// Renders a report as one self-contained HTML page. Its Content-Security-Policy allows only the
-// embedded script and style sheet, so the page cannot load or send anything.
+// Renders a report or the dashboard as one self-contained HTML page. Its Content-Security-Policy
+// allows only the embedded script and style sheet, and the dashboard's requests to its own server.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Report } from '../format/report.ts';
@@ -9,19 +9,40 @@ export const REPORT_SIGNATURE = '<!doctype html><!-- lisping report -->';
 
 /** Returns the HTML of a report. */
 export function renderReport(report: Report): string {
-  const script = viewerAsset('main.js');
-  const style = viewerAsset('style.css');
+  const title = escapeText(`${report.job}: ${report.verdict}`);
+  return renderPage('viewer', REPORT_SIGNATURE, title, [
+    `<noscript><p>${title}. ${escapeText(report.command)}</p><p>Enable JavaScript to view this report.</p></noscript>`,
+    `<script id="report" type="application/json">${jsonInHtml(report)}</script>`,
+  ]);
+}
+
+/** Returns the HTML of the dashboard. The page polls `status.json` for a `ClusterSnapshot`. */
+export function renderDashboard(): string {
+  return renderPage('dashboard', '<!doctype html>', 'Lisping cluster', [
+    '<noscript><p>Enable JavaScript to view the dashboard.</p></noscript>',
+  ]);
+}
+
+/** `title` and `body` are HTML. */
+function renderPage(
+  page: 'viewer' | 'dashboard',
+  doctype: string,
+  title: string,
+  body: readonly string[],
+): string {
+  const script = readAsset(`${page}/main.js`);
+  const style = readAsset(`${page}/style.css`);
   const policy = [
     "default-src 'none'",
     `script-src '${hashOf(script)}'`,
     `style-src '${hashOf(style)}'`,
     'img-src data:',
+    ...(page === 'dashboard' ? ["connect-src 'self'"] : []),
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
-  const title = escapeText(`${report.job}: ${report.verdict}`);
   return [
-    REPORT_SIGNATURE,
+    doctype,
     '<html lang="en">',
     '<head>',
     '<meta charset="utf-8">',
@@ -33,8 +54,7 @@ export function renderReport(report: Report): string {
     `<style>${style}</style>`,
     '</head>',
     '<body>',
-    `<noscript><p>${title}. ${escapeText(report.command)}</p><p>Enable JavaScript to view this report.</p></noscript>`,
-    `<script id="report" type="application/json">${jsonInHtml(report)}</script>`,
+    ...body,
     `<script>${script}</script>`,
     '</body>',
     '</html>',
@@ -43,7 +63,7 @@ export function renderReport(report: Report): string {
 }
 
 /** Reads a file that `bundle-viewer.mjs` wrote at build time. */
-function viewerAsset(name: string): string {
+function readAsset(name: string): string {
   return readFileSync(new URL(`../../dist/assets/${name}`, import.meta.url), 'utf8');
 }
 

@@ -1,0 +1,224 @@
+/** Renders a snapshot of the cluster. Names and error texts are untrusted, and stay text nodes. */
+import type {
+  AttemptView,
+  ClusterSnapshot,
+  ClusterView,
+  ErrorView,
+  JobView,
+  ReplicaView,
+} from '../format/cluster.ts';
+import { h, type Child } from '../page/dom.ts';
+import { counted, grouped } from '../page/numbers.ts';
+
+const MAX_SLOTS_DRAWN = 32;
+
+/** Returns the whole page. It shows the counters of `selectedJob`, or else of the first job. */
+export function renderPage({ address, status, error }: ClusterSnapshot, selectedJob: string): Node[] {
+  const updated = status === null ? '' : new Date(status.time).toLocaleTimeString();
+  const header = h(
+    'header',
+    {},
+    h(
+      'div',
+      { class: 'title' },
+      h('h1', {}, 'Lisping cluster'),
+      error === null
+        ? h('span', { class: 'verdict passed' }, 'LIVE')
+        : h('span', { class: 'verdict' }, 'UNREACHABLE'),
+      h('span', { class: 'facts' }, address, status === null ? '' : ` · epoch ${status.epoch}`),
+    ),
+    h('a', { href: 'status.json' }, 'JSON'),
+    h('a', { href: 'metrics' }, 'Metrics'),
+  );
+  const banner = h('div', { role: 'alert' });
+  if (error !== null) {
+    banner.append(h('strong', {}, error.message), h('p', {}, error.hint));
+    if (status !== null) banner.append(h('p', {}, `Retrying. The status below is from ${updated}.`));
+  }
+  if (status === null) return [header, banner];
+  const job = status.jobs.find(({ id }) => id === selectedJob) ?? status.jobs[0];
+  const main = h(
+    'main',
+    error === null ? {} : { class: 'stale' },
+    totals(status),
+    jobs(status, job),
+    counters(job),
+    replicas(status),
+    attempts(status),
+    failures(status),
+  );
+  return [header, banner, main];
+}
+
+function totals(status: ClusterView): Node {
+  const inState = (...states: readonly string[]): number =>
+    status.replicas.filter(({ state }) => states.includes(state)).length;
+  const withStatus = (name: string): number =>
+    status.jobs.filter((job) => job.status === name).length;
+  const members = status.replicas.filter(({ state }) => state !== 'lost');
+  const sum = (key: 'slots' | 'running' | 'mapOutputs'): string =>
+    grouped(members.reduce((total, replica) => total + replica[key], 0));
+  const tile = (label: string, value: string, detail: string, isBad = false): Node =>
+    h(
+      'div',
+      {},
+      h('dt', {}, label),
+      h('dd', {}, h('b', {}, value), h('span', { class: isBad ? 'bad' : 'faint' }, detail)),
+    );
+  const unhealthy = inState('suspect', 'lost');
+  return h(
+    'dl',
+    { id: 'totals' },
+    tile(
+      'Healthy replicas',
+      grouped(status.replicas.length - unhealthy),
+      unhealthy === 0 ? '' : `${inState('suspect')} suspect, ${inState('lost')} lost`,
+      true,
+    ),
+    tile('Slots in use', sum('running'), `of ${sum('slots')}`),
+    tile('Map outputs', sum('mapOutputs'), ''),
+    tile(
+      'Running jobs',
+      grouped(withStatus('running')),
+      `${withStatus('succeeded')} succeeded, ${withStatus('failed')} failed recently`,
+    ),
+  );
+}
+
+function jobs(status: ClusterView, selected: JobView | undefined): Node {
+  const rows = status.jobs.map((job) => {
+    const { maps, mapsDone, mapProgress, reduces, reducesDone, reduceProgress } = job.progress;
+    const link = { href: `#${job.id}`, 'aria-current': String(job === selected) };
+    return [
+      h(
+        'div',
+        {},
+        h('a', link, job.name),
+        h('code', { class: 'faint id' }, job.id),
+        h('div', { class: 'bad' }, job.error?.message ?? ''),
+      ),
+      h('span', { class: `status ${job.status}` }, job.status),
+      meter('map', mapProgress, `${grouped(mapsDone)}/${grouped(maps)}`),
+      reduces === 0
+        ? '–'
+        : meter('reduce', reduceProgress, `${grouped(reducesDone)}/${grouped(reduces)}`),
+    ];
+  });
+  const empty = 'No jobs. Start one with `lisping run --on`.';
+  return section('jobs', 'Jobs', '', table(['Job', 'Status', 'Map', 'Reduce'], rows, empty));
+}
+
+function counters(job: JobView | undefined): Node {
+  const isBuiltIn = (name: string): number => Number(name.startsWith('lisping.'));
+  const rows = Object.entries(job?.counters ?? {})
+    .sort(([a], [b]) => isBuiltIn(a) - isBuiltIn(b) || a.localeCompare(b))
+    .map(([name, value]) => [name, grouped(value)]);
+  const content = table(['Counter', 'Value'], rows, 'No counters.');
+  return section('counters', 'Counters', job?.name ?? '', content);
+}
+
+function replicas(status: ClusterView): Node {
+  const cards = status.replicas.map((replica) =>
+    replicaCard(
+      replica,
+      status.attempts.filter((attempt) => attempt.replica === replica.id),
+    ),
+  );
+  const content =
+    cards.length === 0
+      ? h('p', { class: 'bad' }, 'No replicas. Jobs wait until `lisping replica --join` adds one.')
+      : h('ul', {}, ...cards);
+  return section('replicas', 'Replicas', '', content);
+}
+
+/** Draws one bar per slot, filled to the progress of the attempt in it. */
+function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Node {
+  const { id, address, state, slots, mapOutputs } = replica;
+  const bars = Array.from({ length: Math.min(slots, MAX_SLOTS_DRAWN) }, (_, slot) => {
+    const attempt = running[slot];
+    return attempt === undefined ? h('i') : bar(attempt.kind, attempt.progress, attempt.id);
+  });
+  const heartbeat = `last heartbeat ${duration(replica.heartbeatAgeMilliseconds)} ago`;
+  const detail =
+    state === 'suspect' || state === 'lost'
+      ? heartbeat
+      : `${replica.running}/${slots} slots · ${counted(mapOutputs, 'map output')}`;
+  return h(
+    'li',
+    { class: state, title: `Replica ${id} at ${address}, ${heartbeat}` },
+    h('div', {}, h('b', {}, address), h('span', {}, state)),
+    h('div', { class: 'slots' }, ...bars),
+    h('small', {}, detail),
+  );
+}
+
+function attempts(status: ClusterView): Node {
+  const rows = status.attempts.map((attempt) => [
+    h('code', {}, attempt.id),
+    jobName(status, attempt.job),
+    replicaName(status, attempt.replica),
+    meter(attempt.kind, attempt.progress, `${Math.floor(100 * attempt.progress)}%`),
+    duration(attempt.runningMilliseconds),
+  ]);
+  const content = table(['Attempt', 'Job', 'Replica', 'Progress', 'Time'], rows, 'No running tasks.');
+  return section('tasks', 'Running tasks', rows.length > 1 ? 'oldest first' : '', content);
+}
+
+function failures(status: ClusterView): Node {
+  const items = status.failures.map(({ attempt, job, replica, error }) => {
+    const place = replica === null ? '' : ` on ${replicaName(status, replica)}`;
+    return h(
+      'li',
+      {},
+      h('div', {}, h('code', {}, attempt), ` of ${jobName(status, job)}${place}`),
+      h('div', { class: 'bad' }, error.message),
+      ...errorDetails(error).map((text) => h('code', { class: 'faint' }, text)),
+    );
+  });
+  const content = items.length === 0 ? h('p', {}, 'No failures.') : h('ul', {}, ...items);
+  return section('failures', 'Recent failures', '', content);
+}
+
+function errorDetails({ code, where, record }: ErrorView): string[] {
+  const lines = [where ? `${code} at ${where.file}:${where.line}:${where.column}` : code];
+  if (record) lines.push(`${record.input}, offset ${record.offset}: ${JSON.stringify(record.text)}`);
+  return lines;
+}
+
+function jobName(status: ClusterView, id: string): string {
+  return status.jobs.find((job) => job.id === id)?.name ?? id;
+}
+
+function replicaName(status: ClusterView, id: string): string {
+  return status.replicas.find((replica) => replica.id === id)?.address ?? id;
+}
+
+function section(id: string, title: string, note: string, content: Node): Node {
+  return h('section', { id }, h('h2', {}, title, h('small', {}, note)), h('div', {}, content));
+}
+
+function table(columns: readonly string[], rows: readonly Child[][], empty: string): Node {
+  if (rows.length === 0) return h('p', {}, empty);
+  const row = (tag: 'th' | 'td', cells: readonly Child[]): Node =>
+    h('tr', {}, ...cells.map((cell) => h(tag, {}, cell)));
+  const body = rows.map((cells) => row('td', cells));
+  return h('table', {}, h('thead', {}, row('th', columns)), h('tbody', {}, ...body));
+}
+
+function bar(kind: AttemptView['kind'], fraction: number, title: string): Node {
+  return h('progress', { class: kind, value: String(fraction), title });
+}
+
+function meter(kind: AttemptView['kind'], fraction: number, label: string): Node {
+  const title = `${Math.floor(100 * fraction)}%`;
+  return h('div', { class: 'meter' }, bar(kind, fraction, title), h('span', {}, label));
+}
+
+/** Formats a duration as `41s`, `2m 3s` or `3h 5m`. */
+function duration(milliseconds: number): string {
+  const seconds = Math.floor(milliseconds / 1000);
+  const minutes = Math.floor(seconds / 60);
+  if (minutes === 0) return `${seconds}s`;
+  if (minutes < 60) return `${minutes}m ${seconds % 60}s`;
+  return `${Math.floor(minutes / 60)}h ${minutes % 60}m`;
+}

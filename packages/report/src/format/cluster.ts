@@ -1,0 +1,77 @@
+/** The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it. */
+
+/** The result of the latest request to the primary. */
+export interface ClusterSnapshot {
+  /** The primary's HOST:PORT. */
+  readonly address: string;
+  /** The latest answer, or null if there was none yet. It is out of date if `error` is set. */
+  readonly status: ClusterView | null;
+  /** Why the latest request failed. */
+  readonly error: { readonly message: string; readonly hint: string } | null;
+}
+
+export interface ClusterView {
+  /** When the primary answered, in ISO 8601. */
+  readonly time: string;
+  readonly epoch: number;
+  /** Sorted by address. */
+  readonly replicas: readonly ReplicaView[];
+  /** Running jobs, then recently ended ones. */
+  readonly jobs: readonly JobView[];
+  /** Running attempts, the oldest first. */
+  readonly attempts: readonly AttemptView[];
+  /** Recently failed attempts, the latest first. */
+  readonly failures: readonly FailureView[];
+}
+
+export interface ReplicaView {
+  readonly id: string;
+  readonly address: string;
+  readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
+  readonly slots: number;
+  readonly running: number;
+  readonly mapOutputs: number;
+  readonly heartbeatAgeMilliseconds: number;
+}
+
+export interface JobView {
+  readonly id: string;
+  readonly name: string;
+  readonly status: string;
+  /** Task counts, and each phase's progress from 0 to 1, which includes running attempts. */
+  readonly progress: {
+    readonly maps: number;
+    readonly mapsDone: number;
+    readonly mapProgress: number;
+    readonly reduces: number;
+    readonly reducesDone: number;
+    readonly reduceProgress: number;
+  };
+  readonly counters: Readonly<Record<string, number>>;
+  readonly error: ErrorView | null;
+}
+
+export interface AttemptView {
+  /** Such as `map-3/1.0`. It is unique within the job. */
+  readonly id: string;
+  readonly kind: 'map' | 'reduce';
+  readonly job: string;
+  readonly replica: string;
+  /** From 0 to 1. */
+  readonly progress: number;
+  readonly runningMilliseconds: number;
+}
+
+export interface FailureView {
+  readonly attempt: string;
+  readonly job: string;
+  readonly replica: string | null;
+  readonly error: ErrorView;
+}
+
+export interface ErrorView {
+  readonly code: string;
+  readonly message: string;
+  readonly where?: { readonly file: string; readonly line: number; readonly column: number };
+  readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
+}
