@@ -1,4 +1,5 @@
 // The exports of @lisping/cluster: the daemons and the client of a live cluster.
+export { formatNodeId } from './transport/address.ts';
 export type { Daemon } from './transport/daemon.ts';
 export { createLogger, type Logger, type LogOptions } from './transport/log.ts';
 export { readStatus, type ConnectionOptions } from './client/connection.ts';

@@ -12,6 +12,7 @@ import { ReplayCommand } from './replay.ts';
 import { ReplicaCommand } from './replica.ts';
 import { RunCommand } from './run.ts';
 import { SimCommand } from './sim.ts';
+import { StatusCommand } from './status.ts';
 import { SubmitCommand } from './submit.ts';
 import { VersionCommand } from './version.ts';
 
@@ -21,6 +22,7 @@ export const COMMANDS = {
   run: RunCommand,
   primary: PrimaryCommand,
   replica: ReplicaCommand,
+  status: StatusCommand,
   cancel: CancelCommand,
   submit: SubmitCommand,
   doctor: DoctorCommand,

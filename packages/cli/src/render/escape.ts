@@ -12,6 +12,11 @@ export function escapeControls(text: string): string {
     .replaceAll(/(?!\n)\p{Cc}/gu, escapeCharacter);
 }
 
+/** Like `escapeControls`, but also escapes line breaks, which a file or job name can contain. */
+export function escapeLine(text: string): string {
+  return escapeControls(text).replaceAll('\n', String.raw`\n`);
+}
+
 function escapeCharacter(character: string): string {
   if (character === '\t') return String.raw`\t`;
   if (character === '\r') return String.raw`\r`;

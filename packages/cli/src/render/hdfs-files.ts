@@ -1,6 +1,6 @@
 // Formats the output of the `lisping hdfs` subcommands, one line per file.
 import type { FileStatus, Transferred } from '@lisping/hadoop-bridge';
-import { escapeControls } from './escape.ts';
+import { escapeLine } from './escape.ts';
 import { formatBytes } from './numbers.ts';
 import type { Output } from './output.ts';
 
@@ -13,7 +13,7 @@ export function formatListing(files: readonly FileStatus[], { style }: Output): 
       const time = new Date(file.modificationTimeMs).toISOString().slice(0, 16).replace('T', ' ');
       const details = `${file.permission.padStart(4)} ${file.owner.padEnd(ownerWidth)} ${size.padStart(10)}  ${time}`;
       const suffix = file.kind === 'directory' ? '/' : '';
-      return `${style('dim', details)}  ${escapePath(file.path)}${suffix}\n`;
+      return `${style('dim', details)}  ${escapeLine(file.path)}${suffix}\n`;
     })
     .join('');
 }
@@ -21,16 +21,11 @@ export function formatListing(files: readonly FileStatus[], { style }: Output): 
 export function formatTransfers(files: readonly Transferred[]): string {
   return files
     .map(
-      ({ from, to, bytes }) => `${escapePath(from)} → ${escapePath(to)}  ${formatBytes(bytes)}\n`,
+      ({ from, to, bytes }) => `${escapeLine(from)} → ${escapeLine(to)}  ${formatBytes(bytes)}\n`,
     )
     .join('');
 }
 
 export function formatPaths(verb: string, paths: readonly string[]): string {
-  return paths.map((path) => `${verb} ${escapePath(path)}\n`).join('');
-}
-
-/** A file name can contain line breaks, so escape those too. */
-function escapePath(path: string): string {
-  return escapeControls(path).replaceAll('\n', String.raw`\n`);
+  return paths.map((path) => `${verb} ${escapeLine(path)}\n`).join('');
 }

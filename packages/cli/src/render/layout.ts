@@ -54,6 +54,21 @@ export function unwrappedRow(label: string, text: string, { style }: Output): st
   return `${style(color, label.padStart(LABEL_WIDTH))}  ${text}`;
 }
 
+/** Aligns styled cells in columns under their headings. */
+export function table(
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+  { style }: Output,
+): string {
+  const lines = [headings.map((heading) => style('dim', heading)), ...rows];
+  const widths = headings.map((_, column) =>
+    Math.max(...lines.map((cells) => stringWidth(cells[column] ?? ''))),
+  );
+  const pad = (cell: string, column: number): string =>
+    cell + ' '.repeat((widths[column] ?? 0) - stringWidth(cell));
+  return lines.map((cells) => cells.map(pad).join('  ').trimEnd()).join('\n');
+}
+
 const MARKS = {
   passed: ['green', '✓'],
   failed: ['red', '✗'],

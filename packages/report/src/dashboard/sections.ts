@@ -105,7 +105,7 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
     ];
   });
   const empty = 'No jobs. Start one with `lisping run --on`.';
-  return section('jobs', 'Jobs', '', table(['Job', 'Status', 'Map', 'Reduce'], rows, empty));
+  return section('jobs', 'Jobs', table(['Job', 'Status', 'Map', 'Reduce'], rows, empty), status.omitted.jobs);
 }
 
 function counters(job: JobView | undefined): Node {
@@ -114,7 +114,7 @@ function counters(job: JobView | undefined): Node {
     .sort(([a], [b]) => isBuiltIn(a) - isBuiltIn(b) || a.localeCompare(b))
     .map(([name, value]) => [name, grouped(value)]);
   const content = table(['Counter', 'Value'], rows, 'No counters.');
-  return section('counters', 'Counters', job?.name ?? '', content);
+  return section('counters', 'Counters', content, job?.omittedCounters ?? 0, job?.name);
 }
 
 function replicas(status: ClusterView): Node {
@@ -128,7 +128,7 @@ function replicas(status: ClusterView): Node {
     cards.length === 0
       ? h('p', { class: 'bad' }, 'No replicas. Jobs wait until `lisping replica --join` adds one.')
       : h('ul', {}, ...cards);
-  return section('replicas', 'Replicas', '', content);
+  return section('replicas', 'Replicas', content, status.omitted.replicas);
 }
 
 /** Draws one bar per slot, filled to the progress of the attempt in it. */
@@ -138,7 +138,8 @@ function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Nod
     const attempt = running[slot];
     return attempt === undefined ? h('i') : bar(attempt.kind, attempt.progress, attempt.id);
   });
-  const heartbeat = `last heartbeat ${duration(replica.heartbeatAgeMilliseconds)} ago`;
+  const age = replica.heartbeatAgeMilliseconds;
+  const heartbeat = age === null ? 'no heartbeat yet' : `last heartbeat ${duration(age)} ago`;
   const detail =
     state === 'suspect' || state === 'lost'
       ? heartbeat
@@ -161,22 +162,22 @@ function attempts(status: ClusterView): Node {
     duration(attempt.runningMilliseconds),
   ]);
   const content = table(['Attempt', 'Job', 'Replica', 'Progress', 'Time'], rows, 'No running tasks.');
-  return section('tasks', 'Running tasks', rows.length > 1 ? 'oldest first' : '', content);
+  return section('tasks', 'Running tasks', content, status.omitted.attempts);
 }
 
 function failures(status: ClusterView): Node {
   const items = status.failures.map(({ attempt, job, replica, error }) => {
-    const place = replica === null ? '' : ` on ${replicaName(status, replica)}`;
+    const place = ` of ${jobName(status, job)} on ${replicaName(status, replica)}`;
     return h(
       'li',
       {},
-      h('div', {}, h('code', {}, attempt), ` of ${jobName(status, job)}${place}`),
+      h('div', {}, h('code', {}, attempt), place),
       h('div', { class: 'bad' }, error.message),
       ...errorDetails(error).map((text) => h('code', { class: 'faint' }, text)),
     );
   });
   const content = items.length === 0 ? h('p', {}, 'No failures.') : h('ul', {}, ...items);
-  return section('failures', 'Recent failures', '', content);
+  return section('failures', 'Recent failures', content, status.omitted.failures);
 }
 
 function errorDetails({ code, where, record }: ErrorView): string[] {
@@ -193,8 +194,10 @@ function replicaName(status: ClusterView, id: string): string {
   return status.replicas.find((replica) => replica.id === id)?.address ?? id;
 }
 
-function section(id: string, title: string, note: string, content: Node): Node {
-  return h('section', { id }, h('h2', {}, title, h('small', {}, note)), h('div', {}, content));
+function section(id: string, title: string, content: Node, omitted: number, note = ''): Node {
+  const more = omitted === 0 ? [] : [h('p', {}, `… and ${grouped(omitted)} more`)];
+  const heading = h('h2', {}, title, h('small', {}, note));
+  return h('section', { id }, heading, h('div', {}, content, ...more));
 }
 
 function table(columns: readonly string[], rows: readonly Child[][], empty: string): Node {

@@ -22,6 +22,8 @@ export interface ClusterView {
   readonly attempts: readonly AttemptView[];
   /** Recently failed attempts, the latest first. */
   readonly failures: readonly FailureView[];
+  /** The number of entries that the primary left out of each list. */
+  readonly omitted: Readonly<Record<'replicas' | 'jobs' | 'attempts' | 'failures', number>>;
 }
 
 export interface ReplicaView {
@@ -31,7 +33,8 @@ export interface ReplicaView {
   readonly slots: number;
   readonly running: number;
   readonly mapOutputs: number;
-  readonly heartbeatAgeMilliseconds: number;
+  /** Null if the replica has not contacted the primary since the primary started. */
+  readonly heartbeatAgeMilliseconds: number | null;
 }
 
 export interface JobView {
@@ -48,6 +51,7 @@ export interface JobView {
     readonly reduceProgress: number;
   };
   readonly counters: Readonly<Record<string, number>>;
+  readonly omittedCounters: number;
   readonly error: ErrorView | null;
 }
 
@@ -62,10 +66,10 @@ export interface AttemptView {
   readonly runningMilliseconds: number;
 }
 
-export interface FailureView {
+interface FailureView {
   readonly attempt: string;
   readonly job: string;
-  readonly replica: string | null;
+  readonly replica: string;
   readonly error: ErrorView;
 }
 

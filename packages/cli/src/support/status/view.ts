@@ -1,0 +1,37 @@
+// Converts the primary's status message to the shape that `lisping status` prints and serves.
+import { formatNodeId } from '@lisping/cluster';
+import { attemptName, type ClusterStatus } from '@lisping/core';
+import type { ClusterView } from '@lisping/report';
+
+const toMilliseconds = (microseconds: number): number => Math.round(microseconds / 1000);
+
+export function toClusterView(status: ClusterStatus): ClusterView {
+  const replicas = status.replicas.map(({ id, endpoint, lastHeartbeatAge: age, ...rest }) => ({
+    id: formatNodeId(id),
+    address: endpoint,
+    ...rest,
+    heartbeatAgeMilliseconds: age === null ? null : toMilliseconds(age),
+  }));
+  const attempts = status.attempts.map(({ attempt, replica, progress, runningTime }) => ({
+    id: attemptName(attempt),
+    kind: attempt.kind,
+    job: attempt.job,
+    replica: formatNodeId(replica),
+    progress,
+    runningMilliseconds: toMilliseconds(runningTime),
+  }));
+  return {
+    time: new Date().toISOString(),
+    epoch: status.epoch,
+    replicas: replicas.sort((a, b) => a.address.localeCompare(b.address, 'en', { numeric: true })),
+    jobs: status.jobs,
+    attempts: attempts.sort((a, b) => b.runningMilliseconds - a.runningMilliseconds),
+    failures: status.failures.map(({ attempt, replica, error }) => ({
+      attempt: attemptName(attempt),
+      job: attempt.job,
+      replica: formatNodeId(replica),
+      error,
+    })),
+    omitted: status.omitted,
+  };
+}

@@ -1,0 +1,72 @@
+// Serves the dashboard, its data and Prometheus metrics. The server has no authentication, so it
+// listens only on loopback.
+import { once } from 'node:events';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { LispingError } from '@lisping/core';
+import { renderDashboard, type ClusterSnapshot } from '@lisping/report';
+import { formatMetrics, METRICS_CONTENT_TYPE } from './metrics.ts';
+
+type Reply = readonly [status: number, contentType: string, body: string];
+
+const TEXT = 'text/plain; charset=utf-8';
+
+/**
+ * A web page can reach loopback by DNS rebinding, but then sends its own name as the host. Any port
+ * is allowed, for SSH tunnels.
+ */
+const LOOPBACK_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
+
+/**
+ * Starts the server. Port 0 picks a free port.
+ *
+ * @throws LISPING_E_PORT_IN_USE if the port is taken or privileged.
+ */
+export async function serveStatus(
+  port: number,
+  latest: () => ClusterSnapshot,
+): Promise<{ readonly url: string; close(): void }> {
+  const page = renderDashboard();
+  const route = async ({ method, url = '', headers }: IncomingMessage): Promise<Reply> => {
+    if (!LOOPBACK_HOST.test(headers.host ?? '')) {
+      return [403, TEXT, 'The host name must be localhost or 127.0.0.1.\n'];
+    }
+    if (method !== 'GET' && method !== 'HEAD') return [405, TEXT, 'Use GET.\n'];
+    switch (url.split('?')[0]) {
+      case '/':
+        return [200, 'text/html; charset=utf-8', page];
+      case '/status.json':
+        return [200, 'application/json', JSON.stringify(latest())];
+      case '/metrics':
+        return [200, METRICS_CONTENT_TYPE, await formatMetrics(latest())];
+      default:
+        return [404, TEXT, 'Not found. The paths are /, /status.json and /metrics.\n'];
+    }
+  };
+  const server = createServer((request, response) => {
+    void route(request).then(([status, contentType, body]) => {
+      response.writeHead(status, {
+        allow: 'GET, HEAD',
+        'cache-control': 'no-store',
+        'content-type': contentType,
+        'cross-origin-resource-policy': 'same-origin',
+        'x-content-type-options': 'nosniff',
+        'x-frame-options': 'DENY',
+      });
+      response.end(body);
+    });
+  });
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+  } catch (cause) {
+    const isTaken = cause instanceof Error && 'code' in cause && cause.code === 'EADDRINUSE';
+    const message = isTaken ? `Port ${port} is in use` : `Cannot listen on port ${port}`;
+    const hint = 'Pass another port to --web, or 0 for any free port.';
+    throw new LispingError('LISPING_E_PORT_IN_USE', message, { hint, cause });
+  }
+  return {
+    // The cast is safe because the server listens on TCP.
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    close: () => server.close().closeAllConnections(),
+  };
+}
