@@ -4,7 +4,10 @@ import { buildSync } from 'esbuild';
 
 buildSync({
   absWorkingDir: fileURLToPath(new URL('.', import.meta.url)),
-  entryPoints: ['viewer', 'dashboard'].flatMap((page) => [`src/${page}/main.ts`, `src/${page}/style.css`]),
+  entryPoints: ['viewer', 'dashboard'].flatMap((page) => [
+    `src/${page}/main.ts`,
+    `src/${page}/style.css`,
+  ]),
   outdir: 'dist/assets',
   tsconfig: 'tsconfig.viewer.json',
   bundle: true,

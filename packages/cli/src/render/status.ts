@@ -68,7 +68,9 @@ function replicas(status: ClusterView, output: Output): string {
     colored(replica.state, output),
     `${replica.running}/${replica.slots}`,
     formatCount(replica.mapOutputs),
-    replica.heartbeatAgeMilliseconds === null ? 'none yet' : `${formatDuration(replica.heartbeatAgeMilliseconds)} ago`,
+    replica.heartbeatAgeMilliseconds === null
+      ? 'none yet'
+      : `${formatDuration(replica.heartbeatAgeMilliseconds)} ago`,
   ]);
   return table(['REPLICA', 'ADDRESS', 'STATE', 'SLOTS', 'MAP OUTPUTS', 'HEARTBEAT'], rows, output);
 }

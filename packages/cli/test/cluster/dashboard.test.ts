@@ -69,7 +69,10 @@ describe.skipIf(executablePath === undefined)('the page', () => {
     const unexpected: string[] = [];
     page.on('console', (log) => log.text().includes('net::ERR') || unexpected.push(log.text()));
     page.on('pageerror', (error) => unexpected.push(error.message));
-    page.on('request', (request) => request.url().startsWith(url) || unexpected.push(request.url()));
+    page.on(
+      'request',
+      (request) => request.url().startsWith(url) || unexpected.push(request.url()),
+    );
     onTestFinished(async () => {
       await page.close();
       expect(unexpected).toEqual([]);
@@ -83,7 +86,9 @@ describe.skipIf(executablePath === undefined)('the page', () => {
     const server = await serve(busyCluster(20));
     const page = await open(server.url);
     expect(await page.innerText('#replicas .suspect')).toContain('10.0.0.13:7071');
-    expect(await page.innerText('#tasks')).toMatch(/map-0\/2\.0\s+sessions\s+10\.0\.0\.11:7071\s+81%/);
+    expect(await page.innerText('#tasks')).toMatch(
+      /map-0\/2\.0\s+sessions\s+10\.0\.0\.11:7071\s+81%/,
+    );
     expect(await page.innerText('#failures')).toMatch(/Invalid date[^]*sessions\.ts:14:11[^]*Feb/);
     expect(await page.innerText('#counters')).toMatch(/bots\s+18,204/);
 

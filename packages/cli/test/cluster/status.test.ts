@@ -91,7 +91,10 @@ test('--watch and --web survive a restart of the primary', async () => {
   const watch = sandbox.start(...status, '--watch', '--web', '0', '--json');
   const output = follow(watch.process);
   const objects = () =>
-    output().split('\n').slice(0, -1).map((line) => JSON.parse(line) as Record<string, unknown>);
+    output()
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as Record<string, unknown>);
   const printed = (object: object) =>
     vi.waitFor(() => expect(objects().at(-1)).toMatchObject(object), POLL);
   const metrics = async () => await (await fetch(`${String(objects()[0]?.['url'])}metrics`)).text();

@@ -1,10 +1,10 @@
 // If the disk fills up while output is written, the command exits with 4 and removes its files.
 // @module-tag long
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { mountSmallDisk, unmount } from '../support/small-disk.ts';
 
 const DISK_BYTES = 256 * 1024;
 
@@ -25,29 +25,12 @@ const sandbox: Sandbox = createSandbox({
 });
 const disk = sandbox.file('disk');
 
-/** Mounting needs root. A failure is an error in CI, and skips the tests elsewhere. */
-function mountSmallDisk(): boolean {
-  try {
-    mkdirSync(disk);
-    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK_BYTES}`, 'tmpfs', disk], {
-      stdio: 'pipe',
-    });
-    return true;
-  } catch (error) {
-    if (process.env['CI'] === 'true') throw error;
-    process.stderr.write(
-      '\nSKIPPED: the disk-full tests, because a tmpfs cannot be mounted here\n',
-    );
-    return false;
-  }
-}
-
-const mounted = mountSmallDisk();
+const mounted = mountSmallDisk(disk, DISK_BYTES);
 
 describe.skipIf(!mounted)('a full disk', () => {
   beforeAll(() => expect(readdirSync(disk)).toEqual([]));
   afterAll(() => {
-    execFileSync('umount', [disk]);
+    unmount(disk);
     sandbox.remove();
   });
 

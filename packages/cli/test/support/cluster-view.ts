@@ -11,7 +11,11 @@ const progress = (mapsDone: number, reducesDone: number): JobView['progress'] =>
 });
 
 /** The third replica is suspect, and the 17th is lost. The others run up to four attempts each. */
-export function busyCluster(size: number, name = 'sessions', message = 'Invalid date'): ClusterView {
+export function busyCluster(
+  size: number,
+  name = 'sessions',
+  message = 'Invalid date',
+): ClusterView {
   const replicas = Array.from({ length: size }, (_, index) => {
     const active = index % 5 === 1 ? 'shuffling' : 'mapping';
     const state = index === 2 ? 'suspect' : index === 16 ? 'lost' : active;
@@ -45,15 +49,43 @@ export function busyCluster(size: number, name = 'sessions', message = 'Invalid 
     where: { file: 'sessions.ts', line: 14, column: 11 },
     record: { input: 'logs/03.log', offset: 48_211, text: '31/Feb GET /cart' },
   };
-  const counters = { bots: 18_204, 'lisping.map_input_records': 41_280_113, 'lisping.map_output_records': 41_261_909 };
+  const counters = {
+    bots: 18_204,
+    'lisping.map_input_records': 41_280_113,
+    'lisping.map_output_records': 41_261_909,
+  };
   return {
     time: '2026-01-01T12:00:00.000Z',
     epoch: 2,
     replicas,
     jobs: [
-      { id: 'job-c', name, status: 'running', progress: progress(152, 0), counters, omittedCounters: 0, error: null },
-      { id: 'job-b', name, status: 'failed', progress: progress(31, 0), counters: {}, omittedCounters: 0, error },
-      { id: 'job-a', name: 'word-count', status: 'succeeded', progress: progress(240, 16), counters: { words: 7 }, omittedCounters: 0, error: null },
+      {
+        id: 'job-c',
+        name,
+        status: 'running',
+        progress: progress(152, 0),
+        counters,
+        omittedCounters: 0,
+        error: null,
+      },
+      {
+        id: 'job-b',
+        name,
+        status: 'failed',
+        progress: progress(31, 0),
+        counters: {},
+        omittedCounters: 0,
+        error,
+      },
+      {
+        id: 'job-a',
+        name: 'word-count',
+        status: 'succeeded',
+        progress: progress(240, 16),
+        counters: { words: 7 },
+        omittedCounters: 0,
+        error: null,
+      },
     ],
     attempts,
     omitted: { replicas: 0, jobs: 0, attempts: 0, failures: 0 },

@@ -13,7 +13,10 @@ import { counted, grouped } from '../page/numbers.ts';
 const MAX_SLOTS_DRAWN = 32;
 
 /** Returns the whole page. It shows the counters of `selectedJob`, or else of the first job. */
-export function renderPage({ address, status, error }: ClusterSnapshot, selectedJob: string): Node[] {
+export function renderPage(
+  { address, status, error }: ClusterSnapshot,
+  selectedJob: string,
+): Node[] {
   const updated = status === null ? '' : new Date(status.time).toLocaleTimeString();
   const header = h(
     'header',
@@ -33,7 +36,8 @@ export function renderPage({ address, status, error }: ClusterSnapshot, selected
   const banner = h('div', { role: 'alert' });
   if (error !== null) {
     banner.append(h('strong', {}, error.message), h('p', {}, error.hint));
-    if (status !== null) banner.append(h('p', {}, `Retrying. The status below is from ${updated}.`));
+    if (status !== null)
+      banner.append(h('p', {}, `Retrying. The status below is from ${updated}.`));
   }
   if (status === null) return [header, banner];
   const job = status.jobs.find(({ id }) => id === selectedJob) ?? status.jobs[0];
@@ -105,7 +109,12 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
     ];
   });
   const empty = 'No jobs. Start one with `lisping run --on`.';
-  return section('jobs', 'Jobs', table(['Job', 'Status', 'Map', 'Reduce'], rows, empty), status.omitted.jobs);
+  return section(
+    'jobs',
+    'Jobs',
+    table(['Job', 'Status', 'Map', 'Reduce'], rows, empty),
+    status.omitted.jobs,
+  );
 }
 
 function counters(job: JobView | undefined): Node {
@@ -161,7 +170,11 @@ function attempts(status: ClusterView): Node {
     meter(attempt.kind, attempt.progress, `${Math.floor(100 * attempt.progress)}%`),
     duration(attempt.runningMilliseconds),
   ]);
-  const content = table(['Attempt', 'Job', 'Replica', 'Progress', 'Time'], rows, 'No running tasks.');
+  const content = table(
+    ['Attempt', 'Job', 'Replica', 'Progress', 'Time'],
+    rows,
+    'No running tasks.',
+  );
   return section('tasks', 'Running tasks', content, status.omitted.attempts);
 }
 
@@ -182,7 +195,8 @@ function failures(status: ClusterView): Node {
 
 function errorDetails({ code, where, record }: ErrorView): string[] {
   const lines = [where ? `${code} at ${where.file}:${where.line}:${where.column}` : code];
-  if (record) lines.push(`${record.input}, offset ${record.offset}: ${JSON.stringify(record.text)}`);
+  if (record)
+    lines.push(`${record.input}, offset ${record.offset}: ${JSON.stringify(record.text)}`);
   return lines;
 }
 

@@ -62,7 +62,8 @@ async function follow(options: StatusOptions, io: CommandIO): Promise<Outcome> {
     options.web === undefined
       ? null
       : await (await import('./web.ts')).serveStatus(options.web, () => snapshot);
-  const links = server === null ? '' : `Dashboard: ${server.url}\nMetrics:   ${server.url}metrics\n`;
+  const links =
+    server === null ? '' : `Dashboard: ${server.url}\nMetrics:   ${server.url}metrics\n`;
   if (server !== null && json) printJson({ event: 'listening', url: server.url });
   else if (!options.watch) stdout.write(links);
 

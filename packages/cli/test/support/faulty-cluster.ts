@@ -1,0 +1,127 @@
+// A live cluster into which a test can inject faults. Each node has a small disk of its own, and
+// every connection between two nodes passes through a proxy.
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect } from 'vitest';
+import type { Sandbox } from './lisping.ts';
+import { Daemon } from './live-cluster.ts';
+import { mountSmallDisk, unmount } from './small-disk.ts';
+import { startTcpProxy, type LinkFault, type TcpProxy } from './tcp-proxy.ts';
+
+export const REPLICAS = 3;
+export const LEASE_SECONDS = 2;
+const DISK_BYTES = 16 * 1024 * 1024;
+
+/**
+ * `uplink` carries a replica's heartbeats, input and parts to and from the primary. `shuffle`
+ * carries the fetches from that replica. `client` carries everything of `lisping run`.
+ */
+export type Fault =
+  | { readonly kind: 'kill' | 'pause' | 'disk-full'; readonly target: 'primary' | 'replica' }
+  | { readonly kind: 'wipe'; readonly target: 'replica' }
+  | { readonly kind: LinkFault; readonly target: 'uplink' | 'shuffle' | 'client' };
+
+export interface ActiveFault {
+  /** Whether the cluster has run into the fault. */
+  hasEffect(): boolean;
+  heal(): Promise<unknown>;
+}
+
+interface Replica {
+  readonly daemon: Daemon;
+  readonly uplink: TcpProxy;
+  readonly shuffle: TcpProxy;
+}
+
+export class FaultyCluster {
+  readonly primary: Daemon;
+  readonly replicas: Replica[] = [];
+  /** False without root. */
+  canFillDisks = true;
+  readonly #sandbox: Sandbox;
+  readonly #disks: string[] = [];
+  #client: TcpProxy | undefined;
+
+  constructor(sandbox: Sandbox) {
+    this.#sandbox = sandbox;
+    this.primary = this.#daemon('primary', ['primary', '--lease', String(LEASE_SECONDS)]);
+  }
+
+  get daemons(): Daemon[] {
+    return [this.primary, ...this.replicas.map(({ daemon }) => daemon)];
+  }
+
+  /** The address for `lisping run --on`. */
+  get address(): string {
+    return this.#client!.address;
+  }
+
+  async start(): Promise<void> {
+    await this.primary.start();
+    this.#client = await startTcpProxy(() => this.primary.address);
+    for (let index = 0; index < REPLICAS; index++) {
+      const uplink = await startTcpProxy(() => this.primary.address);
+      const shuffle = await startTcpProxy(() => daemon.address);
+      const flags = ['--join', uplink.address, '--advertise', shuffle.address, '--slots', '2'];
+      const daemon: Daemon = this.#daemon(`replica-${index}`, ['replica', ...flags]);
+      this.replicas.push({ daemon, uplink, shuffle });
+    }
+    await Promise.all(this.replicas.map(({ daemon }) => daemon.start()));
+  }
+
+  /** `replica` is an index. It is ignored if the target is the primary or the client. */
+  async inject({ kind, target }: Fault, replica: number): Promise<ActiveFault> {
+    const { uplink, shuffle, daemon: replicaDaemon } = this.replicas[replica]!;
+    const daemon = target === 'primary' ? this.primary : replicaDaemon;
+    switch (kind) {
+      case 'kill':
+      case 'wipe':
+        expect(await daemon.kill()).toMatchObject({ signal: 'SIGKILL' });
+        if (kind === 'wipe') rmSync(daemon.dataDir, { recursive: true, maxRetries: 10 });
+        return { hasEffect: () => true, heal: () => daemon.start() };
+      case 'pause':
+        expect(daemon.process.kill('SIGSTOP')).toBe(true);
+        return { hasEffect: () => true, heal: async () => daemon.process.kill('SIGCONT') };
+      case 'disk-full':
+        return fillDisk(daemon);
+      case 'cut':
+      case 'truncate':
+      case 'stall':
+      case 'slow': {
+        const proxy = { uplink, shuffle, client: this.#client! }[target];
+        const before = proxy.affected;
+        proxy.fault = kind;
+        return { hasEffect: () => proxy.affected > before, heal: async () => (proxy.fault = null) };
+      }
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.daemons.map((daemon) => daemon.kill()));
+    this.#client?.close();
+    for (const { uplink, shuffle } of this.replicas) [uplink, shuffle].forEach((it) => it.close());
+    for (const disk of this.#disks) unmount(disk);
+  }
+
+  #daemon(name: string, command: readonly string[]): Daemon {
+    const disk = this.#sandbox.file(name);
+    this.canFillDisks &&= mountSmallDisk(disk, DISK_BYTES);
+    if (this.canFillDisks) this.#disks.push(disk);
+    else mkdirSync(disk, { recursive: true });
+    return new Daemon(this.#sandbox, `${name}/data`, command, {});
+  }
+}
+
+/** A daemon may exit when its disk is full. Healing restarts it, as a service manager would. */
+function fillDisk(daemon: Daemon): ActiveFault {
+  const filler = join(dirname(daemon.dataDir), 'filler');
+  const logged = daemon.events.length;
+  expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES + 1))).toThrow('ENOSPC');
+  return {
+    hasEffect: () => /ENOSPC|DISK_FULL|disk-full/.test(JSON.stringify(daemon.events.slice(logged))),
+    async heal() {
+      rmSync(filler);
+      if (daemon.process.exitCode !== null) await daemon.restart();
+    },
+  };
+}
