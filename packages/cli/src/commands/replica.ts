@@ -1,5 +1,6 @@
 // `lisping replica`: runs a worker of a live cluster.
 import { availableParallelism } from 'node:os';
+import { MAX_SLOTS } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
 import { addressFlag, dataDirFlag, logLevelFlag, secretFileFlag } from '../flags/cluster.ts';
 import { integerFlag, memoryFlag } from '../flags/types.ts';
@@ -47,7 +48,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
     }),
     slots: integerFlag({
       min: 1,
-      max: 256,
+      max: MAX_SLOTS,
       helpValue: 'N',
       summary: 'Tasks to run at the same time [default: the available cores]',
     }),
@@ -87,7 +88,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
         dataDir: flags['data-dir'],
         listen: flags.listen,
         advertise: flags.advertise,
-        slots: flags.slots ?? availableParallelism(),
+        slots: flags.slots ?? Math.min(availableParallelism(), MAX_SLOTS),
         taskMemoryMiB,
         taskTimeoutSeconds: flags['task-timeout'] ?? TASK_TIMEOUT_SECONDS_DEFAULT,
         drainTimeoutSeconds: flags['drain-timeout'] ?? DRAIN_TIMEOUT_SECONDS_DEFAULT,

@@ -1,7 +1,7 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 41).
 import { basename } from 'node:path';
-import { assert, isLispingError, LispingError, sumCounters } from '@lisping/core';
+import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
@@ -106,6 +106,7 @@ class Session implements ClusterSession {
     const { connection, signal } = context;
     const { index, passes, reduces, parameters, splitBytes } = request;
     const { on, attach, output } = this.#options;
+    checkJobLimits({ reduces, parameters });
     // Later passes are submitted even when attaching. The primary runs each id only once.
     const attaches = attach !== undefined && index === 0;
     const sources =

@@ -32,7 +32,8 @@ test('rejects a job that is too large, has unsafe names, or lacks a file', async
   const blob = { kind: 'blob', sha256: await putBlob(stores, 'four') } as const;
   const cases = [
     [{ splitBytes: 1 }, '1,000,000,000,000,000 map tasks'],
-    [{ splitBytes: 1e11, reduces: 10_000 }, '10,000 map tasks and 10,000 reduce tasks'],
+    [{ splitBytes: 1e11, reduces: 5_000 }, '10,000 map tasks and 5,000 reduce tasks'],
+    [{ reduces: 5_001 }, '5,001 reduce tasks, and the limit is 5,000'],
     [{ output: '../x' }, 'malformed name'],
     [{ input: '../primary.json' }, 'malformed name'],
     [{ code: '../primary.json' }, 'malformed name'],

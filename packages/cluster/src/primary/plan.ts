@@ -1,6 +1,6 @@
 // Plans a job from its manifest. The primary never runs user code, and never reads the input.
 import { BLOCK_BYTES_DEFAULT, compressionOf, internalError, isLispingError } from '@lisping/core';
-import { LispingError, planSplits } from '@lisping/core';
+import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
 import type { EffectResult, JobSpec, Split } from '@lisping/core';
 import * as v from 'valibot';
 import { decodeManifest, type Manifest } from '../manifest.ts';
@@ -18,6 +18,7 @@ const SEGMENTS_MAX = 10_000_000;
 /** Performs the effect `plan`, and renews the retention of the job's files. Never rejects. */
 export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResult> {
   try {
+    checkJobLimits(spec);
     const splits = splitsOf(spec, await checkFiles(spec, stores));
     // The manifest fixes the content of every file, so a split needs no fingerprint of its own.
     const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
@@ -51,7 +52,7 @@ async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Ma
 function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[] {
   const { files, isSplittable, hasSource } = manifest;
   const checkSize = (maps: number): void => {
-    if (maps <= TASKS_MAX && reduces <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
+    if (maps <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
     const [m, r] = [maps, reduces].map((count) => count.toLocaleString('en-US'));
     throw tooLarge(
       `${m} map tasks and ${r} reduce tasks`,
@@ -74,5 +75,5 @@ function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[]
 
 function tooLarge(detail: string, hint: string): LispingError {
   const message = `The job is too large for a live cluster: ${detail}`;
-  return new LispingError('LISPING_E_USAGE', message, { hint });
+  return new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
 }

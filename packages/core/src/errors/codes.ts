@@ -415,7 +415,7 @@ export const ERRORS = {
   LISPING_E_CLUSTER_LIMIT: {
     exit: 2,
     title: 'The job exceeds a limit of the cluster',
-    hint: 'Use at most 5,000 reduce tasks, 100 KB of parameters and 100 KB of counters.',
+    hint: 'Use fewer tasks, parameters or counters. A job may have 5,000 reduce tasks, 100 KB of parameters and 100 KB of counters.',
   },
   LISPING_E_CLUSTER_UNREACHABLE: {
     exit: 4,

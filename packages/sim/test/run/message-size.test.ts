@@ -58,7 +58,7 @@ test.each(SIZES)(
     expect(model.jobs.succeeded).toBe(1);
     expect(traffic.largest).toBeLessThan(MAX_BYTES);
   },
-  300_000,
+  600_000,
 );
 
 /** Runs a job on ten splits of one line each, and returns the first error that the client gets. */

@@ -4,7 +4,7 @@
  * so these attempts do not count toward the retry limit. Instead, the replica backs off, and the
  * job fails only if the outage lasts and affects every replica.
  */
-import type { Microseconds } from '../ids.ts';
+import type { Microseconds, NodeId } from '../ids.ts';
 import type { TaskError } from '../plan.ts';
 import { isActive } from './attempts.ts';
 import { proposeOutcome } from './commit.ts';
@@ -27,7 +27,10 @@ export function recordOutage(
 ): void {
   const { replica, task } = live;
   const { outageBackoff, outageTimeout } = state.timing;
-  const { since, backoffs } = (task.job.outage ??= { since: now, backoffs: new Map() });
+  const { since, backoffs } = (task.job.outage ??= {
+    since: now,
+    backoffs: new Map<NodeId, number>(),
+  });
   recordFailure(state, live, error);
   // The attempts in a replica's other slots usually end for the same reason, and count as one.
   if (replica.backoffUntil === null) backoffs.set(replica.id, (backoffs.get(replica.id) ?? 0) + 1);
