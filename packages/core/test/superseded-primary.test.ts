@@ -58,7 +58,7 @@ function takeOver({ scenario, entry, point }: Pause): World {
   world.process(PRIMARY).breakpoint = { point, text: entry };
   world.runUntil('primary is paused');
   world.startPrimary(SUCCESSOR);
-  world.runUntil('successor journals in epoch 2 adoption');
+  world.runUntil('successor journals in epoch 2 checkpoint');
   world.run(2_000);
   return world;
 }
@@ -85,8 +85,8 @@ function outcome(world: World): unknown {
 describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
   const pauses = appendsOf(scenario)
     .flatMap((entry) => POINTS.map((point) => ({ entry, point })))
-    // Acting on an adoption record decides nothing, but can change the order of registrations.
-    .filter(({ entry, point }) => !(point === 'after-check' && entry.startsWith('adoption')));
+    // Acting on a checkpoint decides nothing, but can change the order of registrations.
+    .filter(({ entry, point }) => !(point === 'after-check' && entry.startsWith('checkpoint')));
 
   test.each(pauses)('is unaffected by a primary paused $point of $entry', (pause) => {
     const dead = takeOver({ scenario, ...pause });

@@ -98,6 +98,8 @@ function faultArbitrary(kind: FaultKind, options: FaultGeneratorOptions): fc.Arb
       return at.map((from) => ({ at: from, kind, target: 'successor' }));
     case 'cancel':
       return at.map((from) => ({ at: from, kind, target: 'client' }));
+    case 'output-deleted':
+      return at.map((from) => ({ at: from, kind, target: 'store' }));
     case 'corruption':
       return fc
         .record({ at, target: replica, partition: fc.option(fc.nat({ max: 63 })) })

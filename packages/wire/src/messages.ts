@@ -48,6 +48,7 @@ const outcome: Schema<core.Outcome> = exact(
       reason: v.picklist([
         'lease-expired',
         'upload-failed',
+        'output-deleted',
         'store-full',
         'disk-full',
         'stale-input',
@@ -100,6 +101,9 @@ const timing: Schema<core.Timing> = exact(
     tickInterval: natural,
     clientPollInterval: natural,
     pageSize: integer(1),
+    checkpointEntries: integer(1),
+    retainedJobs: integer(1),
+    lostReplicaRetention: natural,
   }),
 );
 
@@ -167,14 +171,11 @@ const clusterStatus: Schema<core.ClusterStatus> = exact(
   }),
 );
 
-/** The requests of a client. A replica sends all other messages that the primary receives. */
-type ClientRequest = core.Submit | core.GetJobStatus | core.Cancel | core.GetClusterStatus;
-
-export const clientToPrimary: Schema<ClientRequest> = exact(
+export const clientToPrimary: Schema<core.ClientRequest> = exact(
   v.variant('kind', [
-    message('submit', { spec: jobSpec }),
-    message('get-job-status', { job }),
-    message('cancel', { job }),
+    message('submit', { spec: jobSpec, since: natural }),
+    message('get-job-status', { job, since: v.nullable(natural) }),
+    message('cancel', { job, since: natural }),
     message('get-cluster-status', {}),
   ]),
 );
@@ -183,7 +184,8 @@ export const primaryToClient: Schema<core.ToClient> = exact(
   v.variant('kind', [
     message('job-status', {
       job,
-      status: v.union([jobState, v.picklist(['unknown'])]),
+      status: v.union([jobState, v.picklist(['unknown', 'expired'])]),
+      endedJobs: natural,
       progress: jobProgress,
       error: v.nullable(error),
       counters: v.nullable(totals),
@@ -193,7 +195,7 @@ export const primaryToClient: Schema<core.ToClient> = exact(
   ]),
 );
 
-export const replicaToPrimary: Schema<Exclude<core.ToPrimary, ClientRequest>> = exact(
+export const replicaToPrimary: Schema<Exclude<core.ToPrimary, core.ClientRequest>> = exact(
   v.variant('kind', [
     message('register', {
       endpoint,

@@ -150,6 +150,7 @@ const FAULT_NOUNS: Readonly<Record<string, Noun>> = {
   tie: ['event reordering'],
   task: ['task fault'],
   cancel: ['cancellation'],
+  'output-deleted': ['deleted output directory', 'deleted output directories'],
 } satisfies Record<FaultKind, Noun>;
 
 function faultCounts({ faults, ineffectiveFaults }: SimReply): string[] {

@@ -15,7 +15,7 @@ function createStore() {
     staging,
     perform: (
       kind: `make-${'output' | 'temporary' | 'success'}` | `delete-${'output' | 'temporary'}`,
-    ) => outputs.perform({ kind, output: job, job }),
+    ) => outputs.perform({ kind, output: job, job, parts: 1 }),
     /** Uploads the part `text` with the captured pairs `pairs`. */
     upload: (number: number, text: string, body = streamOf(`${text}pa`, 'irs')) => {
       const upload = { part: { ...digestOf(text), records: 1 }, results: digestOf('pairs') };
@@ -57,6 +57,12 @@ test('commits a job although every operation is repeated, and shows it only then
   expect(contents).toEqual(['a\t1\n', 'pairs']);
   await twice(() => perform('delete-output'));
   expect(readdirSync(outputs.directory)).toEqual([]);
+});
+
+test('refuses to write _SUCCESS while a part is missing', async () => {
+  const { outputs, perform } = await createPreparedStore();
+  expect(await perform('make-success')).toBe('no-source');
+  expect(outputs.list(job)).toBeNull();
 });
 
 test('never creates a parent directory', async () => {

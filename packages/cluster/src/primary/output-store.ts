@@ -67,8 +67,7 @@ export class OutputStore {
   /** Lists a job's parts in order, and renews its retention. Null unless the job has succeeded. */
   list(job: string): StoredPart[] | null {
     if (!this.#renewIfSucceeded(job)) return null;
-    const names = readdirSync(join(this.directory, job)).filter((name) => v.is(PartName, name));
-    return names.sort().map((name) => {
+    return partNamesIn(join(this.directory, job)).map((name) => {
       const { part, results } = readHeader(join(this.directory, job, name));
       return { part: { name, ...part }, results };
     });
@@ -122,6 +121,7 @@ export class OutputStore {
         break;
       }
       case 'make-success':
+        if (partNamesIn(output).length < operation.parts) return 'no-source';
         await writeFile(join(output, SUCCESS), '', { flush: true });
         break;
       case 'delete-temporary':
@@ -146,6 +146,12 @@ export class OutputStore {
     this.#warn({}, isLispingError(error) ? error.message : String(error));
     return errorCode(error) === 'LISPING_E_DISK_FULL' ? 'full' : 'unknown';
   }
+}
+
+function partNamesIn(output: string): string[] {
+  return readdirSync(output)
+    .filter((name) => v.is(PartName, name))
+    .sort();
 }
 
 function ignoreMissing(error: unknown): void {

@@ -55,7 +55,7 @@ export async function putOutput({ outputs }: Stores, name: string, text: string)
   await outputs.perform({ kind: 'make-temporary', output: job, job });
   await outputs.upload(job, attemptFileName(attempt), { part, results: null }, streamOf(text));
   await outputs.perform({ kind: 'publish', output: job, attempt, part: identityOf(part) });
-  await outputs.perform({ kind: 'make-success', output: job, job });
+  await outputs.perform({ kind: 'make-success', output: job, job, parts: 1 });
 }
 
 /** Stores a job's code and manifest, and returns the job. */

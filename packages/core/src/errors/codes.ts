@@ -213,6 +213,11 @@ export const ERRORS = {
     title: 'Another writer used the output directory',
     hint: 'Give each job its own output directory.',
   },
+  LISPING_E_OUTPUT_DELETED: {
+    exit: 4,
+    title: 'The output was deleted while the job ran',
+    hint: 'Stop whatever deletes from the output directory, and run the job again. No partial output was left.',
+  },
   LISPING_E_OUTPUT_WRITE: {
     exit: 4,
     title: 'The output cannot be written',
@@ -230,6 +235,11 @@ export const ERRORS = {
   },
 
   // Running and simulating.
+  LISPING_E_JOB_EXPIRED: {
+    exit: 4,
+    title: 'The primary no longer knows how the job ended',
+    hint: 'Too many other jobs ended while this client was disconnected. The job is not running, but it may have run. Run it again if that is safe.',
+  },
   LISPING_E_JOB_UNKNOWN: {
     exit: 2,
     title: 'No such job',

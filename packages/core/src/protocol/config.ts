@@ -52,6 +52,12 @@ export interface Timing {
   readonly clientPollInterval: Microseconds;
   /** The maximum number of entries in a paginated list in one message. */
   readonly pageSize: number;
+  /** The minimum number of journal entries between two checkpoints of one primary. */
+  readonly checkpointEntries: number;
+  /** How many ended jobs the primary remembers. At least 1. */
+  readonly retainedJobs: number;
+  /** The minimum time for which the primary remembers a lost replica. */
+  readonly lostReplicaRetention: Microseconds;
 }
 
 /** The default configuration. */
@@ -78,6 +84,9 @@ export const DEFAULT_TIMING: Timing = {
   tickInterval: 1_000_000,
   clientPollInterval: 2_000_000,
   pageSize: 128,
+  checkpointEntries: 1_000,
+  retainedJobs: 200,
+  lostReplicaRetention: 3_600_000_000,
 };
 
 /**

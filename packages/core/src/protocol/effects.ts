@@ -25,7 +25,7 @@ import type {
   NodeId,
 } from './ids.ts';
 import type { ClusterStatus } from './cluster-status.ts';
-import type { AdoptedPrefix, JournalEntry } from './journal-entries.ts';
+import type { JournalEntry } from './journal-entries.ts';
 import type { Message } from './messages.ts';
 import type {
   JobPlan,
@@ -142,8 +142,13 @@ export type StoreOperation =
       readonly attempt: AttemptId;
       readonly part: PartIdentity;
     }
-  /** Creates the `_SUCCESS` marker. */
-  | { readonly kind: 'make-success'; readonly output: string; readonly job: JobId }
+  /** Creates the `_SUCCESS` marker. `no-source` unless the directory has this many parts. */
+  | {
+      readonly kind: 'make-success';
+      readonly output: string;
+      readonly job: JobId;
+      readonly parts: number;
+    }
   /** Deletes `_temporary/<job>` recursively, if it exists. */
   | { readonly kind: 'delete-temporary'; readonly output: string; readonly job: JobId }
   /** Deletes the output directory recursively, if it exists and belongs to this job. */
@@ -289,7 +294,7 @@ export type FetchStatus = 'ok' | 'missing' | 'corrupt';
  *
  * - `exists`: the output directory exists and does not belong to this job.
  * - `taken`: the part exists with different content.
- * - `no-source`: the upload to be published does not exist.
+ * - `no-source`: the upload to be published, or a published part, does not exist.
  * - `no-parent`: the parent directory does not exist.
  * - `full`: the store is out of space.
  * - `unknown`: the outcome is indeterminate. The operation may have been applied, or may still be.
@@ -321,12 +326,7 @@ export type EffectResult =
   | { readonly kind: 'plan-failed'; readonly error: TaskError }
   | { readonly kind: 'journal-list'; readonly epochs: readonly Epoch[] }
   | { readonly kind: 'journal-created'; readonly created: 'created' | 'exists' | 'unknown' }
-  | {
-      readonly kind: 'journal-read';
-      readonly entries: readonly JournalEntry[];
-      /** About to be removed. A new host omits it. */
-      readonly prefix?: AdoptedPrefix;
-    }
+  | { readonly kind: 'journal-read'; readonly entries: readonly JournalEntry[] }
   | { readonly kind: 'journal-written'; readonly ok: boolean }
   | { readonly kind: 'journal-failed' }
   | { readonly kind: 'journal-corrupt' };

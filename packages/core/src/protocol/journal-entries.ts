@@ -3,23 +3,37 @@
  * acts on it, so a successor that replays the journal learns every decision that took effect.
  */
 import type { AttemptId, Endpoint, Epoch, JobId, NodeId } from './ids.ts';
-import type { JobPlan, PartIdentity, TaskCounters, TaskError } from './plan.ts';
+import type { JobPlan, JobProgress, PartIdentity, TaskCounters, TaskError } from './plan.ts';
 import type { ContentChecksum } from './ids.ts';
 
-/** The part of an earlier epoch's file that a later epoch read and adopted as its history. */
-export interface AdoptedPrefix {
-  readonly epoch: Epoch;
-  /** The number of adopted entries. Later entries in the same file are ignored forever. */
-  readonly entries: number;
-  /** The host's running checksum over those entries. */
-  readonly checksum: ContentChecksum;
+/** What the primary retains of an ended job, to answer status requests and late submissions. */
+export interface EndedJob {
+  readonly name: string;
+  readonly status: 'succeeded' | 'failed' | 'cancelled';
+  readonly error: TaskError | null;
+  readonly counters: TaskCounters | null;
+  readonly progress: JobProgress;
 }
 
-/** The first entry of every epoch's file. It fixes the history that the epoch builds on. */
-export interface Adoption {
-  readonly kind: 'adoption';
-  readonly epoch: Epoch;
-  readonly prefixes: readonly AdoptedPrefix[];
+/** An ended job whose directories a late store operation may still recreate. */
+export interface PendingCleanup {
+  readonly job: JobId;
+  readonly output: string;
+  readonly succeeded: boolean;
+}
+
+/**
+ * The first entry of every epoch's file. With the `entries` entries after it, which describe the
+ * replicas and the unfinished jobs, it replaces all earlier history.
+ */
+export interface Checkpoint {
+  readonly kind: 'checkpoint';
+  readonly entries: number;
+  /** The number of jobs that ended before those in `endedJobs`. */
+  readonly forgottenJobs: number;
+  /** In the order in which they ended. */
+  readonly endedJobs: readonly (readonly [JobId, EndedJob])[];
+  readonly cleanups: readonly PendingCleanup[];
 }
 /** A replica registered for the first time, or again after it was declared lost. */
 export interface ReplicaJoined {
@@ -80,7 +94,10 @@ export interface ProcessLost {
   readonly replica: NodeId;
   readonly record: number;
 }
-/** Decides how a job ends. If the journal has several outcomes for a job, the first one wins. */
+/**
+ * Decides how a job ends. The first outcome wins, except that `failing` replaces `succeeding` if the
+ * output was deleted before `_SUCCESS` could be written.
+ */
 export interface JobOutcome {
   readonly kind: 'job-outcome';
   readonly job: JobId;
@@ -93,9 +110,14 @@ export interface JobEnded {
   readonly job: JobId;
   readonly status: 'succeeded' | 'failed' | 'cancelled';
 }
+/** An ended job's deletions were repeated after `maxStoreDelay`, so no successor has to. */
+export interface JobCleaned {
+  readonly kind: 'job-cleaned';
+  readonly job: JobId;
+}
 
 export type JournalEntry =
-  | Adoption
+  | Checkpoint
   | ReplicaJoined
   | ReplicaLost
   | JobSubmitted
@@ -105,4 +127,5 @@ export type JournalEntry =
   | AttemptFailed
   | ProcessLost
   | JobOutcome
-  | JobEnded;
+  | JobEnded
+  | JobCleaned;

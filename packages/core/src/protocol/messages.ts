@@ -29,20 +29,28 @@ interface Envelope {
 
 // ---------------------------------------------------------------- client to primary
 
+// A client asks for the status of a job before it submits the job, and keeps the `endedJobs` of the
+// first response. It sends that number as `since` with every later request about the job. If the
+// primary does not know the job and has forgotten more than `since` jobs, it answers `expired`.
+
 /** Submits a job. Idempotent, because the client chooses the job id. */
 export interface Submit extends Envelope {
   readonly kind: 'submit';
   readonly spec: JobSpec;
+  readonly since: number;
 }
 /** Polls the status of a job. */
 export interface GetJobStatus extends Envelope {
   readonly kind: 'get-job-status';
   readonly job: JobId;
+  /** Null until the first response. */
+  readonly since: number | null;
 }
 /** Cancels a job, even if its submission has not arrived yet. */
 export interface Cancel extends Envelope {
   readonly kind: 'cancel';
   readonly job: JobId;
+  readonly since: number;
 }
 /** Requests a snapshot of the cluster. */
 export interface GetClusterStatus extends Envelope {
@@ -55,8 +63,13 @@ export interface GetClusterStatus extends Envelope {
 export interface JobStatus extends Envelope {
   readonly kind: 'job-status';
   readonly job: JobId;
-  /** `unknown` means that the primary has no record of the job, and the client should resubmit. */
-  readonly status: JobState | 'unknown';
+  /**
+   * `unknown` means that the primary has no record of the job, and the client may submit it.
+   * `expired` means that the job may have ended and been forgotten, so it must not be submitted.
+   */
+  readonly status: JobState | 'unknown' | 'expired';
+  /** The number of jobs that have ended in this cluster, including forgotten ones. */
+  readonly endedJobs: number;
   readonly progress: JobProgress;
   readonly error: TaskError | null;
   /** The sums over committed attempts. Null unless the job has succeeded. */
@@ -228,11 +241,10 @@ export interface EpochNotice extends Envelope {
   readonly kind: 'epoch-notice';
 }
 
+/** The messages that a client sends. A replica sends all other messages to the primary. */
+export type ClientRequest = Submit | GetJobStatus | GetClusterStatus | Cancel;
 export type ToPrimary =
-  | Submit
-  | GetJobStatus
-  | Cancel
-  | GetClusterStatus
+  | ClientRequest
   | RegisterRequest
   | Heartbeat
   | TaskReport
@@ -245,3 +257,37 @@ export type ToClient = JobStatus | ClusterStatusResponse;
 
 export type Message = ToPrimary | ToReplica | ToClient;
 export type MessageKind = Message['kind'];
+
+/** The receiver of each kind of message. Replicas and primaries both receive epoch notices. */
+const RECEIVERS = {
+  submit: 'primary',
+  'get-job-status': 'primary',
+  'get-cluster-status': 'primary',
+  cancel: 'primary',
+  register: 'primary',
+  heartbeat: 'primary',
+  report: 'primary',
+  'fetch-failure': 'primary',
+  'location-request': 'primary',
+  'register-response': 'replica',
+  'heartbeat-response': 'replica',
+  assign: 'replica',
+  'report-ack': 'replica',
+  'location-response': 'replica',
+  'job-status': 'client',
+  'cluster-status': 'client',
+} as const satisfies Record<Exclude<MessageKind, 'epoch-notice'>, string>;
+
+interface MessagesByReceiver {
+  primary: ToPrimary;
+  replica: ToReplica;
+  client: ToClient;
+}
+
+/** Returns false if the message is misdirected. Its receiver ignores it, including its epoch. */
+export function isFor<Role extends keyof MessagesByReceiver>(
+  role: Role,
+  message: Message,
+): message is MessagesByReceiver[Role] {
+  return message.kind === 'epoch-notice' ? role !== 'client' : RECEIVERS[message.kind] === role;
+}

@@ -96,7 +96,12 @@ export type Outcome =
   | {
       readonly kind: 'aborted';
       readonly reason:
-        'lease-expired' | 'upload-failed' | 'store-full' | 'disk-full' | 'stale-input';
+        | 'lease-expired'
+        | 'upload-failed'
+        | 'output-deleted'
+        | 'store-full'
+        | 'disk-full'
+        | 'stale-input';
     };
 
 /** An entry of a job's location log, as read by one reducer: where to fetch its segment of a map. */

@@ -7,6 +7,7 @@ const CAUSES: Readonly<Record<string, readonly FaultKind[]>> = {
   LISPING_E_TASK_FAILED: ['task'],
   LISPING_E_TASK_STUCK: ['task'],
   LISPING_E_TASK_DIED: ['task'],
+  LISPING_E_OUTPUT_DELETED: ['output-deleted'],
 };
 
 /** Returns the kinds of fault that can cause this error. */

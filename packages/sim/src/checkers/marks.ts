@@ -19,7 +19,7 @@ import type {
 import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
-import type { WorldView } from '../cluster/observer.ts';
+import type { Adoption, WorldView } from '../cluster/observer.ts';
 
 /** All marks, in display order. */
 export const MARKS = [
@@ -220,11 +220,13 @@ export class Marks implements Observer {
     else if (entry.kind === 'replica-lost') {
       const { up, paused } = world.process(entry.replica);
       if (up && !paused) this.counts['live replica declared lost']++;
-    } else if (entry.kind === 'adoption' && entry.prefixes.length > 0) {
-      const other = node === PRIMARY ? SUCCESSOR : PRIMARY;
-      if (world.process(other).up)
-        this.counts['successor active while the old primary still ran']++;
     }
+  }
+
+  journalAdopted(_now: Microseconds, node: NodeId, { prefixes }: Adoption): void {
+    const other = node === PRIMARY ? SUCCESSOR : PRIMARY;
+    if (prefixes.length > 0 && this.world?.process(other).up === true)
+      this.counts['successor active while the old primary still ran']++;
   }
 
   private onWon(attempt: AttemptId): void {

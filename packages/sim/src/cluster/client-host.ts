@@ -11,6 +11,8 @@ export class ClientHost implements Host<MapReduce> {
   private client: Client | null = null;
   /** The number of jobs submitted in this incarnation. A restarted client submits them again. */
   private submitted = 0;
+  /** The number of jobs that earlier incarnations submitted. */
+  private submittedEarlier = 0;
 
   constructor(context: HostContext) {
     this.context = context;
@@ -18,6 +20,7 @@ export class ClientHost implements Host<MapReduce> {
 
   boot(process: ClusterProcess): Client {
     const { timing } = this.context;
+    this.submittedEarlier = Math.max(this.submittedEarlier, this.submitted);
     this.submitted = 0;
     this.client = createClient({ self: process.node, primaries: [PRIMARY, SUCCESSOR], timing });
     return this.client;
@@ -33,7 +36,7 @@ export class ClientHost implements Host<MapReduce> {
     for (; this.submitted < jobs.length; this.submitted++) {
       const next = jobs[this.submitted];
       if (next === undefined || this.context.config.clientStart + next.after > worldNow) return;
-      this.client?.submit(now, next.spec);
+      this.client?.submit(now, next.spec, this.submitted < this.submittedEarlier);
     }
   }
 

@@ -438,7 +438,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Whether the job failed or was canceled, in which case its output must be deleted. */
   private isUnsuccessful(job: JobId): boolean {
     const end = this.completions.get(job);
-    return end !== undefined && end.result.status !== 'succeeded';
+    if (end === undefined || end.result.error?.code === 'LISPING_E_JOB_EXPIRED') return false;
+    return end.result.status !== 'succeeded';
   }
 
   /** Before the run, lets a foreign job own the output directory or write one of its parts. */

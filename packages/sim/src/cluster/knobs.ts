@@ -37,6 +37,8 @@ export interface Knobs {
   readonly outputExists?: 'whole' | 'part' | undefined;
   /** Turns speculation off, so that a speculative attempt cannot hide a stuck one. */
   readonly noSpeculation?: true | undefined;
+  /** The primary compacts its journal as often as it can, and remembers only one ended job. */
+  readonly compaction?: true | undefined;
   /** Faults of a minority of the replicas stay active until the jobs have finished. */
   readonly livenessMode?: true | undefined;
 }
@@ -68,6 +70,7 @@ export function timingWithKnobs(timing: Timing, knobs: Knobs): Timing {
     fetchesInFlight,
     attemptsPerTask,
     speculationDelay,
+    ...(knobs.compaction && { checkpointEntries: 1, retainedJobs: 1 }),
   };
 }
 
@@ -111,6 +114,7 @@ export function describeKnobs(knobs: Knobs): string[] {
   if (knobs.outputExists === 'part') phrases.push('another job writes an output part');
   if (knobs.nondeterministicMaps === true) phrases.push('nondeterministic map output');
   if (knobs.noSpeculation === true) phrases.push('speculation off');
+  if (knobs.compaction === true) phrases.push('frequent journal compaction');
   if (knobs.livenessMode === true) phrases.push('a minority of the replicas never heals');
   return phrases;
 }

@@ -36,8 +36,10 @@ export interface ClusterHooks {
   ): void;
   /** The marker of an epoch was created. */
   journalCreated?(now: Microseconds, node: NodeId, epoch: Epoch): void;
+  /** An epoch's first checkpoint became durable. `journalDurable` follows, with its first entry. */
+  journalAdopted?(now: Microseconds, node: NodeId, adoption: Adoption): void;
   /**
-   * Entries that `node` wrote became durable in an epoch's file, starting at index `first`. After a
+   * Entries that `node` wrote became durable in an epoch's log, starting at index `first`. After a
    * crash during a write, only a prefix does. A read makes the entries that it sees durable, even
    * before the writer is acknowledged.
    */
@@ -54,6 +56,22 @@ export interface ClusterHooks {
   jobCompleted?(now: Microseconds, node: NodeId, result: JobCompleted): void;
   /** The run is over. `world` shows the final state. */
   end?(now: Microseconds, verdict: 'converged' | 'stuck' | 'stopped'): void;
+}
+
+/**
+ * The history on which an epoch builds. Observers see the journal as if it were never compacted: an
+ * epoch's *log* is the first entry of its first checkpoint, followed by all that it appended. A
+ * checkpoint that loses a decision therefore shows as a primary that contradicts the logs.
+ */
+export interface Adoption {
+  readonly epoch: Epoch;
+  readonly prefixes: readonly AdoptedPrefix[];
+}
+
+/** The leading entries of an earlier epoch's log that a later epoch read. */
+export interface AdoptedPrefix {
+  readonly epoch: Epoch;
+  readonly entries: number;
 }
 
 /** One execution of user code on a replica. */

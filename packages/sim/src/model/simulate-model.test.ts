@@ -82,7 +82,10 @@ describe('a model of six jobs', () => {
 
   test('finishes every job under swarm faults, including faults of the primary', () => {
     const faults: FaultGenerator = (seed, options) =>
-      swarmFaults(seed, { ...options, without: ['cancel', 'task', 'store-full'] });
+      swarmFaults(seed, {
+        ...options,
+        without: ['cancel', 'task', 'store-full', 'output-deleted'],
+      });
     const result = run({ faults, schedules: 40, keepGoing: true });
     const failureTimeline = result.failing?.timeline.map(({ text }) => text) ?? [];
     expect(failureTimeline).toEqual([]);

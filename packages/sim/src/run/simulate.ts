@@ -317,6 +317,8 @@ export class Simulation {
     ) {
       return true;
     }
+    if (knobs.compaction === true && completion.error?.code === 'LISPING_E_JOB_EXPIRED')
+      return true;
     if (knobs.noInput === true) return completion.error?.code === INPUT_MISSING.code;
     if (knobs.outputExists !== undefined && completion.job === this.factory.spec.job) {
       if (completion.error?.code === OUTPUT_CONFLICT[knobs.outputExists].code) return true;

@@ -223,7 +223,8 @@ export class Timeline implements Observer {
         return this.add(now, node, `records that ${this.describeEnd(entry.job, entry.status)}`);
       case 'job-rejected':
         return this.add(now, node, `rejects ${this.describeJob(entry.job)}: ${entry.status}`);
-      case 'adoption':
+      case 'checkpoint':
+      case 'job-cleaned':
       case 'replica-joined':
       case 'job-submitted':
         return;

@@ -218,6 +218,7 @@ function traceEffect(
     case 'journal-list':
     case 'journal-create':
     case 'journal-read':
+    case 'journal-checkpoint':
     case 'journal-write':
       return write({
         at,

@@ -50,6 +50,7 @@ test('the swarm sets every knob sometimes, and often none', () => {
   const names = new Set(generated.flatMap((knobs) => Object.keys(knobs)));
   expect([...names].sort()).toEqual([
     'attemptsPerTask',
+    'compaction',
     'extraTransferTime',
     'fetchesInFlight',
     'heartbeat',

@@ -82,6 +82,7 @@ const KnobsSchema = v.strictObject({
   noInput: v.optional(v.literal(true)),
   noSpeculation: v.optional(v.literal(true)),
   livenessMode: v.optional(v.literal(true)),
+  compaction: v.optional(v.literal(true)),
   outputExists: v.optional(v.picklist(['whole', 'part'])),
 });
 

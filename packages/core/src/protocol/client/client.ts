@@ -2,10 +2,11 @@
  * The client state machine. It submits jobs, polls their status until they end, and reports each
  * result once. It ignores messages from older epochs, so a reported status never regresses.
  */
-import { assert, unreachable } from '../../errors/assert.ts';
+import { assert } from '../../errors/assert.ts';
 import type { Effect, JobCompleted, Machine, EffectResult } from '../effects.ts';
 import { epoch as asEpoch, incarnation } from '../ids.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
+import { isFor } from '../messages.ts';
 import type { ClusterStatusResponse, Message, JobStatus } from '../messages.ts';
 import { isFinal, NO_PROGRESS } from '../plan.ts';
 import type { JobProgress, JobSpec } from '../plan.ts';
@@ -24,8 +25,8 @@ interface TrackedJob {
   readonly job: JobId;
   /** Null if this client did not submit the job. */
   readonly spec: JobSpec | null;
-  /** The job was submitted earlier, so it is an error if the primary does not know it. */
-  readonly attached: boolean;
+  /** A number of jobs that ended before this one, or null until a primary has told one. */
+  since: number | null;
   /** A primary has acknowledged the job, so the client polls instead of resubmitting. */
   acknowledged: boolean;
   cancel: boolean;
@@ -58,12 +59,14 @@ export class Client implements Machine {
   start(_now: Microseconds): void {}
 
   /**
-   * Submits a job. The client emits one `job-completed` effect when the job ends.
+   * Submits a job. The client emits one `job-completed` effect when the job ends, or with
+   * `LISPING_E_JOB_EXPIRED` if the primary may have forgotten it. The job never runs twice.
    *
+   * @param isRepeated An earlier client process may have submitted the same job id.
    * @throws `LISPING_E_INTERNAL` if this client has already submitted or cancelled the same job id.
    */
-  submit(_now: Microseconds, spec: JobSpec): void {
-    this.request(spec.job, spec, false);
+  submit(_now: Microseconds, spec: JobSpec, isRepeated = false): void {
+    this.request(spec.job, spec, false, isRepeated ? 0 : null);
   }
 
   /**
@@ -73,7 +76,7 @@ export class Client implements Machine {
    * @throws `LISPING_E_INTERNAL` if this client already tracks the job.
    */
   attach(_now: Microseconds, job: JobId): void {
-    this.request(job, null, false);
+    this.request(job, null, false, null);
   }
 
   /**
@@ -82,7 +85,8 @@ export class Client implements Machine {
    */
   cancel(_now: Microseconds, job: JobId): void {
     const request = this.jobs.get(job);
-    if (request === undefined) return this.request(job, null, true);
+    if (request === undefined) return this.request(job, null, true, 0);
+    if (request.ended) return;
     request.cancel = true;
     this.sendRequest(request);
   }
@@ -108,31 +112,9 @@ export class Client implements Machine {
   }
 
   receive(_now: Microseconds, from: NodeId, message: Message): void {
-    if (message.epoch < this.epoch) return;
-    switch (message.kind) {
-      case 'job-status':
-        return this.onJobStatus(from, message);
-      case 'cluster-status':
-        return this.onClusterStatus(from, message);
-      case 'get-cluster-status':
-      case 'epoch-notice':
-      case 'submit':
-      case 'get-job-status':
-      case 'cancel':
-      case 'register':
-      case 'heartbeat':
-      case 'report':
-      case 'fetch-failure':
-      case 'location-request':
-      case 'register-response':
-      case 'heartbeat-response':
-      case 'assign':
-      case 'report-ack':
-      case 'location-response':
-        return assert(false, `client received unexpected message ${message.kind}`);
-      default:
-        return unreachable(message);
-    }
+    if (!isFor('client', message) || message.epoch < this.epoch) return;
+    if (message.kind === 'job-status') this.onJobStatus(from, message);
+    else this.onClusterStatus(from, message);
   }
 
   timer(_now: Microseconds, timer: number): void {
@@ -149,12 +131,12 @@ export class Client implements Machine {
     assert(false, 'client has no outstanding effects');
   }
 
-  private request(job: JobId, spec: JobSpec | null, cancel: boolean): void {
+  private request(job: JobId, spec: JobSpec | null, cancel: boolean, since: number | null): void {
     assert(!this.jobs.has(job), 'job is already tracked');
     const request: TrackedJob = {
       job,
       spec,
-      attached: spec === null && !cancel,
+      since,
       acknowledged: false,
       cancel,
       ended: false,
@@ -167,12 +149,12 @@ export class Client implements Machine {
   }
 
   private sendRequest(request: TrackedJob): void {
-    const { job, spec } = request;
+    const { job, spec, since } = request;
     const envelope = { epoch: this.epoch, incarnation: incarnation(0) };
-    if (request.cancel && !isUnconfirmed(request)) this.send({ kind: 'cancel', ...envelope, job });
-    else if (!request.acknowledged && spec !== null)
-      this.send({ kind: 'submit', ...envelope, spec });
-    else this.send({ kind: 'get-job-status', ...envelope, job });
+    if (since !== null && request.cancel) this.send({ kind: 'cancel', ...envelope, job, since });
+    else if (since !== null && !request.acknowledged && spec !== null)
+      this.send({ kind: 'submit', ...envelope, spec, since });
+    else this.send({ kind: 'get-job-status', ...envelope, job, since });
   }
 
   private sendStatusRequest(): void {
@@ -193,7 +175,21 @@ export class Client implements Machine {
     const request = this.jobs.get(message.job);
     if (request === undefined || request.ended) return;
     const { status, error, counters, progress } = message;
-    if (status === 'unknown' && isUnconfirmed(request)) {
+    const isFirst = request.since === null;
+    request.since ??= message.endedJobs;
+    if (status === 'expired') {
+      const text = `The primary no longer has a record of job ${request.job}`;
+      return this.complete(
+        request,
+        'failed',
+        { code: 'LISPING_E_JOB_EXPIRED', message: text },
+        null,
+      );
+    }
+    if (status === 'unknown') {
+      // Acknowledged jobs survive failover, so a later `unknown` means that the job is on its way.
+      if (!isFirst) return;
+      if (request.spec !== null) return this.sendRequest(request);
       const text = `The primary has no record of job ${request.job}`;
       return this.complete(
         request,
@@ -202,14 +198,11 @@ export class Client implements Machine {
         null,
       );
     }
-    // Acknowledged jobs survive failover, so `unknown` only means that the job has not arrived yet.
-    if (status === 'unknown') return;
-    const hasDeferredCancel = request.cancel && isUnconfirmed(request);
     request.acknowledged = true;
     // Status messages can be reordered. Keep progress monotonic.
     request.progress = maxProgress(request.progress, progress);
     if (isFinal(status)) this.complete(request, status, error, counters);
-    else if (hasDeferredCancel) this.sendRequest(request);
+    else if (isFirst && request.cancel) this.sendRequest(request);
   }
 
   private complete(
@@ -233,11 +226,6 @@ export class Client implements Machine {
   private send(message: Message): void {
     this.effects.push({ kind: 'send', to: this.address.current, message });
   }
-}
-
-/** Returns true if the client has attached to a job, and does not know yet whether it exists. */
-function isUnconfirmed({ attached, acknowledged }: TrackedJob): boolean {
-  return attached && !acknowledged;
 }
 
 function maxProgress(a: JobProgress, b: JobProgress): JobProgress {

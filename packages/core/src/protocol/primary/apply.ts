@@ -7,7 +7,13 @@ import { unreachable } from '../../errors/assert.ts';
 import { checksumsDigest, versionElement } from '../digest.ts';
 import type { JobId } from '../ids.ts';
 import { withItem } from '../lists.ts';
-import type { JobEnded, JournalEntry, MapCommitted, PartCommitted } from '../journal-entries.ts';
+import type {
+  EndedJob,
+  JobEnded,
+  JournalEntry,
+  MapCommitted,
+  PartCommitted,
+} from '../journal-entries.ts';
 import { NO_PROGRESS } from '../plan.ts';
 import type { JobProgress, TaskCounters } from '../plan.ts';
 import { replicaRecord } from './replica-records.ts';
@@ -17,7 +23,10 @@ import type { Job, LiveAttempt, PrimaryState } from './state.ts';
 /** Applies one entry. `isThisEpoch` is false when the entry is replayed during recovery. */
 export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boolean): void {
   switch (entry.kind) {
-    case 'adoption':
+    case 'checkpoint':
+      state.forgottenJobs = entry.forgottenJobs;
+      for (const [job, ended] of entry.endedJobs) addEndedJob(state, job, ended);
+      for (const cleanup of entry.cleanups) state.pendingCleanups.set(cleanup.job, cleanup);
       return;
     case 'replica-joined': {
       const replica = replicaRecord(state, entry.replica);
@@ -36,7 +45,7 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
     }
     case 'job-rejected': {
       const { status, error } = entry;
-      state.ended.set(entry.job, {
+      addEndedJob(state, entry.job, {
         name: '',
         status,
         error,
@@ -63,14 +72,17 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
     }
     case 'job-outcome': {
       const job = state.jobsById.get(entry.job);
-      // The first outcome wins.
-      if (job === undefined || job.status !== 'running') return;
+      const hasLostOutput = job?.status === 'succeeding' && entry.outcome === 'failing';
+      if (job === undefined || (job.status !== 'running' && !hasLostOutput)) return;
       job.status = entry.outcome;
       job.error = entry.error;
       return;
     }
     case 'job-ended':
       return applyJobEnded(state, entry);
+    case 'job-cleaned':
+      state.pendingCleanups.delete(entry.job);
+      return;
     default:
       return unreachable(entry);
   }
@@ -101,7 +113,7 @@ function applyPartCommitted(state: PrimaryState, entry: PartCommitted): void {
 function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   const job = state.jobsById.get(entry.job);
   if (job === undefined) return;
-  state.ended.set(entry.job, {
+  addEndedJob(state, entry.job, {
     name: job.plan.name,
     status: entry.status,
     error: job.error,
@@ -110,6 +122,20 @@ function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   });
   state.jobsById.delete(entry.job);
   state.jobs = state.jobs.filter((other) => other !== job);
+  const succeeded = entry.status === 'succeeded';
+  state.pendingCleanups.set(entry.job, { job: entry.job, output: job.plan.output, succeeded });
+  // The job's entries are obsolete now, so a large job brings the next checkpoint forward.
+  state.entriesUntilCheckpoint -= job.mapsCommitted + job.partsCommitted;
+}
+
+/** Remembers an ended job, and forgets the oldest ones beyond the limit. */
+function addEndedJob(state: PrimaryState, job: JobId, ended: EndedJob): void {
+  state.ended.set(job, ended);
+  for (const oldest of state.ended.keys()) {
+    if (state.ended.size <= state.timing.retainedJobs) return;
+    state.ended.delete(oldest);
+    state.forgottenJobs++;
+  }
 }
 
 /** Counts a job's total and committed tasks, and adds the progress of its running attempts. */
@@ -155,4 +181,12 @@ export function sumCounters(job: Job): TaskCounters {
 /** Returns true if the job is active, has ended, or is being planned or journaled. */
 export function isKnown(state: PrimaryState, job: JobId): boolean {
   return state.jobsById.has(job) || state.ended.has(job) || state.pendingJobs.has(job);
+}
+
+/**
+ * Returns true if an unknown job may have been forgotten. Its client saw `since` ended jobs before
+ * it first submitted the job, so the job cannot be one of the first `since` to end.
+ */
+export function mayBeForgotten(state: PrimaryState, since: number): boolean {
+  return state.forgottenJobs > since;
 }

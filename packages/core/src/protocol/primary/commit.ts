@@ -20,7 +20,7 @@ import { sendJobStatus } from './status.ts';
 import { propose, expectEffect } from './journal.ts';
 import { forgetJobOutputs } from './map-outputs.ts';
 import { committingTasks } from './state.ts';
-import type { Job, PrimaryState, StoreRequest, Task } from './state.ts';
+import type { Deletion, Job, PrimaryState, StoreRequest, Task } from './state.ts';
 
 // -------------------------------------------------------------------- operations
 
@@ -52,20 +52,28 @@ export function retryStoreOperations(state: PrimaryState, now: Microseconds): vo
   }
 }
 
-function cleanup(state: PrimaryState, operation: StoreOperation): void {
+function cleanup(state: PrimaryState, operation: Deletion): void {
+  if (state.pauseCheck !== 'none') {
+    state.cleanups.push({ at: 0, operation });
+    return;
+  }
   const effect = expectEffect(state, { kind: 'cleanup', operation });
   state.effects.push({ kind: 'store', effect, operation });
 }
 
-/** Retries a delayed cleanup if its result is unknown. */
+/** Handles the result of a delayed deletion: retries it, or takes the cleanup's next step. */
 export function onCleanupResult(
   state: PrimaryState,
   now: Microseconds,
-  operation: StoreOperation,
+  operation: Deletion,
   status: StoreStatus,
 ): void {
-  if (status === 'unknown')
+  const { kind, job, output } = operation;
+  if (status === 'unknown') {
     state.cleanups.push({ at: now + state.timing.storeRetryDelay, operation });
+  } else if (kind === 'delete-temporary' && state.pendingCleanups.get(job)?.succeeded === false) {
+    cleanup(state, { kind: 'delete-output', output, job });
+  } else propose(state, { kind: 'job-cleaned', job });
 }
 
 /** Handles the result of a store operation: retries it, takes the next step, or fails the job. */
@@ -87,19 +95,22 @@ export function onStoreResult(
       if (status !== 'ok') return proposeOutcome(state, job, 'failing', outputExists(job));
       return sendToStore(state, makeTemporary(job));
     case 'make-temporary':
-      if (status !== 'ok')
-        return proposeOutcome(state, job, 'failing', storeError(operation, status));
+      if (status !== 'ok') return proposeOutcome(state, job, 'failing', outputDeleted(job));
       job.prepared = true;
       state.needsScheduling = true;
       return;
     case 'publish':
       assert(task !== null, 'publish request has no task');
-      return onPublished(state, task, operation, status);
-    case 'make-success':
+      return onPublished(state, task, status);
+    case 'make-success': {
+      if (status === 'ok') return continueFinalizing(state, job, operation.kind);
+      const error = outputDeleted(job);
+      return propose(state, { kind: 'job-outcome', job: operation.job, outcome: 'failing', error });
+    }
     case 'delete-temporary':
     case 'delete-output':
       if (status === 'ok') return continueFinalizing(state, job, operation.kind);
-      // The outcome is journaled and cannot change, so retry until the store accepts the operation.
+      // The job cannot end before this deletion, so retry until the store accepts the operation.
       state.storeRetries.push({ at: now + state.timing.storeRetryDelay, request });
       return;
     case 'upload':
@@ -148,17 +159,10 @@ export function publishPart(state: PrimaryState, task: Task): void {
   sendToStore(state, { job, operation: { kind: 'publish', output, attempt, part }, task });
 }
 
-function onPublished(
-  state: PrimaryState,
-  task: Task,
-  operation: StoreOperation,
-  status: StoreStatus,
-): void {
+function onPublished(state: PrimaryState, task: Task, status: StoreStatus): void {
   const { job } = task;
   if (status === 'taken') return proposeOutcome(state, job, 'failing', outputTaken(task));
-  if (status !== 'ok') {
-    return proposeOutcome(state, job, 'failing', storeError(operation, status));
-  }
+  if (status !== 'ok') return proposeOutcome(state, job, 'failing', outputDeleted(job));
   job.partsPublished++;
   if (job.partsPublished < partCount(job.plan)) return;
   // Each task's counters fit into a message, but with different names their sums might not.
@@ -210,7 +214,9 @@ function finalizeWhenStoreIdle(state: PrimaryState, job: Job): void {
   if (job.storeOperationsInFlight > 0) return;
   if (job.status !== 'succeeding') return deleteTemporary(state, job);
   const { job: id, output } = job.plan;
-  sendToStore(state, { job, operation: { kind: 'make-success', output, job: id }, task: null });
+  // The store counts the parts, because a published part may have been deleted since.
+  const operation = { kind: 'make-success', output, job: id, parts: partCount(job.plan) } as const;
+  sendToStore(state, { job, operation, task: null });
 }
 
 function deleteTemporary(state: PrimaryState, job: Job): void {
@@ -262,7 +268,7 @@ export function onJobEnded(state: PrimaryState, now: Microseconds, job: Job): vo
     if (replica.status === 'lost') continue;
     replica.endedJobs.push({ job: job.plan.job, firstSentIn: Number.POSITIVE_INFINITY });
   }
-  scheduleCleanup(state, now, job.plan.output, job);
+  scheduleCleanup(state, now, job.plan.job);
   sendJobStatus(state, job.client, job.plan.job);
 }
 
@@ -270,18 +276,11 @@ export function onJobEnded(state: PrimaryState, now: Microseconds, job: Job): vo
  * Schedules a second deletion of an ended job's directories. A delayed or duplicated store
  * operation can recreate them until `maxStoreDelay` has passed.
  */
-export function scheduleCleanup(
-  state: PrimaryState,
-  now: Microseconds,
-  output: string,
-  { plan, status }: { plan: { job: JobId }; status: Job['status'] },
-): void {
+export function scheduleCleanup(state: PrimaryState, now: Microseconds, job: JobId): void {
+  const output = state.pendingCleanups.get(job)?.output;
+  assert(output !== undefined, 'job has no pending cleanup');
   const at = now + state.timing.maxStoreDelay;
-  const { job } = plan;
   state.cleanups.push({ at, operation: { kind: 'delete-temporary', output, job } });
-  if (status !== 'succeeding' && status !== 'succeeded') {
-    state.cleanups.push({ at, operation: { kind: 'delete-output', output, job } });
-  }
 }
 
 /** Resumes a job after recovery by repeating every step that the journal does not show as done. */
@@ -312,9 +311,10 @@ function outputTaken(task: Task): TaskError {
   };
 }
 
-function storeError(operation: StoreOperation, status: StoreStatus): TaskError {
+/** The error of a job whose output directory, or a file in it, has disappeared. */
+export function outputDeleted(job: Job): TaskError {
   return {
-    code: 'LISPING_E_OUTPUT_WRITE',
-    message: `Output store operation ${operation.kind} failed: ${status}`,
+    code: 'LISPING_E_OUTPUT_DELETED',
+    message: `Output directory ${job.plan.output} or a file in it was deleted while the job ran`,
   };
 }

@@ -10,7 +10,8 @@ import type { ScoreboardEntry } from '../cluster-status.ts';
 import type { Effect, Machine, EffectResult } from '../effects.ts';
 import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
-import type { Message } from '../messages.ts';
+import { isFor } from '../messages.ts';
+import type { Message, ToPrimary } from '../messages.ts';
 import type { JobSpec } from '../plan.ts';
 import type { Timing } from '../config.ts';
 import { apply } from './apply.ts';
@@ -31,7 +32,7 @@ import {
   beginOpening,
   onJournalResult,
   checkEpochPeriodically,
-  stepDown,
+  checkEpochIfIdle,
   writeBatch,
 } from './journal.ts';
 import {
@@ -52,7 +53,7 @@ import {
   onProcessLost,
   onReport,
 } from './task-reports.ts';
-import { sendEpochNotice, replicaRecord } from './replica-records.ts';
+import { pruneLostReplicas, sendEpochNotice, replicaRecord } from './replica-records.ts';
 import { createState } from './state.ts';
 import type { Job, PrimaryState } from './state.ts';
 import { onFetchFailure } from './fetch-failures.ts';
@@ -79,6 +80,7 @@ export class Primary implements Machine {
       timing.suspectTimeout < timing.expiryTimeout,
       'expiryTimeout must exceed suspectTimeout',
     );
+    assert(timing.retainedJobs > 0, 'retainedJobs must be positive');
     this.state = createState(self, timing);
     this.effects = this.state.effects;
   }
@@ -97,9 +99,10 @@ export class Primary implements Machine {
   receive(now: Microseconds, from: NodeId, message: Message): void {
     const { state } = this;
     // Drop messages until recovery is complete. The senders retry.
-    if (state.epoch === 0) return;
+    if (state.epoch === 0 || !isFor('primary', message)) return;
     this.detectPause(now);
-    if (message.epoch > state.epoch) return stepDown(state, 'superseded');
+    // Only the journal can prove that there is a successor.
+    if (message.epoch > state.epoch) return checkEpochIfIdle(state);
     if (message.kind === 'epoch-notice') return;
     if (isFromReplica(message) && message.epoch < state.epoch) return sendEpochNotice(state, from);
     this.dispatch(now, from, message);
@@ -113,6 +116,7 @@ export class Primary implements Machine {
     state.effects.push({ kind: 'set-timer', timer: TICK_TIMER, after: state.timing.tickInterval });
     expireReplicas(state, now);
     this.expireAwaitedReplicas(now);
+    pruneLostReplicas(state, now);
     retryStoreOperations(state, now);
     checkEpochPeriodically(state, now);
     // Membership changes can unblock tasks that avoid some replicas, so always run a round.
@@ -181,7 +185,7 @@ export class Primary implements Machine {
 
   // ------------------------------------------------------------------ messages
 
-  private dispatch(now: Microseconds, from: NodeId, message: Message): void {
+  private dispatch(now: Microseconds, from: NodeId, message: ToPrimary): void {
     const { state } = this;
     switch (message.kind) {
       case 'heartbeat':
@@ -197,21 +201,13 @@ export class Primary implements Machine {
       case 'submit':
         return onSubmit(state, from, message);
       case 'get-job-status':
-        return sendJobStatus(state, from, message.job);
+        return sendJobStatus(state, from, message.job, message.since);
       case 'get-cluster-status':
         return sendClusterStatus(state, now, from);
       case 'cancel':
-        return onCancel(state, from, message.job);
+        return onCancel(state, from, message);
       case 'epoch-notice':
         return;
-      case 'register-response':
-      case 'heartbeat-response':
-      case 'assign':
-      case 'report-ack':
-      case 'location-response':
-      case 'job-status':
-      case 'cluster-status':
-        return assert(false, `primary received unexpected message ${message.kind}`);
       default:
         return unreachable(message);
     }
@@ -227,7 +223,7 @@ export class Primary implements Machine {
       case 'nothing':
         return;
       case 'opened':
-        return this.recover(now, event.history);
+        return this.recover(now);
       case 'appended':
         for (const entry of event.batch) this.onJournaled(now, entry);
         return;
@@ -242,8 +238,10 @@ export class Primary implements Machine {
     const ending = entry.kind === 'job-ended' ? state.jobsById.get(entry.job) : undefined;
     apply(state, entry, true);
     switch (entry.kind) {
-      case 'adoption':
-        return assert(false, 'adoption record in the middle of a journal file');
+      case 'checkpoint':
+        return assert(false, 'checkpoint in the middle of a journal file');
+      case 'job-cleaned':
+        return;
       case 'replica-joined':
       case 'replica-lost':
         return onMembershipChange(state, entry);
@@ -292,10 +290,10 @@ export class Primary implements Machine {
 
   // ------------------------------------------------------------------ recovery
 
-  /** Replays the journal, asks the journaled replicas to register, and resumes unfinished jobs. */
-  private recover(now: Microseconds, history: readonly JournalEntry[]): void {
+  /** Asks the journaled replicas to register, and resumes unfinished jobs. */
+  private recover(now: Microseconds): void {
     const { state } = this;
-    for (const entry of history) apply(state, entry, false);
+    state.replicasPrunedAt = now;
     state.awaitUntil = now + state.timing.expiryTimeout;
     for (const replica of state.replicas.values()) {
       if (!replica.inJournal) continue;
@@ -306,20 +304,9 @@ export class Primary implements Machine {
       resumeJob(state, job);
       if (job.status === 'running') this.enqueueAll(job);
     }
-    this.cleanUpEndedJobs(now, history);
+    // A predecessor's store operations may still be in flight.
+    for (const job of state.pendingCleanups.keys()) scheduleCleanup(state, now, job);
     state.effects.push({ kind: 'set-timer', timer: TICK_TIMER, after: state.timing.tickInterval });
-  }
-
-  /** Schedules cleanups for ended jobs: a predecessor's store operations may still be in flight. */
-  private cleanUpEndedJobs(now: Microseconds, history: readonly JournalEntry[]): void {
-    const { state } = this;
-    for (const entry of history) {
-      if (entry.kind !== 'job-submitted') continue;
-      const ended = state.ended.get(entry.plan.job);
-      if (ended === undefined) continue;
-      const { plan } = entry;
-      scheduleCleanup(state, now, plan.output, { plan, status: ended.status });
-    }
   }
 
   /** Stops waiting for replicas after recovery. Those that have sent no snapshot are lost. */
@@ -347,7 +334,7 @@ export class Primary implements Machine {
 }
 
 /** Only messages from replicas are fenced. A client's request is valid whatever its epoch. */
-function isFromReplica(message: Message): boolean {
+function isFromReplica(message: ToPrimary): boolean {
   switch (message.kind) {
     case 'register':
     case 'heartbeat':
@@ -358,15 +345,8 @@ function isFromReplica(message: Message): boolean {
     case 'submit':
     case 'get-job-status':
     case 'cancel':
-    case 'job-status':
     case 'get-cluster-status':
-    case 'cluster-status':
     case 'epoch-notice':
-    case 'register-response':
-    case 'heartbeat-response':
-    case 'assign':
-    case 'report-ack':
-    case 'location-response':
       return false;
     default:
       return unreachable(message);

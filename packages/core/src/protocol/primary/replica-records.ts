@@ -4,7 +4,7 @@
  * acknowledged.
  */
 import { incarnation as asIncarnation, sameAttempt } from '../ids.ts';
-import type { AttemptId, JobId, NodeId } from '../ids.ts';
+import type { AttemptId, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { PrimaryState, ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
@@ -47,6 +47,36 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
     state.replicas.set(id, record);
   }
   return record;
+}
+
+/**
+ * Forgets the replicas that were lost long ago. Each new disk brings a new node id, so their records
+ * would accumulate. Runs once per retention period, because it visits every task.
+ */
+export function pruneLostReplicas(state: PrimaryState, now: Microseconds): void {
+  const { replicas, offers, replicasPrunedAt } = state;
+  if (now - replicasPrunedAt < state.timing.lostReplicaRetention) return;
+  state.replicasPrunedAt = now;
+  for (const replica of replicas.values()) {
+    if (replica.status !== 'lost' || replica.lastHeardAt > replicasPrunedAt) continue;
+    if (replica.inJournal || replica.pendingMembership !== null) continue;
+    replicas.delete(replica.id);
+    state.slowReplicas.delete(replica);
+    for (const job of state.jobs) job.workers.delete(replica);
+  }
+  const remaining = (ids: readonly NodeId[]): readonly NodeId[] =>
+    ids.length === 0 ? ids : ids.filter((id) => replicas.has(id));
+  for (const replica of replicas.values()) {
+    replica.corruptSources = remaining(replica.corruptSources);
+    replica.sourcesBlamed = remaining(replica.sourcesBlamed);
+  }
+  for (const job of state.jobs) {
+    for (const task of [...job.maps, ...job.reduces]) task.avoid = remaining(task.avoid);
+  }
+  for (let count = offers.length; count > 0; count--) {
+    const replica = offers.shift();
+    if (replica !== undefined && replicas.has(replica.id)) offers.push(replica);
+  }
 }
 
 /** Announces the current epoch, either after recovery or to reject a stale message. */

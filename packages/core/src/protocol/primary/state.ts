@@ -18,21 +18,14 @@ import type {
   NodeId,
 } from '../ids.ts';
 import type {
-  AdoptedPrefix,
+  EndedJob,
+  PendingCleanup,
   JournalEntry,
   MembershipChange,
   ProcessLost,
 } from '../journal-entries.ts';
 import type { MapOutputSummary } from '../digest.ts';
-import type {
-  JobPlan,
-  JobProgress,
-  JobSpec,
-  JobState,
-  PartIdentity,
-  TaskCounters,
-  TaskError,
-} from '../plan.ts';
+import type { JobPlan, JobSpec, JobState, PartIdentity, TaskCounters, TaskError } from '../plan.ts';
 import type { ContentChecksum } from '../ids.ts';
 import type { Timing } from '../config.ts';
 import { JobList } from './job-list.ts';
@@ -196,15 +189,6 @@ export interface TaskStats {
   cost: number;
 }
 
-/** What the primary retains of an ended job, to answer status requests and late submissions. */
-interface EndedJob {
-  readonly name: string;
-  readonly status: 'succeeded' | 'failed' | 'cancelled';
-  readonly error: TaskError | null;
-  readonly counters: TaskCounters | null;
-  readonly progress: JobProgress;
-}
-
 /** A `suspect` replica keeps its attempts but gets no new ones. A `lost` replica has none. */
 type ReplicaStatus = 'joining' | 'member' | 'suspect' | 'lost';
 
@@ -266,37 +250,27 @@ export interface StoreRequest {
   readonly task: Task | null;
 }
 
+/** A store operation that is repeated after its job has ended. */
+export type Deletion = Extract<StoreOperation, { kind: 'delete-temporary' | 'delete-output' }>;
+
 /** The context needed to handle the result of an outstanding effect. */
 export type PendingEffect =
   | { readonly kind: 'plan'; readonly spec: JobSpec; readonly client: NodeId }
   | { readonly kind: 'store'; readonly request: StoreRequest }
-  | { readonly kind: 'cleanup'; readonly operation: StoreOperation }
+  | { readonly kind: 'cleanup'; readonly operation: Deletion }
   | { readonly kind: 'journal' };
 
 /** The current step of opening or appending to the journal. See journal.ts. */
 export type JournalPhase =
   | { readonly kind: 'listing' }
-  | { readonly kind: 'creating'; readonly epoch: Epoch }
   | {
-      readonly kind: 'reading';
+      readonly kind: 'creating' | 'reading';
       readonly epoch: Epoch;
-      /** The epochs that have not been read yet, in ascending order. */
+      /** The earlier epochs that have not been read yet, in ascending order. */
       readonly older: Epoch[];
     }
-  | {
-      readonly kind: 'reading-prefixes';
-      readonly epoch: Epoch;
-      readonly prefixes: readonly AdoptedPrefix[];
-      readonly unread: AdoptedPrefix[];
-      readonly entries: JournalEntry[];
-      /** The entries of the file whose adoption record lists these prefixes. */
-      readonly tail: readonly JournalEntry[];
-    }
-  | {
-      readonly kind: 'adopting' | 'confirming';
-      readonly epoch: Epoch;
-      readonly history: readonly JournalEntry[];
-    }
+  | { readonly kind: 'adopting' | 'confirming' | 'confirming-corruption'; readonly epoch: Epoch }
+  | { readonly kind: 'compacting' }
   | { readonly kind: 'idle' }
   | { readonly kind: 'writing' | 'checking'; readonly batch: readonly JournalEntry[] }
   | { readonly kind: 'stepped-down' };
@@ -308,11 +282,15 @@ export interface PrimaryState {
   /** 0 until the journal is open. */
   epoch: Epoch;
   journal: JournalPhase;
+  /** Counts down the entries that may be appended before the next checkpoint. */
+  entriesUntilCheckpoint: number;
   /** Entries waiting for the next journal write. */
   readonly proposed: JournalEntry[];
   readonly pending: Map<EffectId, PendingEffect>;
   lastEffect: number;
   readonly replicas: Map<NodeId, ReplicaRecord>;
+  /** When the primary last dropped the records of lost replicas. */
+  replicasPrunedAt: Microseconds;
   /** The two ends of the list of replicas that is ordered by `lastHeardAt`. */
   oldestHeard: ReplicaRecord | null;
   newestHeard: ReplicaRecord | null;
@@ -325,7 +303,12 @@ export interface PrimaryState {
   /** The jobs that have a queued task. */
   readonly waiting: JobList<Job>;
   readonly jobsById: Map<JobId, Job>;
+  /** Journaled. The most recently ended jobs, oldest first. */
   readonly ended: Map<JobId, EndedJob>;
+  /** Journaled. The number of jobs that have been dropped from `ended`. */
+  forgottenJobs: number;
+  /** Journaled. */
+  readonly pendingCleanups: Map<JobId, PendingCleanup>;
   /** The jobs whose location log has grown during the current event. */
   readonly jobsWithNewLocations: Set<Job>;
   /** New jobs that are being planned or journaled, with the client that waits for each. */
@@ -352,7 +335,7 @@ export interface PrimaryState {
   gracePeriodUntil: Microseconds;
   storeRetries: { readonly at: Microseconds; readonly request: StoreRequest }[];
   /** Delayed deletions for ended jobs. */
-  cleanups: { readonly at: Microseconds; readonly operation: StoreOperation }[];
+  cleanups: { readonly at: Microseconds; readonly operation: Deletion }[];
 }
 
 export function createState(self: NodeId, timing: Timing): PrimaryState {
@@ -362,10 +345,12 @@ export function createState(self: NodeId, timing: Timing): PrimaryState {
     effects: [],
     epoch: epoch(0),
     journal: { kind: 'listing' },
+    entriesUntilCheckpoint: 0,
     proposed: [],
     pending: new Map(),
     lastEffect: 0,
     replicas: new Map(),
+    replicasPrunedAt: 0,
     oldestHeard: null,
     newestHeard: null,
     offers: new Queue(),
@@ -374,6 +359,8 @@ export function createState(self: NodeId, timing: Timing): PrimaryState {
     waiting: new JobList(),
     jobsById: new Map(),
     ended: new Map(),
+    forgottenJobs: 0,
+    pendingCleanups: new Map(),
     jobsWithNewLocations: new Set(),
     pendingJobs: new Map(),
     recentFailures: [],

@@ -6,8 +6,8 @@ import { incarnation } from '../ids.ts';
 import type { JobId, Microseconds, NodeId } from '../ids.ts';
 import { jsonBytes, shorten, shortenError } from '../limits.ts';
 import { NO_PROGRESS } from '../plan.ts';
-import type { JobState, TaskCounters, TaskError } from '../plan.ts';
-import { progressOf, sumCounters } from './apply.ts';
+import type { TaskCounters, TaskError } from '../plan.ts';
+import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 
 /** The space for each list of a cluster status, in bytes of JSON. The sum is below 256 KB. */
@@ -20,12 +20,18 @@ const MAX_MESSAGE_LENGTH = 1_000;
 const MAX_NAME_LENGTH = 250;
 
 /** Sends the job's journaled status and progress. */
-export function sendJobStatus(state: PrimaryState, to: NodeId, id: JobId): void {
+export function sendJobStatus(
+  state: PrimaryState,
+  to: NodeId,
+  id: JobId,
+  since: number | null = null,
+): void {
   const job = state.jobsById.get(id);
   const ended = state.ended.get(id);
   // Do not respond while the job is being planned or journaled.
   if (job === undefined && ended === undefined && state.pendingJobs.has(id)) return;
-  const status: JobState | 'unknown' = ended?.status ?? job?.status ?? 'unknown';
+  const absent = since !== null && mayBeForgotten(state, since) ? 'expired' : 'unknown';
+  const status = ended?.status ?? job?.status ?? absent;
   const progress = ended?.progress ?? (job === undefined ? NO_PROGRESS : progressOf(job));
   state.effects.push({
     kind: 'send',
@@ -36,6 +42,7 @@ export function sendJobStatus(state: PrimaryState, to: NodeId, id: JobId): void 
       incarnation: incarnation(0),
       job: id,
       status,
+      endedJobs: state.forgottenJobs + state.ended.size,
       progress,
       error: ended?.error ?? null,
       counters: ended?.counters ?? null,

@@ -23,7 +23,7 @@ import {
   preventReadoption,
   killAttempt,
 } from './attempts.ts';
-import { publishPart, proposeOutcome } from './commit.ts';
+import { outputDeleted, publishPart, proposeOutcome } from './commit.ts';
 import { fatalFailure, replicasOf } from './task-failures.ts';
 import { propose } from './journal.ts';
 import { recordOutage } from './outages.ts';
@@ -276,6 +276,9 @@ function onUnsuccessful(
       if (outcome.reason === 'disk-full' || outcome.reason === 'lease-expired')
         retryElsewhere(live);
       removeAndReject(state, live);
+      if (outcome.reason === 'output-deleted') {
+        proposeOutcome(state, task.job, 'failing', outputDeleted(task.job));
+      }
       if (task.storeFullAborts >= state.timing.maxStoreFullAborts) {
         proposeOutcome(state, task.job, 'failing', storeFull());
       }

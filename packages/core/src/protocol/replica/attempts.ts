@@ -14,7 +14,7 @@ import { finishAttempt } from './completion.ts';
 import type { Run } from './run.ts';
 import { Shuffle } from './shuffle.ts';
 import type { FetchBatch } from './shuffle.ts';
-import { hasLease, nextEffect, send } from './state.ts';
+import { hasLease, MAX_ASSIGNMENT_AGE, nextEffect, send } from './state.ts';
 import type { Pending, ReplicaState } from './state.ts';
 
 /** Shared by all attempts, since most leave this phase immediately. */
@@ -25,6 +25,7 @@ export function onAssign(state: ReplicaState, now: Microseconds, message: Assign
   const { attempt, task } = message;
   if (!isTaskOf(attempt, task)) return;
   if (state.membership !== 'member' || message.heartbeatSeen < state.snapshotHeartbeat) return;
+  if (message.heartbeatSeen < state.heartbeatNumber - MAX_ASSIGNMENT_AGE) return;
   if (state.outputs.isClosed(attempt)) return;
   if (state.runs.some((run) => sameAttempt(run.attempt, attempt))) return;
   state.runs = withItem(state.runs, { attempt, task, phase: WAITING, consumedFraction: 0 });
@@ -309,6 +310,7 @@ function onUploaded(state: ReplicaState, now: Microseconds, run: Run, status: St
       }
       return finishAttempt(state, run, { kind: 'aborted', reason: 'upload-failed' });
     case 'no-parent':
+      return finishAttempt(state, run, { kind: 'aborted', reason: 'output-deleted' });
     case 'no-source':
     case 'exists':
     case 'taken':

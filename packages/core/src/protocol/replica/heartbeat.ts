@@ -15,7 +15,7 @@ import type {
 } from '../messages.ts';
 import { killAttempt, dropJob, finishAttempt, sendReports } from './completion.ts';
 import { progressOf } from './run.ts';
-import { hasLease, HEARTBEATS_REMEMBERED, send, setTimer } from './state.ts';
+import { hasLease, HEARTBEATS_REMEMBERED, MAX_ASSIGNMENT_AGE, send, setTimer } from './state.ts';
 import type { ReplicaState } from './state.ts';
 import { advanceRuns, startWaiting } from './attempts.ts';
 
@@ -159,6 +159,7 @@ export function beginDrain(state: ReplicaState, now: Microseconds): void {
 
 function sendHeartbeat(state: ReplicaState, now: Microseconds): void {
   const number = ++state.heartbeatNumber;
+  if (number % MAX_ASSIGNMENT_AGE === 0) state.outputs.forgetOldClosedAttempts();
   state.heartbeatSentAt[number % HEARTBEATS_REMEMBERED] = now;
   send(state, {
     kind: 'heartbeat',

@@ -3,7 +3,7 @@
  */
 import { attemptElement, checksumsDigest, jobHash } from '../digest.ts';
 import type { MapOutputSummary } from '../digest.ts';
-import { sameAttempt } from '../ids.ts';
+import { includesAttempt, sameAttempt } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
 import type { AttemptId, JobId } from '../ids.ts';
 import type { LocalMapOutput } from '../plan.ts';
@@ -20,6 +20,10 @@ interface JobOutputs {
   entries: readonly OutputEntry[];
   /** Attempts that have ended or been killed. A late or duplicate assignment for one is ignored. */
   closed: readonly AttemptId[];
+  /** The job has ended, so all its attempts count as closed. */
+  ended: boolean;
+  /** An attempt was closed since the last call of `forgetOldClosedAttempts`. */
+  recentlyClosed: boolean;
 }
 
 const NO_OUTPUTS: readonly OutputEntry[] = [];
@@ -30,13 +34,17 @@ export class LocalMapOutputs {
   /** The digest of the acknowledged outputs, which is sent with every heartbeat. */
   digest = 0;
   private readonly jobs = new Map<JobId, JobOutputs>();
-  /** All attempts of these jobs count as closed. */
-  private readonly endedJobs = new Set<JobId>();
 
   private forJob(job: JobId): JobOutputs {
     let jobOutputs = this.jobs.get(job);
     if (jobOutputs === undefined) {
-      jobOutputs = { hash: jobHash(job), entries: NO_OUTPUTS, closed: NO_ATTEMPTS };
+      jobOutputs = {
+        hash: jobHash(job),
+        entries: NO_OUTPUTS,
+        closed: NO_ATTEMPTS,
+        ended: false,
+        recentlyClosed: false,
+      };
       this.jobs.set(job, jobOutputs);
     }
     return jobOutputs;
@@ -71,27 +79,38 @@ export class LocalMapOutputs {
 
   /** Prevents an attempt from being started, or started again. */
   close(attempt: AttemptId): void {
-    if (this.isClosed(attempt)) return;
     const jobOutputs = this.forJob(attempt.job);
-    jobOutputs.closed = withItem(jobOutputs.closed, attempt);
+    jobOutputs.recentlyClosed = true;
+    if (!this.isClosed(attempt)) jobOutputs.closed = withItem(jobOutputs.closed, attempt);
   }
 
   isClosed(attempt: AttemptId): boolean {
-    if (this.endedJobs.has(attempt.job)) return true;
-    const closed = this.jobs.get(attempt.job)?.closed;
-    return closed !== undefined && closed.some((other) => sameAttempt(other, attempt));
+    const jobOutputs = this.jobs.get(attempt.job);
+    if (jobOutputs === undefined) return false;
+    return jobOutputs.ended || includesAttempt(attempt, jobOutputs.closed);
   }
 
-  /** Forgets an ended job. Returns the attempts whose outputs must be deleted from disk. */
+  /** Forgets the closed attempts of each job that has had none closed since the previous call. */
+  forgetOldClosedAttempts(): void {
+    for (const [job, jobOutputs] of this.jobs) {
+      if (jobOutputs.recentlyClosed) jobOutputs.recentlyClosed = false;
+      else if (jobOutputs.entries.length === 0) this.jobs.delete(job);
+      else jobOutputs.closed = NO_ATTEMPTS;
+    }
+  }
+
+  /** Closes all attempts of an ended job. Returns those whose outputs must be deleted from disk. */
   dropJob(job: JobId): AttemptId[] {
-    this.endedJobs.add(job);
-    const jobOutputs = this.jobs.get(job);
-    if (jobOutputs === undefined) return [];
-    for (const entry of jobOutputs.entries) {
+    const jobOutputs = this.forJob(job);
+    const { entries } = jobOutputs;
+    for (const entry of entries) {
       if (entry.acknowledged) this.digest = (this.digest - entry.element) | 0;
     }
-    this.jobs.delete(job);
-    return jobOutputs.entries.map((entry) => entry.output.attempt);
+    jobOutputs.entries = NO_OUTPUTS;
+    jobOutputs.closed = NO_ATTEMPTS;
+    jobOutputs.ended = true;
+    jobOutputs.recentlyClosed = true;
+    return entries.map((entry) => entry.output.attempt);
   }
 
   /** Lists all outputs for a snapshot, whether acknowledged or not. */

@@ -8,6 +8,7 @@ import type { EffectBuffer, Machine, EffectResult } from '../effects.ts';
 import { sameAttempt } from '../ids.ts';
 import type { AttemptId, EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
 import { counterLimitError } from '../limits.ts';
+import { isFor } from '../messages.ts';
 import type { Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
 import {
@@ -62,6 +63,7 @@ export class Replica implements Machine {
 
   receive(now: Microseconds, from: NodeId, message: Message): void {
     const { state } = this;
+    if (!isFor('replica', message)) return;
     if (message.epoch < state.epoch) {
       // The sender has been superseded. Reply only to assignments: its other messages are replies.
       if (message.kind === 'assign')
@@ -86,18 +88,6 @@ export class Replica implements Machine {
         return onReportAck(state, message);
       case 'location-response':
         return onLocationPage(state, now, message.locations);
-      case 'submit':
-      case 'get-job-status':
-      case 'cancel':
-      case 'job-status':
-      case 'get-cluster-status':
-      case 'cluster-status':
-      case 'register':
-      case 'heartbeat':
-      case 'report':
-      case 'fetch-failure':
-      case 'location-request':
-        return assert(false, `replica received unexpected message ${message.kind}`);
       default:
         return unreachable(message);
     }

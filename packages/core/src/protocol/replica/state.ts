@@ -48,6 +48,12 @@ export type Membership = 'joining' | 'member';
 /** How many heartbeat send times are kept. Responses to older heartbeats are ignored. */
 export const HEARTBEATS_REMEMBERED = 16;
 
+/**
+ * An assignment that is this many heartbeats old is ignored. That makes it safe to forget a closed
+ * attempt after as many heartbeats, because every assignment of it was sent before it was closed.
+ */
+export const MAX_ASSIGNMENT_AGE = 256;
+
 /** Consecutive unanswered heartbeats after which the replica tries the next primary address. */
 const MAX_UNANSWERED_HEARTBEATS = 3;
 

@@ -3,10 +3,16 @@
 import { assert } from '../../../src/errors/assert.ts';
 import { ERRORS } from '../../../src/errors/codes.ts';
 import type { ErrorCode } from '../../../src/errors/codes.ts';
-import { attemptName, jobId, timingForLease } from '../../../src/protocol/index.ts';
-import type { Client, StoreOperation } from '../../../src/protocol/index.ts';
+import {
+  attemptName,
+  epoch,
+  incarnation,
+  jobId,
+  timingForLease,
+} from '../../../src/protocol/index.ts';
+import type { Client, Message, StoreOperation } from '../../../src/protocol/index.ts';
 import { Replica } from '../../../src/protocol/replica/replica.ts';
-import { release } from './deliver.ts';
+import { release, send } from './deliver.ts';
 import { describeEntry, describeMessage, describeReplica } from './describe.ts';
 import type { PausePoint } from './process.ts';
 import {
@@ -43,9 +49,18 @@ const REGISTRATION_TIME = 100_000;
 export const COMMANDS: Readonly<Record<string, Handler>> = {
   // ------------------------------------------------------------------ cluster and jobs
 
-  /** `cluster [replicas=N] [slots=N] [page=N] [logged]` starts all nodes. `logged` prints that. */
+  /**
+   * `cluster [replicas=N] [slots=N] [page=N] [checkpoint=ENTRIES] [retained=JOBS] [logged]` starts
+   * all nodes. `logged` prints that.
+   */
   cluster(world, args) {
-    world.timing = { ...world.timing, pageSize: numberOf(args, 'page', world.timing.pageSize) };
+    const { timing } = world;
+    world.timing = {
+      ...timing,
+      pageSize: numberOf(args, 'page', timing.pageSize),
+      checkpointEntries: numberOf(args, 'checkpoint', timing.checkpointEntries),
+      retainedJobs: numberOf(args, 'retained', timing.retainedJobs),
+    };
     world.startPrimary(PRIMARY);
     for (let index = 1; index <= numberOf(args, 'replicas', 3); index++) {
       world.run(REPLICA_START_INTERVAL);
@@ -122,6 +137,22 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   /** `duplicate [next] FROM -> TO [KIND]` delivers messages twice. */
   duplicate: (world, args) => addRule(world, args, 'duplicate'),
 
+  /** `stray FROM -> TO KIND [epoch=N]` sends a message that no correct node would send. */
+  stray(world, args) {
+    const [from, to] = [parseNode(wordOf(args, 0)), parseNode(wordOf(args, 2))];
+    const envelope = { epoch: epoch(numberOf(args, 'epoch', 1)), incarnation: incarnation(0) };
+    const job = jobId('stray');
+    const attempt = { job, kind: 'map', task: 0, epoch: envelope.epoch, number: 0 } as const;
+    const strays: Message[] = [
+      { kind: 'epoch-notice', ...envelope },
+      { kind: 'cancel', ...envelope, job, since: 0 },
+      { kind: 'report-ack', ...envelope, attempt, verdict: 'rejected' },
+    ];
+    const message = strays.find(({ kind }) => kind === wordOf(args, 3));
+    assert(message !== undefined, 'usage: stray FROM -> TO epoch-notice|cancel|report-ack');
+    send(world, { from, to, message });
+  },
+
   /** `block fetches from|by NODE` breaks the data plane until `heal`. Messages still arrive. */
   block(world, args) {
     assert(args.words[0] === 'fetches', 'usage: block fetches from|by NODE');
@@ -161,14 +192,17 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     else world.startReplica(node);
   },
 
-  /** `start successor [lease=DURATION]` starts a second primary at another address. */
+  /**
+   * `start successor [lease=DURATION]` starts a second primary at another address.
+   * `start NODE at=NODE` starts a new replica at the endpoint of another.
+   */
   start(world, args) {
     const lease = args.options.get('lease');
     if (lease !== undefined) world.timing = timingForLease(parseDuration(lease));
     const node = parseNode(wordOf(args, 0));
-    assert(isPrimaryNode(node), 'only a primary can be started; `cluster` starts the replicas');
     world.log(node, null, 'starts');
-    world.startPrimary(node);
+    if (isPrimaryNode(node)) world.startPrimary(node);
+    else world.startReplica(node, 1, parseNode(args.options.get('at') ?? nodeName(node)));
   },
 
   /** `pause NODE`, or `pause primary before append|before check|after check of ENTRY` */
@@ -198,8 +232,18 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     else world.disks.full.delete(node);
   },
 
+  /** `journal fail list|read` fails the next such operation. `journal truncate N` keeps N entries. */
+  journal({ journal }, args) {
+    if (wordOf(args, 0) === 'fail') return void journal.failing.add(`journal-${wordOf(args, 1)}`);
+    assert(wordOf(args, 0) === 'truncate', 'usage: journal fail|truncate');
+    for (const file of journal.epochs()) {
+      journal.replace(file, journal.read(file).slice(0, Number(wordOf(args, 1))));
+    }
+  },
+
   /**
-   * `store full|free`, `store unknown OPERATION` or `store slow OPERATION [takes=DURATION]`.
+   * `store full|free`, `store delete PATH`,
+   * `store unknown OPERATION` or `store slow OPERATION [takes=DURATION]`.
    * The last two affect only the next operation of that kind.
    */
   store(world, args) {
@@ -209,6 +253,8 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
       case 'free':
         world.store.full = fault === 'full';
         return;
+      case 'delete':
+        return world.store.delete(wordOf(args, 1));
       case 'unknown':
         world.store.lostResponses.push(parseOperation(args));
         return;
@@ -219,7 +265,7 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
         );
         return;
       default:
-        assert(false, 'usage: store full|free|unknown|slow');
+        assert(false, 'usage: store full|free|delete|unknown|slow');
     }
   },
 
@@ -349,14 +395,12 @@ function showScoreboard(world: World): string[] {
   return world.primary.scoreboard().map(describeReplica);
 }
 
-function showJournal(world: World): string[] {
-  return world.journal.epochs().flatMap((epoch) => {
-    const adopted = world.journal.adoptedLength(epoch);
-    return world.journal.read(epoch).entries.map((entry, index) => {
-      const note = index < adopted ? '' : '   (not adopted)';
-      return `epoch ${epoch}  ${describeEntry(world.contents, entry)}${note}`;
-    });
-  });
+function showJournal({ journal, contents }: World): string[] {
+  return journal
+    .epochs()
+    .flatMap((epoch) =>
+      journal.read(epoch).map((entry) => `epoch ${epoch}  ${describeEntry(contents, entry)}`),
+    );
 }
 
 function showDisks(world: World): string[] {

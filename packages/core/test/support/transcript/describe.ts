@@ -37,9 +37,10 @@ export function isRoutine(message: Message): boolean {
     }
     case 'location-response':
       return message.locations.entries.length === 0;
+    case 'job-status':
+      return message.status === 'unknown';
     case 'submit':
     case 'cancel':
-    case 'job-status':
     case 'get-cluster-status':
     case 'cluster-status':
     case 'register':
@@ -149,12 +150,22 @@ function describeChecksums(contents: Contents, checksums: readonly number[]): st
 
 export function describeEntry(contents: Contents, entry: JournalEntry): string {
   switch (entry.kind) {
-    case 'adoption': {
-      const prefixes = entry.prefixes.map(
-        ({ epoch, entries }) => `${entries} entries of epoch ${epoch}`,
+    case 'checkpoint': {
+      const jobs = (label: string, ids: readonly string[]): string =>
+        ids.length === 0 ? '' : `; ${label} ${ids.join(', ')}`;
+      const ended = jobs(
+        'ended',
+        entry.endedJobs.map(([job]) => job),
       );
-      return `adoption: ${prefixes.join(', ') || 'empty history'}`;
+      const cleanups = jobs(
+        'to clean up',
+        entry.cleanups.map(({ job }) => job),
+      );
+      const forgotten = entry.forgottenJobs === 0 ? '' : `; ${entry.forgottenJobs} forgotten`;
+      return `checkpoint of ${entry.entries} entries${ended}${forgotten}${cleanups}`;
     }
+    case 'job-cleaned':
+      return `job-cleaned ${entry.job}`;
     case 'replica-joined':
     case 'replica-lost':
       return `${entry.kind} ${nodeName(entry.replica)}`;

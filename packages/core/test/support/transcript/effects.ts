@@ -41,11 +41,10 @@ export function perform(world: World, process: Process, effect: Effect): void {
     case 'journal-list':
     case 'journal-create':
     case 'journal-read':
-    case 'journal-write':
-      return journalEffect(world, process, effect);
     case 'journal-checkpoint':
+    case 'journal-write':
     case 'journal-delete':
-      return assert(false, 'the primary does not compact its journal');
+      return journalEffect(world, process, effect);
     case 'step-down':
       process.dead = true;
       return world.log(process.node, null, `steps down: ${effect.reason}`);

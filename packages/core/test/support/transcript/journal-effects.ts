@@ -5,14 +5,15 @@ import { describeEntry } from './describe.ts';
 import type { Process, PausePoint } from './process.ts';
 import type { World } from './world.ts';
 
-type JournalEffect = Extract<
-  Effect,
-  { kind: 'journal-list' | 'journal-create' | 'journal-read' | 'journal-write' }
->;
+type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;
 
 const JOURNAL_LATENCY = 1_000;
 
 export function journalEffect(world: World, process: Process, effect: JournalEffect): void {
+  if (effect.kind !== 'journal-delete' && world.journal.failing.delete(effect.kind)) {
+    world.log(process.node, null, `${effect.kind} fails`);
+    return world.complete(process, JOURNAL_LATENCY, effect.effect, { kind: 'journal-failed' });
+  }
   switch (effect.kind) {
     case 'journal-list':
       return list(world, process, effect);
@@ -28,11 +29,17 @@ export function journalEffect(world: World, process: Process, effect: JournalEff
       });
     case 'journal-read':
       return world.schedule(process, JOURNAL_LATENCY, () => {
-        const read = world.journal.read(effect.epoch);
-        const count = read.entries.length;
+        const entries = world.journal.read(effect.epoch);
+        const count = entries.length;
         world.logVerbose(process.node, null, `reads ${count} entries of epoch ${effect.epoch}`);
-        world.complete(process, 0, effect.effect, { kind: 'journal-read', ...read });
+        world.complete(process, 0, effect.effect, { kind: 'journal-read', entries });
       });
+    case 'journal-delete':
+      for (const epoch of world.journal.deleteBefore(effect.before)) {
+        world.log(process.node, null, `deletes the journal file of epoch ${epoch}`);
+      }
+      return;
+    case 'journal-checkpoint':
     case 'journal-write':
       return write(world, process, effect);
     default:
@@ -43,15 +50,19 @@ export function journalEffect(world: World, process: Process, effect: JournalEff
 function write(
   world: World,
   process: Process,
-  effect: Extract<JournalEffect, { kind: 'journal-write' }>,
+  effect: Extract<JournalEffect, { kind: 'journal-checkpoint' | 'journal-write' }>,
 ): void {
-  const texts = effect.entries.map((entry) => describeEntry(world.contents, entry));
+  const isAppend = effect.kind === 'journal-write';
+  // The first entry of a checkpoint summarizes the rest.
+  const logged = isAppend ? effect.entries : effect.entries.slice(0, 1);
+  const texts = logged.map((entry) => describeEntry(world.contents, entry));
   const { breakpoint: barrier } = process;
   const isAtBreakpoint = barrier !== null && texts.some((text) => text.includes(barrier.text));
   if (isAtBreakpoint) pauseAt(world, process, 'before-append');
   world.schedule(process, JOURNAL_LATENCY, () => {
     process.atBreakpoint = isAtBreakpoint;
-    world.journal.write(effect.epoch, effect.entries);
+    if (isAppend) world.journal.append(effect.epoch, effect.entries);
+    else world.journal.replace(effect.epoch, effect.entries);
     const epoch = effect.epoch > 1 ? ` in epoch ${effect.epoch}` : '';
     for (const text of texts) world.log(process.node, null, `journals${epoch} ${text}`);
     world.complete(process, 0, effect.effect, { kind: 'journal-written', ok: true });

@@ -1,11 +1,12 @@
-// An in-memory journal with one marker and one file per epoch. Writes are atomic and durable.
-import { assert } from '../../../src/errors/assert.ts';
-import type { AdoptedPrefix, Adoption, Epoch, JournalEntry } from '../../../src/protocol/index.ts';
+// An in-memory journal with one file per epoch. Writes are atomic and durable.
+import type { Epoch, JournalEntry } from '../../../src/protocol/index.ts';
 
 export class Journal {
-  private readonly files = new Map<Epoch, JournalEntry[]>();
+  /** The kinds of operation that fail the next time. */
+  readonly failing = new Set<string>();
+  private readonly files = new Map<Epoch, readonly JournalEntry[]>();
 
-  /** Creates an epoch's marker and empty file. Returns false if they already exist. */
+  /** Creates an epoch's empty file. Returns false if it already exists. */
   create(epoch: Epoch): boolean {
     if (this.files.has(epoch)) return false;
     this.files.set(epoch, []);
@@ -13,41 +14,32 @@ export class Journal {
   }
 
   epochs(): Epoch[] {
-    return [...this.files.keys()];
+    return [...this.files.keys()].sort((a, b) => a - b);
   }
 
-  write(epoch: Epoch, entries: readonly JournalEntry[]): void {
-    const file = this.files.get(epoch);
-    assert(file !== undefined, 'cannot write to an epoch without a marker');
-    file.push(...entries);
+  /** An append to a deleted file is lost. */
+  append(epoch: Epoch, entries: readonly JournalEntry[]): void {
+    if (this.files.has(epoch)) this.replace(epoch, [...this.read(epoch), ...entries]);
   }
 
-  /** An epoch without a marker reads as empty. */
-  read(epoch: Epoch): { entries: readonly JournalEntry[]; prefix: AdoptedPrefix } {
-    const entries = (this.files.get(epoch) ?? []).slice();
-    return { entries, prefix: { epoch, entries: entries.length, checksum: entries.length } };
+  replace(epoch: Epoch, entries: readonly JournalEntry[]): void {
+    this.files.set(epoch, entries);
   }
 
-  /** Returns how many entries of an epoch's file belong to the newest epoch's history. */
-  adoptedLength(epoch: Epoch): number {
-    const adoption = this.newestAdoption();
-    if (adoption === undefined || adoption.epoch <= epoch)
-      return this.files.get(epoch)?.length ?? 0;
-    return adoption.prefixes.find((prefix) => prefix.epoch === epoch)?.entries ?? 0;
+  read(epoch: Epoch): readonly JournalEntry[] {
+    return this.files.get(epoch) ?? [];
   }
 
-  /** Returns the newest epoch's history, including its own entries. */
-  history(): JournalEntry[] {
-    return this.epochs().flatMap((epoch) =>
-      this.read(epoch).entries.slice(0, this.adoptedLength(epoch)),
-    );
+  /** Deletes the files of the earlier epochs, and returns those epochs. */
+  deleteBefore(epoch: Epoch): Epoch[] {
+    const older = this.epochs().filter((other) => other < epoch);
+    for (const other of older) this.files.delete(other);
+    return older;
   }
 
-  private newestAdoption(): Adoption | undefined {
-    for (const file of [...this.files.values()].toReversed()) {
-      const [first] = file;
-      if (first?.kind === 'adoption') return first;
-    }
-    return undefined;
+  /** Returns the entries that a new primary would replay. */
+  history(): readonly JournalEntry[] {
+    const files = this.epochs().map((epoch) => this.read(epoch));
+    return files.findLast((entries) => entries.length > 0) ?? [];
   }
 }

@@ -34,6 +34,13 @@ export class OutputStore {
     return 'unknown';
   }
 
+  /** Deletes an output directory, or one of its parts, behind the primary's back. */
+  delete(path: string): void {
+    const [output = '', part] = path.split('/part-');
+    if (part === undefined) this.directories.delete(output);
+    else this.directories.get(output)?.parts.delete(Number(part));
+  }
+
   private attempt(operation: StoreOperation): StoreStatus {
     const directory = this.directories.get(operation.output);
     switch (operation.kind) {
@@ -58,6 +65,7 @@ export class OutputStore {
         return publish(directory, operation);
       case 'make-success':
         if (directory === undefined) return 'no-parent';
+        if (directory.parts.size < operation.parts) return 'no-source';
         directory.success = true;
         return 'ok';
       case 'delete-temporary':

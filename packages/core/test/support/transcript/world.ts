@@ -105,11 +105,11 @@ export class World {
   }
 
   /** Starts the next incarnation of a replica, with the map outputs on its disk. */
-  startReplica(node: NodeId, slots = this.slots.get(node) ?? 1): void {
+  startReplica(node: NodeId, slots = this.slots.get(node) ?? 1, machineOf = node): void {
     this.slots.set(node, slots);
     const machine = createReplica({
       self: node,
-      endpoint: nodeName(node),
+      endpoint: nodeName(machineOf),
       incarnation: incarnation((this.incarnations.get(node) ?? 0) + 1),
       slots,
       primaries: [PRIMARY, SUCCESSOR],

@@ -59,7 +59,7 @@ export class DeadlockChecker extends BaseChecker {
   ): void {
     // Membership changes are not progress: replicas could join and expire forever.
     const isProgress = entries.some(
-      ({ kind }) => kind !== 'replica-joined' && kind !== 'replica-lost' && kind !== 'adoption',
+      ({ kind }) => kind !== 'replica-joined' && kind !== 'replica-lost' && kind !== 'checkpoint',
     );
     if (isProgress) this.noteProgress(now);
   }

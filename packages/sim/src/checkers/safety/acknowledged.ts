@@ -9,7 +9,6 @@
 import { attemptName, includesAttempt } from '@lisping/core';
 import type {
   EffectResult,
-  Adoption,
   AttemptId,
   Effect,
   JournalEntry,
@@ -20,6 +19,7 @@ import type {
   TaskReport,
   TaskReportAck,
 } from '@lisping/core';
+import type { Adoption } from '../../cluster/observer.ts';
 import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
@@ -86,9 +86,12 @@ export class AcknowledgedChecker extends BaseChecker implements JournalReader {
 
   private onJobStatus(now: Microseconds, from: NodeId, to: NodeId, jobStatus: JobStatus): void {
     if (jobStatus.job !== this.context.job) return;
+    if (jobStatus.status === 'expired') return;
     if (jobStatus.status === 'unknown') {
       // A stale primary may not know the job. The client ignores its reply.
       if (jobStatus.epoch < this.knownSince || this.knownSince === 0) return;
+      // A delayed first request cannot tell a forgotten job from a new one.
+      if (this.journal.isForgettable(this.context.timing.retainedJobs)) return;
       return this.violation.report(
         now,
         `${nodeName(from)} reported an acknowledged job as unknown`,

@@ -104,8 +104,8 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     const { job } = this.context;
     if (message.kind === 'submit' && message.spec.job === job) this.isSubmitted = true;
     if (message.kind === 'cancel' && message.job === job) this.cancelledAt ??= now;
-    if (message.kind !== 'job-status' || message.job !== job || message.status === 'unknown')
-      return;
+    if (message.kind !== 'job-status' || message.job !== job) return;
+    if (message.status === 'unknown' || message.status === 'expired') return;
     if (message.epoch !== this.journal.latestEpoch || this.journal.submitted === null) return;
     const mismatch = this.mismatchWithJournal(message.progress);
     if (mismatch !== null) this.violation.report(now, `${nodeName(from)} reported ${mismatch}`);

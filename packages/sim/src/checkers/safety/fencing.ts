@@ -32,7 +32,7 @@ interface ShadowState {
   epoch: number;
   /** Replica: its incarnation. */
   incarnation: number;
-  /** Primary: the epoch whose adoption record awaits the fencing check. */
+  /** Primary: the epoch whose first checkpoint awaits the fencing check. */
   adopting: number;
   /** Primary, by node: the replica's incarnation. */
   readonly incarnations: number[];
@@ -143,10 +143,9 @@ export class FencingChecker extends BaseChecker {
     if (!isPrimary(node)) return this.onEffects(now, node, effects);
     const shadow = this.shadow(node);
     this.noteRevocations(now, effects);
-    if (request.kind === 'journal-write') {
-      const [first] = request.entries;
+    if (request.kind === 'journal-checkpoint') {
       const ok = result.kind === 'journal-written' && result.ok;
-      if (first?.kind === 'adoption' && ok) shadow.adopting = request.epoch;
+      if (shadow.epoch === 0 && ok) shadow.adopting = request.epoch;
     } else if (request.kind === 'journal-list' && shadow.adopting > 0) {
       const isOver = effects.some((effect) => effect.kind === 'step-down');
       shadow.epoch = isOver ? 0 : shadow.adopting;
@@ -204,10 +203,8 @@ export class FencingChecker extends BaseChecker {
     if (epoch === 0)
       return this.expectNoEffects(now, node, message, effects, 'before its journal was open');
     if (message.epoch > epoch) {
-      const [first] = effects;
-      if (effects.length === 1 && first?.kind === 'step-down') return;
-      const detail = `stayed in epoch ${epoch} after it had seen epoch ${message.epoch}`;
-      return this.violation.report(now, `${nodeName(node)} ${detail}`);
+      const others = effects.filter(({ kind }) => kind !== 'journal-list');
+      return this.expectNoEffects(now, node, message, others, 'from a newer epoch');
     }
     if (message.kind === 'epoch-notice') {
       return this.expectNoEffects(now, node, message, effects, 'that named no newer epoch');

@@ -34,7 +34,7 @@ const STATUS_OF = {
 
 /** Orders the statuses from unknown to final. */
 function rankOf(status: JobStatus['status']): number {
-  if (status === 'unknown') return 0;
+  if (status === 'unknown' || status === 'expired') return 0;
   if (status === 'running') return 1;
   return isFinal(status) ? 3 : 2;
 }
@@ -69,6 +69,7 @@ export class FinalStatusChecker extends BaseChecker implements JournalReader {
       return;
     }
     if (entry.kind === 'job-outcome' && entry.job === this.context.job && outcome !== null) {
+      if (this.journal.revokesSuccess(entry)) return;
       const before = outcome.entry.outcome;
       return this.violation.report(
         now,
@@ -117,13 +118,20 @@ export class FinalStatusChecker extends BaseChecker implements JournalReader {
     }
     // A stale primary may lag behind. The client ignores it.
     if (message.epoch < lastStatus.epoch) return;
+    if (rankOf(message.status) === 0 && this.isForgettable()) return;
     const before = rankOf(lastStatus.status);
     const after = rankOf(message.status);
-    if (after < before || (after === before && after > 1 && message.status !== lastStatus.status)) {
+    const isRevoked = lastStatus.status === 'succeeding' && message.status === 'failing';
+    const hasChanged = after > 1 && message.status !== lastStatus.status && !isRevoked;
+    if (after < before || (after === before && hasChanged)) {
       const sender = nodeName(from);
       this.violation.report(now, `${sender} reported ${message.status} after ${lastStatus.status}`);
     }
     this.lastStatus = message;
+  }
+
+  private isForgettable(): boolean {
+    return this.journal.isForgettable(this.context.timing.retainedJobs);
   }
 
   // ------------------------------------------------------------------ cancellation
@@ -177,8 +185,12 @@ export class FinalStatusChecker extends BaseChecker implements JournalReader {
     if (node === CLIENT) this.clientIncarnation = incarnation;
   }
 
-  jobCompleted(now: Microseconds, _node: NodeId, { job, status }: JobCompleted): void {
+  jobCompleted(now: Microseconds, _node: NodeId, { job, status, error }: JobCompleted): void {
     if (job !== this.context.job) return;
+    if (error?.code === 'LISPING_E_JOB_EXPIRED') {
+      if (this.journal.submitted === null || this.isForgettable()) return;
+      return this.violation.report(now, 'the job expired, but the primary must still know it');
+    }
     const end = (this.journal.ended ?? this.journal.refused)?.entry.status;
     if (this.reportedStatus === null && status !== end) {
       this.violation.report(

@@ -6,7 +6,6 @@
 import { attemptName, sameAttempt } from '@lisping/core';
 import type {
   EffectResult,
-  Adoption,
   Assign,
   AttemptFailed,
   AttemptId,
@@ -23,6 +22,7 @@ import type {
   ProcessLost,
   StoreOperation,
 } from '@lisping/core';
+import type { Adoption } from '../../cluster/observer.ts';
 import { isPrimary, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
@@ -66,7 +66,8 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
   // ------------------------------------------------------------------ epochs and adoption
 
   journalCreated(now: Microseconds, node: NodeId, epoch: Epoch): void {
-    if (this.writers[epoch] !== undefined) {
+    // The marker of a superseded epoch may have been deleted.
+    if (this.writers[epoch] !== undefined && epoch >= this.journal.latestEpoch) {
       this.violation.report(now, `${nodeName(node)} created the marker of epoch ${epoch} again`);
     }
     this.writers[epoch] = node;
@@ -199,14 +200,13 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
   }
 
   private onWrite(now: Microseconds, node: NodeId, { epoch, entries }: JournalWrite): void {
-    const [first] = entries;
     const name = nodeName(node);
     this.checkConflicts(now, node, entries);
-    if (this.writers[epoch] !== node) {
+    if (this.writers[epoch] !== node && epoch >= this.journal.latestEpoch) {
       return this.violation.report(now, `${name} wrote to epoch ${epoch}, which it does not own`);
     }
-    if (this.journal.isOpen(epoch) || first?.kind === 'adoption') return;
-    this.violation.report(now, `${name} journaled a decision before its adoption record`);
+    if (this.journal.isOpen(epoch)) return;
+    this.violation.report(now, `${name} journaled a decision before its first checkpoint`);
   }
 
   /**

@@ -74,6 +74,8 @@ export class OutputChecker extends BaseChecker {
   private checkFailure(now: Microseconds, error: TaskError | null): void {
     const { expected } = this.context;
     const code = error?.code ?? 'no error';
+    // The client does not know the result. FinalStatusChecker checks that this is justified.
+    if (code === 'LISPING_E_JOB_EXPIRED') return;
     const excuse = faultsCausing(error).find((kind) => this.hasFault(kind));
     if (excuse !== undefined) {
       if (excuse === 'task' && !this.hasExhaustedRetries(error)) {

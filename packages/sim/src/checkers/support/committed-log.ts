@@ -1,13 +1,12 @@
 /**
  * The committed log: the entries that a new primary would recover if it opened the journal now.
  *
- * These are the prefixes named by the latest adoption record, followed by the file of that epoch.
+ * These are the prefixes that the latest epoch adopted, followed by the log of that epoch.
  * Entries that an older epoch writes beyond its adopted prefix are durable but never committed.
  * This is an independent implementation of the rules in docs/protocol.md.
  */
 import type {
   AttemptId,
-  Adoption,
   Epoch,
   JobEnded,
   JobId,
@@ -20,6 +19,7 @@ import type {
   NodeId,
   PartCommitted,
 } from '@lisping/core';
+import type { Adoption } from '../../cluster/observer.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 
 /** A committed entry and its position in the journal. */
@@ -46,11 +46,13 @@ export interface JournalReader {
 type Maybe<T> = T | null;
 
 export class CommittedLog implements Observer {
-  /** The latest epoch whose adoption record is durable. */
+  /** The latest epoch whose first checkpoint is durable. */
   latestEpoch = 0;
   submitted: Maybe<Committed<JobPlan>> = null;
   refused: Maybe<Committed<JobRejected>> = null;
   outcome: Maybe<Committed<JobOutcome>> = null;
+  /** The outcome `succeeding`, even if it has been revoked. A stale primary may still act on it. */
+  success: Maybe<Committed<JobOutcome>> = null;
   ended: Maybe<Committed<JobEnded>> = null;
   /** The canonical output of each map. */
   maps: (Committed<MapCommitted> | undefined)[] = [];
@@ -63,6 +65,8 @@ export class CommittedLog implements Observer {
   /** By node: the replica's last registration, and whether it was lost after that. */
   private joined: Maybe<Committed<JournalEntry>>[] = [];
   private lost: boolean[] = [];
+  /** The number of other jobs that ended after this one. */
+  private endedLater = 0;
 
   readonly job: JobId;
   private readonly files: JournalEntry[][] = [];
@@ -78,7 +82,7 @@ export class CommittedLog implements Observer {
     this.readers.push(reader);
   }
 
-  /** Returns true if the epoch's adoption record is durable, so its primary may send messages. */
+  /** Returns true if the epoch's first checkpoint is durable, so its primary may send messages. */
   isOpen(epoch: number): boolean {
     return this.adopted[epoch] === true;
   }
@@ -106,16 +110,14 @@ export class CommittedLog implements Observer {
   ): void {
     const file = (this.files[epoch] ??= []);
     for (const entry of entries) file.push(entry);
-    const [head] = file;
-    if (first === 0 && head !== undefined && head.kind === 'adoption') {
-      this.adopted[epoch] = true;
-      if (epoch > this.latestEpoch) return this.adopt(now, epoch, head);
-    }
     if (epoch !== this.latestEpoch) return;
     entries.forEach((entry, i) => this.apply(now, entry, epoch, first + i));
   }
 
-  private adopt(now: Microseconds, epoch: Epoch, adoption: Adoption): void {
+  journalAdopted(now: Microseconds, _node: NodeId, adoption: Adoption): void {
+    const { epoch } = adoption;
+    this.adopted[epoch] = true;
+    if (epoch <= this.latestEpoch) return;
     this.latestEpoch = epoch;
     this.clear();
     for (const reader of this.readers) reader.reset?.(now, adoption);
@@ -123,7 +125,6 @@ export class CommittedLog implements Observer {
       const file = this.files[prefix.epoch] ?? [];
       file.slice(0, prefix.entries).forEach((entry, i) => this.apply(now, entry, prefix.epoch, i));
     }
-    this.files[epoch]?.forEach((entry, i) => this.apply(now, entry, epoch, i));
     for (const reader of this.readers) reader.settled?.(now, adoption);
   }
 
@@ -138,6 +139,7 @@ export class CommittedLog implements Observer {
     this.submitted = null;
     this.refused = null;
     this.outcome = null;
+    this.success = null;
     this.ended = null;
     this.maps = [];
     this.parts = [];
@@ -146,13 +148,17 @@ export class CommittedLog implements Observer {
     this.failures = [];
     this.joined = [];
     this.lost = [];
+    this.endedLater = 0;
   }
 
   private apply(now: Microseconds, entry: JournalEntry, epoch: Epoch, index: number): void {
     // Notify readers first, so that they can compare the entry with the previous state.
     for (const reader of this.readers) reader.entry?.(now, entry);
+    const isEnd = entry.kind === 'job-ended' || entry.kind === 'job-rejected';
+    if (isEnd && (this.ended ?? this.refused) !== null) this.endedLater++;
     switch (entry.kind) {
-      case 'adoption':
+      case 'checkpoint':
+      case 'job-cleaned':
         return;
       case 'replica-joined':
         this.joined[entry.replica] = { entry, epoch, index };
@@ -184,12 +190,26 @@ export class CommittedLog implements Observer {
         if (entry.attempt.job === this.job) this.failures.push({ entry, epoch, index });
         return;
       case 'job-outcome':
-        if (entry.job === this.job) this.outcome ??= { entry, epoch, index };
+        if (entry.job !== this.job || (this.outcome !== null && !this.revokesSuccess(entry)))
+          return;
+        this.outcome = { entry, epoch, index };
+        if (entry.outcome === 'succeeding') this.success = this.outcome;
         return;
       case 'job-ended':
         if (entry.job === this.job) this.ended ??= { entry, epoch, index };
         return;
     }
+  }
+
+  /** Returns true if the entry is the one second outcome that the protocol allows. */
+  revokesSuccess({ outcome, error }: JobOutcome): boolean {
+    const isDeleted = outcome === 'failing' && error?.code === 'LISPING_E_OUTPUT_DELETED';
+    return isDeleted && this.outcome?.entry.outcome === 'succeeding';
+  }
+
+  /** Returns true if so many jobs have ended after this one that a primary may forget it. */
+  isForgettable(retainedJobs: number): boolean {
+    return this.endedLater >= retainedJobs;
   }
 
   /** Why the job has no output, or null if it has succeeded or still may. */

@@ -64,7 +64,7 @@ export function evidenceOfOperation(journal: CommittedLog, operation: StoreOpera
       return isWinner ? winner : null;
     }
     case 'make-success':
-      return outcome?.entry.outcome === 'succeeding' ? outcome : null;
+      return journal.success;
     case 'delete-temporary':
       return outcome;
     case 'delete-output':
@@ -90,7 +90,8 @@ function ofReport(journal: CommittedLog, history: AttemptHistory, attempt: Attem
 }
 
 function ofJobStatus(journal: CommittedLog, { status }: JobStatus): Evidence {
-  if (status === 'unknown') return undefined;
+  if (status === 'unknown' || status === 'expired') return undefined;
+  if (status === 'succeeding') return journal.success;
   if (status === 'running') return journal.submitted;
   if (!isFinal(status)) return journal.outcome?.entry.outcome === status ? journal.outcome : null;
   const { ended, refused } = journal;

@@ -45,6 +45,8 @@ export function faultText(fault: Fault): string {
       return 'is full';
     case 'store-slow':
       return `operations take ${formatSeconds(fault.by)} longer`;
+    case 'output-deleted':
+      return 'the output directories of running jobs are deleted';
     case 'task':
       return `user code of ${fault.task === '*' ? 'every task' : fault.task} ${effectText(fault)}`;
     case 'cancel':

@@ -78,6 +78,13 @@ interface StoreSlowFault extends IntervalFault {
   readonly by: Microseconds;
 }
 
+/** The output directory of every running job is deleted from the store. */
+interface OutputDeletedFault {
+  readonly at: Microseconds;
+  readonly kind: 'output-deleted';
+  readonly target: 'store';
+}
+
 interface TaskFaultFields extends IntervalFault {
   readonly kind: 'task';
   /** A replica, or `*` for all replicas. */
@@ -107,6 +114,7 @@ export type Fault =
   | JournalFullFault
   | StoreFullFault
   | StoreSlowFault
+  | OutputDeletedFault
   | TaskFault
   | CancelFault;
 
@@ -133,4 +141,5 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   'tie',
   'task',
   'cancel',
+  'output-deleted',
 ];

@@ -19,6 +19,7 @@ export const CLUSTER_MIX: FaultMix<Fault, FaultDraws> = {
     'store-slow': 2,
     task: 2,
     cancel: 1,
+    'output-deleted': 1,
   },
   generate: faultOfKind,
 };
@@ -45,6 +46,8 @@ export function faultOfKind(kind: FaultKind, draws: FaultDraws): Fault {
       return { at, kind, target: 'store', until };
     case 'store-slow':
       return { at, kind, target: 'store', until, by: draws.duration() };
+    case 'output-deleted':
+      return { at: draws.pick(at, draws.moment()), kind, target: 'store' };
     case 'task':
       return taskFault(draws);
     case 'cancel':

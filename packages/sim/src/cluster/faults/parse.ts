@@ -42,6 +42,7 @@ const RULES: RulesByKind<FaultKind> = {
   'journal-full': { until },
   'store-full': { until },
   'store-slow': { until, by: nonNegative },
+  'output-deleted': {},
   task: { until, task: taskName, effect: oneOf('throws', 'hangs', 'killed'), record: killedRecord },
   cancel: { job: optional(nonNegative) },
 };
@@ -99,6 +100,7 @@ function checkTarget(kind: FaultKind, target: string, replicas: number): string 
       return checkFixedTarget(kind, target, 'client');
     case 'store-full':
     case 'store-slow':
+    case 'output-deleted':
       return checkFixedTarget(kind, target, 'store');
     case 'tie':
       return checkFixedTarget(kind, target, '*');

@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '@lisping/core';
 import { CLIENT, nodeOfName, replicaIndex, replicaNode, SUCCESSOR } from '../nodes.ts';
+import type { OutputView } from '../observer.ts';
 import type { ClientHost } from '../client-host.ts';
 import type { FaultTargets } from '../../faults/injector.ts';
 import type { Fault, FaultKind } from './fault.ts';
@@ -57,6 +58,7 @@ export class ClusterTargets implements FaultTargets<MapReduce> {
 
   isApplicable(fault: Fault): boolean {
     if (fault.kind === 'successor') return !this.world.process(SUCCESSOR).up;
+    if (fault.kind === 'output-deleted') return this.unfinishedOutputs().length > 0;
     if (fault.kind === 'task') return this.hasTask(fault.task);
     if (fault.kind === 'cancel') return (fault.job ?? 0) < this.members.work.jobs.length;
     if (fault.kind === 'corruption') return (this.replicaNamed(fault.target)?.disk.size ?? 0) > 0;
@@ -68,7 +70,14 @@ export class ClusterTargets implements FaultTargets<MapReduce> {
     else if (fault.kind === 'corruption')
       this.replicaNamed(fault.target)?.disk.corrupt(fault.partition);
     else if (fault.kind === 'cancel') this.cancel(fault.job);
-    else this.refresh(fault, active);
+    else if (fault.kind === 'output-deleted') {
+      for (const { output } of this.unfinishedOutputs()) this.members.store.store.delete(output);
+    } else this.refresh(fault, active);
+  }
+
+  private unfinishedOutputs(): readonly OutputView[] {
+    const { store, work } = this.members;
+    return store.store.unfinishedOutputs(work.jobs.map(({ spec }) => spec.job));
   }
 
   revert(fault: Fault, active: ActiveFaults<Fault>): void {

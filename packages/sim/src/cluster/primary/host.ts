@@ -9,6 +9,7 @@ import { assert, createPrimary } from '@lisping/core';
 import type {
   EffectResult,
   Effect,
+  JournalCheckpoint,
   JournalWrite,
   Machine,
   Microseconds,
@@ -21,6 +22,7 @@ import type { DiskAfterCrash, Host } from '../../kernel/process.ts';
 import { stepDuration } from '../context.ts';
 import type { HostContext } from '../context.ts';
 import type { Journal, PendingWrite } from './journal.ts';
+import type { AdoptedPrefix } from '../observer.ts';
 import type { StepDuration } from '../config.ts';
 import { ClusterOperation } from '../protocol.ts';
 import { requestStore, storeAnswered, storeTimedOut } from '../store/client.ts';
@@ -47,6 +49,11 @@ interface InFlightWrite {
   loss: DiskAfterCrash;
 }
 
+interface InFlightCheckpoint {
+  readonly prefixes: readonly AdoptedPrefix[];
+  readonly full: boolean;
+}
+
 export class PrimaryHost implements Host<MapReduce> {
   crashPoints: readonly CrashPoint[] = [];
   private faults = NO_FAULTS;
@@ -56,10 +63,15 @@ export class PrimaryHost implements Host<MapReduce> {
   private journalBusyUntil: Microseconds = 0;
   /** An array instead of a map, because there is rarely more than one. */
   private writes: InFlightWrite[] = [];
+  /** The checkpoints in progress, with the state in which they were issued. */
+  private readonly checkpoints = new Map<ClusterOperation, InFlightCheckpoint>();
   /** Writes at whose completion the process crashes. */
   private readonly crashingWrites = new Map<ClusterOperation, CrashPoint>();
   /** Operations that wait for a `journal-cut` fault to end. */
   private waiting: ClusterOperation[] = [];
+
+  /** The history that this process has read. */
+  private prefixes: readonly AdoptedPrefix[] = [];
 
   /** The duration of journal operations other than writes, which need no sync. */
   private readonly readStep: StepDuration;
@@ -98,8 +110,13 @@ export class PrimaryHost implements Host<MapReduce> {
       case 'journal-read':
         return this.useJournal(now, this.begin(now, process, effect, true));
       case 'journal-create':
+      case 'journal-checkpoint':
       case 'journal-write':
         return this.write(now, process, effect);
+      case 'journal-delete':
+        // Under a fault, the deletion fails, which leaves the old files to the next primary.
+        if (!this.faults.cut && this.faults.by === 0) this.journal.deleteBefore(effect.before);
+        return;
       case 'send':
       case 'set-timer':
       case 'cancel-timer':
@@ -134,6 +151,8 @@ export class PrimaryHost implements Host<MapReduce> {
     if (effect.kind === 'journal-write') {
       const write = this.journal.beginWrite(process.node, effect.epoch, effect.entries);
       this.writes.push({ operation, write, full: this.faults.full, loss: 'kept' });
+    } else if (effect.kind === 'journal-checkpoint') {
+      this.checkpoints.set(operation, { prefixes: this.prefixes, full: this.faults.full });
     }
     this.useJournal(now, operation);
   }
@@ -141,7 +160,7 @@ export class PrimaryHost implements Host<MapReduce> {
   private useJournal(now: Microseconds, operation: ClusterOperation): void {
     const { world, config, crashes } = this.context;
     const { request } = operation;
-    const isDurable = request.kind === 'journal-write' || request.kind === 'journal-create';
+    const isDurable = !isRead(request);
     if (this.faults.cut) {
       if (isDurable) world.startTimeout(operation, config.journalTimeout);
       // Either the request is held until the cut ends, or it arrives and the response is lost.
@@ -149,8 +168,8 @@ export class PrimaryHost implements Host<MapReduce> {
       if (!hasArrived) return void this.waiting.push(operation);
       operation.dropResult = true;
     }
-    const step = request.kind === 'journal-write' ? config.journal : this.readStep;
-    const bytes = request.kind === 'journal-write' ? request.entries.length * ENTRY_BYTES : 0;
+    const step = 'entries' in request ? config.journal : this.readStep;
+    const bytes = 'entries' in request ? request.entries.length * ENTRY_BYTES : 0;
     const from = Math.max(now, this.journalBusyUntil);
     const duration = stepDuration(this.context, step, bytes, operation.key) + this.faults.by;
     this.journalBusyUntil = from + duration;
@@ -167,9 +186,7 @@ export class PrimaryHost implements Host<MapReduce> {
     const { waiting } = this;
     this.waiting = [];
     for (const operation of waiting) {
-      const { kind } = operation.request;
-      const isRead = kind !== 'journal-write' && kind !== 'journal-create';
-      if (isRead && operation.orphaned) continue;
+      if (isRead(operation.request) && operation.orphaned) continue;
       this.useJournal(now, operation);
     }
   }
@@ -188,6 +205,9 @@ export class PrimaryHost implements Host<MapReduce> {
         return this.crashIfDue(operation);
       case 'journal-read':
         return this.read(now, operation);
+      case 'journal-checkpoint':
+        this.checkpoint(now, operation, request);
+        return this.crashIfDue(operation);
       case 'journal-write':
         this.endWrite(now, operation, request);
         return this.crashIfDue(operation);
@@ -222,17 +242,41 @@ export class PrimaryHost implements Host<MapReduce> {
 
   private create(now: Microseconds, operation: ClusterOperation): void {
     const { request, issuer } = operation;
-    const { world, crashes } = this.context;
+    const { world } = this.context;
     assert(request.kind === 'journal-create', 'the operation creates an epoch marker');
-    // If the issuer crashes during the operation, the marker may or may not have been created.
-    const isTorn = operation.orphaned || this.crashPointOf(operation)?.fault.when === 'torn';
-    if (isTorn && crashes.perMille(500, operation.key)) return;
+    if (this.isLostInCrash(operation)) return;
     const created = this.journal.create(request.epoch);
     operation.result ??= { kind: 'journal-created', created: created ? 'created' : 'exists' };
     if (!created) return;
     for (const observer of world.dispatcher.subscribers('journalCreated')) {
       observer.journalCreated(now, issuer.node, request.epoch);
     }
+  }
+
+  /** If its issuer crashes during an atomic operation, it may or may not take effect. */
+  private isLostInCrash(operation: ClusterOperation): boolean {
+    const isTorn = operation.orphaned || this.crashPointOf(operation)?.fault.when === 'torn';
+    return isTorn && this.context.crashes.perMille(500, operation.key);
+  }
+
+  private checkpoint(
+    now: Microseconds,
+    operation: ClusterOperation,
+    request: JournalCheckpoint,
+  ): void {
+    const { epoch, entries } = request;
+    const { node } = operation.issuer;
+    const inFlight = this.checkpoints.get(operation);
+    assert(inFlight !== undefined, 'a checkpoint that completes is in progress');
+    this.checkpoints.delete(operation);
+    const { prefixes, full } = inFlight;
+    const ok = !full && !this.isLostInCrash(operation);
+    operation.result ??= { kind: 'journal-written', ok };
+    if (!ok || !this.journal.checkpoint(epoch, entries, prefixes)) return;
+    for (const observer of this.context.world.dispatcher.subscribers('journalAdopted')) {
+      observer.journalAdopted(now, node, { epoch, prefixes });
+    }
+    this.notifyDurable(now, node, epoch, 0, entries.slice(0, 1));
   }
 
   private read(now: Microseconds, operation: ClusterOperation): void {
@@ -248,8 +292,9 @@ export class PrimaryHost implements Host<MapReduce> {
       const synced = this.journal.syncVisible(epoch, write, visible);
       this.notifyDurable(now, write.writer, epoch, first, synced);
     }
-    const { entries, prefix } = this.journal.read(epoch);
-    operation.result = { kind: 'journal-read', entries, prefix };
+    const entries = this.journal.entries(epoch);
+    if (entries.length > 0) this.prefixes = this.journal.prefixesOf(epoch);
+    operation.result = { kind: 'journal-read', entries };
   }
 
   private endWrite(now: Microseconds, operation: ClusterOperation, request: JournalWrite): void {
@@ -319,13 +364,21 @@ export class PrimaryHost implements Host<MapReduce> {
 
   died(_now: Microseconds, process: ClusterProcess): void {
     this.journalBusyUntil = 0;
+    this.prefixes = [];
     for (const inFlight of this.writes) {
       if (inFlight.loss === 'kept') inFlight.loss = process.diskAfterCrash;
     }
   }
 }
 
-type DurableEffect = Extract<Effect, { kind: 'journal-write' | 'journal-create' }>;
+type DurableEffect = Extract<
+  Effect,
+  { kind: 'journal-write' | 'journal-checkpoint' | 'journal-create' }
+>;
+
+function isRead({ kind }: Request): boolean {
+  return kind === 'journal-list' || kind === 'journal-read';
+}
 
 /** The assumed size of a journal entry, which determines the duration of a write. */
 const ENTRY_BYTES = 200;

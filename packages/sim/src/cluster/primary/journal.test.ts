@@ -24,9 +24,9 @@ describe('the journal', () => {
     const journal = new Journal();
     journal.create(one);
     const write = journal.beginWrite(nodeId(2), one, entries(3));
-    expect(journal.read(one).entries).toHaveLength(0);
+    expect(journal.entries(one)).toHaveLength(0);
     expect(journal.endWrite(one, write)).toHaveLength(3);
-    expect(journal.read(one).entries).toEqual(entries(3));
+    expect(journal.entries(one)).toEqual(entries(3));
   });
 
   test('keeps a prefix of a torn write and accepts nothing after it', () => {
@@ -36,7 +36,7 @@ describe('the journal', () => {
     const second = journal.beginWrite(nodeId(2), one, entries(2));
     expect(journal.tearWrite(one, first, 1)).toEqual(entries(1));
     expect(journal.tearWrite(one, second, 2)).toEqual([]);
-    expect(journal.read(one).entries).toEqual(entries(1));
+    expect(journal.entries(one)).toEqual(entries(1));
   });
 
   test('keeps the entries that a reader has synced, even if the writer crashes', () => {
@@ -44,19 +44,17 @@ describe('the journal', () => {
     journal.create(one);
     const write = journal.beginWrite(nodeId(2), one, entries(3));
     expect(journal.syncVisible(one, write, 2)).toEqual(entries(2));
-    const { prefix } = journal.read(one);
-    expect(prefix.entries).toBe(2);
     expect(journal.tearWrite(one, write, 2)).toEqual([]);
-    expect(journal.read(one).prefix).toEqual(prefix);
+    expect(journal.entries(one)).toEqual(entries(2));
   });
 
-  test('returns different checksums for different entries', () => {
-    const sums = [entries(1), entries(2), []].map((list) => {
-      const journal = new Journal();
-      journal.create(one);
-      journal.endWrite(one, journal.beginWrite(nodeId(2), one, list));
-      return journal.read(one).prefix.checksum;
-    });
-    expect(new Set(sums).size).toBe(3);
+  test('shortens the file, but not the log, at a checkpoint', () => {
+    const journal = new Journal();
+    journal.create(one);
+    expect(journal.checkpoint(one, entries(1), [])).toBe(true);
+    journal.endWrite(one, journal.beginWrite(nodeId(2), one, entries(3)));
+    expect(journal.checkpoint(one, entries(2), [])).toBe(false);
+    expect(journal.entries(one)).toEqual(entries(2));
+    expect(journal.prefixesOf(one)).toEqual([{ epoch: 1, entries: 4 }]);
   });
 });

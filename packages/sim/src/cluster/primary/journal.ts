@@ -2,11 +2,11 @@
  * The simulated journal storage: one file per epoch, created exclusively. Appended entries may be
  * visible while the write is in progress, and become durable when the writer or a reader syncs
  * them. If the writer crashes during a write, any prefix of its entries may survive, and the file
- * accepts no further entries.
+ * accepts no further entries. A checkpoint replaces a file atomically.
  */
-import type { AdoptedPrefix, Epoch, JournalEntry, NodeId } from '@lisping/core';
+import type { Epoch, JournalEntry, NodeId } from '@lisping/core';
 import { PackedEntries } from './packed-entries.ts';
-import type { JournalView } from '../observer.ts';
+import type { AdoptedPrefix, JournalView } from '../observer.ts';
 
 /** A write that has been issued and not yet synced. */
 export interface PendingWrite {
@@ -17,7 +17,11 @@ export interface PendingWrite {
 }
 
 interface JournalFile {
-  readonly entries: PackedEntries;
+  entries: PackedEntries;
+  /** The length of the epoch's log, which no checkpoint shortens. See `Adoption`. */
+  logLength: number;
+  /** The logs of earlier epochs on which this one builds. */
+  prefixes: readonly AdoptedPrefix[];
   /** In the order in which they were issued, which is also the order of completion. */
   pending: PendingWrite[];
   /** Whether a write was cut short. Nothing can be appended after that. */
@@ -32,7 +36,13 @@ export class Journal implements JournalView {
   /** Creates the epoch's file, which is also its marker. Returns false if it already exists. */
   create(epoch: Epoch): boolean {
     if (this.files.has(epoch)) return false;
-    this.files.set(epoch, { entries: new PackedEntries(), pending: [], torn: false });
+    this.files.set(epoch, {
+      entries: new PackedEntries(),
+      logLength: 0,
+      prefixes: [],
+      pending: [],
+      torn: false,
+    });
     this.markers = [...this.markers, epoch].sort((a, b) => a - b);
     return true;
   }
@@ -45,9 +55,38 @@ export class Journal implements JournalView {
     return this.files.get(epoch)?.entries.read() ?? [];
   }
 
-  /** The number of durable entries in the epoch's file. */
+  /** The number of durable entries in the epoch's log. */
   lengthOf(epoch: Epoch): number {
-    return this.files.get(epoch)?.entries.length ?? 0;
+    return this.files.get(epoch)?.logLength ?? 0;
+  }
+
+  /** Returns the logs that the epoch's file stands for, including its own. */
+  prefixesOf(epoch: Epoch): readonly AdoptedPrefix[] {
+    return [...(this.files.get(epoch)?.prefixes ?? []), { epoch, entries: this.lengthOf(epoch) }];
+  }
+
+  /**
+   * Replaces the epoch's file, even if it was deleted. Returns true if this is the epoch's first
+   * checkpoint, with which it adopts `prefixes`.
+   */
+  checkpoint(
+    epoch: Epoch,
+    entries: readonly JournalEntry[],
+    prefixes: readonly AdoptedPrefix[],
+  ): boolean {
+    this.create(epoch);
+    const file = this.files.get(epoch)!;
+    file.entries = new PackedEntries();
+    for (const entry of entries) file.entries.push(entry);
+    if (file.logLength > 0) return false;
+    file.logLength = 1;
+    file.prefixes = prefixes;
+    return true;
+  }
+
+  deleteBefore(epoch: Epoch): void {
+    for (const other of this.markers) if (other < epoch) this.files.delete(other);
+    this.markers = this.markers.filter((other) => other >= epoch);
   }
 
   beginWrite(writer: NodeId, epoch: Epoch, entries: readonly JournalEntry[]): PendingWrite {
@@ -74,6 +113,7 @@ export class Journal implements JournalView {
     file.pending = file.pending.filter((other) => other !== write);
     const fresh = write.entries.slice(write.durable, count);
     for (const entry of fresh) file.entries.push(entry);
+    file.logLength += fresh.length;
     if (count < write.entries.length) file.torn = true;
     return fresh;
   }
@@ -92,14 +132,8 @@ export class Journal implements JournalView {
     if (file === undefined) return [];
     const fresh = write.entries.slice(write.durable, visible);
     for (const entry of fresh) file.entries.push(entry);
+    file.logLength += fresh.length;
     write.durable += fresh.length;
     return fresh;
-  }
-
-  /** Returns the durable entries, and the length and checksum that identify them. */
-  read(epoch: Epoch): { entries: readonly JournalEntry[]; prefix: AdoptedPrefix } {
-    const log = this.files.get(epoch)?.entries ?? new PackedEntries();
-    const prefix = { epoch, entries: log.length, checksum: log.checksum() };
-    return { entries: log.read(), prefix };
   }
 }

@@ -3,7 +3,6 @@
  * million commits, which would exhaust the heap as objects. Commits without counters are therefore
  * packed into a few 64-bit words and rebuilt on reading. Other entries are kept as they are.
  */
-import { createChecksummer } from '@lisping/core';
 import type {
   AttemptId,
   ContentChecksum,
@@ -43,9 +42,6 @@ export class PackedEntries {
   private readonly objects: JournalEntry[] = [];
   private readonly jobs: JobId[] = [];
   private readonly jobIndexes = new Map<JobId, number>();
-  private readonly checksummer = createChecksummer();
-  private readonly checksumCursor: Cursor = { word: 0, object: 0 };
-  private checksummedEntries = 0;
 
   push(entry: JournalEntry): void {
     this.length++;
@@ -106,16 +102,6 @@ export class PackedEntries {
   read(): JournalEntry[] {
     const cursor: Cursor = { word: 0, object: 0 };
     return Array.from({ length: this.length }, () => this.next(cursor));
-  }
-
-  /** Returns the checksum of all entries. It is computed incrementally. */
-  checksum(): ContentChecksum {
-    for (; this.checksummedEntries < this.length; this.checksummedEntries++) {
-      // Entries are plain data with a fixed field order, so JSON can stand in for their encoding.
-      const text = JSON.stringify(this.next(this.checksumCursor));
-      this.checksummer.update(Buffer.from(this.checksummedEntries === 0 ? text : `\n${text}`));
-    }
-    return this.checksummer.digest();
   }
 
   private next(cursor: Cursor): JournalEntry {

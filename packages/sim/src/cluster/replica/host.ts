@@ -124,7 +124,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       case 'journal-list':
       case 'journal-create':
       case 'journal-read':
+      case 'journal-checkpoint':
       case 'journal-write':
+      case 'journal-delete':
       case 'step-down':
       case 'job-completed':
       case 'status-received':
@@ -251,6 +253,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       case 'journal-list':
       case 'journal-create':
       case 'journal-read':
+      case 'journal-checkpoint':
       case 'journal-write':
         assert(false, `${request.kind} is not a local operation of a replica`);
     }

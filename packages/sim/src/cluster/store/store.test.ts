@@ -54,7 +54,9 @@ describe('the output store', () => {
     expect(store.apply(upload(0, 'a'), content('a'))).toBe('no-parent');
     expect(store.apply({ kind: 'make-output', output, job }, null)).toBe('ok');
     expect(store.apply(upload(0, 'a'), content('a'))).toBe('no-parent');
-    expect(store.apply({ kind: 'make-success', output: 'elsewhere', job }, null)).toBe('no-parent');
+    expect(store.apply({ kind: 'make-success', parts: 0, output: 'elsewhere', job }, null)).toBe(
+      'no-parent',
+    );
   });
 
   test('publishes a part idempotently, and rejects a different one for the same task', () => {
@@ -89,7 +91,7 @@ describe('the output store', () => {
     const store = prepared();
     store.full = true;
     expect(store.apply(upload(0, 'a'), content('a'))).toBe('full');
-    expect(store.apply({ kind: 'make-success', output, job }, null)).toBe('ok');
+    expect(store.apply({ kind: 'make-success', parts: 0, output, job }, null)).toBe('ok');
   });
 
   test('deletes an output idempotently, and only for the job that owns it', () => {

@@ -55,7 +55,7 @@ export class OutputStore implements StoreView {
       case 'publish':
         return this.publish(operation);
       case 'make-success':
-        return this.makeSuccess(operation.output, operation.job);
+        return this.makeSuccess(operation.output, operation.job, operation.parts);
       case 'delete-temporary':
         this.directories.get(operation.output)?.temporary.delete(operation.job);
         return 'ok';
@@ -73,6 +73,16 @@ export class OutputStore implements StoreView {
   abortUpload(operation: Upload, content: PartContent): void {
     const half = content.bytes.subarray(0, content.bytes.length >> 1);
     this.upload(operation, { ...content, bytes: half, checksum: -1 }, false);
+  }
+
+  /** Returns the output directories of these jobs that have no `_SUCCESS` yet. */
+  unfinishedOutputs(jobs: readonly JobId[]): OutputView[] {
+    return this.outputs().filter(({ job, success }) => !success && jobs.includes(job));
+  }
+
+  /** Deletes an output directory behind the primary's back. */
+  delete(output: string): void {
+    this.directories.delete(output);
   }
 
   /** Makes `job` write part 0 into this output directory once another job has created it. */
@@ -129,10 +139,11 @@ export class OutputStore implements StoreView {
     return 'ok';
   }
 
-  private makeSuccess(output: string, job: JobId): StoreStatus {
+  private makeSuccess(output: string, job: JobId, parts: number): StoreStatus {
     const directory = this.directories.get(output);
     if (directory === undefined) return 'no-parent';
     if (directory.job !== job) return 'taken';
+    if (directory.parts.size < parts) return 'no-source';
     directory.success = true;
     return 'ok';
   }

@@ -2,11 +2,12 @@
  * Tracks the committed decisions of all jobs in a model: what a new primary would recover from the
  * journal right now. The state is held in typed arrays, so that a million tasks fit in memory.
  *
- * The committed log consists of the prefixes named by the latest adoption entry, followed by the
+ * The committed log consists of the prefixes that the latest epoch adopted, followed by the
  * file of that epoch. This module shares no code with the primary's recovery.
  */
 import { jobId } from '@lisping/core';
-import type { Adoption, AttemptId, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/core';
+import type { AttemptId, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/core';
+import type { Adoption } from '../../cluster/observer.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 import type { ModelJob, ModelWorkload } from '../model.ts';
 
@@ -120,12 +121,10 @@ export class CommitTable implements Observer {
     now: Microseconds,
     _node: NodeId,
     epoch: number,
-    first: number,
+    _first: number,
     entries: readonly JournalEntry[],
   ): void {
     const log = (this.logs[epoch] ??= new PackedLog());
-    const [head] = entries;
-    if (first === 0 && head?.kind === 'adoption' && epoch > this.latestEpoch) this.adopt(head);
     for (const entry of entries) {
       const decision = this.decisionOf(entry);
       if (decision === null) log.push(0, 0, 0);
@@ -142,7 +141,8 @@ export class CommitTable implements Observer {
     this.apply(KINDS.indexOf(decision.kind), decision.index, decision.value);
   }
 
-  private adopt({ epoch, prefixes }: Adoption): void {
+  journalAdopted(_now: Microseconds, _node: NodeId, { epoch, prefixes }: Adoption): void {
+    if (epoch <= this.latestEpoch) return;
     this.latestEpoch = epoch;
     this.versions.fill(0);
     this.winners.fill(0);
@@ -195,7 +195,8 @@ export class CommitTable implements Observer {
       case 'job-ended':
       case 'job-rejected':
         return this.decisionIfKnown('ended', this.jobIndex(entry.job), STATUS_CODES[entry.status]);
-      case 'adoption':
+      case 'checkpoint':
+      case 'job-cleaned':
       case 'replica-joined':
       case 'replica-lost':
       case 'job-submitted':

@@ -230,6 +230,7 @@ export class PointCollector implements QueueListener {
       case 'run-reduce':
         return this.note('task-start', at, node);
       case 'journal-write':
+      case 'journal-checkpoint':
       case 'journal-create':
         this.note('journal', at, node);
         return this.note('write', at, node);

@@ -48,6 +48,8 @@ export function swarmKnobs(seed: string, { makespan }: KnobContext): Knobs {
     ...maybe(200, 14, { roundTripsMessages: true }),
     // The longer transfers outlast the expiry timeout.
     ...maybe(250, 15, { extraTransferTime: 1_500_000 }, { extraTransferTime: 6_000_000 }),
+    // The primary forgets a job only when another one ends.
+    ...maybe(400, 16, { compaction: true }, { compaction: true, secondJob: 0 }),
     // These two fail the job and so exercise little else.
     ...maybe(25, 8, { noInput: true }),
     ...maybe(50, 10, { outputExists: 'whole' }, { outputExists: 'part' }),
