@@ -1,7 +1,7 @@
 // The schemas of the values that messages and journal entries share.
 import * as core from '@lisping/core';
 import * as v from 'valibot';
-import { dictionary, exact, integer, list, prose, type Schema, text } from './schema.ts';
+import { dictionary, exact, integer, prose, type Schema, text } from './schema.ts';
 
 /** A count, an index, a size, a duration or a 53-bit checksum. */
 export const natural: Schema<number> = integer(0);

@@ -36,6 +36,7 @@ const FAULTS: readonly Fault[] = [
   { at: 30_000_000, kind: 'crash', target: 'primary', disk: 'kept', until: 30_500_000 },
 ];
 const MAX_EVENTS = 2_000;
+const PATHS_PER_RUN = 6;
 
 /** A place in a message, at any depth. An example of a `path` is `report.outcome.checksums.*`. */
 interface Field {
@@ -122,39 +123,33 @@ test.each(['default', 'map-only'])('no state machine throws in a %s job', (clust
   expect([...seen.keys()]).toEqual(
     expect.arrayContaining(['report.outcome.part', 'report.outcome.error', 'register.running.*']),
   );
-  // A wrong epoch or incarnation can fence a node off for good, so those must be rare.
   const paths = [...seen.keys()];
-  const envelope = paths.filter((path) => /^[\w-]+\.(kind|epoch|incarnation)$/.test(path));
-  const body = paths.filter((path) => !envelope.includes(path));
-  // Replaces `count` consecutive occurrences of a field.
-  const mutation = fc.record({
-    path: fc.oneof(
-      { weight: 40, arbitrary: fc.constantFrom(...body) },
-      fc.constantFrom(...envelope),
-    ),
-    first: fc.nat(),
-    count: fc.constantFrom(1, 3, 10),
-    choice: fc.nat(),
-  });
+
+  /** Runs the job, and replaces about ten occurrences of each target, each time with another value. */
+  function corrupt(targets: readonly string[], offset: number): void {
+    const occurrences = new Map(targets.map((path) => [path, offset]));
+    run((fields) => {
+      for (const field of fields) {
+        const occurrence = occurrences.get(field.path);
+        if (occurrence === undefined) continue;
+        occurrences.set(field.path, occurrence + 1);
+        const others = seen.get(field.path) ?? [];
+        const period = Math.max(2, Math.floor(others.length / 10));
+        if (occurrence % period !== 0) continue;
+        const values = replacements(field.value, others);
+        field.set(values[((occurrence / period) * 101) % values.length]);
+      }
+    });
+  }
+
+  // One case covers every path. A run takes only a few, or the job would never get to its reduces.
+  const order = fc.noBias(fc.shuffledSubarray(paths, { minLength: paths.length }));
   fc.assert(
-    fc.property(fc.noBias(fc.array(mutation, { maxLength: 60, size: 'max' })), (mutations) => {
-      const occurrences = new Map<string, number>();
-      const targets = new Set(mutations.map(({ path }) => path));
-      run((fields) => {
-        for (const field of fields.filter(({ path }) => targets.has(path))) {
-          const occurrence = occurrences.get(field.path) ?? 0;
-          occurrences.set(field.path, occurrence + 1);
-          for (const { path, first, count, choice } of mutations) {
-            if (path !== field.path) continue;
-            const others = seen.get(path) ?? [];
-            const start = first % others.length;
-            if (occurrence < start || occurrence >= start + count) continue;
-            const values = replacements(field.value, others);
-            field.set(values[choice % values.length]);
-          }
-        }
-      });
+    fc.property(order, fc.nat(100_000), (shuffled, offset) => {
+      for (let i = 0; i < shuffled.length; i += PATHS_PER_RUN) {
+        corrupt(shuffled.slice(i, i + PATHS_PER_RUN), offset + i);
+      }
     }),
-    { numRuns: 40 },
+    { numRuns: 1, endOnFailure: true },
   );
 });
