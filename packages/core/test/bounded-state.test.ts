@@ -49,7 +49,7 @@ test('the primary, its journal and a replica stay flat over 1,000 jobs and 200 r
   ['primary', 'journal', 'replica'].forEach((name, column) => {
     const peak = (from: number): number =>
       Math.max(...sizes.slice(from, from + 50).map((row) => row[column] ?? 0));
-    expect(peak(150), name).toBeLessThan(1.05 * peak(50));
+    expect.soft(peak(150), name).toBeLessThan(1.05 * peak(50));
   });
 });
 

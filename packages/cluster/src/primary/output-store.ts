@@ -67,7 +67,8 @@ export class OutputStore {
   /** Lists a job's parts in order, and renews its retention. Null unless the job has succeeded. */
   list(job: string): StoredPart[] | null {
     if (!this.#renewIfSucceeded(job)) return null;
-    return partNamesIn(join(this.directory, job)).map((name) => {
+    const names: string[] = partNamesIn(join(this.directory, job));
+    return names.sort().map((name) => {
       const { part, results } = readHeader(join(this.directory, job, name));
       return { part: { name, ...part }, results };
     });
@@ -149,9 +150,7 @@ export class OutputStore {
 }
 
 function partNamesIn(output: string): string[] {
-  return readdirSync(output)
-    .filter((name) => v.is(PartName, name))
-    .sort();
+  return readdirSync(output).filter((name) => v.is(PartName, name));
 }
 
 function ignoreMissing(error: unknown): void {

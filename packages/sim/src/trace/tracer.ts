@@ -238,6 +238,7 @@ function traceEffect(
         subject: effectSubject(effect, nameOf),
       });
     case 'send':
+    case 'journal-delete':
     case 'set-timer':
     case 'cancel-timer':
     case 'step-down':

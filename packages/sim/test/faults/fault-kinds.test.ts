@@ -341,6 +341,25 @@ test.each(['last', 'shuffled'] as const)(
   },
 );
 
+test('a deleted output directory fails the job, even after its outcome is journaled', () => {
+  const times: Microseconds[] = [];
+  run([], {
+    journalDurable(now, _node, _epoch, _first, entries) {
+      const kinds = entries.map(({ kind }) => kind);
+      if (kinds.includes('part-committed') || kinds.includes('job-outcome')) times.push(now);
+    },
+  });
+  expect(times.length).toBeGreaterThan(1);
+  for (const at of [1_000_000, ...times]) {
+    const codes: unknown[] = [];
+    const { checks } = run([{ at, kind: 'output-deleted', target: 'store' }], {
+      jobCompleted: (_now, _node, { error }) => void codes.push(error?.code),
+    });
+    expect(checks.filter(({ ok }) => !ok)).toEqual([]);
+    expect(codes).toEqual(['LISPING_E_OUTPUT_DELETED']);
+  }
+});
+
 test('the swarm generates every kind, each in fewer than half of the schedules', () => {
   const runs = Array.from({ length: 1000 }, (_, i) =>
     swarmFaults(`kinds ${i}`, { replicas: 5, makespan: 20_000_000, maps: 9, reduces: 3 }),

@@ -19,7 +19,7 @@ export const CLUSTER_MIX: FaultMix<Fault, FaultDraws> = {
     'store-slow': 2,
     task: 2,
     cancel: 1,
-    'output-deleted': 1,
+    'output-deleted': 2,
   },
   generate: faultOfKind,
 };
