@@ -30,7 +30,7 @@ const FILES = {
     `map(line, emit, context) {
        sleep(context, 150);
        context.counter('lines');
-       for (let key = 0; key < 300; key++) emit(key, line + ':' + key + '.'.repeat(40));
+       for (let key = 0; key < 300; key++) emit('k' + key, line + ':' + key + '.'.repeat(40));
      },
      reduce(key, values, emit, context) { sleep(context, 10); emit(key, [...values].join()); },`,
     `const sleep = (context, ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms * Number(context.parameter('sleep', '1')));`,
@@ -94,7 +94,7 @@ let expected: { readonly files: string[]; readonly counters: unknown };
 
 beforeAll(async () => {
   const result = await local.lisping(...RUN, '--output', 'out', '--param', 'sleep=0');
-  expect(result.code).toBe(0);
+  expect(result.code, result.stdout).toBe(0);
   expected = { files: hashFiles(local, 'out'), counters: parseJson(result)['counters'] };
 }, 120_000);
 afterAll(() => local.remove());
@@ -144,7 +144,7 @@ class ChaosRun {
       expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_DISK_FULL' } });
       expect(existsSync(this.sandbox.file(output))).toBe(false);
     } else {
-      expect(result).toMatchObject({ code: 0 });
+      expect(result.code, result.stdout).toBe(0);
       expect(hashFiles(this.sandbox, output)).toEqual(expected.files);
       expect(parseJson(result)['counters']).toEqual(expected.counters);
     }

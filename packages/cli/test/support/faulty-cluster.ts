@@ -77,13 +77,15 @@ export class FaultyCluster {
       case 'kill':
       case 'wipe':
         expect(await daemon.kill()).toMatchObject({ signal: 'SIGKILL' });
+        // Another run may take the port meanwhile. The proxies follow the new one.
+        daemon.address = '127.0.0.1:0';
         if (kind === 'wipe') rmSync(daemon.dataDir, { recursive: true, maxRetries: 10 });
         return { hasEffect: () => true, heal: () => daemon.start() };
       case 'pause':
         expect(daemon.process.kill('SIGSTOP')).toBe(true);
         return { hasEffect: () => true, heal: async () => daemon.process.kill('SIGCONT') };
       case 'disk-full':
-        return fillDisk(daemon);
+        return fillDisk(daemon, target === 'primary');
       case 'cut':
       case 'truncate':
       case 'stall':
@@ -112,8 +114,8 @@ export class FaultyCluster {
   }
 }
 
-/** A daemon may exit when its disk is full. Healing restarts it, as a service manager would. */
-function fillDisk(daemon: Daemon): ActiveFault {
+/** A primary exits if it cannot write its journal. It is restarted, as by a service manager. */
+function fillDisk(daemon: Daemon, isPrimary: boolean): ActiveFault {
   const filler = join(dirname(daemon.dataDir), 'filler');
   const logged = daemon.events.length;
   expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES + 1))).toThrow('ENOSPC');
@@ -121,7 +123,10 @@ function fillDisk(daemon: Daemon): ActiveFault {
     hasEffect: () => /ENOSPC|DISK_FULL|disk-full/.test(JSON.stringify(daemon.events.slice(logged))),
     async heal() {
       rmSync(filler);
-      if (daemon.process.exitCode !== null) await daemon.restart();
+      if (!isPrimary) return;
+      if (daemon.process.exitCode === 4) return await daemon.restart();
+      // It may be about to exit.
+      daemon.process.once('exit', (code) => code === 4 && void daemon.restart());
     },
   };
 }
