@@ -27,7 +27,7 @@ export class StatusCommand extends BaseCommand {
   ];
 
   static override args = {
-    address: addressArg({ required: true, description: "The primary's HOST:PORT" }),
+    'host:port': addressArg({ required: true, description: "The primary's address" }),
   };
 
   static override flags = {
@@ -45,6 +45,6 @@ export class StatusCommand extends BaseCommand {
     const { args, flags } = await this.parse(StatusCommand);
     const { showStatus } = await import('../support/status/show.ts');
     const { watch = false, web, 'secret-file': secretFile } = flags;
-    return await showStatus({ address: args.address, secretFile, watch, web }, io);
+    return await showStatus({ address: args['host:port'], secretFile, watch, web }, io);
   }
 }
