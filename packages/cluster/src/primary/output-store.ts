@@ -67,11 +67,13 @@ export class OutputStore {
   /** Lists a job's parts in order, and renews its retention. Null unless the job has succeeded. */
   list(job: string): StoredPart[] | null {
     if (!this.#renewIfSucceeded(job)) return null;
-    const names: string[] = partNamesIn(join(this.directory, job));
-    return names.sort().map((name) => {
-      const { part, results } = readHeader(join(this.directory, job, name));
-      return { part: { name, ...part }, results };
-    });
+    const names = partNamesIn(join(this.directory, job));
+    return names
+      .sort((a, b) => a.localeCompare(b, 'en'))
+      .map((name) => {
+        const { part, results } = readHeader(join(this.directory, job, name));
+        return { part: { name, ...part }, results };
+      });
   }
 
   /** Finds a part or its captured pairs, and renews the job's retention. */
