@@ -60,8 +60,9 @@ export function outcomeOf(
 ): Counters {
   if (status === 'succeeded') return counters ?? {};
   if (error === null) throw new LispingError('LISPING_E_CANCELLED', `Job ${job} was canceled`);
-  const { code, message, where, ...details } = error;
-  throw new LispingError(code, message, {
+  const { code, message, where, exhausted, ...details } = error;
+  const retries = exhausted && ` (${exhausted.kind} task ${exhausted.task} failed ${exhausted.failures} times)`;
+  throw new LispingError(code, message + (retries ?? ''), {
     ...details,
     where: where && { ...where, file: displayPath(resolve(dirname(jobFile), where.file)) },
   });

@@ -3,7 +3,7 @@
  * record data never reach the state machines; the host handles both.
  */
 import type { ErrorCode } from '../errors/codes.ts';
-import type { AttemptId, ContentChecksum, Endpoint, Incarnation, JobId } from './ids.ts';
+import type { AttemptId, ContentChecksum, Endpoint, Incarnation, JobId, TaskKind } from './ids.ts';
 
 /** A job as submitted by a client. */
 export interface JobSpec {
@@ -67,6 +67,8 @@ export interface TaskError {
   readonly message: string;
   /** Overrides the code's default hint. */
   readonly hint?: string;
+  /** Present if this is the last error of a task that has used up its attempts. */
+  readonly exhausted?: { readonly kind: TaskKind; readonly task: number; readonly failures: number };
   readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
 }

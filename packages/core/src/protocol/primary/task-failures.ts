@@ -12,7 +12,10 @@ const CRASHED_REPLICAS_PER_RECORD = 3;
 
 /** Returns the error that fails the task's job, or null if the task may be retried. */
 export function fatalFailure(state: PrimaryState, task: Task): TaskError | null {
-  if (task.failures.length >= state.timing.attemptsPerTask) return task.error;
+  const failures = task.failures.length;
+  if (failures >= state.timing.attemptsPerTask) {
+    return task.error && { ...task.error, exhausted: { kind: task.kind, task: task.index, failures } };
+  }
   for (const { record } of task.processesLost) {
     const crashes = task.processesLost.filter((lost) => lost.record === record);
     const nodes = replicasOf(crashes);
