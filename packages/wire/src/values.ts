@@ -54,7 +54,9 @@ export const taskErrorSchema: Schema<core.TaskError> = exact(
     ),
     message: prose(8192),
     hint: v.exactOptional(prose(4096)),
-    exhausted: v.exactOptional(v.object({ kind: v.picklist(['map', 'reduce']), task: natural, failures: natural })),
+    exhausted: v.exactOptional(
+      v.object({ kind: v.picklist(['map', 'reduce']), task: natural, failures: natural }),
+    ),
     record: v.exactOptional(v.object({ input: prose(4096), offset: natural, text: prose(4096) })),
     where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
   }),

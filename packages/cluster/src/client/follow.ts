@@ -61,7 +61,8 @@ export function outcomeOf(
   if (status === 'succeeded') return counters ?? {};
   if (error === null) throw new LispingError('LISPING_E_CANCELLED', `Job ${job} was canceled`);
   const { code, message, where, exhausted, ...details } = error;
-  const retries = exhausted && ` (${exhausted.kind} task ${exhausted.task} failed ${exhausted.failures} times)`;
+  const retries =
+    exhausted && ` (${exhausted.kind} task ${exhausted.task} failed ${exhausted.failures} times)`;
   throw new LispingError(code, message + (retries ?? ''), {
     ...details,
     where: where && { ...where, file: displayPath(resolve(dirname(jobFile), where.file)) },

@@ -109,7 +109,7 @@ export class Attempt {
     } else if (result !== null) {
       const error = 'error' in result ? result.error : undefined;
       const fields = { event: 'attempt-failed', result: result.kind, error };
-      this.#log.warn(fields, `Attempt failed: ${error?.message ?? "the replica's disk is full"}`);
+      this.#log.warn(fields, 'Attempt failed');
     }
     return result;
   }

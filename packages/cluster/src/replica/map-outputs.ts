@@ -52,7 +52,7 @@ export class MapOutputs {
   async recover(): Promise<LocalMapOutput[]> {
     await mkdir(this.#directory, { recursive: true });
     const outputs: LocalMapOutput[] = [];
-    for (const name of (await readdir(this.#directory)).sort()) {
+    for (const name of await readdir(this.#directory)) {
       const path = join(this.#directory, name);
       const index = await readIndex(path).catch(() => null);
       if (index !== null && attemptKey(index.attempt) === name) outputs.push(this.#add(index));

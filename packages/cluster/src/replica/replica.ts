@@ -283,7 +283,7 @@ class ReplicaDaemon implements Daemon {
     }
     // An abandoned map may be committing its output, so delete that after the attempt has stopped.
     const { attempt } = effect;
-    this.#cleanUp(this.#remove(attempt).finally(() => this.#host.outputs.discard(attempt)));
+    this.#cleanUp(this.#remove(attempt).then(() => this.#host.outputs.discard(attempt)));
   }
 
   #attemptOf(id: AttemptId): Attempt {

@@ -56,7 +56,8 @@ const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
   ]),
 );
 
-/** A result is forwarded to the primary, and must fit into a control message. */
+/** The start of Node on a busy machine must not count against a short timeout. */
+const START_TIMEOUT_MS = 60_000;
 const MESSAGE_LENGTH_MAX = 2 * 1024 * 1024;
 const PRINTED_LENGTH_MAX = 64 * 1024;
 const PRINTED_LINES_MAX = 200;
@@ -71,9 +72,9 @@ export const INVALID_RESULT: TaskError = {
 };
 
 const RESULT_TOO_LARGE: TaskError = {
-  code: 'LISPING_E_TASK_DIED',
-  message: "The task's counters, partitions or error message exceed 2 MB",
-  hint: 'Use fewer distinct counter names, or fewer reduces.',
+  code: 'LISPING_E_CLUSTER_LIMIT',
+  message: "The task's counters exceed 2 MB",
+  hint: 'Use fewer counter names. To count by key, emit the key and sum in reduce.',
 };
 
 /**
@@ -109,8 +110,9 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     () => timer.refresh(),
     (error) => end({ kind: 'thrown', error }),
   );
+  let startingUntil = performance.now() + START_TIMEOUT_MS;
   const timer = setInterval(() => {
-    if (!input.isReading) end({ kind: 'timeout' });
+    if (!input.isReading && performance.now() >= startingUntil) end({ kind: 'timeout' });
   }, timeoutSeconds * 1000);
 
   onLines(channel, MESSAGE_LENGTH_MAX, (line) => {
@@ -119,6 +121,7 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     const parsed = v.safeParse(messageSchema, line);
     if (!parsed.success) return end({ kind: 'failed', error: INVALID_RESULT });
     const message = parsed.output;
+    startingUntil = 0;
     timer.refresh();
     if (message.kind === 'progress') options.onProgress(message.bytes);
     else if (message.kind === 'more') input.sendNextRange();
@@ -141,24 +144,27 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
   const [verdict] = verdicts;
   if (verdict?.kind === 'thrown') throw verdict.error;
   if (verdict !== undefined && verdict.kind !== 'timeout') return verdict;
-  let death = {
+  let death: TaskError = {
+    code: 'LISPING_E_TASK_DIED',
     message: `The task process died (${child.signalCode ?? `exit code ${child.exitCode}`})`,
     hint: "The usual cause is a machine that is out of memory. Check the replica's log and the kernel's, and lower --slots or --task-memory of `lisping replica`.",
   };
   if (verdict !== undefined) {
     death = {
+      code: 'LISPING_E_TASK_STUCK',
       message: `The job made no progress for ${timeoutSeconds}s`,
       hint: 'Check the job for an endless loop. If one record needs this long, raise --task-timeout of `lisping replica`.',
     };
   } else if (stderrTail.includes('heap out of memory')) {
     death = {
+      code: 'LISPING_E_TASK_DIED',
       message: 'The job ran out of memory',
       hint: `Hold less data in map() and reduce(), or raise --task-memory of \`lisping replica\` above ${sandbox.heapMiB} MiB.`,
     };
   }
   return {
     kind: 'failed',
-    error: await withRecord({ code: 'LISPING_E_TASK_DIED', ...death }, order),
+    error: await withRecord(death, order),
   };
 }
 

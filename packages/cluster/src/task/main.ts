@@ -10,6 +10,7 @@ import {
   internalError,
   isLispingError,
   LispingError,
+  shortenError,
   type AnyJob,
   type RecordRef,
 } from '@lisping/core';
@@ -53,12 +54,13 @@ export async function main(
   const host: TaskHost = new TaskHost({ instantiate, locator }, { open: () => openInput(order) });
   const onExit = (code: number): void => {
     const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
-    send({ kind: 'failed', error: error.with({ where: locator.find(error) }).toJSON() });
+    sendFailure(error.with({ where: locator.find(error) }));
   };
   process.once('exit', onExit);
   // The permission model does not cover signals, which could stop the replica or start its debugger.
   for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
   const late = listenForAsyncErrors();
+  reportProgress(); // starts the timeout
   try {
     const result = await host.runOnce(pass, request, number, (event) => {
       if (event.kind === 'read') bytes = event.bytes;
@@ -69,13 +71,14 @@ export async function main(
     if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
     else send({ kind: 'mapped', segments: segmentsOf(order), counters });
   } catch (error) {
-    send({
-      kind: 'failed',
-      error: explainDenial(isLispingError(error) ? error : internalError(error)).toJSON(),
-    });
+    sendFailure(explainDenial(isLispingError(error) ? error : internalError(error)));
   }
   process.off('exit', onExit);
   process.exit(0); // do not wait for timers that the job left running
+}
+
+function sendFailure(error: LispingError): void {
+  send({ kind: 'failed', error: shortenError(error.toJSON()) });
 }
 
 function send(message: TaskMessage): void {

@@ -68,7 +68,11 @@ export interface TaskError {
   /** Overrides the code's default hint. */
   readonly hint?: string;
   /** Present if this is the last error of a task that has used up its attempts. */
-  readonly exhausted?: { readonly kind: TaskKind; readonly task: number; readonly failures: number };
+  readonly exhausted?: {
+    readonly kind: TaskKind;
+    readonly task: number;
+    readonly failures: number;
+  };
   readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
 }

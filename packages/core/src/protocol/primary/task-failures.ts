@@ -14,7 +14,9 @@ const CRASHED_REPLICAS_PER_RECORD = 3;
 export function fatalFailure(state: PrimaryState, task: Task): TaskError | null {
   const failures = task.failures.length;
   if (failures >= state.timing.attemptsPerTask) {
-    return task.error && { ...task.error, exhausted: { kind: task.kind, task: task.index, failures } };
+    return (
+      task.error && { ...task.error, exhausted: { kind: task.kind, task: task.index, failures } }
+    );
   }
   for (const { record } of task.processesLost) {
     const crashes = task.processesLost.filter((lost) => lost.record === record);

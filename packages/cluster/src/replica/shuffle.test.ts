@@ -1,0 +1,169 @@
+// Map outputs from their commit to a reducer's file, over real files and TLS.
+import {
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { checksum, effectId, epoch, incarnation, jobId, nodeId } from '@lisping/core';
+import type { AttemptId, Fetch, LocalMapOutput, MapOutputLocation } from '@lisping/core';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { HttpClient } from '../transport/http.ts';
+import { createLogger } from '../transport/log.ts';
+import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
+import { startServer } from '../transport/server.ts';
+import { MapOutputs } from './map-outputs.ts';
+import { FetchedSegments, segmentsRoute } from './shuffle.ts';
+import { InvalidResultError } from './task-process.ts';
+import { attemptKey } from './workspace.ts';
+
+const [SOURCE, READER] = [nodeId(7), nodeId(8)];
+let root: string;
+let outputs: MapOutputs;
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'lisping-test-'));
+  outputs = new MapOutputs(join(root, 'outputs'));
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+function attemptOf(task: number): AttemptId {
+  return { job: jobId('job'), kind: 'map', task, epoch: epoch(1), number: 0 };
+}
+
+function pathOf(task: number): string {
+  return join(root, 'outputs', attemptKey(attemptOf(task)));
+}
+
+function commitFile(path: string, task: number, texts: string[]): Promise<LocalMapOutput> {
+  const segments = texts.map((text) => ({
+    length: text.length,
+    records: task + 1,
+    checksum: checksum(Buffer.from(text)),
+  }));
+  return outputs.commit(path, { attempt: attemptOf(task), counters: { n: task }, segments });
+}
+
+function commit(task: number, texts: string[]): Promise<LocalMapOutput> {
+  writeFileSync(join(root, 'data'), texts.join(''));
+  return commitFile(join(root, 'data'), task, texts);
+}
+
+function edit(path: string, from: string, to: string): void {
+  writeFileSync(path, readFileSync(path, 'latin1').replace(from, to), 'latin1');
+}
+
+test('a restart recovers complete outputs, and deletes the others', async () => {
+  const intact = await commit(0, ['ab', '', 'cde']);
+  for (const task of [1, 2, 3]) await commit(task, ['ab', '', 'cde']);
+  truncateSync(pathOf(1), 20);
+  edit(pathOf(2), '"n":2', '"n":9');
+  edit(pathOf(3), 'cde', 'cd');
+  writeFileSync(pathOf(4), '');
+  writeFileSync(pathOf(5), readFileSync(pathOf(0)));
+  expect(await new MapOutputs(join(root, 'outputs')).recover()).toEqual([intact]);
+  expect(readdirSync(join(root, 'outputs'))).toEqual([attemptKey(attemptOf(0))]);
+});
+
+test('a link, a missing file or a wrong length is not committed', async () => {
+  const secret = join(root, 'secret');
+  writeFileSync(secret, 'secret');
+  await expect(commitFile(secret, 0, ['secre'])).rejects.toThrow(InvalidResultError);
+  symlinkSync(secret, join(root, 'symbolic'));
+  await expect(commitFile(join(root, 'symbolic'), 0, ['secret'])).rejects.toThrow(
+    InvalidResultError,
+  );
+  linkSync(secret, join(root, 'hard'));
+  for (const name of ['hard', 'missing']) {
+    await expect(commitFile(join(root, name), 0, ['secret'])).rejects.toThrow(InvalidResultError);
+  }
+  expect(readFileSync(secret, 'utf8')).toBe('secret');
+  expect(await outputs.recover()).toEqual([]);
+});
+
+/** Serves `outputs` as SOURCE, and fetches partition 1 of `maps` into `fetched`. */
+async function fetchFrom(
+  from: Fetch['from'],
+  self: Fetch['from'],
+  maps: readonly LocalMapOutput[],
+  fetched: FetchedSegments,
+): Promise<[statuses: string[], locations: MapOutputLocation[]]> {
+  createSecretIfMissing(join(root, 'key'));
+  const secret = readSecret(join(root, 'key'));
+  const log = createLogger({ json: false, level: 'silent' });
+  const server = await startServer({
+    listen: '127.0.0.1:0',
+    secret,
+    log,
+    routes: [segmentsRoute(SOURCE, outputs)],
+  });
+  const http = new HttpClient(secret);
+  onTestFinished(() => server.close().then(() => http.close()));
+  const { address: endpoint } = server;
+  const locations = maps.map(({ attempt, checksums, lengths }) => ({
+    map: attempt.task,
+    version: 0,
+    source: from,
+    sourceIncarnation: incarnation(1),
+    endpoint,
+    attempt,
+    checksum: checksums[1]!,
+    length: lengths[1]!,
+  }));
+  const attempt = { ...attemptOf(1), kind: 'reduce' } as const;
+  const effect: Fetch = {
+    kind: 'fetch',
+    effect: effectId(1),
+    attempt,
+    from,
+    endpoint,
+    partition: 1,
+    locations,
+  };
+  return [
+    await fetched.fetch(effect, { self, outputs, http }, new AbortController().signal),
+    locations,
+  ];
+}
+
+describe.each([
+  ['another replica', READER],
+  ['the same replica', SOURCE],
+])('a fetch from %s', (_name, self) => {
+  test('verifies each segment, and stores the intact ones in one file', async () => {
+    const texts = ['one', 'flipped', 'discarded', 'truncated', 'longer', '', 'x'.repeat(700_000)];
+    const maps = [];
+    for (const [task, text] of texts.entries()) maps.push(await commit(task, ['zero', text]));
+    edit(pathOf(1), 'flipped', 'flopped');
+    await outputs.discard(attemptOf(2));
+    truncateSync(pathOf(3), 6);
+    await commit(4, ['zero', 'much longer']);
+    const fetched = new FetchedSegments(join(root, 'fetched'));
+    const [statuses, locations] = await fetchFrom(SOURCE, self, maps, fetched);
+    expect(statuses).toEqual(['ok', 'corrupt', 'missing', 'missing', 'corrupt', 'ok', 'ok']);
+    const { path, segments } = fetched.select([6, 0, 5].map((map) => locations[map]!));
+    const stored = readFileSync(path, 'utf8');
+    expect(
+      segments.map(({ offset, length, records }) => [
+        stored.slice(offset, offset + length),
+        records,
+      ]),
+    ).toEqual([
+      [texts[6], 7],
+      ['one', 1],
+      ['', 6],
+    ]);
+  });
+});
+
+test("a replica that has taken over another's address does not answer for it", async () => {
+  const maps = [await commit(0, ['zero', 'one'])];
+  const fetching = fetchFrom(nodeId(9), READER, maps, new FetchedSegments(join(root, 'fetched')));
+  await expect(fetching).rejects.toThrow('belongs to another replica');
+});
