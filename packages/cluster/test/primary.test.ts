@@ -1,0 +1,125 @@
+// Tests the primary's data plane, its links, and retention, over real connections.
+import { once } from 'node:events';
+import { randomBytes } from 'node:crypto';
+import { existsSync, readdirSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { expect, onTestFinished, test } from 'vitest';
+import { encodeManifest } from '../src/manifest.ts';
+import { randomNodeId } from '../src/transport/address.ts';
+import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
+import { sha256Of } from '../src/transport/primary-api.ts';
+import { attemptOf, streamOf } from './support/fixtures.ts';
+import { PATIENTLY, startNodes, VERSION } from './support/nodes.ts';
+
+const DATA = randomBytes(1_000_000);
+const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;
+
+test('stores blobs, and serves ranges of them', async () => {
+  const { api } = await startNodes();
+  expect(await api.hasBlob(blob.sha256)).toBe(false);
+  await expect(api.getBlob(blob.sha256)).rejects.toMatchObject({ code: 'LISPING_E_INPUT_MISSING' });
+  await api.putBlob(blob.sha256, streamOf(DATA));
+  expect(await api.hasBlob(blob.sha256)).toBe(true);
+  expect(sha256Of(await api.getBlob(blob.sha256))).toBe(blob.sha256);
+  expect(await buffer(api.read(blob, { offset: 7, length: 9 }))).toEqual(DATA.subarray(7, 16));
+  await expect(buffer(api.read(blob, { offset: 1, length: DATA.length }))).rejects.toThrow('range');
+  await api.putBlob(sha256Of(''), Buffer.alloc(0));
+  expect(await api.getBlob(sha256Of(''))).toHaveLength(0);
+});
+
+test('keeps nothing of an upload that has another hash or is cut', async () => {
+  const { api, root } = await startNodes();
+  const staged = (): string[] => readdirSync(join(root, 'primary/staging'));
+  await expect(api.putBlob(blob.sha256, DATA.subarray(1))).rejects.toMatchObject({
+    code: 'LISPING_E_INPUT_CHANGED',
+  });
+  async function* cut(): AsyncGenerator<Uint8Array> {
+    yield DATA.subarray(0, 100);
+    await expect.poll(staged, PATIENTLY).toHaveLength(1);
+    throw new Error('cut');
+  }
+  await expect(api.putBlob(blob.sha256, cut())).rejects.toThrow('cut');
+  await expect.poll(staged, PATIENTLY).toEqual([]);
+  expect(await api.hasBlob(blob.sha256)).toBe(false);
+});
+
+test('answers an upload for a job that has ended without storing it', async () => {
+  const { api } = await startNodes();
+  const upload = { part: { bytes: DATA.length, sha256: blob.sha256, records: 1 }, results: null };
+  expect(await api.upload(attemptOf('ended'), upload, streamOf(DATA))).toBe('no-parent');
+});
+
+test('resumes a download that is cut, and never ends one early', async () => {
+  const { api, http, root } = await startNodes();
+  const data = Buffer.concat(Array.from({ length: 30 }, () => DATA));
+  const sha256 = sha256Of(data);
+  await api.putBlob(sha256, data);
+  const readWith = async (fault: () => void): Promise<string> => {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of api.read({ kind: 'blob', sha256 }, { length: data.length })) {
+      if (chunks.push(chunk) === 1) fault();
+    }
+    return sha256Of(Buffer.concat(chunks));
+  };
+  expect(await readWith(() => http.close())).toBe(sha256);
+  const truncate = (): void => truncateSync(join(root, 'primary/blobs', sha256), data.length - 1);
+  await expect(readWith(truncate)).rejects.toThrow('range');
+});
+
+test.each([
+  [{ version: '0.9.0' }, 'LISPING_E_CLUSTER_VERSION', 'runs Lisping 1.0.0 (protocol'],
+  [{ cluster: 'other' }, 'LISPING_E_CLUSTER_MISMATCH', 'belongs to cluster other'],
+  [{ node: 1 }, 'LISPING_E_USAGE', 'malformed hello'],
+] satisfies [Partial<LinkOptions>, string, string][])(
+  'refuses a link with %o',
+  async (change, code, message) => {
+    const { primary, secret } = await startNodes();
+    const result = await new Promise((resolve) => {
+      const link = connectToPrimary({
+        endpoint: primary.address,
+        secret,
+        version: VERSION,
+        cluster: null,
+        role: 'replica',
+        node: randomNodeId(),
+        onUp: resolve,
+        onDown: resolve,
+        onMessage: resolve,
+        ...change,
+      });
+      onTestFinished(() => link.close());
+    });
+    expect(result).toMatchObject({ code, message: expect.stringContaining(message) });
+  },
+);
+
+test("keeps a running job's files across a restart, and deletes them after it", { tags: ['long'] }, async () => {
+  const nodes = await startNodes({ retentionMs: 3000 });
+  const put = async (data: string | Buffer): Promise<string> => {
+    await nodes.api.putBlob(sha256Of(data), Buffer.from(data));
+    return sha256Of(data);
+  };
+  const send = async (message: object): Promise<unknown> => {
+    const { link } = await nodes.openLink('client');
+    link.send(JSON.stringify({ epoch: 0, incarnation: 0, ...message }));
+    return JSON.parse(String(await once(link, 'message')));
+  };
+  const files = [{ path: 'a', size: 1, source: { kind: 'blob', sha256: await put('a') } } as const];
+  const manifest = { files, isSplittable: true, hasSource: false, capturesResults: false };
+  const names = { job: 'job', name: 'job', output: 'job' };
+  const spec = { ...names, input: await put(encodeManifest(manifest)), code: await put('code'), splitBytes: 0, reduces: 1, pass: 0, parameters: {} };
+  expect(await send({ kind: 'submit', spec })).toMatchObject({ status: 'running' });
+
+  await nodes.restartPrimary();
+  const blobs = join(nodes.root, 'primary/blobs');
+  nodes.http.close();
+  const unused = await put('unused');
+  await expect.poll(() => existsSync(join(blobs, unused)), PATIENTLY).toBe(false);
+  await nodes.api.deleteOutput('job');
+  expect(readdirSync(blobs)).toHaveLength(3);
+  expect(readdirSync(join(nodes.root, 'primary/jobs'))).toEqual(['job']);
+
+  await send({ kind: 'cancel', job: 'job' });
+  await expect.poll(() => readdirSync(blobs), PATIENTLY).toEqual([]);
+});
