@@ -1,6 +1,7 @@
 // `lisping primary`: runs the primary of a live cluster.
+import { availableParallelism } from 'node:os';
 import { BaseCommand } from '../base-command.ts';
-import { addressFlag, dataDirFlag, logLevelFlag, SECRET_FILE } from '../flags/cluster.ts';
+import { addressFlag, dataDirFlag, logLevelFlag, REPLICA_DEFAULTS, SECRET_FILE } from '../flags/cluster.ts';
 import { integerFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -16,6 +17,10 @@ Anyone who has the secret can run code on every replica. The log goes to stderr,
 Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data directory, 4 port, disk or journal error.`;
 
   static override examples = [
+    {
+      description: 'Start a whole cluster on this machine',
+      command: 'lisping primary --listen 127.0.0.1:7070 --secret-file secret --data-dir primary --local-replicas 3',
+    },
     {
       description: 'Accept replicas from other machines',
       command: 'lisping primary --listen 0.0.0.0:7070 --secret-file secret --data-dir primary',
@@ -33,6 +38,12 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
       summary: `${SECRET_FILE.summary}; created if it is missing`,
     }),
     'data-dir': dataDirFlag('Directory for the journal, uploaded input and job output'),
+    'local-replicas': integerFlag({
+      min: 0,
+      max: 64,
+      helpValue: 'N',
+      summary: 'Also run N replicas on this machine, which share its cores [default: 0]',
+    }),
     lease: integerFlag({
       min: 1,
       max: 3600,
@@ -51,18 +62,23 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { flags } = await this.parse(PrimaryCommand);
-    const { runDaemon } = await import('../support/daemon.ts');
-    const { startPrimary } = await import('@lisping/cluster');
-    return await runDaemon(io, flags['log-level'], (log) =>
-      startPrimary({
+    const { remoteInput, runDaemon } = await import('../support/daemon.ts');
+    const { addLocalReplicas, startPrimary } = await import('@lisping/cluster');
+    return await runDaemon(io, flags['log-level'], async (log) => {
+      const { 'secret-file': secretFile, 'data-dir': dataDir, 'local-replicas': count = 0 } = flags;
+      const common = { secretFile, dataDir, version: lispingVersion(), log };
+      const primary = await startPrimary({
+        ...common,
         listen: flags.listen,
-        secretFile: flags['secret-file'],
-        dataDir: flags['data-dir'],
-        version: lispingVersion(),
-        log,
         leaseMs: (flags.lease ?? 10) * 1000,
         retentionMs: (flags.retention ?? 24) * 3_600_000,
-      }),
-    );
+      });
+      return addLocalReplicas(primary, count, {
+        ...common,
+        ...REPLICA_DEFAULTS,
+        slots: Math.ceil(availableParallelism() / count),
+        connectRemote: remoteInput(log),
+      });
+    });
   }
 }

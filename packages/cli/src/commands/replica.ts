@@ -2,17 +2,14 @@
 import { availableParallelism } from 'node:os';
 import { MAX_SLOTS } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
-import { addressFlag, dataDirFlag, logLevelFlag, secretFileFlag } from '../flags/cluster.ts';
+import { addressFlag, dataDirFlag, logLevelFlag, REPLICA_DEFAULTS, secretFileFlag } from '../flags/cluster.ts';
 import { integerFlag, memoryFlag } from '../flags/types.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 import { lispingVersion } from '../version.ts';
 
-const TASK_MEMORY_MIB_DEFAULT = 1024;
 const TASK_MEMORY_MIB_MIN = 32;
-const TASK_TIMEOUT_SECONDS_DEFAULT = 600;
-const DRAIN_TIMEOUT_SECONDS_DEFAULT = 30;
 const SECONDS_MAX = 7 * 24 * 3600;
 
 export class ReplicaCommand extends BaseCommand {
@@ -53,26 +50,26 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       summary: 'Tasks to run at the same time [default: the available cores]',
     }),
     'task-memory': memoryFlag({
-      summary: `Heap limit of a task. Its sort buffers take up to a quarter more [default: ${TASK_MEMORY_MIB_DEFAULT}]`,
+      summary: `Heap limit of a task. Its sort buffers take up to a quarter more [default: ${REPLICA_DEFAULTS.taskMemoryMiB}]`,
     }),
     'task-timeout': integerFlag({
       min: 1,
       max: SECONDS_MAX,
       helpValue: 'SECONDS',
-      summary: `Fail an attempt that makes no progress for this long [default: ${TASK_TIMEOUT_SECONDS_DEFAULT}]`,
+      summary: `Fail an attempt that makes no progress for this long [default: ${REPLICA_DEFAULTS.taskTimeoutSeconds}]`,
     }),
     'drain-timeout': integerFlag({
       min: 0,
       max: SECONDS_MAX,
       helpValue: 'SECONDS',
-      summary: `Time that running tasks get to finish after SIGTERM [default: ${DRAIN_TIMEOUT_SECONDS_DEFAULT}]`,
+      summary: `Time that running tasks get to finish after SIGTERM [default: ${REPLICA_DEFAULTS.drainTimeoutSeconds}]`,
     }),
     'log-level': logLevelFlag,
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { flags } = await this.parse(ReplicaCommand);
-    const taskMemoryMiB = Math.floor(flags['task-memory'] ?? TASK_MEMORY_MIB_DEFAULT);
+    const taskMemoryMiB = Math.floor(flags['task-memory'] ?? REPLICA_DEFAULTS.taskMemoryMiB);
     if (taskMemoryMiB < TASK_MEMORY_MIB_MIN) {
       throw usageError(
         `--task-memory of ${taskMemoryMiB} MiB is too small to start a task`,
@@ -80,7 +77,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       );
     }
     const { startReplica } = await import('@lisping/cluster');
-    const { runDaemon } = await import('../support/daemon.ts');
+    const { remoteInput, runDaemon } = await import('../support/daemon.ts');
     return await runDaemon(io, flags['log-level'], (log) =>
       startReplica({
         join: flags.join,
@@ -90,15 +87,11 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
         advertise: flags.advertise,
         slots: flags.slots ?? Math.min(availableParallelism(), MAX_SLOTS),
         taskMemoryMiB,
-        taskTimeoutSeconds: flags['task-timeout'] ?? TASK_TIMEOUT_SECONDS_DEFAULT,
-        drainTimeoutSeconds: flags['drain-timeout'] ?? DRAIN_TIMEOUT_SECONDS_DEFAULT,
+        taskTimeoutSeconds: flags['task-timeout'] ?? REPLICA_DEFAULTS.taskTimeoutSeconds,
+        drainTimeoutSeconds: flags['drain-timeout'] ?? REPLICA_DEFAULTS.drainTimeoutSeconds,
         version: lispingVersion(),
         log,
-        async connectRemote(nameNode) {
-          const { hdfsInput } = await import('@lisping/hadoop-bridge');
-          const onWait = (message: string): void => log.warn({ event: 'hdfs-retry' }, message);
-          return hdfsInput({ nameNode, environment: process.env, onWait });
-        },
+        connectRemote: remoteInput(log),
       }),
     );
   }

@@ -38,3 +38,10 @@ export const logLevelFlag = Flags.option({ options: ['debug', 'info', 'warn', 'e
   helpValue: 'debug|info|warn|error',
   summary: 'Least severe level to log [default: info]',
 });
+
+/** The defaults of `lisping replica`, which also apply to `lisping primary --local-replicas`. */
+export const REPLICA_DEFAULTS = {
+  taskMemoryMiB: 1024,
+  taskTimeoutSeconds: 600,
+  drainTimeoutSeconds: 30,
+} as const;

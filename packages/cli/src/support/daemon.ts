@@ -21,3 +21,12 @@ export async function runDaemon(
   });
   return await outcome;
 }
+
+/** Gives a replica access to HDFS. The client is loaded only when a job needs it. */
+export function remoteInput(log: Logger) {
+  return async (nameNode: string | undefined) => {
+    const { hdfsInput } = await import('@lisping/hadoop-bridge');
+    const onWait = (message: string): void => log.warn({ event: 'hdfs-retry' }, message);
+    return hdfsInput({ nameNode, environment: process.env, onWait });
+  };
+}

@@ -59,6 +59,8 @@ export interface ReplicaDaemonOptions {
   readonly version: string;
   readonly log: Logger;
   readonly connectRemote: ConnectRemote;
+  /** The replica shares the primary's process, whose address is the one that is logged. */
+  readonly isLocal?: boolean;
 }
 
 const identitySchema = v.object({
@@ -113,7 +115,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
       slots: options.slots,
       mapOutputs: recovered.length,
     };
-    logListening(log, server.address, secret, fields);
+    if (options.isLocal !== true) logListening(log, server.address, secret, fields);
     return new ReplicaDaemon(options, {
       secret,
       directory,
