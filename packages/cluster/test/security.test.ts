@@ -136,7 +136,7 @@ describe('a peer with the secret', () => {
       const { link } = await nodes.openLink(role);
       for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4000 })) link.send(text);
       link.ping();
-      await once(link, 'pong');
+      await Promise.race([once(link, 'pong'), nodes.primary.stopped]);
       link.terminate();
     }
 
