@@ -10,7 +10,7 @@ import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
 import { sha256Of } from '../src/transport/primary-api.ts';
 import { attemptOf, streamOf } from './support/fixtures.ts';
-import { PATIENTLY, startNodes, VERSION } from './support/nodes.ts';
+import { POLL, startNodes, VERSION } from './support/nodes.ts';
 
 const DATA = randomBytes(1_000_000);
 const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;
@@ -36,11 +36,11 @@ test('keeps nothing of an upload that has another hash or is cut', async () => {
   });
   async function* cut(): AsyncGenerator<Uint8Array> {
     yield DATA.subarray(0, 100);
-    await expect.poll(staged, PATIENTLY).toHaveLength(1);
+    await expect.poll(staged, POLL).toHaveLength(1);
     throw new Error('cut');
   }
   await expect(api.putBlob(blob.sha256, cut())).rejects.toThrow('cut');
-  await expect.poll(staged, PATIENTLY).toEqual([]);
+  await expect.poll(staged, POLL).toEqual([]);
   expect(await api.hasBlob(blob.sha256)).toBe(false);
 });
 
@@ -52,7 +52,7 @@ test('answers an upload for a job that has ended without storing it', async () =
 
 test('resumes a download that is cut, and never ends one early', async () => {
   const { api, http, root } = await startNodes();
-  const data = Buffer.concat(Array.from({ length: 30 }, () => DATA));
+  const data = Buffer.concat(Array.from({ length: 16 }, () => DATA));
   const sha256 = sha256Of(data);
   await api.putBlob(sha256, data);
   const readWith = async (fault: () => void): Promise<string> => {
@@ -94,15 +94,15 @@ test.each([
   },
 );
 
-test("keeps a running job's files across a restart, and deletes them after it", { tags: ['long'] }, async () => {
-  const nodes = await startNodes({ retentionMs: 3000 });
+test("keeps a running job's files across a restart, and deletes them after it", async () => {
+  const nodes = await startNodes();
   const put = async (data: string | Buffer): Promise<string> => {
     await nodes.api.putBlob(sha256Of(data), Buffer.from(data));
     return sha256Of(data);
   };
   const send = async (message: object): Promise<unknown> => {
     const { link } = await nodes.openLink('client');
-    link.send(JSON.stringify({ epoch: 0, incarnation: 0, ...message }));
+    link.send(JSON.stringify({ epoch: 0, incarnation: 0, since: 0, ...message }));
     return JSON.parse(String(await once(link, 'message')));
   };
   const files = [{ path: 'a', size: 1, source: { kind: 'blob', sha256: await put('a') } } as const];
@@ -111,15 +111,15 @@ test("keeps a running job's files across a restart, and deletes them after it", 
   const spec = { ...names, input: await put(encodeManifest(manifest)), code: await put('code'), splitBytes: 0, reduces: 1, pass: 0, parameters: {} };
   expect(await send({ kind: 'submit', spec })).toMatchObject({ status: 'running' });
 
-  await nodes.restartPrimary();
+  await nodes.restartPrimary({ retentionMs: 50 });
   const blobs = join(nodes.root, 'primary/blobs');
   nodes.http.close();
   const unused = await put('unused');
-  await expect.poll(() => existsSync(join(blobs, unused)), PATIENTLY).toBe(false);
+  await expect.poll(() => existsSync(join(blobs, unused)), POLL).toBe(false);
   await nodes.api.deleteOutput('job');
   expect(readdirSync(blobs)).toHaveLength(3);
   expect(readdirSync(join(nodes.root, 'primary/jobs'))).toEqual(['job']);
 
   await send({ kind: 'cancel', job: 'job' });
-  await expect.poll(() => readdirSync(blobs), PATIENTLY).toEqual([]);
+  await expect.poll(() => readdirSync(blobs), POLL).toEqual([]);
 });

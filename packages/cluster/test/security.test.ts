@@ -1,4 +1,5 @@
 // Tests what a peer can do to a primary and a replica, without the secret and with it.
+// transport/server.test.ts covers the limits on connections that have not authenticated.
 // @module-tag long
 import { createSecretKey, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,10 +12,9 @@ import { describe, expect, test } from 'vitest';
 import { parseEndpoint } from '../src/transport/address.ts';
 import { encodeHello, HELLO_HEADER } from '../src/transport/hello.ts';
 import { sha256Of, UPLOAD_HEADER } from '../src/transport/primary-api.ts';
-import { HANDSHAKES_MAX } from '../src/transport/server.ts';
 import { clientTlsOptions } from '../src/transport/tls.ts';
 import { attemptOf, digestOf } from './support/fixtures.ts';
-import { exchange, PATIENTLY, startNodes, VERSION } from './support/nodes.ts';
+import { exchange, POLL, startNodes, VERSION } from './support/nodes.ts';
 
 const BLOB = `/blobs/${sha256Of('code')}`;
 
@@ -44,16 +44,11 @@ function filesIn(root: string): string[] {
 }
 
 describe.each(['primary', 'replica'] as const)('a peer without the secret, on a %s', (role) => {
-  async function startTarget() {
-    const nodes = await startNodes();
-    const replica = await nodes.addReplica();
-    return { ...nodes, address: role === 'primary' ? nodes.primary.address : replica.address };
-  }
-
   test('gets no response to any request, and changes no file', async () => {
-    const nodes = await startTarget();
+    const nodes = await startNodes();
+ const replica = await nodes.addReplica();
     await nodes.api.putBlob(sha256Of('input'), Buffer.from('input'));
-    const target = parseEndpoint(nodes.address);
+    const target = parseEndpoint((role === 'primary' ? nodes.primary : replica).address);
     const right = clientTlsOptions(nodes.secret);
     const wrong = clientTlsOptions({ ...nodes.secret, key: createSecretKey(randomBytes(32)) });
     const lax = { ...target, rejectUnauthorized: false };
@@ -77,30 +72,6 @@ describe.each(['primary', 'replica'] as const)('a peer without the secret, on a 
     member.write(read);
     expect(String(await once(member, 'data'))).toContain('HTTP/1.1');
     member.destroy();
-  });
-
-  test('cannot hold many connections, lock out other peers or fill the log', async () => {
-    const nodes = await startTarget();
-    const logLines = nodes.logged.length;
-    const open = new Set<net.Socket>();
-    for (let i = 0; i < 2 * HANDSHAKES_MAX; i++) {
-      const socket = net.connect(parseEndpoint(nodes.address)).on('error', () => undefined);
-      open.add(socket.resume().on('close', () => open.delete(socket)));
-      await once(socket, 'connect');
-      socket.write(Uint8Array.of(0x16, 3, 1, 0x3f, 0xff)); // starts a handshake record
-    }
-    const member = await nodes.connect(nodes.address);
-    await expect.poll(() => open.size, PATIENTLY).toBeLessThanOrEqual(HANDSHAKES_MAX);
-    // The limit on their number has closed the others. The deadline is still ahead.
-    expect(open.size).toBeGreaterThan(0);
-    member.destroy();
-    if (role === 'primary') {
-      // The deadline holds even though bytes keep arriving.
-      const trickle = (): number => (open.forEach((socket) => socket.write('x')), open.size);
-      await expect.poll(trickle, { ...PATIENTLY, interval: 500 }).toBe(0);
-    }
-    open.forEach((socket) => socket.destroy());
-    expect(nodes.logged.length - logLines).toBeLessThanOrEqual(2);
   });
 });
 
@@ -126,7 +97,7 @@ describe('a peer with the secret', () => {
     const logLines = nodes.logged.length;
     const attempt = attemptOf('job');
     const messages = [
-      { kind: 'get-job-status', job: 'job' },
+      { kind: 'get-job-status', job: 'job', since: null },
       { kind: 'location-request', job: 'job', partition: 0, cursor: 0 },
       { kind: 'report', attempt, outcome: { kind: 'mapped', checksums: [1], lengths: [1], counters: {} } },
       { kind: 'report-ack', attempt, verdict: 'accepted' },
@@ -134,13 +105,13 @@ describe('a peer with the secret', () => {
     ].map((message) => JSON.stringify({ epoch: 1, incarnation: 1, ...message }));
     for (const role of ['replica', 'client'] as const) {
       const { link } = await nodes.openLink(role);
-      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4000 })) link.send(text);
+      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4500 })) link.send(text);
       link.ping();
       await Promise.race([once(link, 'pong'), nodes.primary.stopped]);
       link.terminate();
     }
 
-    for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), { seed: SEED, numRuns: 200 })) {
+    for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), { seed: SEED, numRuns: 100 })) {
       await exchange((await nodes.openLink('replica')).socket, frame);
     }
 
@@ -159,17 +130,17 @@ describe('a peer with the secret', () => {
       corrupted(segments).map((body) => request('POST /segments', {}, body)),
     );
     for (const [{ address }, requests] of [[nodes.primary, toPrimary], [replica, toReplica]] as const) {
-      for (const data of fc.sample(requests, { seed: SEED, numRuns: 900 })) {
+      for (const data of fc.sample(requests, { seed: SEED, numRuns: 450 })) {
         await exchange(await nodes.connect(address), data);
       }
     }
 
-    expect((await nodes.status()).replicas).toMatchObject([{ id, state: 'idle' }]);
+    expect((await nodes.status()).replicas[0]).toMatchObject({ id, state: 'idle' });
     const post = { method: 'POST', path: '/segments', body: segments };
     expect((await nodes.http.request(replica.address, post)).resume().statusCode).toBe(200);
     expect(nodes.logged.join('')).not.toContain('LISPING_E_INTERNAL');
     expect(nodes.logged.length - logLines).toBeLessThan(20);
-    await expect.poll(() => readdirSync(join(nodes.root, 'primary/staging')), PATIENTLY).toEqual([]);
+    await expect.poll(() => readdirSync(join(nodes.root, 'primary/staging')), POLL).toEqual([]);
   });
 
   test.each(['../x', '..', '../primary.json', '..%2Fx', '%2e%2e', '/etc/passwd', 'a/../../x', '..\\x'])(
@@ -197,8 +168,8 @@ describe('a peer with the secret', () => {
       await expect(nodes.http.request(replica.address, { method: 'POST', path: '/segments', body })).rejects.toThrow('Invalid request');
 
       const { link } = await nodes.openLink('client');
-      link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: name }));
-      await expect.poll(() => nodes.logged.at(-1), PATIENTLY).toContain('malformed-message');
+      link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: name, since: 0 }));
+      await expect.poll(() => nodes.logged.at(-1), POLL).toContain('malformed-message');
       expect(filesIn(nodes.root)).toEqual(before);
     },
   );

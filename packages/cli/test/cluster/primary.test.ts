@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { Daemon } from '../support/live-cluster.ts';
 
-const PATIENTLY = { timeout: 120_000 };
+const POLL = { timeout: 120_000 };
 const JOB = `import { job, sum } from 'lisping';
 export default job({ name: 'lines', map: (line, emit) => emit(line, 1), reduce: (line, ones, emit) => emit(line, sum(ones)) });`;
 
@@ -68,7 +68,7 @@ test('refuses a short secret, and warns about one that everyone can read', async
   const { sandbox, primary, daemon } = await startPrimary();
   chmodSync(sandbox.file('secret'), 0o644);
   await primary.restart();
-  await expect.poll(() => primary.events.map(({ event }) => event), PATIENTLY).toContain('secret-exposed');
+  await expect.poll(() => primary.events.map(({ event }) => event), POLL).toContain('secret-exposed');
   writeFileSync(sandbox.file('secret'), 'hunter2\n');
   expect(failureOf(await daemon('second', ...PRIMARY))).toMatchObject({
     exit: 2,

@@ -16,7 +16,7 @@ import { serverTlsOptions } from './tls.ts';
 
 /** The limits on connections that have not authenticated yet. */
 export const HANDSHAKES_MAX = 256;
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+export const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** A data-plane route. `handle` reports an error by throwing a `LispingError`. */
 export interface Route {

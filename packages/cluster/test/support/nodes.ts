@@ -8,7 +8,7 @@ import { pino } from 'pino';
 import { expect, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { readStatus } from '../../src/client/connection.ts';
-import { startPrimary } from '../../src/primary/primary.ts';
+import { startPrimary, type PrimaryOptions } from '../../src/primary/primary.ts';
 import { startReplica } from '../../src/replica/replica.ts';
 import { parseEndpoint, randomNodeId } from '../../src/transport/address.ts';
 import type { Daemon } from '../../src/transport/daemon.ts';
@@ -21,10 +21,10 @@ import { temporaryDirectory } from './fixtures.ts';
 
 export const VERSION = '1.0.0';
 /** The options of `expect.poll`. The timeout only catches hangs. */
-export const PATIENTLY = { timeout: 120_000, interval: 20 };
+export const POLL = { timeout: 120_000, interval: 20 };
 
 /** Starts a primary. All nodes stop when the test ends, and must not have failed. */
-export async function startNodes({ retentionMs = 3_600_000 } = {}) {
+export async function startNodes() {
   const root = temporaryDirectory();
   const secretFile = join(root, 'secret');
   const logged: string[] = [];
@@ -34,7 +34,7 @@ export async function startNodes({ retentionMs = 3_600_000 } = {}) {
     onTestFinished(() => (daemon.stop(), daemon.stopped));
     return daemon;
   };
-  const options = { ...common, dataDir: join(root, 'primary'), leaseMs: 60_000, retentionMs };
+  const options = { ...common, dataDir: join(root, 'primary'), leaseMs: 60_000, retentionMs: 3_600_000 };
   const primary = untilTestEnds(await startPrimary(options));
   const { address } = primary;
   const secret = readSecret(secretFile);
@@ -50,10 +50,10 @@ export async function startNodes({ retentionMs = 3_600_000 } = {}) {
     http,
     api: new PrimaryApi(http, address),
     status,
-    async restartPrimary(): Promise<void> {
+    async restartPrimary(change: Partial<PrimaryOptions>): Promise<void> {
       primary.stop();
       await primary.stopped;
-      untilTestEnds(await startPrimary({ ...options, listen: address }));
+      untilTestEnds(await startPrimary({ ...options, ...change, listen: address }));
     },
     /** Resolves once the replica has registered. */
     async addReplica(): Promise<Daemon> {
@@ -68,7 +68,7 @@ export async function startNodes({ retentionMs = 3_600_000 } = {}) {
         connectRemote: () => Promise.reject(new Error('no remote input')),
       });
       untilTestEnds(replica);
-      await expect.poll(async () => (await status()).replicas[0]?.state, PATIENTLY).toBe('idle');
+      await expect.poll(async () => (await status()).replicas[0]?.state, POLL).toBe('idle');
       return replica;
     },
     /** Opens an authenticated connection. */
