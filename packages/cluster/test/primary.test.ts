@@ -103,12 +103,20 @@ test("keeps a running job's files across a restart, and deletes them after it", 
   const send = async (message: object): Promise<unknown> => {
     const { link } = await nodes.openLink('client');
     link.send(JSON.stringify({ epoch: 0, incarnation: 0, since: 0, ...message }));
-    return JSON.parse(String(await once(link, 'message')));
+    return JSON.parse(String((await once(link, 'message'))[0]));
   };
   const files = [{ path: 'a', size: 1, source: { kind: 'blob', sha256: await put('a') } } as const];
   const manifest = { files, isSplittable: true, hasSource: false, capturesResults: false };
   const names = { job: 'job', name: 'job', output: 'job' };
-  const spec = { ...names, input: await put(encodeManifest(manifest)), code: await put('code'), splitBytes: 0, reduces: 1, pass: 0, parameters: {} };
+  const spec = {
+    ...names,
+    input: await put(encodeManifest(manifest)),
+    code: await put('code'),
+    splitBytes: 0,
+    reduces: 1,
+    pass: 0,
+    parameters: {},
+  };
   expect(await send({ kind: 'submit', spec })).toMatchObject({ status: 'running' });
 
   await nodes.restartPrimary({ retentionMs: 50 });

@@ -39,20 +39,26 @@ const HELLO = encodeHello({ version: VERSION, cluster: null, role: 'client', nod
 /** Lists the files of all nodes, with the sizes of the journal's. */
 function filesIn(root: string): string[] {
   return readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .map((name) => (name.includes('epoch-') ? `${name} ${readFileSync(join(root, name)).length}` : name))
+    .map((name) =>
+      name.includes('epoch-') ? `${name} ${readFileSync(join(root, name)).length}` : name,
+    )
     .sort();
 }
 
 describe.each(['primary', 'replica'] as const)('a peer without the secret, on a %s', (role) => {
   test('gets no response to any request, and changes no file', async () => {
     const nodes = await startNodes();
- const replica = await nodes.addReplica();
+    const replica = await nodes.addReplica();
     await nodes.api.putBlob(sha256Of('input'), Buffer.from('input'));
     const target = parseEndpoint((role === 'primary' ? nodes.primary : replica).address);
     const right = clientTlsOptions(nodes.secret);
     const wrong = clientTlsOptions({ ...nodes.secret, key: createSecretKey(randomBytes(32)) });
     const lax = { ...target, rejectUnauthorized: false };
-    const tls12 = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2', ciphers: 'ALL@SECLEVEL=0' } as const;
+    const tls12 = {
+      minVersion: 'TLSv1.2',
+      maxVersion: 'TLSv1.2',
+      ciphers: 'ALL@SECLEVEL=0',
+    } as const;
     const intruders = [
       () => net.connect(target),
       () => tls.connect(lax),
@@ -63,7 +69,12 @@ describe.each(['primary', 'replica'] as const)('a peer without the secret, on a 
     ];
     const before = filesIn(nodes.root);
     const read = request(`GET /blobs/${sha256Of('input')}`);
-    for (const data of [read, request(`PUT ${BLOB}`, {}, 'code'), request('POST /segments'), upgrade(HELLO)]) {
+    for (const data of [
+      read,
+      request(`PUT ${BLOB}`, {}, 'code'),
+      request('POST /segments'),
+      upgrade(HELLO),
+    ]) {
       for (const open of intruders) expect(await exchange(open(), data)).not.toContain('HTTP');
     }
     expect(filesIn(nodes.root)).toEqual(before);
@@ -99,19 +110,27 @@ describe('a peer with the secret', () => {
     const messages = [
       { kind: 'get-job-status', job: 'job', since: null },
       { kind: 'location-request', job: 'job', partition: 0, cursor: 0 },
-      { kind: 'report', attempt, outcome: { kind: 'mapped', checksums: [1], lengths: [1], counters: {} } },
+      {
+        kind: 'report',
+        attempt,
+        outcome: { kind: 'mapped', checksums: [1], lengths: [1], counters: {} },
+      },
       { kind: 'report-ack', attempt, verdict: 'accepted' },
       { kind: 'epoch-notice', epoch: 99 },
     ].map((message) => JSON.stringify({ epoch: 1, incarnation: 1, ...message }));
     for (const role of ['replica', 'client'] as const) {
       const { link } = await nodes.openLink(role);
-      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4500 })) link.send(text);
+      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4500 }))
+        link.send(text);
       link.ping();
       await Promise.race([once(link, 'pong'), nodes.primary.stopped]);
       link.terminate();
     }
 
-    for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), { seed: SEED, numRuns: 100 })) {
+    for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), {
+      seed: SEED,
+      numRuns: 100,
+    })) {
       await exchange((await nodes.openLink('replica')).socket, frame);
     }
 
@@ -129,7 +148,10 @@ describe('a peer with the secret', () => {
       corrupted(request('POST /segments', {}, segments), upgrade(HELLO)),
       corrupted(segments).map((body) => request('POST /segments', {}, body)),
     );
-    for (const [{ address }, requests] of [[nodes.primary, toPrimary], [replica, toReplica]] as const) {
+    for (const [{ address }, requests] of [
+      [nodes.primary, toPrimary],
+      [replica, toReplica],
+    ] as const) {
       for (const data of fc.sample(requests, { seed: SEED, numRuns: 450 })) {
         await exchange(await nodes.connect(address), data);
       }
@@ -143,34 +165,44 @@ describe('a peer with the secret', () => {
     await expect.poll(() => readdirSync(join(nodes.root, 'primary/staging')), POLL).toEqual([]);
   });
 
-  test.each(['../x', '..', '../primary.json', '..%2Fx', '%2e%2e', '/etc/passwd', 'a/../../x', '..\\x'])(
-    'cannot use the name %s',
-    async (name) => {
-      const nodes = await startNodes();
-      const replica = await nodes.addReplica();
-      const { id } = (await nodes.status()).replicas[0]!;
-      const before = filesIn(nodes.root);
-      const upload = JSON.stringify({ part: { ...digestOf(''), records: 0 }, results: null });
-      for (const [method, path] of [
-        ['GET', `/blobs/${name}`],
-        ['PUT', `/blobs/${name}`],
-        ['PUT', `/jobs/${name}/attempts/map-0.1.0`],
-        ['PUT', `/jobs/job/attempts/${name}`],
-        ['GET', `/jobs/${name}/parts`],
-        ['GET', `/jobs/job/parts/${name}`],
-        ['GET', `/jobs/${name}/results/part-00000`],
-        ['DELETE', `/jobs/${name}`],
-      ] as const) {
-        const options = { method, path, headers: { [UPLOAD_HEADER]: upload } };
-        await expect(nodes.http.request(nodes.primary.address, options)).rejects.toThrow('Invalid request');
-      }
-      const body = JSON.stringify({ node: id, partition: 0, attempts: [attemptOf(name)] });
-      await expect(nodes.http.request(replica.address, { method: 'POST', path: '/segments', body })).rejects.toThrow('Invalid request');
+  test.each([
+    '../x',
+    '..',
+    '../primary.json',
+    '..%2Fx',
+    '%2e%2e',
+    '/etc/passwd',
+    'a/../../x',
+    '..\\x',
+  ])('cannot use the name %s', async (name) => {
+    const nodes = await startNodes();
+    const replica = await nodes.addReplica();
+    const { id } = (await nodes.status()).replicas[0]!;
+    const before = filesIn(nodes.root);
+    const upload = JSON.stringify({ part: { ...digestOf(''), records: 0 }, results: null });
+    for (const [method, path] of [
+      ['GET', `/blobs/${name}`],
+      ['PUT', `/blobs/${name}`],
+      ['PUT', `/jobs/${name}/attempts/map-0.1.0`],
+      ['PUT', `/jobs/job/attempts/${name}`],
+      ['GET', `/jobs/${name}/parts`],
+      ['GET', `/jobs/job/parts/${name}`],
+      ['GET', `/jobs/${name}/results/part-00000`],
+      ['DELETE', `/jobs/${name}`],
+    ] as const) {
+      const options = { method, path, headers: { [UPLOAD_HEADER]: upload } };
+      await expect(nodes.http.request(nodes.primary.address, options)).rejects.toThrow(
+        'Invalid request',
+      );
+    }
+    const body = JSON.stringify({ node: id, partition: 0, attempts: [attemptOf(name)] });
+    await expect(
+      nodes.http.request(replica.address, { method: 'POST', path: '/segments', body }),
+    ).rejects.toThrow('Invalid request');
 
-      const { link } = await nodes.openLink('client');
-      link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: name, since: 0 }));
-      await expect.poll(() => nodes.logged.at(-1), POLL).toContain('malformed-message');
-      expect(filesIn(nodes.root)).toEqual(before);
-    },
-  );
+    const { link } = await nodes.openLink('client');
+    link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: name, since: 0 }));
+    await expect.poll(() => nodes.logged.at(-1), POLL).toContain('malformed-message');
+    expect(filesIn(nodes.root)).toEqual(before);
+  });
 });

@@ -1,7 +1,13 @@
 // `lisping primary`: runs the primary of a live cluster.
 import { availableParallelism } from 'node:os';
 import { BaseCommand } from '../base-command.ts';
-import { addressFlag, dataDirFlag, logLevelFlag, REPLICA_DEFAULTS, SECRET_FILE } from '../flags/cluster.ts';
+import {
+  addressFlag,
+  dataDirFlag,
+  logLevelFlag,
+  REPLICA_DEFAULTS,
+  SECRET_FILE,
+} from '../flags/cluster.ts';
 import { integerFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -19,7 +25,8 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
   static override examples = [
     {
       description: 'Start a whole cluster on this machine',
-      command: 'lisping primary --listen 127.0.0.1:7070 --secret-file secret --data-dir primary --local-replicas 3',
+      command:
+        'lisping primary --listen 127.0.0.1:7070 --secret-file secret --data-dir primary --local-replicas 3',
     },
     {
       description: 'Accept replicas from other machines',

@@ -2,7 +2,13 @@
 import { availableParallelism } from 'node:os';
 import { MAX_SLOTS } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
-import { addressFlag, dataDirFlag, logLevelFlag, REPLICA_DEFAULTS, secretFileFlag } from '../flags/cluster.ts';
+import {
+  addressFlag,
+  dataDirFlag,
+  logLevelFlag,
+  REPLICA_DEFAULTS,
+  secretFileFlag,
+} from '../flags/cluster.ts';
 import { integerFlag, memoryFlag } from '../flags/types.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';

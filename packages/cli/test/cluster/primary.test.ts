@@ -56,8 +56,16 @@ test('runs a job on local replicas, logs it without the secret, and exits with 0
   const { code, stdout, stderr } = (await primary.kill('SIGTERM'))!;
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   const events = primary.events.map(({ event }) => String(event));
-  expect(events.filter((event) => /^(listening|secret|replica-j|job-|stopped)/.test(event)).sort()).toEqual([
-    'job-ended', 'job-submitted', 'listening', 'replica-joined', 'replica-joined', 'secret-created', 'stopped',
+  expect(
+    events.filter((event) => /^(listening|secret|replica-j|job-|stopped)/.test(event)).sort(),
+  ).toEqual([
+    'job-ended',
+    'job-submitted',
+    'listening',
+    'replica-joined',
+    'replica-joined',
+    'secret-created',
+    'stopped',
   ]);
   expect(stdout).toContain(`lisping replica --join ${primary.address} --secret-file `);
   expect(stdout).not.toContain(readFileSync(sandbox.file('secret'), 'utf8').trim());
@@ -68,7 +76,9 @@ test('refuses a short secret, and warns about one that everyone can read', async
   const { sandbox, primary, daemon } = await startPrimary();
   chmodSync(sandbox.file('secret'), 0o644);
   await primary.restart();
-  await expect.poll(() => primary.events.map(({ event }) => event), POLL).toContain('secret-exposed');
+  await expect
+    .poll(() => primary.events.map(({ event }) => event), POLL)
+    .toContain('secret-exposed');
   writeFileSync(sandbox.file('secret'), 'hunter2\n');
   expect(failureOf(await daemon('second', ...PRIMARY))).toMatchObject({
     exit: 2,
@@ -141,14 +151,19 @@ test('a server with a trusted certificate but no secret cannot pose as the prima
   const sandbox = createSandbox({ 'job.ts': JOB, in: 'a\n', secret: 'x'.repeat(32) });
   onTestFinished(() => sandbox.remove());
   const [key, cert] = [sandbox.file('key.pem'), sandbox.file('cert.pem')];
-  const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext subjectAltName=IP:127.0.0.1';
-  execFileSync('openssl', [...request.split(' '), '-keyout', key, '-out', cert], { stdio: 'ignore' });
+  const request =
+    'req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext subjectAltName=IP:127.0.0.1';
+  execFileSync('openssl', [...request.split(' '), '-keyout', key, '-out', cert], {
+    stdio: 'ignore',
+  });
   let received = '';
   const impostor = createServer({ key: readFileSync(key), cert: readFileSync(cert) }, (socket) => {
-    socket.on('error', () => undefined).on('data', (data) => {
-      received += String(data);
-      socket.end('HTTP/1.1 204 No Content\r\n\r\n');
-    });
+    socket
+      .on('error', () => undefined)
+      .on('data', (data) => {
+        received += String(data);
+        socket.end('HTTP/1.1 204 No Content\r\n\r\n');
+      });
   });
   await once(impostor.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void impostor.close());

@@ -63,9 +63,12 @@ test('a flood is bounded in size and time, does not lock out a peer, and logs on
 });
 
 // Only Linux has more than one loopback address.
-test.runIf(process.platform === 'linux')("a flood does not evict another host's handshake", async () => {
-  const { connect, flood, authenticate } = await startTarget();
-  const slow = await connect('127.0.0.2');
-  await Promise.all((await flood(HANDSHAKES_MAX + 10)).slice(0, 10));
-  expect(await respondsTo(await authenticate(slow))).toBe(true);
-});
+test.runIf(process.platform === 'linux')(
+  "a flood does not evict another host's handshake",
+  async () => {
+    const { connect, flood, authenticate } = await startTarget();
+    const slow = await connect('127.0.0.2');
+    await Promise.all((await flood(HANDSHAKES_MAX + 10)).slice(0, 10));
+    expect(await respondsTo(await authenticate(slow))).toBe(true);
+  },
+);

@@ -34,13 +34,19 @@ export async function startNodes() {
     onTestFinished(() => (daemon.stop(), daemon.stopped));
     return daemon;
   };
-  const options = { ...common, dataDir: join(root, 'primary'), leaseMs: 60_000, retentionMs: 3_600_000 };
+  const options = {
+    ...common,
+    dataDir: join(root, 'primary'),
+    leaseMs: 60_000,
+    retentionMs: 3_600_000,
+  };
   const primary = untilTestEnds(await startPrimary(options));
   const { address } = primary;
   const secret = readSecret(secretFile);
   const http = new HttpClient(secret);
   onTestFinished(() => http.close());
-  const status = () => readStatus({ on: address, secretFile, version: VERSION, reconnectTimeout: 120 });
+  const status = () =>
+    readStatus({ on: address, secretFile, version: VERSION, reconnectTimeout: 120 });
 
   return {
     root,
