@@ -16,9 +16,8 @@ import { createSandbox, parseJson, type Sandbox } from '../support/lisping.ts';
 
 const RUNS = Number(process.env['LISPING_CHAOS_RUNS'] ?? 5);
 const FIRST_SEED = Number(process.env['LISPING_CHAOS_SEED'] ?? 0);
-const MAPS = 9;
 const POLL_MS = 100;
-/** A fault that a job outran, or did not run into, is injected into the next job. */
+/** A fault that a job outran, or did not run into, is injected earlier into the next job. */
 const MAX_JOBS = 5;
 
 // A run has four daemons, and mostly waits.
@@ -35,8 +34,9 @@ const FILES = {
      reduce(key, values, emit, context) { sleep(context, 10); emit(key, [...values].join()); },`,
     `const sleep = (context, ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms * Number(context.parameter('sleep', '1')));`,
   ),
-  'in.txt': Array.from({ length: 5 * MAPS }, (_, line) => `line ${1000 + line}\n`).join(''),
+  'in.txt': Array.from({ length: 45 }, (_, line) => `line ${1000 + line}\n`).join(''),
 };
+/** Nine maps of five lines each. */
 const RUN = 'run job.ts --input in.txt --split-bytes 50 --reduces 3 --json'.split(' ');
 
 /** A run takes three consecutive entries and a random one, so any five runs in a row cover all. */
@@ -61,8 +61,8 @@ const FAULTS: readonly Fault[] = [
 interface PlannedFault {
   readonly fault: Fault;
   readonly replica: number;
-  /** The fault starts once this many maps are done. */
-  readonly afterMaps: number;
+  /** The job's progress at which the fault starts. The maps are the first 50%. */
+  readonly percent: number;
   /** From the fault's first effect. Some faults are shorter than the lease, and some expire it. */
   readonly durationMs: number;
 }
@@ -71,14 +71,14 @@ function planFaults(seed: number): PlannedFault[] {
   const planned = fc.record({
     fault: fc.constantFrom(...FAULTS),
     replica: fc.nat(REPLICAS - 1),
-    afterMaps: fc.nat(MAPS),
+    percent: fc.nat(90),
     durationMs: fc.integer({ min: 200, max: 2000 * LEASE_SECONDS }),
   });
   return fc.sample(fc.noBias(planned), { seed, numRuns: 4 }).map((each, index) => {
     const fault = index < 3 ? FAULTS[(3 * seed + index) % FAULTS.length]! : each.fault;
     // A fault that hits only transfers or writes must start while the job still has them ahead.
     const isEarly = fault.target === 'shuffle' || fault.kind === 'disk-full';
-    return { ...each, fault, afterMaps: isEarly ? each.afterMaps >> 1 : each.afterMaps };
+    return { ...each, fault, percent: isEarly ? each.percent >> 2 : each.percent };
   });
 }
 
@@ -106,6 +106,7 @@ class ChaosRun {
   readonly log: string[] = [];
   /** Nodes with an active fault. A node has one at a time. */
   readonly #busy = new Set<string>();
+  #isStopped = false;
   #client: ReturnType<Sandbox['start']> | undefined;
 
   /** Runs and checks one job. Returns the faults that had no effect on it. */
@@ -129,10 +130,8 @@ class ChaosRun {
         expect(hashFiles(this.sandbox, output)).toEqual(expected.files);
       }
       // A fault that fails to inject or heal fails the test at once.
-      await Promise.race([
-        sleep(POLL_MS),
-        Promise.all(injections.values()).then(() => sleep(POLL_MS)),
-      ]);
+      const tick = sleep(POLL_MS);
+      await Promise.race([tick, Promise.all([tick, ...injections.values()])]);
     }
     const missed: PlannedFault[] = [];
     for (const planned of faults) if (!(await injections.get(planned))) missed.push(planned);
@@ -149,7 +148,7 @@ class ChaosRun {
       expect(parseJson(result)['counters']).toEqual(expected.counters);
     }
     expect(readdirSync(this.sandbox.path).filter((name) => name.startsWith('.'))).toEqual([]);
-    return missed;
+    return missed.map((planned) => ({ ...planned, percent: planned.percent >> 1 }));
   }
 
   /** Bypasses the proxies. Returns null while the primary is down. */
@@ -159,6 +158,7 @@ class ChaosRun {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     this.#client?.process.kill('SIGKILL');
     await this.cluster.stop();
     this.sandbox.remove();
@@ -168,8 +168,8 @@ class ChaosRun {
   #isDue(planned: PlannedFault, { jobs, replicas }: ClusterStatus): boolean {
     const job = jobs.find(({ status }) => status === 'running');
     const node = nodeOf(planned);
-    if (job === undefined || job.progress.mapsDone < planned.afterMaps) return false;
-    if (this.#busy.has(node)) return false;
+    if (job === undefined || this.#busy.has(node)) return false;
+    if (50 * (job.progress.mapProgress + job.progress.reduceProgress) < planned.percent) return false;
     const { address } = this.cluster.replicas[planned.replica]!.shuffle;
     return (
       !node.startsWith('replica') ||
@@ -185,7 +185,8 @@ class ChaosRun {
     while (isRunning() && !active.hasEffect()) await sleep(POLL_MS);
     const hadEffect = isRunning();
     if (hadEffect) await sleep(planned.durationMs);
-    await active.heal();
+    // After a failed test, healing would leave a daemon running.
+    if (!this.#isStopped) await active.heal();
     this.#note('healed', { ...planned, hadEffect });
     this.#busy.delete(nodeOf(planned));
     return hadEffect;
@@ -202,7 +203,7 @@ function nodeOf({ fault: { target }, replica }: PlannedFault): string {
 
 test.concurrent.for(Array.from({ length: RUNS }, (_, run) => FIRST_SEED + run))(
   'seed %i: the output is that of a local run',
-  async (seed, { onTestFailed, onTestFinished }) => {
+  async (seed, { onTestFailed, onTestFinished, signal }) => {
     const run = new ChaosRun();
     const { cluster } = run;
     onTestFinished(() => run.stop());
@@ -233,6 +234,6 @@ test.concurrent.for(Array.from({ length: RUNS }, (_, run) => FIRST_SEED + run))(
     const idle = async (): Promise<number | undefined> =>
       (await run.status())?.replicas.filter((it) => it.state === 'idle' && it.mapOutputs === 0)
         .length;
-    while ((await idle()) !== REPLICAS) await sleep(POLL_MS);
+    while ((await idle()) !== REPLICAS) await sleep(POLL_MS, null, { signal });
   },
 );
