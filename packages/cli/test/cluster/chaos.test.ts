@@ -169,7 +169,8 @@ class ChaosRun {
     const job = jobs.find(({ status }) => status === 'running');
     const node = nodeOf(planned);
     if (job === undefined || this.#busy.has(node)) return false;
-    if (50 * (job.progress.mapProgress + job.progress.reduceProgress) < planned.percent) return false;
+    if (50 * (job.progress.mapProgress + job.progress.reduceProgress) < planned.percent)
+      return false;
     const { address } = this.cluster.replicas[planned.replica]!.shuffle;
     return (
       !node.startsWith('replica') ||

@@ -120,7 +120,8 @@ function fillDisk(daemon: Daemon, isPrimary: boolean): ActiveFault {
   const logged = daemon.events.length;
   expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES + 1))).toThrow('ENOSPC');
   return {
-    hasEffect: () => /ENOSPC|DISK_FULL|disk-full/.test(JSON.stringify(daemon.events.slice(logged))),
+    hasEffect: () =>
+      /ENOSPC|DISK_FULL|disk-full|disk is full/.test(JSON.stringify(daemon.events.slice(logged))),
     async heal() {
       rmSync(filler);
       if (!isPrimary) return;

@@ -32,7 +32,7 @@ export async function serveStatus(
       return [403, TEXT, 'The host name must be localhost or 127.0.0.1.\n'];
     }
     if (method !== 'GET' && method !== 'HEAD') return [405, TEXT, 'Use GET.\n'];
-    switch (url.split('?')[0]) {
+    switch (url.replace(/\?.*/, '')) {
       case '/':
         return [200, 'text/html; charset=utf-8', page];
       case '/status.json':
