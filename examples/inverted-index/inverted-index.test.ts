@@ -50,14 +50,3 @@ test('run indexes every word of every file', () => {
   );
   expect(result['counters']).toMatchObject({ words: words.length });
 });
-
-test('a simulation in which half of the replicas crash writes the same bytes as run', () => {
-  const directory = scratch();
-  const [ran, simulated] = [join(directory, 'run'), join(directory, 'sim')];
-  const common = [example, '--input', input, '--reduces', '2', '--split-bytes', '150'];
-  lispingJson('run', ...common, '--output', ran);
-  const faulty = ['--replicas', '5', '--fail-rate', '0.5', '--schedules', '20', '--seed', 'index'];
-  const result = lispingJson('sim', ...common, ...faulty, '--output', simulated);
-  expect(result).toMatchObject({ verdict: 'passed', schedules: 20 });
-  expect(partsIn(simulated)).toEqual(partsIn(ran));
-});

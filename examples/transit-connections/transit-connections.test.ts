@@ -54,15 +54,3 @@ test('run finds exactly the trips with one transfer', () => {
   expect(job).toBe('routes-that-meet + trips-with-one-change');
   expect(sortedLines(partsIn(output))).toEqual(tripsByHand());
 });
-
-test('a simulation in which half of the replicas crash writes the same bytes as run', () => {
-  const directory = scratch();
-  const [ran, simulated] = [join(directory, 'run'), join(directory, 'sim')];
-  const common = [example, '--input', input, '--reduces', '4', '--split-bytes', '65536'];
-  lispingJson('run', ...common, '--output', ran);
-  const faulty = ['--replicas', '6', '--fail-rate', '0.5', '--schedules', '3', '--seed', 'transit'];
-  const result = lispingJson('sim', ...common, ...faulty, '--output', simulated);
-  expect(result).toMatchObject({ verdict: 'passed' });
-  expect(partsIn(simulated)).toEqual(partsIn(ran));
-  expect(partsIn(simulated).size).toBe(4);
-});

@@ -41,17 +41,6 @@ test.skipIf(process.platform === 'win32')('run matches coreutils', () => {
   expect(sortedLines(parts)).toEqual(countedByCoreutils());
 });
 
-test('a simulation in which half of the replicas crash writes the same bytes as run', () => {
-  const directory = scratch();
-  const [ran, simulated] = [join(directory, 'run'), join(directory, 'sim')];
-  const common = [example, '--input', input, '--reduces', '3', '--split-bytes', '200'];
-  lispingJson('run', ...common, '--output', ran);
-  const faulty = ['--replicas', '8', '--fail-rate', '0.5', '--schedules', '20', '--seed', 'words'];
-  const result = lispingJson('sim', ...common, ...faulty, '--output', simulated);
-  expect(result).toMatchObject({ verdict: 'passed', schedules: 20 });
-  expect(partsIn(simulated)).toEqual(partsIn(ran));
-});
-
 test('the output directory is never overwritten', () => {
   const output = join(scratch(), 'counts');
   lispingJson('run', example, '--input', input, '--output', output);

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
 import { jobFile } from '../support/jobs.ts';
@@ -14,6 +14,7 @@ import {
   type ProcessResult,
   type Sandbox,
 } from '../support/lisping.ts';
+import { startLiveCluster } from '../support/live-cluster.ts';
 
 /** The smallest block size that HDFS allows, so that many lines cross a block boundary. */
 const BLOCK_BYTES = 512;
@@ -155,6 +156,29 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     },
     JOB_TIMEOUT_MS,
   );
+
+  test('the replicas of a live cluster read it directly, and notice a change', async () => {
+    const live = await startLiveCluster({ replicas: 0 });
+    onTestFinished(() => live.stop());
+    await put('live/changes', 'old\n');
+    const changing = run('where.ts', [`${web}${root}/live`], '--output', 'changed', ...live.flags);
+    const isSubmitted = (): boolean => live.primary.events.some(({ event }) => event === 'job-submitted');
+    await expect.poll(isSubmitted, { timeout: JOB_TIMEOUT_MS }).toBe(true);
+    await hdfs.delete(`${root}/live`, { recursive: true });
+    await put('live/changes', 'new\n');
+    await live.addReplica({ environment: { HADOOP_USER_NAME: cluster.user } });
+    expect(parseJson(await changing)).toMatchObject({ error: { code: 'LISPING_E_INPUT_CHANGED' } });
+
+    await put('live/[a] b*', lines(40, '\r\n'));
+    await put('live/c.gz', gzipSync(lines(700, '\n')));
+    const inputs = [`hdfs://${root}/live`, 'keyValue/a.tsv'];
+    for (const flags of [['live-here'], ['live-there', ...live.flags]]) {
+      const result = await run('where.ts', inputs, '--namenode', cluster.nameNode, '--output', ...flags);
+      expect(result, result.stdout).toMatchObject({ code: 0 });
+    }
+    expect(partsIn('live-here').length).toBeGreaterThan(6);
+    expect(partsIn('live-there')).toEqual(partsIn('live-here'));
+  });
 
   test('expands directories, globs and comma-separated lists, mixed with local files', async () => {
     for (const name of ['d/b', 'd/a', 'd/_hidden', 'd/.hidden', 'e/1', 'e/2'])

@@ -1,6 +1,6 @@
 // Runs the built `lisping` executable as a child process in a temporary directory.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,6 +21,8 @@ export interface Sandbox {
   readonly path: string;
   /** Lists all paths in the directory, recursively and in sorted order. */
   listFiles(): string[];
+  /** Reads the files of a subdirectory, in sorted order. Each character stands for one byte. */
+  readDirectory(name: string): Record<string, string>;
   /** Returns the absolute path of a file in the directory. */
   file(name: string): string;
   lisping(...args: readonly string[]): Promise<ProcessResult>;
@@ -60,6 +62,12 @@ export function createSandbox(files: Readonly<Record<string, string | Uint8Array
   return {
     path,
     listFiles: () => readdirSync(path, { recursive: true }).map(String).sort(compare),
+    readDirectory: (name) =>
+      Object.fromEntries(
+        readdirSync(join(path, name))
+          .sort(compare)
+          .map((file) => [file, readFileSync(join(path, name, file), 'latin1')]),
+      ),
     file: (name) => join(path, name),
     lisping: async (...args) => await startWithEnv({}, args).result,
     lispingWithEnv: async (environment, ...args) => await startWithEnv(environment, args).result,

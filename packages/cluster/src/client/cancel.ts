@@ -6,6 +6,18 @@ import { parseJobId } from './job-ids.ts';
 /** How a job has ended, or is certain to end. */
 type Ending = 'succeeded' | 'failed' | 'cancelled' | 'expired';
 
+const ENDINGS: Readonly<Record<JobStatus['status'], Ending | undefined>> = {
+  unknown: undefined,
+  running: undefined,
+  succeeding: 'succeeded',
+  succeeded: 'succeeded',
+  failing: 'failed',
+  failed: 'failed',
+  cancelling: 'cancelled',
+  cancelled: 'cancelled',
+  expired: 'expired',
+};
+
 export interface Cancellation {
   readonly status: Exclude<Ending, 'expired'>;
   /** True if the request had no effect. */
@@ -28,7 +40,7 @@ export function cancelJob(id: string, options: ConnectionOptions): Promise<Cance
       (event) => (event.kind === 'job-status' ? event.status : undefined),
       options.signal,
     );
-    let status = before === 'unknown' ? 'expired' : endingOf(before);
+    let status = before === 'unknown' ? 'expired' : ENDINGS[before];
     if (status === 'failed' || status === 'cancelled') return { status, hadEnded: true };
     // A pass that has not been submitted yet is rejected when it arrives.
     for (const pass of remaining) {
@@ -52,22 +64,8 @@ export function requestCancel(
   connection.driver.call('cancel', job);
   return connection.waitFor(
     (event) =>
-      event.kind === 'job-status' && event.job === job ? endingOf(event.status) : undefined,
+      event.kind === 'job-status' && event.job === job ? ENDINGS[event.status] : undefined,
     signal,
   );
 }
 
-function endingOf(status: JobStatus['status']): Ending | undefined {
-  const endings: Readonly<Record<string, Ending>> = ENDINGS;
-  return endings[status];
-}
-
-const ENDINGS = {
-  succeeding: 'succeeded',
-  succeeded: 'succeeded',
-  failing: 'failed',
-  failed: 'failed',
-  cancelling: 'cancelled',
-  cancelled: 'cancelled',
-  expired: 'expired',
-} as const;

@@ -1,0 +1,97 @@
+// Every example writes the same bytes in the simulator, on the local engine and on a live cluster.
+// The examples' own tests check that those bytes are right.
+// @module-tag long
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { createClient, createPrimary, createReplica, type Machine } from '@lisping/core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
+
+const EXAMPLES = fileURLToPath(new URL('../../../../examples', import.meta.url));
+
+/** Each has several splits and reduces. */
+const SETTINGS = {
+  'inverted-index': { reduces: 2, splitBytes: 300, schedules: 20 },
+  'transit-connections': { reduces: 4, splitBytes: 65_536, schedules: 3 },
+  'word-count': { reduces: 3, splitBytes: 600, schedules: 20 },
+};
+
+const sandbox = createSandbox({});
+const recordings = createSandbox({});
+const environment = { LISPING_RECORD: recordings.path };
+let cluster: LiveCluster;
+beforeAll(async () => {
+  cluster = await startLiveCluster({ replicas: 4, primary: { environment }, replica: { environment } });
+}, 300_000);
+afterAll(async () => {
+  await cluster.stop();
+  sandbox.remove();
+  recordings.remove();
+});
+
+test('every example with a job is covered', () => {
+  const jobs = readdirSync(EXAMPLES).filter((name) => existsSync(join(EXAMPLES, name, 'job.ts')));
+  expect(jobs.sort()).toEqual(Object.keys(SETTINGS));
+});
+
+test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, schedules }) => {
+  const job = join(EXAMPLES, name);
+  const common = ['--input', join(job, 'input'), `--reduces=${reduces}`, `--split-bytes=${splitBytes}`];
+  const execute = async (host: string, command: string, ...flags: string[]) => {
+    const output = `${name}-${host}`;
+    const args = [command, job, ...common, ...flags, '--output', output, '--json'];
+    const result = await sandbox.lispingWithEnv(environment, ...args);
+    expect(result, result.stdout).toMatchObject({ code: 0 });
+    return { json: parseJson(result), files: sandbox.readDirectory(output) };
+  };
+  const local = await execute('local', 'run');
+  expect(Object.keys(local.files)).toHaveLength(reduces + 1);
+
+  const faults = ['--replicas=6', '--fail-rate=0.5', `--schedules=${schedules}`, `--seed=${name}`];
+  const simulated = await execute('simulated', 'sim', ...faults);
+  expect(simulated.json).toMatchObject({ verdict: 'passed', schedules });
+  expect(simulated.files).toEqual(local.files);
+
+  const live = await execute('live', 'run', ...cluster.flags);
+  expect(live.files).toEqual(local.files);
+  for (const field of ['job', 'parts', 'counters', 'inputFiles']) {
+    expect(live.json[field]).toEqual(local.json[field]);
+  }
+});
+
+interface Call {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly effects: readonly unknown[];
+}
+
+const CREATE = { primary: createPrimary, replica: createReplica, client: createClient };
+
+test('the inputs recorded from a live run give the same effects on fresh state machines', async () => {
+  // A restart adds recovery from the journal, and registration in a new epoch.
+  await cluster.primary.restart();
+  const job = join(EXAMPLES, 'word-count');
+  const flags = ['--input', join(job, 'input'), '--output', 'recorded', ...cluster.flags];
+  expect(await sandbox.lispingWithEnv(environment, 'run', job, ...flags)).toMatchObject({ code: 0 });
+  await Promise.all([cluster.primary, ...cluster.replicas].map((daemon) => daemon.kill()));
+
+  const kinds = new Set<string>();
+  for (const file of recordings.listFiles()) {
+    // The last line is empty, or was cut by the kill.
+    const lines = readFileSync(recordings.file(file), 'utf8').split('\n').slice(0, -1);
+    const [header, ...calls] = lines.map((line): unknown => JSON.parse(line));
+    const { role, options } = header as { role: keyof typeof CREATE; options: never };
+    const machine: Machine = CREATE[role](options);
+    for (const [index, { method, args, effects }] of (calls as Call[]).entries()) {
+      Reflect.apply(Reflect.get(machine, method) as () => void, machine, args);
+      const replayed = machine.effects.splice(0);
+      expect(JSON.parse(JSON.stringify(replayed)), `${file}, call ${index}`).toEqual(effects);
+      for (const { kind } of replayed) kinds.add(kind);
+    }
+  }
+  expect([...kinds]).toEqual(
+    expect.arrayContaining(['plan', 'journal-read', 'run-map', 'run-reduce', 'job-completed']),
+  );
+});
