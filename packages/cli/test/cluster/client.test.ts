@@ -30,7 +30,7 @@ const sandbox = createSandbox({
   'in/b.txt.gz': gzipSync('b c\nd\n'),
   'one.txt': 'a b a\n',
   'empty.txt': '',
-  'secret': 'another secret, which is long enough to be one',
+  secret: 'another secret, which is long enough to be one',
   'count.ts': WORD_COUNT,
   'copy.ts': jobFile('map(line, emit) { emit(line, 1); },'),
   'source.ts': jobFile(`
@@ -91,7 +91,14 @@ describe('gives the output of a local run', () => {
     const [local, live] = await Promise.all(
       [[], cluster.flags].map(async (flags) => {
         const output = newOutput();
-        const result = await sandbox.lisping('run', ...line.split(' '), '--output', output, '--json', ...flags);
+        const result = await sandbox.lisping(
+          'run',
+          ...line.split(' '),
+          '--output',
+          output,
+          '--json',
+          ...flags,
+        );
         expect(result, result.stdout).toMatchObject({ code: 0 });
         const { parts, counters } = parseJson(result);
         return { parts, counters, printed: result.stderr, files: sandbox.readDirectory(output) };
@@ -102,7 +109,15 @@ describe('gives the output of a local run', () => {
   });
 
   test('in a pipe', async () => {
-    const piped = sandbox.start('run', 'count.ts', '--input', '-', '--output', '-', ...cluster.flags);
+    const piped = sandbox.start(
+      'run',
+      'count.ts',
+      '--input',
+      '-',
+      '--output',
+      '-',
+      ...cluster.flags,
+    );
     piped.process.stdin?.end('x y x\n');
     expect(await piped.result).toMatchObject({ code: 0, stdout: 'x\t2\ny\t1\n' });
   });
@@ -112,12 +127,19 @@ describe('gives the output of a local run', () => {
     const results = await run(sandbox.file('count.ts'), { input, ...cluster.options });
     const pairs: unknown[] = [];
     for await (const pair of results) pairs.push(pair);
-    expect(pairs).toEqual([['a', 2], ['b', 1]]);
+    expect(pairs).toEqual([
+      ['a', 2],
+      ['b', 1],
+    ]);
   });
 });
 
 test.each([
-  ['a failed task', 'jobs/throws.ts', { where: { file: 'jobs/throws.ts', line: 4 }, record: { text: 'd' } }],
+  [
+    'a failed task',
+    'jobs/throws.ts',
+    { where: { file: 'jobs/throws.ts', line: 4 }, record: { text: 'd' } },
+  ],
   ['a job that does not load', 'broken.ts', { code: 'LISPING_E_JOB_LOAD' }],
 ])('reports %s as a local run does', async (_what, file, expected) => {
   const args = ['run', file, '--input', 'in', '--output', 'failed', '--json'];
@@ -125,7 +147,7 @@ test.each([
   const live = await sandbox.lisping(...args, ...cluster.flags);
   expect(errorOf(live)).toMatchObject(expected);
   expect(live.code).toBe(local.code);
-  expect(live.stdout).toBe(local.stdout.replace(/ \(map task \d failed 4 times\)/, ''));
+  expect(live.stdout).toBe(local.stdout);
   expect(readdirSync(sandbox.path).filter((name) => name.includes('failed'))).toEqual([]);
 });
 
@@ -204,12 +226,19 @@ describe('canceling', () => {
   const args = ['count.ts', '--input', 'one.txt', '--output', 'canceled'];
 
   test('Ctrl-C cancels a job that waits for a replica', async () => {
-    const { process, result, id } = await startRun(/Waiting for a replica.*\n/, ...args, ...idle.flags);
+    const { process, result, id } = await startRun(
+      /Waiting for a replica.*\n/,
+      ...args,
+      ...idle.flags,
+    );
     process.kill('SIGINT');
     const { code, stderr } = await result;
     expect(code).toBe(130);
     expect(stderr).toContain(`lisping replica --join ${idle.primary.address} --secret-file`);
-    expect(await cancel(id, idle)).toMatchObject({ code: 0, stdout: `Job ${id} was already canceled\n` });
+    expect(await cancel(id, idle)).toMatchObject({
+      code: 0,
+      stdout: `Job ${id} was already canceled\n`,
+    });
     expect(readdirSync(sandbox.path).filter((name) => name.includes('canceled'))).toEqual([]);
   });
 
@@ -229,7 +258,10 @@ describe('canceling', () => {
     const { result, id } = await startRun(/-2of2/, 'stuck.ts', ...args.slice(1), ...cluster.flags);
     expect(id).toMatch(/-1of2$/);
     expect(await cancel(id, cluster)).toMatchObject({ code: 0, stdout: `Canceled job ${id}\n` });
-    expect(await result).toMatchObject({ code: 1, stderr: expect.stringContaining('LISPING_E_CANCELLED') });
+    expect(await result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('LISPING_E_CANCELLED'),
+    });
     await vi.waitFor(() => expect(storedOutputs()).toEqual(before), { timeout: 120_000 });
   });
 
@@ -242,14 +274,23 @@ describe('canceling', () => {
 test('gives up on a primary that stays away, and attaches again with the same command', async () => {
   const away = await startLiveCluster({ replicas: 0 });
   onTestFinished(() => away.stop());
-  const args = ['pipeline.ts', '--input', 'one.txt', '--output', 'attached', '--overwrite', ...away.flags];
+  const args = [
+    'pipeline.ts',
+    '--input',
+    'one.txt',
+    '--output',
+    'attached',
+    '--overwrite',
+    ...away.flags,
+  ];
   const { result, id } = await startRun(/Waiting for a replica/, ...args, '--reconnect-timeout=3');
   await away.primary.kill();
   const { code, stderr } = await result;
   expect(code).toBe(4);
   expect(stderr.replaceAll(/\s+/g, ' ')).toContain(`--attach ${id}`);
 
-  const attach = (...more: string[]) => sandbox.lisping('run', ...args, '--attach', id, '--json', ...more);
+  const attach = (...more: string[]) =>
+    sandbox.lisping('run', ...args, '--attach', id, '--json', ...more);
   expect(errorOf(await attach())).toMatchObject({ code: 'LISPING_E_CLUSTER_UNREACHABLE' });
   await away.primary.start();
   await away.addReplica();
@@ -264,13 +305,24 @@ test('gives up on a primary that stays away, and attaches again with the same co
   }
 
   expect(await attach()).toMatchObject({ code: 0 });
-  expect(Object.values(sandbox.readDirectory('attached')).join('')).toMatch(/^a b a\tpass-0\/part-\d+\n$/);
-  expect(await cancel(id, away)).toMatchObject({ code: 0, stdout: `Job ${id} has already succeeded\n` });
-  expect(errorOf(await attach())).toMatchObject({ message: expect.stringContaining('deleted the output') });
+  expect(Object.values(sandbox.readDirectory('attached')).join('')).toMatch(
+    /^a b a\tpass-0\/part-\d+\n$/,
+  );
+  expect(await cancel(id, away)).toMatchObject({
+    code: 0,
+    stdout: `Job ${id} has already succeeded\n`,
+  });
+  expect(errorOf(await attach())).toMatchObject({
+    message: expect.stringContaining('deleted the output'),
+  });
 });
 
 test('a wrong secret is an error at once', async () => {
-  const options = { ...idle.options, input: sandbox.file('in'), secretFile: sandbox.file('secret') };
+  const options = {
+    ...idle.options,
+    input: sandbox.file('in'),
+    secretFile: sandbox.file('secret'),
+  };
   await expect(run(sandbox.file('count.ts'), options)).rejects.toMatchObject({
     code: 'LISPING_E_CLUSTER_SECRET',
   });
@@ -286,7 +338,10 @@ test.each([
   [{ secretFile: 'secret' }, '--secret-file requires --on'],
   [{ attach: 'id' }, '--attach requires --on'],
 ])('refuses %j', async (options, message) => {
-  await expect(run('count.ts', options)).rejects.toMatchObject({ code: 'LISPING_E_USAGE', message });
+  await expect(run('count.ts', options)).rejects.toMatchObject({
+    code: 'LISPING_E_USAGE',
+    message,
+  });
 });
 
 test('refuses a job object', async () => {

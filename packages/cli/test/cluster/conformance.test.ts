@@ -23,7 +23,11 @@ const recordings = createSandbox({});
 const environment = { LISPING_RECORD: recordings.path };
 let cluster: LiveCluster;
 beforeAll(async () => {
-  cluster = await startLiveCluster({ replicas: 4, primary: { environment }, replica: { environment } });
+  cluster = await startLiveCluster({
+    replicas: 4,
+    primary: { environment },
+    replica: { environment },
+  });
 }, 300_000);
 afterAll(async () => {
   await cluster.stop();
@@ -38,7 +42,12 @@ test('every example with a job is covered', () => {
 
 test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, schedules }) => {
   const job = join(EXAMPLES, name);
-  const common = ['--input', join(job, 'input'), `--reduces=${reduces}`, `--split-bytes=${splitBytes}`];
+  const common = [
+    '--input',
+    join(job, 'input'),
+    `--reduces=${reduces}`,
+    `--split-bytes=${splitBytes}`,
+  ];
   const execute = async (host: string, command: string, ...flags: string[]) => {
     const output = `${name}-${host}`;
     const args = [command, job, ...common, ...flags, '--output', output, '--json'];
@@ -74,7 +83,9 @@ test('the inputs recorded from a live run give the same effects on fresh state m
   await cluster.primary.restart();
   const job = join(EXAMPLES, 'word-count');
   const flags = ['--input', join(job, 'input'), '--output', 'recorded', ...cluster.flags];
-  expect(await sandbox.lispingWithEnv(environment, 'run', job, ...flags)).toMatchObject({ code: 0 });
+  expect(await sandbox.lispingWithEnv(environment, 'run', job, ...flags)).toMatchObject({
+    code: 0,
+  });
   await Promise.all([cluster.primary, ...cluster.replicas].map((daemon) => daemon.kill()));
 
   const kinds = new Set<string>();

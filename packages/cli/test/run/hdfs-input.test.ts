@@ -162,7 +162,8 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     onTestFinished(() => live.stop());
     await put('live/changes', 'old\n');
     const changing = run('where.ts', [`${web}${root}/live`], '--output', 'changed', ...live.flags);
-    const isSubmitted = (): boolean => live.primary.events.some(({ event }) => event === 'job-submitted');
+    const isSubmitted = (): boolean =>
+      live.primary.events.some(({ event }) => event === 'job-submitted');
     await expect.poll(isSubmitted, { timeout: JOB_TIMEOUT_MS }).toBe(true);
     await hdfs.delete(`${root}/live`, { recursive: true });
     await put('live/changes', 'new\n');
@@ -173,7 +174,14 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     await put('live/c.gz', gzipSync(lines(700, '\n')));
     const inputs = [`hdfs://${root}/live`, 'keyValue/a.tsv'];
     for (const flags of [['live-here'], ['live-there', ...live.flags]]) {
-      const result = await run('where.ts', inputs, '--namenode', cluster.nameNode, '--output', ...flags);
+      const result = await run(
+        'where.ts',
+        inputs,
+        '--namenode',
+        cluster.nameNode,
+        '--output',
+        ...flags,
+      );
       expect(result, result.stdout).toMatchObject({ code: 0 });
     }
     expect(partsIn('live-here').length).toBeGreaterThan(6);

@@ -36,36 +36,33 @@ export function cancelJob(id: string, options: ConnectionOptions): Promise<Cance
   return withConnection(options, async (connection) => {
     // Attach first, because the primary would accept the cancellation of an unknown job.
     connection.driver.call('attach', remaining[0]!);
-    const before = await connection.waitFor(
-      (event) => (event.kind === 'job-status' ? event.status : undefined),
+    const first = await connection.waitFor(
+      (event) => (event.kind === 'job-status' ? event : undefined),
       options.signal,
     );
-    let status = before === 'unknown' ? 'expired' : ENDINGS[before];
-    if (status === 'failed' || status === 'cancelled') return { status, hadEnded: true };
-    // A pass that has not been submitted yet is rejected when it arrives.
+    let status: Ending = first.status === 'unknown' ? 'expired' : 'succeeded';
+    // A pass that has not been submitted yet is rejected when it arrives. The primary cannot have
+    // forgotten it, since it still knows an earlier one.
     for (const pass of remaining) {
-      if (status === undefined || status === 'succeeded') {
-        status = await requestCancel(connection, pass, options.signal);
-      }
+      if (status !== 'succeeded') break;
+      status = await requestCancel(connection, pass, options.signal, first.endedJobs);
     }
-    if (status === undefined || status === 'expired') {
+    if (status === 'expired') {
       throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
     }
-    return { status, hadEnded: status !== 'cancelled' };
+    return { status, hadEnded: status !== 'cancelled' || ENDINGS[first.status] === 'cancelled' };
   });
 }
 
-/** Cancels one job, and waits until its outcome is decided. */
-export function requestCancel(
+/** Cancels one job, and waits until its outcome is decided. `since` is as for `Client.cancel`. */
+export async function requestCancel(
   connection: Connection,
   job: JobId,
   signal: AbortSignal | undefined,
+  since = 0,
 ): Promise<Ending> {
-  connection.driver.call('cancel', job);
-  return connection.waitFor(
-    (event) =>
-      event.kind === 'job-status' && event.job === job ? ENDINGS[event.status] : undefined,
-    signal,
-  );
+  const ending = (): Ending | undefined =>
+    ENDINGS[connection.statuses.get(job)?.status ?? 'unknown'];
+  connection.driver.call('cancel', job, since);
+  return ending() ?? (await connection.waitFor(ending, signal));
 }
-

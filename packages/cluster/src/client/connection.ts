@@ -2,7 +2,7 @@
 // plane. Once it is open, it waits for a primary that has gone away, up to a timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, isLispingError, LispingError, timingForLease } from '@lisping/core';
-import type { Client, ClusterStatus, JobStatus } from '@lisping/core';
+import type { Client, ClusterStatus, JobId, JobStatus } from '@lisping/core';
 import { PRIMARY, randomNodeId } from '../transport/address.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
 import { HttpClient } from '../transport/http.ts';
@@ -36,6 +36,8 @@ export class Connection {
   readonly client: Client;
   readonly driver: Driver<Client>;
   readonly api: PrimaryApi;
+  /** The latest response about each job. */
+  readonly statuses: Map<JobId, JobStatus> = new Map();
   readonly #http: HttpClient;
   readonly #link: Link;
   readonly #timeout: number;
@@ -97,7 +99,9 @@ export class Connection {
       onMessage: (message) => {
         this.#silentSeconds = 0;
         this.driver.call('receive', PRIMARY, message);
-        if (message.kind === 'job-status') this.#emit(message);
+        if (message.kind !== 'job-status') return;
+        this.statuses.set(message.job, message);
+        this.#emit(message);
       },
     });
     // Seconds are counted, not timed, so that a suspended laptop does not blame the primary.

@@ -63,8 +63,10 @@ class Session implements ClusterSession {
     const { jobApi, reconnectTimeout = RECONNECT_TIMEOUT_DEFAULT } = this.#options;
     assert(jobFile !== null, 'only a job file runs on a cluster');
     const options = { ...this.#options, reconnectTimeout, signal, onNotice };
+    const bundle = bundleForCluster({ file: jobFile, jobApi });
+    bundle.catch(() => undefined); // an unreachable primary is reported first
     const connection = (this.#connection = await Connection.open(options));
-    const { code } = await bundleForCluster({ file: jobFile, jobApi });
+    const { code } = await bundle;
     return (request) => this.#runPass({ ...context, connection, jobFile }, code, request);
   }
 
@@ -83,6 +85,7 @@ class Session implements ClusterSession {
       const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
       const ending = await requestCancel(connection, job, signal).catch(() => null);
       await this.#close(ending !== null);
+      if (ending !== null && ending !== 'cancelled') return error;
       const { on, secretFile } = this.#options;
       const command = `lisping cancel ${job} --on ${on} --secret-file ${secretFile}`;
       return withHint(error, (hint) =>

@@ -82,10 +82,12 @@ export class Client implements Machine {
   /**
    * Cancels a job. If no primary has received the job yet, a later submission is rejected. After
    * {@link attach}, the job is cancelled only if it exists.
+   *
+   * @param since For an untracked job, a number of jobs that are known to have ended before it.
    */
-  cancel(_now: Microseconds, job: JobId): void {
+  cancel(_now: Microseconds, job: JobId, since = 0): void {
     const request = this.jobs.get(job);
-    if (request === undefined) return this.request(job, null, true, 0);
+    if (request === undefined) return this.request(job, null, true, since);
     if (request.ended) return;
     request.cancel = true;
     this.sendRequest(request);
