@@ -10,9 +10,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: "if (request.cancel) this.send({ kind: 'cancel', ...envelope, job });",
-        replacement:
-          "if (request.cancel && !request.acknowledged) this.send({ kind: 'cancel', ...envelope, job });",
+        anchor: 'if (since !== null && request.cancel) this.send',
+        replacement: 'if (since !== null && request.cancel && !request.acknowledged) this.send',
       },
     ],
   },

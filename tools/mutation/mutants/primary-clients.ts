@@ -8,11 +8,7 @@ export const mutants: readonly Mutant[] = [
     name: 'cancel-changes-final-status',
     description: 'A cancel request for a finished job is treated as one for an unknown job',
     edits: [
-      {
-        file,
-        anchor: 'if (state.ended.has(id)) return sendJobStatus(state, from, id);',
-        replacement: '',
-      },
+      { file, anchor: 'state.ended.has(id) || mayBeForgotten', replacement: 'mayBeForgotten' },
     ],
   },
   {
@@ -38,9 +34,10 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor:
-          "propose(state, { kind: 'job-rejected', job, status: 'failed', error: result.error });",
-        replacement: '',
+        anchor: `propose(state, {
+    kind: 'job-rejected',`,
+        replacement: `void ({
+    kind: 'job-rejected',`,
       },
     ],
   },

@@ -16,8 +16,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: "state.cleanups.push({ at, operation: { kind: 'delete-output', output, job } });",
-        replacement: '',
+        anchor: "cleanup(state, { kind: 'delete-output', output, job });",
+        replacement: "propose(state, { kind: 'job-cleaned', job });",
       },
     ],
   },
@@ -140,8 +140,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'if (job.partsPublished === partCount(job.plan)) proposeOutcome',
-        replacement: 'if (job.partsPublished >= partCount(job.plan) - 1) proposeOutcome',
+        anchor: 'if (job.partsPublished < partCount(job.plan)) return;',
+        replacement: 'if (job.partsPublished < partCount(job.plan) - 1) return;',
       },
     ],
   },

@@ -24,9 +24,9 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: `if (!result.ok) return fail(state, 'journal-failed');
-      checkEpoch(state, journal.batch);`,
-        replacement: 'checkEpoch(state, journal.batch);',
+        anchor: "result.kind === 'journal-written' && !result.ok",
+        replacement:
+          "result.kind === 'journal-written' && !result.ok && journal.kind !== 'writing'",
       },
     ],
   },
@@ -36,32 +36,30 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: "if (result.created !== 'created') return createMarker",
-        replacement: "if (result.created === 'unknown') return createMarker",
+        anchor: "if (result.created === 'created') return readNext",
+        replacement: "if (result.created !== 'unknown') return readNext",
       },
     ],
   },
   {
     name: 'recovery-stops-at-empty-file',
-    description: 'Recovery starts from scratch if the newest journal file has no adoption entry',
+    description: 'Recovery starts from scratch if the newest journal file is empty',
     edits: [
       {
         file,
-        anchor:
-          "if (first === undefined || first.kind !== 'adoption') return readNext(state, reading);",
-        replacement:
-          "if (first === undefined || first.kind !== 'adoption') return adopt(state, reading.epoch, [], []);",
+        anchor: 'if (first === undefined) return readNext(state, epoch, older);',
+        replacement: 'if (first === undefined) return adopt(state, epoch, []);',
       },
     ],
   },
   {
-    name: 'adopted-prefixes-dropped',
-    description: 'An adoption entry omits the journal prefixes that earlier primaries adopted',
+    name: 'checkpoint-drops-jobs',
+    description: 'A checkpoint omits the running jobs',
     edits: [
       {
-        file,
-        anchor: 'prefixes: [...first.prefixes, prefix],',
-        replacement: 'prefixes: [prefix],',
+        file: 'core/src/protocol/primary/checkpoint.ts',
+        anchor: 'for (const job of state.jobs) addJob(entries, job);',
+        replacement: '',
       },
     ],
   },
@@ -71,25 +69,31 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: "if (highest(result.epochs) > state.epoch) return fail(state, 'superseded');",
+        anchor: "if (highest(result.epochs) > state.epoch) return stepDown(state, 'superseded');",
         replacement: '',
       },
     ],
   },
   {
-    name: 'adopted-prefixes-not-replayed',
-    description: 'Recovery skips the journal prefixes that the newest adoption entry lists',
-    edits: [{ file, anchor: 'unread: first.prefixes.slice(),', replacement: 'unread: [],' }],
-  },
-  {
-    name: 'adoption-failure-ignored',
-    description: 'The primary starts serving although its adoption entry could not be written',
+    name: 'checkpoint-not-replayed',
+    description: 'Recovery skips the checkpoint and replays only the entries after it',
     edits: [
       {
         file,
-        anchor: `if (!result.ok) return fail(state, 'journal-failed');
-      state.journal = { ...journal`,
-        replacement: 'state.journal = { ...journal',
+        anchor: 'return adopt(state, epoch, entries);',
+        replacement: 'return adopt(state, epoch, entries.slice(first.entries + 1));',
+      },
+    ],
+  },
+  {
+    name: 'adoption-failure-ignored',
+    description: 'The primary starts serving although its first checkpoint could not be written',
+    edits: [
+      {
+        file,
+        anchor: "result.kind === 'journal-written' && !result.ok",
+        replacement:
+          "result.kind === 'journal-written' && !result.ok && journal.kind !== 'adopting'",
       },
     ],
   },

@@ -11,9 +11,9 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: `appendLocation(job, task, null, attempt);
+        anchor: `appendLocation(state, task, null, attempt);
     enqueue(state, task);`,
-        replacement: `appendLocation(job, task, null, attempt);
+        replacement: `appendLocation(state, task, null, attempt);
     if (task.nextNumber < 2) enqueue(state, task);`,
       },
     ],
@@ -25,9 +25,9 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: `appendLocation(job, task, null, attempt);
+        anchor: `appendLocation(state, task, null, attempt);
     enqueue(state, task);`,
-        replacement: 'appendLocation(job, task, null, attempt);',
+        replacement: 'appendLocation(state, task, null, attempt);',
       },
     ],
   },

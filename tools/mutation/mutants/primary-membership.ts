@@ -34,12 +34,12 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'map-locations-not-sent',
-    description: 'Heartbeat responses carry no new map output locations',
+    description: 'A heartbeat never makes the primary send new map output locations',
     edits: [
       {
         file,
-        anchor: 'resync ? NO_PAGES : pagesFor',
-        replacement: 'resync || message.number > 0 ? NO_PAGES : pagesFor',
+        anchor: 'if (!stale) sendUnreadLocations(state, replica, message.cursors);',
+        replacement: '',
       },
     ],
   },

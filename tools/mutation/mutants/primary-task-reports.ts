@@ -100,10 +100,11 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor:
-          "return propose(state, { kind: 'map-committed', attempt, version: 1, checksums, counters });",
-        replacement: `acceptReport(state, replica, attempt);
-    return propose(state, { kind: 'map-committed', attempt, version: 1, checksums, counters });`,
+        anchor: `if (canonical === null) {
+    task.pendingCommit = attempt;`,
+        replacement: `if (canonical === null) {
+    task.pendingCommit = attempt;
+    acceptReport(state, replica, attempt);`,
       },
     ],
   },

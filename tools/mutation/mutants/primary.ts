@@ -25,11 +25,12 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'newer-epoch-ignored',
-    description: 'The primary does not step down when a message carries a newer epoch',
+    description:
+      'The primary handles a message from a newer epoch instead of checking for a successor',
     edits: [
       {
         file,
-        anchor: "if (message.epoch > state.epoch) return stepDown(state, 'superseded');",
+        anchor: 'if (message.epoch > state.epoch) return checkEpochIfIdle(state);',
         replacement: '',
       },
     ],

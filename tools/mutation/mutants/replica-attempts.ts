@@ -51,7 +51,13 @@ export const mutants: readonly Mutant[] = [
     name: 'reduce-continues-on-stale-input',
     description: 'A running reduce continues after one of its segments is superseded',
     knownSurvivor: 'The default 1,000 schedules do not expose it',
-    edits: [{ file, anchor: "superseded && run.phase.kind === 'reducing'", replacement: 'false' }],
+    edits: [
+      {
+        file,
+        anchor: "shuffle.applyPage(page) && phase.kind === 'reducing'",
+        replacement: 'shuffle.applyPage(page) && false',
+      },
+    ],
   },
   {
     name: 'duplicate-assignment-runs',

@@ -35,8 +35,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'const until = from + state.options.timing.leaseDuration;',
-        replacement: 'const until = from + state.options.timing.leaseDuration * 1000;',
+        anchor: 'const until = from + state.timing.leaseDuration;',
+        replacement: 'const until = from + state.timing.leaseDuration * 1000;',
       },
     ],
   },

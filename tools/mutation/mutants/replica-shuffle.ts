@@ -15,7 +15,7 @@ export const mutants: readonly Mutant[] = [
       },
       {
         file: 'core/src/protocol/replica/attempts.ts',
-        anchor: 'assert(sources.length === plan.splits.length,',
+        anchor: 'assert(sources.length === task.maps,',
         replacement: 'assert(true,',
       },
     ],
