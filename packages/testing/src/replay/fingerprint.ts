@@ -1,12 +1,12 @@
 // The protocol fingerprint is a hash of the compiled code that determines a simulated execution:
-// core, formats and sim. A replay id is valid only for the fingerprint that produced it.
+// core, formats, sim and wire. A replay id is valid only for the fingerprint that produced it.
 //
 // The hash covers the modules reachable by relative imports from each package's entry point, so
 // stale build output and source maps do not affect it.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
-const PACKAGES = ['@lisping/core', '@lisping/formats', '@lisping/sim'];
+const PACKAGES = ['@lisping/core', '@lisping/formats', '@lisping/sim', '@lisping/wire'];
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.{1,2}\/[^'"]+)['"]/g;
 const SOURCE_MAP_COMMENT = /^\/\/# sourceMappingURL=.*$/gm;
 
