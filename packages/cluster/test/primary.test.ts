@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeManifest } from '../src/manifest.ts';
 import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
@@ -130,4 +130,22 @@ test("keeps a running job's files across a restart, and deletes them after it", 
 
   await send({ kind: 'cancel', job: 'job' });
   await expect.poll(() => readdirSync(blobs), POLL).toEqual([]);
+});
+
+test('closes a link whose peer has stopped answering pings', async () => {
+  const nodes = await startNodes();
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { link } = await nodes.openLink('client');
+  // A peer that answers stays connected. Its own ping shows that its pong has arrived.
+  for (let i = 0; i < 10; i++) {
+    vi.advanceTimersToNextTimer();
+    await once(link, 'ping');
+    link.ping();
+    await once(link, 'pong');
+  }
+  // The peer gets no turn to answer, as on a half-open connection.
+  vi.advanceTimersByTime(12_000);
+  await new Promise((resolve) => void link.on('close', resolve));
+  expect(link.readyState).toBe(link.CLOSED);
 });

@@ -10,6 +10,7 @@ import { createServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { Daemon } from '../support/live-cluster.ts';
+import { mountSmallDisk, unmount } from '../support/small-disk.ts';
 
 const POLL = { timeout: 120_000 };
 const JOB = `import { job, sum } from 'lisping';
@@ -145,6 +146,23 @@ test('ignores a torn tail, refuses a corrupt journal, and steps down if supersed
     code: 'LISPING_E_JOURNAL',
     message: `The journal ${file} is corrupt at record 1`,
   });
+});
+
+test('refuses an upload that would fill its disk, and keeps running', async ({ skip }) => {
+  const sandbox = createSandbox({ 'job.ts': JOB, large: 'a\n'.repeat(1_000_000) });
+  onTestFinished(() => sandbox.remove());
+  skip(!mountSmallDisk(sandbox.file('disk'), 1_500_000));
+  const primary = new Daemon(sandbox, 'disk', ['primary'], {});
+  onTestFinished(async () => {
+    await primary.kill();
+    unmount(primary.dataDir);
+  });
+  await primary.start();
+  const flags = ['--on', primary.address, '--secret-file', 'secret', '--output', 'out', '--json'];
+  const run = await sandbox.lisping('run', 'job.ts', ...flags, '--input', 'large');
+  expect(parseJson(run)['error']).toMatchObject({ message: "The primary's disk is full" });
+  expect(readdirSync(join(primary.dataDir, 'staging'))).toEqual([]);
+  expect(await primary.kill('SIGTERM')).toMatchObject({ code: 0 });
 });
 
 test('a server with a trusted certificate but no secret cannot pose as the primary', async () => {

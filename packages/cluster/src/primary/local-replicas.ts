@@ -30,11 +30,13 @@ export function addLocalReplicas(
   const ended = starting.map(async (replica) => await (await replica).stopped);
   let stop: () => void;
   const stopping = new Promise<void>((resolve) => (stop = resolve));
-  const stopped = Promise.race([stopping, primary.stopped, ...ended]).finally(async () => {
+  const shutDown = async (): Promise<void> => {
     await Promise.allSettled(starting.map(async (replica) => (await replica).stop()));
     await Promise.allSettled(ended);
     primary.stop();
-    await Promise.all([primary.stopped, ...ended]);
-  });
+    await primary.stopped;
+    await Promise.all(ended);
+  };
+  const stopped = Promise.race([stopping, primary.stopped, ...ended]).then(shutDown, shutDown);
   return { address: primary.address, stopped, stop: () => stop() };
 }

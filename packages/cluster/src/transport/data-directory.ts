@@ -81,7 +81,11 @@ export async function openDataDirectory(
 /** Makes the creation, renaming or deletion of a directory's entries durable. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
-  await directory.sync().finally(() => directory.close());
+  try {
+ await directory.sync();
+ } finally {
+ await directory.close();
+ }
 }
 
 /** Returns the function that releases the lock. */

@@ -27,7 +27,7 @@ async function startTarget() {
     logged,
     connect,
     /** Opens connections that start a handshake. Returns the promises of their closing. */
-    async flood(count: number): Promise<Promise<void>[]> {
+    flood: async (count: number): Promise<Promise<void>[]> => {
       const closed: Promise<void>[] = [];
       for (let i = 0; i < count; i++) {
         const socket = (await connect()).resume();
@@ -36,7 +36,7 @@ async function startTarget() {
       }
       return closed;
     },
-    async authenticate(socket: net.Socket): Promise<tls.TLSSocket> {
+    authenticate: async (socket: net.Socket): Promise<tls.TLSSocket> => {
       const secure = tls.connect({ socket, ...clientTlsOptions(secret) });
       await once(secure, 'secureConnect');
       return secure;
