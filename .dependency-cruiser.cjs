@@ -115,7 +115,7 @@ module.exports = {
       formats,
       bundle,
       built('wire'),
-      built('runtime'),
+      '^packages/runtime/dist/(task/)?index\\.',
       builtin,
       npm('pino', 'pino-pretty', 'valibot', 'ws'),
     ),

@@ -82,10 +82,10 @@ export async function openDataDirectory(
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
   try {
- await directory.sync();
- } finally {
- await directory.close();
- }
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }
 
 /** Returns the function that releases the lock. */
