@@ -2,20 +2,13 @@
 // write the same bytes. benchmarks/README.md lists the options.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  appendFileSync,
-  createReadStream,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { createReadStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { contendersOf, isInstalled, type Contender } from './contenders.ts';
 import { formatChart, formatTable, type Result } from './report.ts';
-import { WORKLOADS, type Workload } from './workloads.ts';
+import { WORKLOADS, writeLines, type Workload } from './workloads.ts';
 
 const TIMED_OUT = 124; // the exit code of `timeout`
 
@@ -44,19 +37,6 @@ process.on('SIGINT', () => process.exit(130)); // takes effect when the current 
 function positive(text: string): number {
   if (Number(text) > 0) return Number(text);
   throw new Error(`Expected a positive number, got "${text}"`);
-}
-
-function writeLines(path: string, lines: Iterable<string>): string {
-  rmSync(path, { force: true });
-  let text = '';
-  for (const line of lines) {
-    text += `${line}\n`;
-    if (text.length < 1e6) continue;
-    appendFileSync(path, text);
-    text = '';
-  }
-  appendFileSync(path, text);
-  return path;
 }
 
 /** Runs a contender once, and adds its times or its problem to `result`. */

@@ -1,4 +1,5 @@
 // The workloads of the comparison: their deterministic input, their jobs and their shell pipelines.
+import { appendFileSync, rmSync } from 'node:fs';
 import { hash } from '../measure.ts';
 
 export interface Workload {
@@ -38,6 +39,20 @@ function* text(bytes: number): Iterable<string> {
     written += line.length + 1;
     yield line;
   }
+}
+
+/** Writes an input file, and returns its path. */
+export function writeLines(path: string, lines: Iterable<string>): string {
+  rmSync(path, { force: true });
+  let text = '';
+  for (const line of lines) {
+    text += `${line}\n`;
+    if (text.length < 1e6) continue;
+    appendFileSync(path, text);
+    text = '';
+  }
+  appendFileSync(path, text);
+  return path;
 }
 
 export const WORKLOADS: readonly Workload[] = [
