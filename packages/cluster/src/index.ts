@@ -8,3 +8,4 @@ export { startPrimary } from './primary/primary.ts';
 export { cancelJob, type Cancellation } from './client/cancel.ts';
 export { createSession, type SessionOptions } from './client/session.ts';
 export { startReplica } from './replica/replica.ts';
+export { listenError } from './transport/server.ts';

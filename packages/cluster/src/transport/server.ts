@@ -98,7 +98,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
 }
 
 /** Converts the failure to listen on `address` into a Lisping error. */
-function listenError(address: string, cause: unknown): LispingError {
+export function listenError(address: string, cause: unknown): LispingError {
   const code = errorCode(cause);
   if (code === 'EADDRINUSE') {
     return new LispingError('LISPING_E_PORT_IN_USE', `${address} is already in use`, { cause });

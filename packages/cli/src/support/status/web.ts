@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { LispingError } from '@lisping/core';
+import { listenError } from '@lisping/cluster';
 import { renderDashboard, type ClusterSnapshot } from '@lisping/report';
 import { formatMetrics, METRICS_CONTENT_TYPE } from './metrics.ts';
 
@@ -20,7 +20,7 @@ const LOOPBACK_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 /**
  * Starts the server. Port 0 picks a free port.
  *
- * @throws LISPING_E_PORT_IN_USE if the port is taken or privileged.
+ * @throws LISPING_E_PORT_IN_USE if the port is taken, or LISPING_E_CONFIG if it is privileged.
  */
 export async function serveStatus(
   port: number,
@@ -59,10 +59,7 @@ export async function serveStatus(
   try {
     await once(server.listen(port, '127.0.0.1'), 'listening');
   } catch (cause) {
-    const isTaken = cause instanceof Error && 'code' in cause && cause.code === 'EADDRINUSE';
-    const message = isTaken ? `Port ${port} is in use` : `Cannot listen on port ${port}`;
-    const hint = 'Pass another port to --web, or 0 for any free port.';
-    throw new LispingError('LISPING_E_PORT_IN_USE', message, { hint, cause });
+    throw listenError(`127.0.0.1:${port}`, cause);
   }
   return {
     // The cast is safe because the server listens on TCP.
