@@ -42,6 +42,10 @@ const sandbox = createSandbox({
     final(pairs) { console.log(JSON.stringify([...pairs])); },`),
   'pipeline.ts': twoPasses('emit(key, context.input.file);'),
   'stuck.ts': twoPasses('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'),
+  'pauses.ts': `import { existsSync } from 'node:fs';\n${twoPasses('').replace(
+    'console.log(',
+    "while (!existsSync('resume')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20); console.log(",
+  )}`,
   'jobs/throws.ts': jobFile("map(line) { if (line === 'd') throw new Error('no d'); },"),
   'broken.ts': jobFile('', "throw new Error('at the top level');"),
   ...Object.fromEntries(LARGE.map((text, file) => [`large/${file}`, text])),
@@ -263,6 +267,19 @@ describe('canceling', () => {
       stderr: expect.stringContaining('LISPING_E_CANCELLED'),
     });
     await vi.waitFor(() => expect(storedOutputs()).toEqual(before), { timeout: 120_000 });
+  });
+
+  test('a pipeline can be canceled between two passes', async () => {
+    const { result, id } = await startRun(/-1of2/, 'pauses.ts', ...args.slice(1), ...cluster.flags);
+    const hasEnded = (): boolean =>
+      cluster.primary.events.some((event) => event['event'] === 'job-ended' && event['job'] === id);
+    await expect.poll(hasEnded, { timeout: 120_000 }).toBe(true);
+    expect(await cancel(id, cluster)).toMatchObject({ code: 0, stdout: `Canceled job ${id}\n` });
+    writeFileSync(sandbox.file('resume'), '');
+    expect(await result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('2of2 was canceled'),
+    });
   });
 
   test.each(['0123456789-01234567', '../x'])('the unknown job %s is an error', async (id) => {
