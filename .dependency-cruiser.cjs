@@ -112,7 +112,6 @@ module.exports = {
       'cluster',
       'The cluster runs tasks with the runtime, and imports no other host.',
       core,
-      formats,
       bundle,
       built('wire'),
       '^packages/runtime/dist/(task/)?index\\.',

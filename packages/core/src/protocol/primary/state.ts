@@ -261,7 +261,7 @@ export type PendingEffect =
   | { readonly kind: 'journal' };
 
 /** The current step of opening or appending to the journal. See journal.ts. */
-export type JournalPhase =
+type JournalPhase =
   | { readonly kind: 'listing' }
   | {
       readonly kind: 'creating' | 'reading';
