@@ -1,6 +1,6 @@
 // The ids of a run's jobs: `DIGEST-RANDOM`, or `DIGEST-RANDOM-1of2` for a pass of a pipeline. The
 // digest covers everything that determines the output, so that a client can attach only with the
-// same command. The id of any pass gives those of the others (ADR 41).
+// same command. The id of any pass gives those of the others (ADR 40).
 import { randomBytes } from 'node:crypto';
 import { jobId, LispingError, type JobId } from '@lisping/core';
 import { sha256Of } from '../transport/primary-api.ts';

@@ -1,5 +1,5 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
-// until the run has ended, so that a client can attach to a pipeline at any point (ADR 41).
+// until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
 import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';

@@ -1,4 +1,4 @@
-// TLS 1.3 with a pre-shared key, which authenticates both ends without certificates (ADR 39).
+// TLS 1.3 with a pre-shared key, which authenticates both ends without certificates (ADR 38).
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
 import type { Secret } from './secret.ts';
 
