@@ -127,8 +127,9 @@ export const mutants: readonly Mutant[] = [
     to: job.client,
     message: {
       kind: 'job-status', epoch: state.epoch, incarnation: 0, job: id,
-      status: finalStatus(job), progress: { maps: 0, mapsDone: 0, reduces: 0, reducesDone: 0 },
-      error: job.error, counters: {},
+      status: finalStatus(job),
+      progress: { maps: 0, mapsDone: 0, reduces: 0, reducesDone: 0, mapProgress: 0, reduceProgress: 0 },
+      error: job.error, counters: {}, endedJobs: 0, replicas: 0,
     },
   });`,
       },
@@ -160,14 +161,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'conflicting-part-accepted',
     description: 'A part that already exists with different content counts as published',
-    edits: [
-      {
-        file,
-        anchor:
-          "if (status === 'taken') return proposeOutcome(state, job, 'failing', outputTaken(task));",
-        replacement: '',
-      },
-    ],
+    edits: [{ file, anchor: "if (status === 'taken') return proposeOutcome(state, job, 'failing', outputTaken(task));", replacement: "if (status === 'taken') status = 'ok';" }],
   },
   {
     name: 'store-operation-not-retried',
