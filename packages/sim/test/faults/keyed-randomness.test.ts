@@ -1,4 +1,5 @@
 import type { Message, Microseconds, NodeId } from '@lisping/core';
+import { encodedSize } from '@lisping/wire';
 import { expect, test } from 'vitest';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -10,7 +11,7 @@ import { simulate } from '../../src/run/simulate.ts';
 
 const REPLICAS = 6;
 
-/** Records the latency of every message under its key and occurrence count. */
+/** Records the latency of every message under its key, its occurrence count and its size. */
 class Delays implements Observer {
   readonly byKey = new Map<string, Microseconds>();
   private readonly keys = new MessageKeys();
@@ -20,7 +21,8 @@ class Delays implements Observer {
   sent(at: Microseconds, from: NodeId, to: NodeId, message: Message): void {
     this.keys.read(from, to, message);
     const { low, high } = this.keys;
-    const key = `${from}>${to} ${message.kind} ${low} ${high} ${this.occurrences.next(low, high, at)}`;
+    const occurrence = this.occurrences.next(low, high, at);
+    const key = `${from}>${to} ${message.kind} ${low} ${high} ${occurrence} ${encodedSize(message)}`;
     this.sentAt.set(message, { key, at });
   }
 
