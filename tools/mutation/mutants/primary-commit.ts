@@ -161,7 +161,14 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'conflicting-part-accepted',
     description: 'A part that already exists with different content counts as published',
-    edits: [{ file, anchor: "if (status === 'taken') return proposeOutcome(state, job, 'failing', outputTaken(task));", replacement: "if (status === 'taken') status = 'ok';" }],
+    edits: [
+      {
+        file,
+        anchor:
+          "if (status === 'taken') return proposeOutcome(state, job, 'failing', outputTaken(task));",
+        replacement: "if (status === 'taken') status = 'ok';",
+      },
+    ],
   },
   {
     name: 'store-operation-not-retried',

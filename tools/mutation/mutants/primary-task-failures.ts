@@ -7,13 +7,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'retry-limit-ignored',
     description: 'A task that keeps failing is retried forever',
-    edits: [
-      {
-        file,
-        anchor: 'if (task.failures.length >= state.timing.attemptsPerTask) return task.error;',
-        replacement: '',
-      },
-    ],
+    edits: [{ file, anchor: 'failures >= state.timing.attemptsPerTask', replacement: 'false' }],
   },
   {
     name: 'poison-record-ignored',
@@ -24,11 +18,7 @@ export const mutants: readonly Mutant[] = [
     name: 'no-task-retries',
     description: 'The first failed attempt fails the job',
     edits: [
-      {
-        file,
-        anchor: 'if (task.failures.length >= state.timing.attemptsPerTask) return task.error;',
-        replacement: 'if (task.failures.length > 0) return task.error;',
-      },
+      { file, anchor: 'failures >= state.timing.attemptsPerTask', replacement: 'failures > 0' },
     ],
   },
 ];
