@@ -1,7 +1,14 @@
 // Tests the primary's data plane, its links, and retention, over real connections.
 import { once } from 'node:events';
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, truncateSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -9,11 +16,18 @@ import { encodeManifest } from '../src/manifest.ts';
 import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
 import { sha256Of } from '../src/transport/primary-api.ts';
-import { attemptOf, streamOf } from './support/fixtures.ts';
+import { attemptOf, createStores, putOutput, streamOf } from './support/fixtures.ts';
 import { POLL, startNodes, VERSION } from './support/nodes.ts';
 
 const DATA = randomBytes(1_000_000);
 const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;
+const CORRUPT = { code: 'LISPING_E_CLUSTER_CORRUPT' };
+
+function flipByte(path: string, position: number): void {
+  const data = readFileSync(path);
+  data.writeUInt8(data.readUInt8(position) ^ 1, position);
+  writeFileSync(path, data);
+}
 
 test('stores blobs, and serves ranges of them', async () => {
   const { api } = await startNodes();
@@ -64,8 +78,45 @@ test('resumes a download that is cut, and never ends one early', async () => {
   };
   expect(await readWith(() => http.close())).toBe(sha256);
   const truncate = (): void => truncateSync(join(root, 'primary/blobs', sha256), data.length - 1);
-  await expect(readWith(truncate)).rejects.toThrow('range');
+  await expect(readWith(truncate)).rejects.toMatchObject(CORRUPT);
 });
+
+test.each([0, DATA.length - 1, DATA.length])(
+  'deletes a blob whose byte %i is corrupt, and accepts it again',
+  async (position) => {
+    const { api, root, logged } = await startNodes();
+    await api.putBlob(blob.sha256, DATA);
+    flipByte(join(root, 'primary/blobs', blob.sha256), position);
+    await expect(buffer(api.read(blob))).rejects.toMatchObject(CORRUPT);
+    await expect(buffer(api.read(blob))).rejects.toMatchObject(CORRUPT);
+    expect(logged.join()).toContain('file-corrupt');
+    expect(await api.hasBlob(blob.sha256)).toBe(false);
+    await api.putBlob(blob.sha256, DATA);
+    const range = await buffer(api.read(blob, { offset: 200_000, length: 700_000 }));
+    expect(range.equals(DATA.subarray(200_000, 900_000))).toBe(true);
+  },
+);
+
+test.each([0, 1000])('asks again for a blob that was truncated to %i bytes', async (length) => {
+  const { api, root } = await startNodes();
+  await api.putBlob(blob.sha256, DATA);
+  truncateSync(join(root, 'primary/blobs', blob.sha256), length);
+  expect(await api.hasBlob(blob.sha256)).toBe(false);
+});
+
+test.each([0, 600, 300_000])(
+  'refuses to serve a part whose byte %i is corrupt',
+  async (position) => {
+    const { api, root } = await startNodes();
+    const stores = createStores();
+    await putOutput(stores, 'job', 'a'.repeat(400_000));
+    renameSync(join(stores.outputs.directory, 'job'), join(root, 'primary/jobs/job'));
+    const read = () => buffer(api.read({ kind: 'part', job: 'job', name: 'part-00000' }));
+    expect(String(await read())).toBe('a'.repeat(400_000));
+    flipByte(join(root, 'primary/jobs/job/part-00000'), position);
+    await expect(read()).rejects.toMatchObject(CORRUPT);
+  },
+);
 
 test.each([
   [{ version: '0.9.0' }, 'LISPING_E_CLUSTER_VERSION', 'runs Lisping 1.0.0 (protocol'],

@@ -146,9 +146,7 @@ export function downloadOutput(
 
 function corruptError(job: JobId, name: string): LispingError {
   const message = `The primary's copy of ${name} of job ${job} does not match its checksum`;
-  return new LispingError('LISPING_E_SEGMENT_CORRUPT', message, {
-    hint: "Check the disk of the primary's data directory, and run the job again.",
-  });
+  return new LispingError('LISPING_E_CLUSTER_CORRUPT', message);
 }
 
 interface Transfer {

@@ -7,23 +7,22 @@ import { dirname, join } from 'node:path';
 import { LispingError } from '@lisping/core';
 import { syncDirectory } from '../transport/data-directory.ts';
 import { errorCode } from '../transport/errors.ts';
+import { withChecksums } from './checksums.ts';
 
 /** Uploads leave this much space, or 5% of a small disk, because a full journal stops the primary. */
 const RESERVE_BYTES = 256 * 1024 * 1024;
 const WRITE_BYTES = 256 * 1024;
-
-/** A range of bytes in a file. */
-export interface Extent {
-  readonly path: string;
-  readonly start: number;
-  readonly length: number;
-}
 
 /** The error for a file that is in neither store. */
 export function missing(what: string): LispingError {
   return new LispingError('LISPING_E_INPUT_MISSING', `The primary does not have ${what}`, {
     hint: 'The primary deletes unused files after its --retention. Run the job again.',
   });
+}
+
+/** The error for a file that does not match its checksums. */
+export function corrupt(path: string): LispingError {
+  return new LispingError('LISPING_E_CLUSTER_CORRUPT', `The primary's file ${path} is corrupt`);
 }
 
 /** Starts the retention period of a file or directory again. Returns false if it is missing. */
@@ -38,7 +37,7 @@ export function renew(path: string): boolean {
   }
 }
 
-/** Writes `chunks` to `path` atomically and durably. If `chunks` throws, nothing is left. */
+/** Stores `chunks` and their checksums atomically and durably. If `chunks` throws, nothing is left. */
 export async function receiveFile(
   staging: string,
   path: string,
@@ -46,7 +45,7 @@ export async function receiveFile(
 ): Promise<void> {
   const staged = join(staging, randomUUID());
   try {
-    await writeFile(staged, withinReserve(staging, chunks), { flush: true });
+    await writeFile(staged, withinReserve(staging, withChecksums(chunks)), { flush: true });
     await rename(staged, path);
   } catch (error) {
     await rm(staged, { force: true });

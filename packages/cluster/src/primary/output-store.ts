@@ -12,16 +12,18 @@ import { renameSync, rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isLispingError, partName, unreachable } from '@lisping/core';
-import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/core';
+import type { LispingError, PartIdentity, StoreOperation, StoreStatus } from '@lisping/core';
 import { identityOf, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
 import { syncDirectory } from '../transport/data-directory.ts';
 import { errorCode } from '../transport/errors.ts';
+import { parseJson } from '../transport/http.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import { attemptFileName, PartName, UploadSchema } from '../transport/primary-api.ts';
 import type { StoredFile, StoredPart, Upload } from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
-import { receiveFile, renew, type Extent } from './files.ts';
+import { contentBytesOf, type Extent } from './checksums.ts';
+import { corrupt, receiveFile, renew } from './files.ts';
 
 const TEMPORARY = '_temporary';
 const SUCCESS = '_SUCCESS';
@@ -32,11 +34,13 @@ const HEADER_BYTES = 512;
 export class OutputStore {
   readonly directory: string;
   readonly #staging: string;
+  readonly #log: Logger;
   readonly #warn: ReturnType<typeof throttledWarning>;
 
   constructor(directory: string, staging: string, log: Logger) {
     this.directory = directory;
     this.#staging = staging;
+    this.#log = log;
     this.#warn = throttledWarning(log, 'store-failed');
   }
 
@@ -71,7 +75,7 @@ export class OutputStore {
     return names
       .sort((a, b) => a.localeCompare(b, 'en'))
       .map((name) => {
-        const { part, results } = readHeader(join(this.directory, job, name));
+        const { part, results } = this.#header(join(this.directory, job, name));
         return { part: { name, ...part }, results };
       });
   }
@@ -80,9 +84,11 @@ export class OutputStore {
   locate({ kind, job, name }: Exclude<StoredFile, { kind: 'blob' }>): Extent | null {
     const path = join(this.directory, job, name);
     if (!this.#renewIfSucceeded(job) || !existsSync(path)) return null;
-    const { part, results } = readHeader(path);
-    if (kind === 'part') return { path, start: HEADER_BYTES, length: part.bytes };
-    return results && { path, start: HEADER_BYTES + part.bytes, length: results.bytes };
+    const header = this.#header(path);
+    const { part, results } = header;
+    const file = { path, contentBytes: lengthOf(header), onCorrupt: () => this.#onCorrupt(path) };
+    if (kind === 'part') return { ...file, start: HEADER_BYTES, length: part.bytes };
+    return results && { ...file, start: HEADER_BYTES + part.bytes, length: results.bytes };
   }
 
   /** Deletes a job's directory. `_SUCCESS` goes first, so that no crash leaves a partial output. */
@@ -94,6 +100,18 @@ export class OutputStore {
     }
     await rm(output, { recursive: true, force: true });
     await syncDirectory(this.directory);
+  }
+
+  #header(path: string): Upload {
+    const header = readHeader(path);
+    if (header === null) throw this.#onCorrupt(path);
+    return header;
+  }
+
+  /** Keeps the file, because the output would look complete without it. No later run reads it. */
+  #onCorrupt(path: string): LispingError {
+    this.#log.error({ event: 'file-corrupt', path }, "A job's output is corrupt. Check the disk");
+    return corrupt(path);
   }
 
   #renewIfSucceeded(job: string): boolean {
@@ -160,11 +178,18 @@ function ignoreMissing(error: unknown): void {
 }
 
 function holds(path: string, { length, checksum }: PartIdentity): boolean {
-  const stored = identityOf(readHeader(path).part);
+  const header = readHeader(path);
+  if (header === null) return false;
+  const stored = identityOf(header.part);
   return stored.length === length && stored.checksum === checksum;
 }
 
-function readHeader(path: string): Upload {
+function lengthOf({ part, results }: Upload): number {
+  return HEADER_BYTES + part.bytes + (results?.bytes ?? 0);
+}
+
+/** Returns null if the header is malformed, or does not match the length of the file. */
+function readHeader(path: string): Upload | null {
   const header = Buffer.alloc(HEADER_BYTES);
   const fd = openSync(path, 'r');
   try {
@@ -172,7 +197,8 @@ function readHeader(path: string): Upload {
   } finally {
     closeSync(fd);
   }
-  return v.parse(UploadSchema, JSON.parse(header.toString()));
+  const upload = parseJson(header.toString());
+  return v.is(UploadSchema, upload) && lengthOf(upload) === contentBytesOf(path) ? upload : null;
 }
 
 /** Yields the header and then `body`. Throws unless its lengths and hashes match the header. */

@@ -88,7 +88,7 @@ async function serve(
   const folder = (name: (typeof FOLDERS)[number]): string => join(directory.path, name);
   const journal = new JournalFiles(folder('journal'));
   const stores: Stores = {
-    blobs: new BlobStore(folder('blobs'), folder('staging')),
+    blobs: new BlobStore(folder('blobs'), folder('staging'), log),
     outputs: new OutputStore(folder('jobs'), folder('staging'), log),
   };
 

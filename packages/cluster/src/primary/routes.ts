@@ -1,20 +1,18 @@
 // The primary's data plane. transport/primary-api.ts is the other side. The patterns admit only
 // names that are safe in a path.
-import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { JobSpec } from '@lisping/core';
 import { parseJson } from '../transport/http.ts';
 import { UPLOAD_HEADER, UploadSchema } from '../transport/primary-api.ts';
 import { badRequest, parseRequest, sendJson, type Route } from '../transport/server.ts';
-import { missing, type Extent } from './files.ts';
+import { readVerified, type Extent } from './checksums.ts';
+import { missing } from './files.ts';
 import { usedBy, type Stores } from './retention.ts';
 
 const BLOB = /^\/blobs\/([0-9a-f]{64})$/;
 const PART = String.raw`(part-\d{5,10})`;
 const ATTEMPT = String.raw`((?:map|reduce)-\d{1,16}\.\d{1,16}\.\d{1,16})`;
-const READ_BYTES = 256 * 1024;
 
 function jobPath(rest: string): RegExp {
   return new RegExp(String.raw`^/jobs/([A-Za-z0-9][\w-]{0,99})${rest}$`);
@@ -37,8 +35,7 @@ export function primaryRoutes(stores: Stores, running: () => readonly JobSpec[] 
     {
       method: 'GET',
       path: BLOB,
-      handle: (request, response, sha256) =>
-        sendRange(request, response, blobs.locate(sha256) ?? notFound(`blob ${sha256}`)),
+      handle: (request, response, sha256) => sendRange(request, response, blobs.get(sha256)),
     },
     {
       method: 'PUT',
@@ -100,32 +97,27 @@ function notFound(what: string): never {
 async function sendRange(
   { headers: { range } }: IncomingMessage,
   response: ServerResponse,
-  { path, start, length }: Extent,
+  extent: Extent,
 ): Promise<void> {
+  const { start, length } = extent;
   const match = /^bytes=(\d{1,16})-(\d{0,16})$/.exec(range ?? 'bytes=0-');
   const from = Number(match?.[1]);
   const to = match?.[2] ? Number(match[2]) + 1 : length;
   if (!(from <= to && to <= length)) throw badRequest(`the range is not within ${length} bytes`);
   if (from === to) return void response.writeHead(200, { 'content-length': 0 }).end();
-  const bounds = { start: start + from, end: start + to - 1 };
-  const file = createReadStream(path, { ...bounds, highWaterMark: READ_BYTES });
-  await once(file, 'ready');
+  const chunks = readVerified({ ...extent, start: start + from, length: to - from });
+  // An error in the first block is sent as the response. A later one breaks the connection, and the
+  // peer gets the error when it resumes at that block.
+  const first = await chunks.next();
   response.setHeader('content-length', to - from);
   if (range !== undefined) {
     response.statusCode = 206;
     response.setHeader('content-range', `bytes ${from}-${to - 1}/${length}`);
   }
-  await pipeline(file, exactly(to - from), response);
-}
-
-/** Throws if a file is truncated, which breaks the connection instead of leaving the peer waiting. */
-function exactly(length: number) {
-  return async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    let left = length;
-    for await (const chunk of chunks) {
-      left -= chunk.length;
-      yield chunk;
-    }
-    if (left > 0) throw new Error('The file is truncated');
-  };
+  try {
+    response.write(first.value);
+    await pipeline(chunks, response);
+  } finally {
+    await chunks.return();
+  }
 }

@@ -229,7 +229,9 @@ export class Attempt {
     if (cause instanceof InvalidResultError) return failed(INVALID_RESULT);
     const error = v.parse(taskErrorSchema, this.#explain(cause).toJSON());
     const isFinal =
-      error.code === 'LISPING_E_INPUT_CHANGED' || error.code === 'LISPING_E_DISK_FULL';
+      error.code === 'LISPING_E_INPUT_CHANGED' ||
+      error.code === 'LISPING_E_DISK_FULL' ||
+      error.code === 'LISPING_E_CLUSTER_CORRUPT';
     return isFinal ? failed(error) : { kind: 'unavailable', error };
   }
 

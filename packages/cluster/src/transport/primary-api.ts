@@ -54,8 +54,9 @@ export function attemptFileName({ kind, task, epoch, number }: AttemptId): strin
 }
 
 /**
- * Calls the primary. A method throws LISPING_E_CLUSTER_UNREACHABLE if it is worth retrying, and
- * LISPING_E_INPUT_MISSING if the primary does not have a file. All methods are idempotent.
+ * Calls the primary. A method throws LISPING_E_CLUSTER_UNREACHABLE if it is worth retrying,
+ * LISPING_E_INPUT_MISSING if the primary does not have a file, and LISPING_E_CLUSTER_CORRUPT if its
+ * copy is corrupt. All methods are idempotent.
  */
 export class PrimaryApi {
   readonly #http: HttpClient;

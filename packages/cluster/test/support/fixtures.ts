@@ -26,7 +26,7 @@ export function createStores(): Stores & { readonly staging: string } {
   const staging = folder('staging');
   const log = createLogger({ json: true, level: 'silent' });
   const outputs = new OutputStore(folder('jobs'), staging, log);
-  return { blobs: new BlobStore(folder('blobs'), staging), outputs, staging };
+  return { blobs: new BlobStore(folder('blobs'), staging, log), outputs, staging };
 }
 
 export function digestOf(text: string): Digest {

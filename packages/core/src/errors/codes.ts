@@ -427,6 +427,11 @@ export const ERRORS = {
     title: 'The job exceeds a limit of the cluster',
     hint: 'Use fewer tasks, parameters or counters. A job may have 5,000 reduce tasks, 100 KB of parameters and 100 KB of counters.',
   },
+  LISPING_E_CLUSTER_CORRUPT: {
+    exit: 4,
+    title: "A file was corrupted on the primary's disk",
+    hint: "Run the job again, which replaces the file. If the error recurs, check the disk of the primary's data directory.",
+  },
   LISPING_E_CLUSTER_UNREACHABLE: {
     exit: 4,
     title: 'Cannot reach a node of the cluster',
