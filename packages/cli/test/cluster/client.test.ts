@@ -282,6 +282,15 @@ describe('canceling', () => {
     });
   });
 
+  test('the id of a later pass cancels the one that runs', async () => {
+    const { result, id } = await startRun(/-1of2/, 'pipeline.ts', ...args.slice(1), ...idle.flags);
+    const isSubmitted = (): boolean => idle.primary.events.some((event) => event['job'] === id);
+    await expect.poll(isSubmitted, { timeout: 120_000 }).toBe(true);
+    const later = id.replace('1of2', '2of2');
+    expect(await cancel(later, idle)).toMatchObject({ code: 0, stdout: `Canceled job ${later}\n` });
+    expect((await result).stderr).toContain('1of2 was canceled');
+  });
+
   test.each(['0123456789-01234567', '../x'])('the unknown job %s is an error', async (id) => {
     const result = await sandbox.lisping('cancel', id, ...idle.flags, '--json');
     expect([result.code, errorOf(result)]).toMatchObject([2, { code: 'LISPING_E_JOB_UNKNOWN' }]);

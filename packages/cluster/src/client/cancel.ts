@@ -25,33 +25,46 @@ export interface Cancellation {
 }
 
 /**
- * Cancels the job with this id, and the later passes of its pipeline. It resolves once the primary
+ * Cancels the job with this id, or the pipeline of which it is a pass. It resolves once the primary
  * has journaled the outcome, which may be before the tasks have stopped.
  *
  * @throws LISPING_E_JOB_UNKNOWN, or an error of the connection.
  */
-export function cancelJob(id: string, options: ConnectionOptions): Promise<Cancellation> {
+export async function cancelJob(id: string, options: ConnectionOptions): Promise<Cancellation> {
   const passes = parseJobId(id);
-  const remaining = passes.slice(passes.findIndex((pass) => pass === id));
-  return withConnection(options, async (connection) => {
-    // Attach first, because the primary would accept the cancellation of an unknown job.
-    connection.driver.call('attach', remaining[0]!);
-    const first = await connection.waitFor(
-      (event) => (event.kind === 'job-status' ? event : undefined),
-      options.signal,
+  // Start at the latest pass that the primary knows. Each try needs a client of its own, because a
+  // client that has found a job unknown can no longer cancel it.
+  for (let pass = passes.length - 1; pass >= 0; pass--) {
+    const cancellation = await withConnection(options, (connection) =>
+      cancelPasses(connection, passes.slice(pass), options.signal),
     );
-    let status: Ending = first.status === 'unknown' ? 'expired' : 'succeeded';
-    // A pass that has not been submitted yet is rejected when it arrives. The primary cannot have
-    // forgotten it, since it still knows an earlier one.
-    for (const pass of remaining) {
-      if (status !== 'succeeded') break;
-      status = await requestCancel(connection, pass, options.signal, first.endedJobs);
-    }
-    if (status === 'expired') {
-      throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
-    }
-    return { status, hadEnded: status !== 'cancelled' || ENDINGS[first.status] === 'cancelled' };
-  });
+    if (cancellation !== null) return cancellation;
+  }
+  throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
+}
+
+/** Cancels the first of `passes` that has not succeeded. Returns null if `passes[0]` is unknown. */
+async function cancelPasses(
+  connection: Connection,
+  passes: readonly JobId[],
+  signal: AbortSignal | undefined,
+): Promise<Cancellation | null> {
+  // Attach first, because the primary would accept the cancellation of an unknown job.
+  connection.driver.call('attach', passes[0]!);
+  const first = await connection.waitFor(
+    (event) => (event.kind === 'job-status' ? event : undefined),
+    signal,
+  );
+  if (first.status === 'unknown') return null;
+  // A pass that has not been submitted yet is rejected when it arrives. The primary cannot have
+  // forgotten it, since it still knows an earlier one.
+  for (const pass of passes) {
+    const status = await requestCancel(connection, pass, signal, first.endedJobs);
+    if (status === 'succeeded') continue;
+    if (status === 'expired') return null;
+    return { status, hadEnded: status === 'failed' || ENDINGS[first.status] === 'cancelled' };
+  }
+  return { status: 'succeeded', hadEnded: true };
 }
 
 /** Cancels one job, and waits until its outcome is decided. `since` is as for `Client.cancel`. */
