@@ -52,7 +52,7 @@ class Session implements ClusterSession {
   #ids: readonly JobId[] = [];
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
-  #state: 'running' | 'succeeded' | 'failed' = 'failed';
+  #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -71,20 +71,21 @@ class Session implements ClusterSession {
   }
 
   async release(): Promise<string> {
-    await this.#close(true);
+    await this.#close({ deletesOutput: true });
     return this.#ids.at(-1)!;
   }
 
   async abandon(error: unknown): Promise<unknown> {
-    const [connection, job] = [this.#connection, this.#submitted.at(-1)];
-    if (connection === null || job === undefined || this.#state === 'failed') {
-      await this.#close(true);
+    if (this.#state === 'unsubmitted' || this.#state === 'failed') {
+      await this.#close({ deletesOutput: true });
       return error;
     }
+    const [connection, job] = [this.#connection, this.#submitted.at(-1)];
+    assert(connection !== null && job !== undefined, 'a pass has been submitted');
     if (this.#state === 'running' && !connection.hasFailed) {
       const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
       const ending = await requestCancel(connection, job, signal).catch(() => null);
-      await this.#close(ending !== null);
+      await this.#close({ deletesOutput: ending !== null });
       if (ending !== null && ending !== 'cancelled') return error;
       const { on, secretFile } = this.#options;
       const command = `lisping cancel ${job} --on ${on} --secret-file ${secretFile}`;
@@ -95,7 +96,7 @@ class Session implements ClusterSession {
       );
     }
     const isResumable = isLispingError(error) && RESUMABLE.includes(error.code);
-    await this.#close(!isResumable);
+    await this.#close({ deletesOutput: !isResumable });
     if (!isResumable) return error;
     const attach = `To continue with this job, repeat the command with \`--attach ${job}\`.`;
     return withHint(error, (hint) => `${hint} ${attach}`);
@@ -118,7 +119,10 @@ class Session implements ClusterSession {
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
     if (index === 0) {
       const sorted = Object.entries(parameters).sort(([a], [b]) => (a < b ? -1 : 1));
-      const settings = [splitBytes, this.#options.reduces, sorted, output === undefined];
+      // Without an output directory, the last pass also captures its pairs for `run()` to return.
+      // `input` covers only the first pass's manifest, so it does not show that for a pipeline.
+      const returnsPairs = output === undefined;
+      const settings = [splitBytes, this.#options.reduces, sorted, returnsPairs];
       this.#ids = passIds([code, input, settings], passes, attach);
     }
     const job = this.#ids[index]!;
@@ -180,7 +184,7 @@ class Session implements ClusterSession {
     });
   }
 
-  async #close(deletesOutput: boolean): Promise<void> {
+  async #close({ deletesOutput }: { readonly deletesOutput: boolean }): Promise<void> {
     const connection = this.#connection;
     if (connection === null) return;
     const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
