@@ -4,7 +4,7 @@ import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
   dataDirFlag,
-  logLevelFlag,
+  jsonLinesFlag, logLevelFlag,
   REPLICA_DEFAULTS,
   SECRET_FILE,
 } from '../flags/cluster.ts';
@@ -65,6 +65,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
       summary: 'Time to keep uploads and unfetched output after their last use [default: 24]',
     }),
     'log-level': logLevelFlag,
+    json: jsonLinesFlag(),
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {

@@ -5,7 +5,7 @@ import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
   dataDirFlag,
-  logLevelFlag,
+  jsonLinesFlag, logLevelFlag,
   REPLICA_DEFAULTS,
   secretFileFlag,
 } from '../flags/cluster.ts';
@@ -71,6 +71,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       summary: `Time that running tasks get to finish after SIGTERM [default: ${REPLICA_DEFAULTS.drainTimeoutSeconds}]`,
     }),
     'log-level': logLevelFlag,
+    json: jsonLinesFlag(),
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {

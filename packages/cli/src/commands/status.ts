@@ -1,7 +1,7 @@
 // `lisping status`: shows the jobs and replicas of a live cluster.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { addressArg, secretFileFlag } from '../flags/cluster.ts';
+import { addressArg, jsonLinesFlag, secretFileFlag } from '../flags/cluster.ts';
 import { integerFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -39,6 +39,7 @@ export class StatusCommand extends BaseCommand {
       helpValue: 'PORT',
       summary: 'Serve a dashboard and Prometheus /metrics; 0 picks a free port',
     }),
+    json: jsonLinesFlag('Print one JSON object on stdout, or one per line with --watch or --web'),
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {

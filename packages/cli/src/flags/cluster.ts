@@ -34,6 +34,11 @@ export function dataDirFlag(summary: string) {
   return nonEmptyFlag({ required: true, helpValue: 'DIR', summary });
 }
 
+/** Replaces the global `--json`, whose help promises a single object. */
+export function jsonLinesFlag(summary = 'Log to stdout, one JSON object per line') {
+  return Flags.boolean({ summary, helpGroup: 'GLOBAL' });
+}
+
 export const logLevelFlag = Flags.option({ options: ['debug', 'info', 'warn', 'error'] as const })({
   helpValue: 'debug|info|warn|error',
   summary: 'Least severe level to log [default: info]',
