@@ -4,7 +4,8 @@ import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
   dataDirFlag,
-  jsonLinesFlag, logLevelFlag,
+  jsonLinesFlag,
+  logLevelFlag,
   REPLICA_DEFAULTS,
   SECRET_FILE,
 } from '../flags/cluster.ts';

@@ -5,7 +5,8 @@ import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
   dataDirFlag,
-  jsonLinesFlag, logLevelFlag,
+  jsonLinesFlag,
+  logLevelFlag,
   REPLICA_DEFAULTS,
   secretFileFlag,
 } from '../flags/cluster.ts';

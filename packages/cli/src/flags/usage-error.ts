@@ -77,7 +77,11 @@ function unknownFlagError(arg: string, command: CommandSyntax): LispingError {
   }
   const [flag = arg] = arg.split('=');
   const known = [...Object.keys(command.flags), 'help'].map((name) => `--${name}`);
-  const hint = didYouMean(flag, known) + helpHint(command);
+  const advice =
+    flag === '--on' && command.name === 'lisping status'
+      ? 'The address is an argument: `lisping status HOST:PORT`. '
+      : didYouMean(flag, known);
+  const hint = advice + helpHint(command);
   return usageError(`Unknown flag ${flag} for "${command.name}"`, hint);
 }
 

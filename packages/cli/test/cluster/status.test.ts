@@ -27,12 +27,12 @@ afterAll(async () => {
   sandbox.remove();
 });
 
-/** Returns a function that gives the process's stdout so far. */
-function follow(child: ChildProcess): () => string {
-  let stdout = '';
-  child.stdout?.on('data', (chunk: Buffer) => void (stdout += chunk.toString()));
+/** Returns a function that gives the process's output so far. */
+function follow(child: ChildProcess, stream: 'stdout' | 'stderr' = 'stdout'): () => string {
+  let output = '';
+  child[stream]?.on('data', (chunk: Buffer) => void (output += chunk.toString()));
   onTestFinished(() => void child.kill('SIGKILL'));
-  return () => stdout;
+  return () => output;
 }
 
 test('says how to add a replica to an empty cluster', async () => {
@@ -62,6 +62,24 @@ test('shows replicas, jobs and failures, as tables and as JSON', async () => {
       { id, name: 'word-count', status: 'succeeded', progress: { maps: 1, mapsDone: 1 } },
     ],
   });
+});
+
+test("explains a replica's address, and --on", async () => {
+  const { address } = cluster.replicas[0] ?? (await cluster.addReplica());
+  const replica = await sandbox.lisping('status', address, ...status.slice(2));
+  expect(replica.stderr).toContain('belongs to a replica');
+  const flag = await sandbox.lisping('status', ...cluster.flags);
+  expect(flag.stderr).toContain('The address is an argument');
+});
+
+test('says that it is waiting for a primary that hangs', async () => {
+  cluster.primary.process.kill('SIGSTOP');
+  onTestFinished(() => void cluster.primary.process.kill('SIGCONT'));
+  const watched = follow(sandbox.start(...status, '--watch', '--json').process);
+  const once = sandbox.start(...status).process;
+  const notices = follow(once, 'stderr');
+  await expect.poll(notices, POLL).toContain('Waiting for the primary');
+  await expect.poll(watched, POLL).toContain('has not responded for 5s');
 });
 
 test('--watch ends at once on a wrong secret, and --web on a port in use', async () => {

@@ -28,7 +28,7 @@ import { connectToPrimary, type Link } from '../transport/links.ts';
 import type { Logger } from '../transport/log.ts';
 import { Count, PrimaryApi } from '../transport/primary-api.ts';
 import { readSecret, type Secret } from '../transport/secret.ts';
-import { startServer, type Server } from '../transport/server.ts';
+import { startServer, type Route, type Server } from '../transport/server.ts';
 import { advertisedEndpoint, defaultListenAddress } from './advertise.ts';
 import { Attempt, type AttemptHost } from './attempt.ts';
 import { JobFiles, type ConnectRemote } from './job-files.ts';
@@ -36,6 +36,21 @@ import { MapOutputs } from './map-outputs.ts';
 import { Sandbox } from './sandbox.ts';
 import { segmentsRoute } from './shuffle.ts';
 import { attemptKey } from './workspace.ts';
+
+/** Answers a peer that takes this replica for the primary. */
+const NOT_A_PRIMARY: Route = {
+  method: 'GET',
+  path: /^\/control$/,
+  handle() {
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      'This address belongs to a replica, not the primary',
+      {
+        hint: "Use the primary's address, which is the replica's --join.",
+      },
+    );
+  },
+};
 
 /** The options of {@link startReplica}. Addresses are `HOST:PORT`. */
 export interface ReplicaDaemonOptions {
@@ -108,7 +123,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
       listen,
       secret,
       log,
-      routes: [segmentsRoute(identity.node, outputs)],
+      routes: [segmentsRoute(identity.node, outputs), NOT_A_PRIMARY],
     });
     const fields = {
       replica: formatNodeId(identity.node),

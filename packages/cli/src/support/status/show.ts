@@ -1,7 +1,7 @@
 // Runs `lisping status`: once, or in a loop that feeds the terminal and the dashboard.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readStatus } from '@lisping/cluster';
-import { isLispingError, type ErrorReport } from '@lisping/core';
+import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import type { ClusterSnapshot, ClusterView } from '@lisping/report';
 import type { CommandIO } from '../../lifecycle.ts';
 import { interrupted, success, type Outcome } from '../../outcome.ts';
@@ -23,27 +23,45 @@ interface Snapshot extends ClusterSnapshot {
 }
 
 const POLL_INTERVAL_MS = 1000;
+/** How long a single request waits before it says so. */
+const NOTICE_DELAY_MS = 2000;
+/** How long --watch and --web wait for an answer before they show the primary as unreachable. */
+const REFRESH_TIMEOUT_SECONDS = 5;
 
 export async function showStatus(options: StatusOptions, io: CommandIO): Promise<Outcome> {
   if (options.watch || options.web !== undefined) return await follow(options, io);
-  const status = await read(options);
+  const notice = `Waiting for the primary at ${options.address}`;
+  const timer = setTimeout(() => io.progress.note(notice), NOTICE_DELAY_MS);
+  const status = await read(options).finally(() => clearTimeout(timer));
   return success(status, formatStatus(options.address, status, io.stdout));
 }
 
-async function read({ address, secretFile }: StatusOptions): Promise<ClusterView> {
-  return toClusterView(await readStatus({ on: address, secretFile, version: lispingVersion() }));
+async function read(
+  { address, secretFile }: StatusOptions,
+  signal?: AbortSignal,
+): Promise<ClusterView> {
+  return toClusterView(
+    await readStatus({ on: address, secretFile, version: lispingVersion(), signal }),
+  );
 }
 
 /** Keeps the last status if the primary does not answer. */
 async function refresh(options: StatusOptions, last: ClusterView | null): Promise<Snapshot> {
   const { address } = options;
+  const timeout = new AbortController();
+  const timer = setTimeout(() => {
+    const message = `The primary at ${address} has not responded for ${REFRESH_TIMEOUT_SECONDS}s`;
+    timeout.abort(new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message));
+  }, 1000 * REFRESH_TIMEOUT_SECONDS);
   try {
-    return { address, status: await read(options), error: null };
+    return { address, status: await read(options, timeout.signal), error: null };
   } catch (error) {
     if (!isLispingError(error)) throw error;
     // Until the first answer, any other error means that the flags are wrong.
     if (last === null && error.code !== 'LISPING_E_CLUSTER_UNREACHABLE') throw error;
     return { address, status: last, error: error.toJSON() };
+  } finally {
+    clearTimeout(timer);
   }
 }
 
