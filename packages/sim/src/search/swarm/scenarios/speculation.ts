@@ -1,11 +1,16 @@
 /** Scenarios for tasks that need several attempts: stragglers, speculation and retries. */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
+import type { InjectionPoint } from '../../../cluster/faults/injection-point.ts';
 import { slowJournal } from './scenario.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Slows a replica down from early in the job until after its normal end. */
-function straggler(draws: FaultDraws, target: string, factor: number): Fault {
+function straggler(
+  draws: FaultDraws,
+  target: string,
+  factor: number,
+): Extract<Fault, { kind: 'slow' }> {
   const at = draws.below(6_000_000);
   return { at, kind: 'slow', target, until: at + 3 * draws.wholeRun(), factor };
 }
@@ -41,7 +46,7 @@ export const SPECULATION_SCENARIOS: readonly Scenario[] = [
     name: 'attempts-finish-together',
     weight: 4,
     applies: ({ replicas }) => replicas > 1,
-    make(draws) {
+    make(draws, { injectionPoints }) {
       const target = draws.replica();
       const slow = straggler(draws, target, draws.between(2, 5));
       const { at } = slow;
@@ -50,8 +55,22 @@ export const SPECULATION_SCENARIOS: readonly Scenario[] = [
         slow,
         slowJournal(at + 3_000_000, until + 3_000_000, draws.between(300_000, 1_900_000)),
       ];
-      if (!draws.oneIn(3)) return faults;
-      return [...faults, { at, kind: 'task', target, until, task: '*', effect: 'throws' }];
+      if (draws.oneIn(3)) {
+        return [...faults, { at, kind: 'task', target, until, task: '*', effect: 'throws' }];
+      }
+      // A straggler gets a speculative attempt only if it is far behind, so let it catch up.
+      const points = injectionPoints(faults);
+      const isOvertaken = ({ task }: InjectionPoint): boolean =>
+        points.some(
+          (other) => other.kind === 'assign' && other.peer === target && other.task === task,
+        );
+      const commit = draws.among(
+        points.filter(
+          (point) => point.kind === 'part-committed' && point.peer !== target && isOvertaken(point),
+        ),
+      );
+      if (commit === undefined || commit.at <= at) return faults;
+      return faults.with(0, { ...slow, until: commit.at });
     },
   },
   {
