@@ -44,6 +44,7 @@ const actions = {
   reads: () => fs.readFileSync('/etc/hosts'),
   loops: () => { for (;;); },
   grows: () => { for (const all = []; ; ) all.push(new Array(100_000).fill(1)); },
+  misses: () => fs.readFileSync('in.txt'),
   forges: () => fs.writeSync(3, '{"kind":"mapped","segments":[],"counters":{}}\\n'),
 };
 const act = (phase, record, context) => {
@@ -151,10 +152,17 @@ test('process.exit() is reported with its line and key', async () => {
 
 test('a denied access explains the sandbox', async () => {
   expect(await errorOf('reads', 'map', cluster.flags)).toMatchObject({
-    message: expect.stringContaining('the task sandbox denies access to /etc/hosts'),
+    message: expect.stringContaining('The task sandbox denies access to /etc/hosts (map task 0 failed 4 times)'),
     hint: expect.stringContaining('working directory'),
     record: SECOND_LINE,
     where: { file: 'fails.ts', line: 6 },
+  });
+});
+
+test('a missing relative path explains the sandbox', async () => {
+  expect(await errorOf('misses', 'map', cluster.flags)).toMatchObject({
+    message: expect.stringContaining('ENOENT'),
+    hint: expect.stringContaining('working directory'),
   });
 });
 

@@ -104,16 +104,20 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
   };
   const onAbort = (): void => end({ kind: 'thrown', error: signal.reason });
   signal.addEventListener('abort', onAbort);
-  const input = new InputFeeder(
-    options,
-    channel,
-    () => timer.refresh(),
-    (error) => end({ kind: 'thrown', error }),
+  // Every message restarts the timeout. It is suspended while the task may be waiting for input.
+  let timer: NodeJS.Timeout | undefined;
+  let hasStarted = false;
+  let hasClosed = false;
+  const restartTimeout = (): void => {
+    clearTimeout(timer);
+    if (hasClosed || input.isReading) return;
+    const delay = Math.max(timeoutSeconds * 1000, hasStarted ? 0 : START_TIMEOUT_MS);
+    timer = setTimeout(() => end({ kind: 'timeout' }), delay);
+  };
+  const input: InputFeeder = new InputFeeder(options, channel, restartTimeout, (error) =>
+    end({ kind: 'thrown', error }),
   );
-  let startingUntil = performance.now() + START_TIMEOUT_MS;
-  const timer = setInterval(() => {
-    if (!input.isReading && performance.now() >= startingUntil) end({ kind: 'timeout' });
-  }, timeoutSeconds * 1000);
+  restartTimeout();
 
   onLines(channel, MESSAGE_LENGTH_MAX, (line) => {
     if (verdicts.length > 0) return;
@@ -121,8 +125,8 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     const parsed = v.safeParse(messageSchema, line);
     if (!parsed.success) return end({ kind: 'failed', error: INVALID_RESULT });
     const message = parsed.output;
-    startingUntil = 0;
-    timer.refresh();
+    hasStarted = true;
+    restartTimeout();
     if (message.kind === 'progress') options.onProgress(message.bytes);
     else if (message.kind === 'more') input.sendNextRange();
     else end(message);
@@ -138,7 +142,8 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
   input.sendNextRange();
 
   await closed.finally(() => {
-    clearInterval(timer);
+    hasClosed = true;
+    clearTimeout(timer);
     signal.removeEventListener('abort', onAbort);
   });
   const [verdict] = verdicts;
@@ -153,7 +158,7 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     death = {
       code: 'LISPING_E_TASK_STUCK',
       message: `The job made no progress for ${timeoutSeconds}s`,
-      hint: 'Check the job for an endless loop. If one record needs this long, raise --task-timeout of `lisping replica`.',
+      hint: 'Check the job for an endless loop. If one record needs this long, call context.status() while it works, or raise --task-timeout of `lisping replica`.',
     };
   } else if (stderrTail.includes('heap out of memory')) {
     death = {
@@ -174,7 +179,7 @@ class InputFeeder {
   readonly #read: TaskProcessOptions['read'];
   readonly #channel: Duplex;
   readonly #onError: (error: unknown) => void;
-  readonly #onChunk: () => void;
+  readonly #onReadingChange: () => void;
   #sent = Promise.resolve();
   /** The input is being read, so the task may be waiting for it. */
   isReading = false;
@@ -182,14 +187,14 @@ class InputFeeder {
   constructor(
     { order: { request }, read }: TaskProcessOptions,
     channel: Duplex,
-    onChunk: () => void,
+    onReadingChange: () => void,
     onError: (error: unknown) => void,
   ) {
     const input = request.kind === 'map' ? request.input : null;
     this.#ranges = input && inputRanges(input.split, input.file.size);
     this.#read = read;
     this.#channel = channel;
-    this.#onChunk = onChunk;
+    this.#onReadingChange = onReadingChange;
     this.#onError = onError;
   }
 
@@ -199,16 +204,20 @@ class InputFeeder {
     this.#sent = this.#sent.then(() => this.#send(range.start, range.end)).catch(this.#onError);
   }
 
+  #setReading(isReading: boolean): void {
+    this.isReading = isReading;
+    this.#onReadingChange();
+  }
+
   async #send(start: number, end: number): Promise<void> {
-    this.isReading = true;
+    this.#setReading(true);
     for await (const chunk of this.#read?.(start, end) ?? []) {
-      this.isReading = false;
-      this.#onChunk();
+      this.#setReading(false);
       const error = await new Promise((resolve) => this.#channel.write(chunk, resolve));
       if (error || this.#channel.destroyed) return;
-      this.isReading = true;
+      this.#setReading(true);
     }
-    this.isReading = false;
+    this.#setReading(false);
   }
 }
 

@@ -1,6 +1,7 @@
 // The entry point of a task process. It runs one attempt with the local engine's task host, and
 // reports to its replica. All I/O is blocking, because the job's functions are synchronous.
-import { openSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { readFileSync, readSync, writeSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import {
@@ -24,6 +25,7 @@ import {
   unexpectedExitError,
   type OpenInput,
 } from '@lisping/runtime/task';
+import { instrument, Pacer, traceRecords } from './instrument.ts';
 import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from './messages.ts';
 
 /** Runs the attempt that stdin describes, and exits. `importJob` evaluates the job file `file`. */
@@ -45,11 +47,10 @@ export async function main(
       file,
       locator,
     });
-    const around =
-      order.recordFile === null
-        ? pace(reportProgress)
-        : trace(order.recordFile, () => host.where(), reportProgress);
-    return jobsOf(exported, file).map((job) => instrument(job, around));
+    const pacer = new Pacer(reportProgress);
+    const { recordFile } = order;
+    const trace = recordFile === null ? null : traceRecords(recordFile, () => host.where());
+    return jobsOf(exported, file).map((job) => instrument(job, pacer, trace));
   };
   const host: TaskHost = new TaskHost({ instantiate, locator }, { open: () => openInput(order) });
   const onExit = (code: number): void => {
@@ -71,7 +72,7 @@ export async function main(
     if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
     else send({ kind: 'mapped', segments: segmentsOf(order), counters });
   } catch (error) {
-    sendFailure(explainDenial(isLispingError(error) ? error : internalError(error)));
+    sendFailure(explainSandbox(isLispingError(error) ? error : internalError(error)));
   }
   process.off('exit', onExit);
   process.exit(0); // do not wait for timers that the job left running
@@ -122,94 +123,29 @@ function segmentsOf({ pass, request }: TaskOrder): ReturnType<SegmentStore['segm
   );
 }
 
-/** Runs before and after each call of `map` or `reduce`. */
-interface Around {
-  readonly before: () => void;
-  readonly after?: () => void;
-}
-
-function instrument(job: AnyJob, { before, after }: Around): AnyJob {
-  const { map, reduce } = job;
-  return {
-    ...job,
-    map(record, emit, context) {
-      before();
-      const result = map(record, emit, context);
-      after?.();
-      return result;
-    },
-    reduce:
-      reduce &&
-      ((key, values, emit, context) => {
-        before();
-        const result = reduce(key, values, emit, context);
-        after?.();
-        return result;
-      }),
-  };
-}
-
-const PROGRESS_INTERVAL_MS = 100;
-const FAST_RECORDS_PER_CHECK = 32;
-
-/** Reports progress while records are being processed. Fast records rarely read the clock. */
-function pace(reportProgress: () => void): Around {
-  let unchecked = 0;
-  let checkedAt = 0;
-  let reportedAt = 0;
-  return {
-    before() {
-      if (unchecked-- > 0) return;
-      const now = performance.now();
-      unchecked = now - checkedAt < 1 ? FAST_RECORDS_PER_CHECK : 0;
-      checkedAt = now;
-      if (now - reportedAt < PROGRESS_INTERVAL_MS) return;
-      reportedAt = now;
-      reportProgress();
-    },
-  };
-}
-
-/** Also keeps the current record on the first line of a file, which outlives a crash. */
-function trace(
-  path: string,
-  where: () => RecordRef | undefined,
-  reportProgress: () => void,
-): Around {
-  const fd = openSync(path, 'w');
-  const { before } = pace(reportProgress);
-  const write = (line: string): void => {
-    try {
-      writeSync(fd, `${line}\n`, 0);
-    } catch {
-      // A full disk must not be blamed on the job's function.
-    }
-  };
-  return {
-    before() {
-      before();
-      write(JSON.stringify(where()));
-    },
-    after: () => write(''),
-  };
-}
-
 const DENIED = 'ERR_ACCESS_DENIED';
 
 function denySignal(): never {
   throw Object.assign(new Error('Access to this API has been restricted'), { code: DENIED });
 }
 
-/** Node's error for a denied access mentions neither the sandbox nor the path. */
-function explainDenial(error: LispingError): LispingError {
-  const denial = causesOf(error).find((cause) => 'code' in cause && cause.code === DENIED);
-  if (denial === undefined) return error;
-  const resource: unknown = Reflect.get(denial, 'resource');
-  const subject = typeof resource === 'string' && resource !== '' ? `access to ${resource}` : 'it';
+/** Node's errors do not mention the sandbox, and that for a denied access omits the path. */
+function explainSandbox(error: LispingError): LispingError {
   const { code, message, where, record } = error;
-  return new LispingError(code, `${message} (the task sandbox denies ${subject})`, {
-    hint: 'On a cluster, a task can use only files in its working directory, and cannot start processes or threads. Import a data file into the job, or pass it with --input or --param.',
-    where,
-    record,
-  });
+  const hint =
+    'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Import a data file into the job, or pass it with --input or --param.';
+  const causes: (NodeJS.ErrnoException & { resource?: unknown })[] = causesOf(error);
+  for (const cause of causes) {
+    const { resource, path } = cause;
+    if (cause.code === DENIED) {
+      const subject = typeof resource === 'string' && resource !== '' ? resource : 'this API';
+      const denial = `The task sandbox denies access to ${subject}`;
+      const explained = message.replace(cause.message, () => denial);
+      return new LispingError(code, explained, { hint, where, record });
+    }
+    if (cause.code === 'ENOENT' && typeof path === 'string' && !isAbsolute(path)) {
+      return new LispingError(code, message, { hint, where, record });
+    }
+  }
+  return error;
 }
