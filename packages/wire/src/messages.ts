@@ -143,6 +143,7 @@ const clusterStatus: Schema<core.ClusterStatus> = exact(
           'mapping',
           'shuffling',
           'reducing',
+          'draining',
           'suspect',
           'lost',
         ]),

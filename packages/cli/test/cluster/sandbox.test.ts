@@ -152,7 +152,9 @@ test('process.exit() is reported with its line and key', async () => {
 
 test('a denied access explains the sandbox', async () => {
   expect(await errorOf('reads', 'map', cluster.flags)).toMatchObject({
-    message: expect.stringContaining('The task sandbox denies access to /etc/hosts (map task 0 failed 4 times)'),
+    message: expect.stringContaining(
+      'The task sandbox denies access to /etc/hosts (map task 0 failed 4 times)',
+    ),
     hint: expect.stringContaining('working directory'),
     record: SECOND_LINE,
     where: { file: 'fails.ts', line: 6 },

@@ -10,7 +10,9 @@ export function logEntry(log: Logger, entry: JournalEntry): void {
     const replica = formatNodeId(entry.replica);
     log.info({ event, replica, address: entry.endpoint }, 'Replica joined');
   } else if (event === 'replica-lost') {
-    log.warn({ event, replica: formatNodeId(entry.replica) }, 'Replica lost');
+    const replica = formatNodeId(entry.replica);
+    if (entry.drained) log.info({ event: 'replica-left', replica }, 'Replica left');
+    else log.warn({ event, replica }, 'Replica lost');
   } else if (event === 'job-submitted') {
     const { job, name, splits, reduces } = entry.plan;
     log.info({ event, job, jobName: name, maps: splits.length, reduces }, 'Job submitted');

@@ -5,7 +5,11 @@ import { instrument, Pacer } from './instrument.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-type Action = (emit: Emit<unknown, unknown>, context: MapContext, values: Iterator<unknown>) => void;
+type Action = (
+  emit: Emit<unknown, unknown>,
+  context: MapContext,
+  values: Iterator<unknown>,
+) => void;
 
 const ACTIONS: Record<string, Action> = {
   emit: (emit) => emit('key', 1),
@@ -25,25 +29,28 @@ test.each([
   ['reduce', 'status', 10],
   ['reduce', 'value', 10],
   ['reduce', 'nothing', 0],
-])('one slow call of %s with ten times %s reports progress %i more times', (phase, action, expected) => {
-  let now = 1000;
-  vi.spyOn(performance, 'now').mockImplementation(() => now);
-  const values = Array.from({ length: 10 }).values();
-  const work = (emit: Emit<unknown, unknown>, context: MapContext): void => {
-    for (let i = 0; i < 10; i++) {
-      now += 1000;
-      ACTIONS[action]!(emit, context, values);
-    }
-  };
-  const slow: AnyJob = {
-    ...job({ map: () => undefined }),
-    map: (_record, emit, context) => work(emit, context),
-    reduce: (_key, _values, emit, context) => work(emit, context as MapContext),
-  };
-  const report = vi.fn<() => void>();
-  const { map, reduce } = instrument(slow, new Pacer(report), null);
-  const context = { counter: () => undefined, status: () => undefined } as unknown as MapContext;
-  if (phase === 'map') map('record', () => undefined, context);
-  else reduce!('key', values, () => undefined, context);
-  expect(report).toHaveBeenCalledTimes(1 + expected); // the call itself counts
-});
+])(
+  'one slow call of %s with ten times %s reports progress %i more times',
+  (phase, action, expected) => {
+    let now = 1000;
+    vi.spyOn(performance, 'now').mockImplementation(() => now);
+    const values = Array.from({ length: 10 }).values();
+    const work = (emit: Emit<unknown, unknown>, context: MapContext): void => {
+      for (let i = 0; i < 10; i++) {
+        now += 1000;
+        ACTIONS[action]!(emit, context, values);
+      }
+    };
+    const slow: AnyJob = {
+      ...job({ map: () => undefined }),
+      map: (_record, emit, context) => work(emit, context),
+      reduce: (_key, _values, emit, context) => work(emit, context as MapContext),
+    };
+    const report = vi.fn<() => void>();
+    const { map, reduce } = instrument(slow, new Pacer(report), null);
+    const context = { counter: () => undefined, status: () => undefined } as unknown as MapContext;
+    if (phase === 'map') map('record', () => undefined, context);
+    else reduce!('key', values, () => undefined, context);
+    expect(report).toHaveBeenCalledTimes(1 + expected); // the call itself counts
+  },
+);

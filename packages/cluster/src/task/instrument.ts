@@ -124,7 +124,8 @@ function paceContext<C extends Context>(context: C, pacer: Pacer): C {
 function memoizeLast<T>(wrap: (argument: T) => T): (argument: T) => T {
   let last: { readonly argument: T; readonly result: T } | undefined;
   return (argument) => {
-    if (last === undefined || last.argument !== argument) last = { argument, result: wrap(argument) };
+    if (last === undefined || last.argument !== argument)
+      last = { argument, result: wrap(argument) };
     return last.result;
   };
 }

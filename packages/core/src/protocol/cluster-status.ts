@@ -6,7 +6,8 @@ import type { JobProgress, JobState, TaskCounters, TaskError } from './plan.ts';
 export interface ScoreboardEntry {
   readonly id: NodeId;
   readonly endpoint: Endpoint;
-  readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
+  readonly state:
+    'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'draining' | 'suspect' | 'lost';
   readonly slots: number;
   /** The number of live attempts on the replica. */
   readonly running: number;

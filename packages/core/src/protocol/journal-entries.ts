@@ -46,6 +46,8 @@ export interface ReplicaJoined {
 export interface ReplicaLost {
   readonly kind: 'replica-lost';
   readonly replica: NodeId;
+  /** The replica had announced its shutdown. This affects only the status and the log. */
+  readonly drained?: true;
 }
 /** A change to the set of registered replicas. */
 export type MembershipChange = ReplicaJoined | ReplicaLost;

@@ -29,7 +29,8 @@ export interface ClusterView {
 export interface ReplicaView {
   readonly id: string;
   readonly address: string;
-  readonly state: 'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'suspect' | 'lost';
+  readonly state:
+    'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'draining' | 'suspect' | 'lost';
   readonly slots: number;
   readonly running: number;
   readonly mapOutputs: number;

@@ -7,7 +7,16 @@ type AddGauge = (name: string, help: string, samples: readonly Sample[]) => void
 
 export const METRICS_CONTENT_TYPE: string = Registry.PROMETHEUS_CONTENT_TYPE;
 
-const REPLICA_STATES = ['joining', 'idle', 'mapping', 'shuffling', 'reducing', 'suspect', 'lost'];
+const REPLICA_STATES = [
+  'joining',
+  'idle',
+  'mapping',
+  'shuffling',
+  'reducing',
+  'draining',
+  'suspect',
+  'lost',
+];
 
 /** While the primary is unreachable, there is only `lisping_up 0`, rather than outdated values. */
 export function formatMetrics({ status, error }: ClusterSnapshot): Promise<string> {

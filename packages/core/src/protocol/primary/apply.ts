@@ -31,12 +31,17 @@ export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boo
     case 'replica-joined': {
       const replica = replicaRecord(state, entry.replica);
       replica.inJournal = true;
-      if (!isThisEpoch) replica.endpoint = entry.endpoint;
+      if (isThisEpoch) return;
+      replica.endpoint = entry.endpoint;
+      replica.isDraining = false;
       return;
     }
-    case 'replica-lost':
-      replicaRecord(state, entry.replica).inJournal = false;
+    case 'replica-lost': {
+      const replica = replicaRecord(state, entry.replica);
+      replica.inJournal = false;
+      if (!isThisEpoch) replica.isDraining = entry.drained === true;
       return;
+    }
     case 'job-submitted': {
       const job = createJob(++state.lastJobOrder, entry.plan, entry.client, isThisEpoch);
       state.jobs.push(job);

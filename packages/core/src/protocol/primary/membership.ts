@@ -88,6 +88,7 @@ function onNewIncarnation(
   for (const live of replica.live.slice()) revoke(state, live);
   unregisterAllOutputs(state, replica);
   replica.incarnation = request.incarnation;
+  replica.isDraining = false;
   replica.snapshot = 0;
   replica.attemptsToKill = [];
   replica.endedJobs = [];
@@ -193,7 +194,9 @@ function proposeMembership(
 ): void {
   const { id, endpoint } = replica;
   const entry: MembershipChange =
-    kind === 'replica-joined' ? { kind, replica: id, endpoint } : { kind, replica: id };
+    kind === 'replica-joined'
+      ? { kind, replica: id, endpoint }
+      : { kind, replica: id, ...(replica.isDraining && { drained: true }) };
   replica.pendingMembership = entry;
   propose(state, entry);
 }
@@ -266,6 +269,7 @@ export function onHeartbeat(
   replica.heartbeat = message.number;
   const lastReceived = Math.max(message.lastAcked, replica.snapshotHeartbeat);
   replica.status = 'member';
+  replica.isDraining = message.draining;
   replica.acceptsWork =
     !message.draining && message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
   if (replica.backoffUntil !== null && now >= replica.backoffUntil) replica.backoffUntil = null;

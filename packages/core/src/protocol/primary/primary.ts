@@ -327,7 +327,7 @@ export class Primary implements Machine {
     return [...this.state.jobsById.values()].map((job) => job.plan);
   }
 
-  /** Returns the primary's view of every replica, in the order in which it learned of them. */
+  /** Returns the primary's view of the replicas, in the order in which it learned of them. */
   scoreboard(): ScoreboardEntry[] {
     return scoreboard(this.state, this.state.lastEventAt);
   }

@@ -26,6 +26,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       lastHeardAt: 0,
       heartbeat: 0,
       acceptsWork: false,
+      isDraining: false,
       backoffUntil: null,
       snapshotHeartbeat: 0,
       snapshot: 0,

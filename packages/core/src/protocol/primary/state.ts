@@ -214,6 +214,8 @@ export interface ReplicaRecord {
   heartbeat: number;
   /** The last heartbeat showed that responses reach the replica, and that it is not draining. */
   acceptsWork: boolean;
+  /** The replica has announced its shutdown, so its silence is not reported as a failure. */
+  isDraining: boolean;
   /** After an outage report, the replica gets no work until its first heartbeat from this time on. */
   backoffUntil: Microseconds | null;
   /** The replica's heartbeat number when it took its latest snapshot. */

@@ -81,9 +81,12 @@ export function sendClusterStatus(state: PrimaryState, now: Microseconds, to: No
   });
 }
 
-/** Returns the primary's view of every replica, in the order in which it learned of them. */
+/** Returns the replicas in the order in which the primary learned of them, except those that left. */
 export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEntry[] {
-  return Array.from(state.replicas.values(), (replica) => ({
+  const listed = [...state.replicas.values()].filter(
+    ({ status, isDraining }) => status !== 'lost' || !isDraining,
+  );
+  return listed.map((replica) => ({
     id: replica.id,
     endpoint: replica.endpoint,
     state: scoreboardState(replica),
@@ -95,6 +98,7 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
 }
 
 function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
+  if (replica.isDraining) return 'draining';
   if (replica.status !== 'member') return replica.status;
   let state: ScoreboardEntry['state'] = 'idle';
   for (const { task, ended } of replica.live) {
