@@ -98,10 +98,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: `'taken':
-      return finishAttempt(state, run, { kind: 'aborted', reason: 'upload-failed' });`,
-        replacement: `'taken':
-      return finishAttempt(state, run, { kind: 'stored', part, consumed, counters });`,
+        anchor: "{ kind: 'aborted', reason: 'output-deleted' }",
+        replacement: "{ kind: 'stored', part, consumed, counters }",
       },
     ],
   },
