@@ -219,10 +219,13 @@ test('publishes nothing if a downloaded part is corrupt', async () => {
     onProgress({ phase, tasks }) {
       if (phase !== 'download' || tasks.done > 0) return;
       const part = join(cluster.primary.dataDir, 'jobs', id, 'part-00000');
-      writeFileSync(part, readFileSync(part, 'utf8').replace('a\t2', 'a\t3'));
+      writeFileSync(part, readFileSync(part, 'latin1').replace('a\t2', 'a\t3'), 'latin1');
     },
   });
-  await expect(outcome).rejects.toThrow(/part-00000 .* does not match its checksum/);
+  await expect(outcome).rejects.toMatchObject({
+    code: 'LISPING_E_CLUSTER_CORRUPT',
+    message: expect.stringContaining('part-00000'),
+  });
   expect(existsSync(output)).toBe(false);
 });
 
