@@ -38,6 +38,7 @@ export {
   type SourceRef,
 } from './errors/lisping-error.ts';
 export { nearestName, suggestName } from './errors/nearest.ts';
+export { assertKnownOptions } from './errors/known-options.ts';
 export { MAX_PARTS } from './job/validate.ts';
 export { requireInteger } from './errors/require-integer.ts';
 export { type Counters, sumCounters } from './task/counters.ts';

@@ -1,20 +1,20 @@
-// Rejects unknown options of an input format.
-import { LispingError, suggestName } from '@lisping/core';
+// Validates the options of an input format.
+import { assertKnownOptions, LispingError } from '@lisping/core';
 
 /**
  * @param synonyms - Maps names that other libraries use to the option that the user likely meant.
- * @throws `LISPING_E_FORMAT` if `options` has a property that is not in `known`.
+ * @throws `LISPING_E_FORMAT` if `options` has a property that is not in `names`.
  */
-export function assertKnownOptions(
+export function assertFormatOptions(
   format: string,
-  options: object,
-  known: readonly string[],
-  synonyms: Readonly<Record<string, string>>,
+  options: unknown,
+  names: readonly string[],
+  synonyms: Readonly<Record<string, string>> = {},
 ): void {
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown === undefined) return;
-  const synonym = Object.hasOwn(synonyms, unknown) ? synonyms[unknown] : undefined;
-  throw new LispingError('LISPING_E_FORMAT', `Unknown ${format}() option "${unknown}"`, {
-    hint: suggestName(synonym ?? unknown, known),
-  });
+  assertKnownOptions(format, options, { code: 'LISPING_E_FORMAT', names, synonyms });
+}
+
+/** The error for an option with an invalid value. */
+export function optionError(format: string, problem: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_FORMAT', `Invalid ${format}() options: ${problem}`, { hint });
 }

@@ -1,7 +1,7 @@
 // Tests the options, edge cases and errors of csv(), jsonLines(), keyValue() and wholeFiles().
 import { describe, expect, test } from 'vitest';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { csv, jsonLines, keyValue, wholeFiles } from '../src/index.ts';
+import { bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles } from '../src/index.ts';
 
 const malformed = (offset: number, message: RegExp): unknown =>
   expect.objectContaining({
@@ -55,11 +55,13 @@ describe('csv', () => {
   });
 
   test.each([
-    ['delimeter', 'Did you mean "delimiter"?'],
-    ['separator', 'Did you mean "delimiter"?'],
-    ['encoding', 'Expected one of: delimiter, quote, quotedNewlines, header, columns.'],
+    ['delimeter', /^Did you mean "delimiter"\? Valid options: /],
+    ['separator', /^Did you mean "delimiter"\? Valid options: /],
+    ['skipRows', /^Valid options: .*delimiter, quote, /],
   ])('hints at a fix for the unknown option %s', (name, hint) => {
-    expect(() => csv({ [name]: ';' })).toThrow(expect.objectContaining({ hint }));
+    expect(() => csv({ [name]: ';' })).toThrow(
+      expect.objectContaining({ hint: expect.stringMatching(hint) }),
+    );
   });
 
   test('returns objects with header or columns', () => {
@@ -120,7 +122,7 @@ test('keyValue supports a custom separator, and rejects invalid options', () => 
     expect.objectContaining({ code: 'LISPING_E_FORMAT' }),
   );
   expect(() => keyValue({ delimiter: '=' } as never)).toThrow(
-    expect.objectContaining({ hint: 'Did you mean "separator"?' }),
+    expect.objectContaining({ hint: expect.stringContaining('Did you mean "separator"?') }),
   );
 });
 
@@ -130,3 +132,12 @@ test('wholeFiles yields one record per file, even an empty one', () => {
   const [all] = readSplits(wholeFiles(), Uint8Array.of(0xff), 10, 1);
   expect(all!.counters).toEqual({ 'lisping.invalid_utf8_files': 1 });
 });
+
+test.each([bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles])(
+  '$name rejects an unknown option, and options that are not an object',
+  (format) => {
+    const load = format as (options: unknown) => unknown;
+    expect(() => load({ skipRows: 1 })).toThrow(`Unknown ${format.name}() option "skipRows"`);
+    expect(() => load(';')).toThrow(`Invalid ${format.name}() options`);
+  },
+);

@@ -1,6 +1,6 @@
 // The options of `csv()`, which are validated when the job is loaded.
 import { LispingError } from '@lisping/core';
-import { assertKnownOptions } from '../options.ts';
+import { assertFormatOptions } from '../options.ts';
 
 /** The syntax of a CSV file. */
 export interface CsvDialect {
@@ -36,7 +36,7 @@ const NAMES = ['delimiter', 'quote', 'quotedNewlines', 'header', 'columns'];
 
 /** @throws `LISPING_E_FORMAT` for an unknown or invalid option. */
 export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
-  assertKnownOptions('csv', options, NAMES, { separator: 'delimiter', sep: 'delimiter' });
+  assertFormatOptions('csv', options, NAMES, { separator: 'delimiter', sep: 'delimiter' });
   const { delimiter = ',', quote = '"', header = false, columns = null } = options;
   const { quotedNewlines = quote !== false } = options;
   if (delimiter === '' || /[\r\n]/.test(delimiter)) {

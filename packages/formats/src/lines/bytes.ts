@@ -1,5 +1,6 @@
 // `bytes()`, which is both an input format and a codec.
 import { type BuiltInCodec, bytesCodec, type InputFormat, type OpenSplit } from '@lisping/core';
+import { assertFormatOptions } from '../options.ts';
 import { forEachSlab } from './line-slabs.ts';
 import { createLineSplitter, type LineBlock } from './line-splitter.ts';
 import { createNumberedByteLines } from './numbered-lines.ts';
@@ -54,6 +55,7 @@ function emitLines(
  * @example
  * job({ input: bytes(), key: bytes(), map(line, emit) { emit(line.slice(0, 8), 1); } });
  */
-export function bytes(): BytesFormat {
+export function bytes(options?: Record<string, never>): BytesFormat {
+  assertFormatOptions('bytes', options, []);
   return BYTES;
 }

@@ -1,5 +1,6 @@
 // The JSON Lines input format.
 import { type InputFormat, LispingError } from '@lisping/core';
+import { assertFormatOptions } from '../options.ts';
 import { lineFormat } from './line-format.ts';
 
 /**
@@ -10,7 +11,8 @@ import { lineFormat } from './line-format.ts';
  * @example
  * job({ input: jsonLines<{ user: string }>(), map(event, emit) { emit(event.user, 1); } });
  */
-export function jsonLines<T = unknown>(): InputFormat<T> {
+export function jsonLines<T = unknown>(options?: Record<string, never>): InputFormat<T> {
+  assertFormatOptions('jsonLines', options, []);
   return lineFormat<T>('jsonLines', (file, emit) => ({
     line(line, offset) {
       if (line.trim() === '') return;

@@ -1,6 +1,6 @@
 // The input format for `key TAB value` lines, such as the output of another job.
 import { type InputFormat, LispingError } from '@lisping/core';
-import { assertKnownOptions } from '../options.ts';
+import { assertFormatOptions } from '../options.ts';
 import { lineFormat } from './line-format.ts';
 
 /**
@@ -14,7 +14,7 @@ import { lineFormat } from './line-format.ts';
 export function keyValue(
   options: { readonly separator?: string } = {},
 ): InputFormat<[key: string, value: string]> {
-  assertKnownOptions('keyValue', options, ['separator'], { delimiter: 'separator' });
+  assertFormatOptions('keyValue', options, ['separator'], { delimiter: 'separator' });
   const { separator = '\t' } = options;
   if (separator === '' || /[\r\n]/.test(separator)) {
     throw new LispingError(

@@ -1,6 +1,7 @@
 // An input format whose records are blocks of lines, so that the engine's per-record overhead is
 // paid once per block.
 import { copyOf, type InputFormat } from '@lisping/core';
+import { assertFormatOptions } from '../options.ts';
 import { createLineSplitter, lineEnd } from './line-splitter.ts';
 import { NUMBERED_LINES } from './numbered-lines.ts';
 import { createLfSplitter } from './lf-splitter.ts';
@@ -74,6 +75,7 @@ function linesOf(block: Uint8Array): number {
  *   reduce(key, counts, emit) { emit(key, sum(counts)); },
  * });
  */
-export function lineBlocks(): InputFormat<Uint8Array> {
+export function lineBlocks(options?: Record<string, never>): InputFormat<Uint8Array> {
+  assertFormatOptions('lineBlocks', options, []);
   return LINE_BLOCKS;
 }

@@ -1,5 +1,6 @@
 // The default input format, with one record per line.
 import type { InputFormat } from '@lisping/core';
+import { assertFormatOptions } from '../options.ts';
 import { lineFormat } from './line-format.ts';
 
 const LINES: InputFormat<string> = lineFormat<string>('lines', (_file, emit) => ({ line: emit }));
@@ -12,6 +13,7 @@ const LINES: InputFormat<string> = lineFormat<string>('lines', (_file, emit) => 
  * @example
  * job({ input: lines(), map(line, emit) { emit(line, 1); } });
  */
-export function lines(): InputFormat<string> {
+export function lines(options?: Record<string, never>): InputFormat<string> {
+  assertFormatOptions('lines', options, []);
   return LINES;
 }

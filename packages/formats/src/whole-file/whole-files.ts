@@ -1,5 +1,6 @@
 // The input format with one record per file.
 import { type InputFormat, isValidUtf8 } from '@lisping/core';
+import { assertFormatOptions } from '../options.ts';
 import { createBufferingParser } from './buffering-parser.ts';
 
 const BOM = '\uFEFF';
@@ -26,6 +27,7 @@ const WHOLE_FILES: InputFormat<string> = {
  * @example
  * job({ input: wholeFiles(), map(text, emit, context) { emit(context.input.file, text.length); } });
  */
-export function wholeFiles(): InputFormat<string> {
+export function wholeFiles(options?: Record<string, never>): InputFormat<string> {
+  assertFormatOptions('wholeFiles', options, []);
   return WHOLE_FILES;
 }
