@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ERRORS } from '../packages/core/dist/errors/codes.js';
+import { WARNINGS } from '../packages/core/dist/errors/warnings.js';
 
 const path = fileURLToPath(new URL('../docs/errors.md', import.meta.url));
 
@@ -51,7 +52,17 @@ function escapeMarkdown(text) {
   );
 }
 
-const doc = INTRODUCTION + [...EXIT_CODES].map(formatSection).join('');
+const warnings = Object.entries(WARNINGS).map(
+  ([code, { summary, hint }]) =>
+    `\n### ${code}\n\n**${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}\n`,
+);
+
+const doc = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).join('')}
+## Warnings
+
+A warning does not stop a job, but its output may be wrong. With \`--json\`, \`warnings\` lists the
+\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns warnings into an error.
+${warnings.join('')}`;
 
 if (process.argv.includes('--check')) {
   if (readFileSync(path, 'utf8') !== doc) {

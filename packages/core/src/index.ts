@@ -41,7 +41,13 @@ export { nearestName, suggestName } from './errors/nearest.ts';
 export { assertKnownOptions } from './errors/known-options.ts';
 export { MAX_PARTS } from './job/validate.ts';
 export { requireInteger } from './errors/require-integer.ts';
-export { type Counters, sumCounters } from './task/counters.ts';
+export {
+  type DescribeWarning,
+  type Warning,
+  type WarningCode,
+  WARNINGS,
+} from './errors/warnings.ts';
+export { type Counters, splitWarnings, sumCounters, warningCodeOf } from './task/counters.ts';
 export { partName, passName, reducesOf, rejectInputsWithSource } from './task/passes.ts';
 export {
   type BoundedHost,

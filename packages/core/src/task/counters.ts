@@ -1,16 +1,49 @@
 // The counters of one attempt. They count toward the job only if the attempt is committed.
+//
+// Warnings travel as counters, so every host commits them exactly once. Such a counter is named
+// `lisping.warning.CODE`, followed by a space and the first occurrence as JSON. A sum keeps only the
+// first description of each code, so its size does not grow with the number of tasks.
+import { WARNINGS } from '../errors/warnings.ts';
+import type { DescribeWarning, Warning, WarningCode } from '../errors/warnings.ts';
 
 /** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
 export type Counters = Readonly<Record<string, number>>;
 
+const WARNING_PREFIX = 'lisping.warning.';
+const MAX_WARNING_LENGTH = 1_000;
+
 /** Accumulates counters while a task runs. */
 export class CounterSet {
   readonly #totals = new Map<string, number>();
+  /** The name of the counter of each warning code that has occurred. */
+  readonly #warnings = new Map<string, string>();
   /** True after `snapshot`. Later increments would be lost. */
   isClosed = false;
 
   add(name: string, n: number): void {
     this.#totals.set(name, (this.#totals.get(name) ?? 0) + n);
+  }
+
+  /** Counts a warning. `describe` is called only for the first occurrence of `code`. */
+  warn(code: WarningCode, describe: DescribeWarning): void {
+    let name = this.#warnings.get(code);
+    if (name === undefined) {
+      const { message, hint } = describe();
+      const texts = hint === undefined ? [message] : [message, hint];
+      const sample = JSON.stringify(texts.map((text) => text.slice(0, MAX_WARNING_LENGTH)));
+      name = `${WARNING_PREFIX}${code} ${sample}`;
+      this.#warnings.set(code, name);
+    }
+    this.add(name, 1);
+  }
+
+  /** Adds the counters of another task. */
+  merge(counters: Counters): void {
+    for (const [name, n] of Object.entries(counters)) {
+      const code = warningCodeOf(name);
+      if (code !== null && !this.#warnings.has(code)) this.#warnings.set(code, name);
+      this.add(code === null ? name : this.#warnings.get(code)!, n);
+    }
   }
 
   /** Closes the set and returns the totals. Sorting makes them independent of the update order. */
@@ -24,8 +57,43 @@ export class CounterSet {
 /** Adds up the counters of several tasks or passes, and sorts them by name. */
 export function sumCounters(all: readonly Counters[]): Counters {
   const totals = new CounterSet();
-  for (const counters of all) {
-    for (const [name, n] of Object.entries(counters)) totals.add(name, n);
-  }
+  for (const counters of all) totals.merge(counters);
   return totals.snapshot();
+}
+
+/** Returns the code of the warning that a counter carries, or null for an ordinary counter. */
+export function warningCodeOf(name: string): WarningCode | null {
+  if (!name.startsWith(WARNING_PREFIX)) return null;
+  const code = name.slice(WARNING_PREFIX.length).split(' ', 1)[0]!;
+  return Object.hasOwn(WARNINGS, code) ? (code as WarningCode) : null;
+}
+
+/**
+ * Separates the warnings from the other counters.
+ *
+ * @example
+ * const { counters, warnings } = splitWarnings(sumCounters(tasks));
+ */
+export function splitWarnings(all: Counters): { counters: Counters; warnings: Warning[] } {
+  const counters: [string, number][] = [];
+  const warnings: Warning[] = [];
+  for (const [name, count] of Object.entries(all)) {
+    const code = warningCodeOf(name);
+    if (code === null) counters.push([name, count]);
+    else {
+      const sample = name.slice(WARNING_PREFIX.length + code.length + 1);
+      const [message = WARNINGS[code].summary, hint = WARNINGS[code].hint] = parseSample(sample);
+      warnings.push({ code, message, hint, count });
+    }
+  }
+  return { counters: Object.fromEntries(counters), warnings };
+}
+
+/** Returns no texts if the description was lost on the way, or comes from a faulty peer. */
+function parseSample(sample: string): string[] {
+  try {
+    return (JSON.parse(sample) as unknown[]).map(String);
+  } catch {
+    return [];
+  }
 }

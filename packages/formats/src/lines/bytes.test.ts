@@ -45,7 +45,7 @@ test('numbered lines can be retained', () => {
         drawn.map(({ text }, i) => `${offsetOf(i)}\t${text}\n`).join(''),
       );
       const kept: [Uint8Array, number][] = [];
-      const context = { decode: decodeUtf8, count() {} };
+      const context = { decode: decodeUtf8, count() {}, warn() {} };
       const parser = bytes().openNumbered!('f', (found, at) => kept.push([found, at]), context);
       const buffer = new Uint8Array(chunk);
       for (let at = 0; at < numbered.length; at += chunk) {

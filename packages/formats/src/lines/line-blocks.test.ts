@@ -57,6 +57,7 @@ test('strips the offsets from numbered lines and counts the lines', () => {
   const counters: Record<string, number> = {};
   const context = {
     decode: decodeUtf8,
+    warn() {},
     count: (name: string, n: number) => void (counters[name] = (counters[name] ?? 0) + n),
   };
   const parser = lineBlocks().openNumbered!(
@@ -99,7 +100,7 @@ test('reads any numbered lines in any chunk size', () => {
             records.push(decodeUtf8(block));
             begun.push(offset);
           },
-          { decode: decodeUtf8, count: () => undefined },
+          { decode: decodeUtf8, count() {}, warn() {} },
         );
         for (let from = 0; from < input.length; from += chunkBytes) {
           parser.write(input.subarray(from, from + chunkBytes));

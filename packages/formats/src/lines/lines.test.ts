@@ -63,7 +63,7 @@ test('a split stops reading after its last line', () => {
   const parser = lines().open(
     { file: 'f', fileSize: input.length, start: 10, length: 10 },
     () => {},
-    { decode: (b, from, to) => Buffer.from(b).toString('latin1', from, to), count() {} },
+    { decode: (b, from, to) => Buffer.from(b).toString('latin1', from, to), count() {}, warn() {} },
   );
   while (parser.write(input.subarray(10 + fed, 11 + fed))) fed++;
   expect(fed).toBeLessThanOrEqual(16);
@@ -75,7 +75,11 @@ test('a line that spans many chunks is reassembled', () => {
   const parser = lines().open(
     { file: 'f', fileSize: 2e7, start: 0, length: 2e7 },
     (line) => (length = line.length),
-    { decode: (b, from, to) => Buffer.from(b.buffer).toString('latin1', from, to), count() {} },
+    {
+      decode: (b, from, to) => Buffer.from(b.buffer).toString('latin1', from, to),
+      count() {},
+      warn() {},
+    },
   );
   for (let i = 0; i < 20_000; i++) parser.write(piece);
   parser.end();

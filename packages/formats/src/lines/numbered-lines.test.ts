@@ -10,6 +10,7 @@ function read(format: InputFormat<unknown>, numbered: string): [string, number][
   const parser = format.openNumbered!('f', (record, offset) => found.push([text(record), offset]), {
     decode: decodeUtf8,
     count() {},
+    warn() {},
   });
   parser.write(Buffer.from(numbered));
   parser.end();

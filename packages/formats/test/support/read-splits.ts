@@ -32,6 +32,7 @@ function readSplit<R>(
   const counters: Record<string, number> = {};
   const context = {
     decode: decodeUtf8,
+    warn() {},
     count(counter: string, n: number) {
       counters[counter] = (counters[counter] ?? 0) + n;
     },

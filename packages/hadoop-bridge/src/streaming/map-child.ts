@@ -76,7 +76,7 @@ function numberedLines({ config: { job, file }, input }: MapChild): CountingInpu
   return {
     open(record, taskContext) {
       const context: FormatContext = {
-        decode: taskContext.decode,
+        ...taskContext,
         count(counter, n) {
           if (counter === NUMBERED_LINES) countedByFormat = (countedByFormat ?? 0) + n;
           else taskContext.count(counter, n);

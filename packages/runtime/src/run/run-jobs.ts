@@ -1,7 +1,14 @@
 // Runs a job, or each job (pass) of a pipeline in turn, and leaves the parts in the workspace.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { passName, reducesOf, sumCounters, type Counters } from '@lisping/core';
+import {
+  passName,
+  reducesOf,
+  splitWarnings,
+  sumCounters,
+  type Counters,
+  type Warning,
+} from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
 import { prepareOutput } from '../output/output-directory.ts';
 import type { OutputPlan } from '../output/output-plan.ts';
@@ -38,6 +45,8 @@ export interface RunResult {
   readonly parts: readonly Part[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
+  /** Problems that may have made the output wrong, one per code. */
+  readonly warnings: readonly Warning[];
   /** The id of the job on the cluster, for a run with `on`. */
   readonly jobId?: string;
 }
@@ -85,7 +94,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
     job: jobs.map((job) => job.name).join(' + '),
     inputFiles: resolved.length,
     parts: results.at(-1)?.parts ?? [],
-    counters: sumCounters(results.map((result) => result.counters)),
+    ...splitWarnings(sumCounters(results.map((result) => result.counters))),
   };
 }
 

@@ -23,6 +23,7 @@ interface OracleRecord {
 const FORMAT_CONTEXT: FormatContext = {
   decode: (bytes, start, end) => Buffer.from(bytes.subarray(start, end)).toString('utf8'),
   count: () => {},
+  warn: () => {},
 };
 
 /** The input of one map task. */

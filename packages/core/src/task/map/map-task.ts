@@ -102,7 +102,11 @@ export function beginMapTask(
 
   return {
     config,
-    formatContext: { decode, count: (counter, n) => counters.add(counter, n) },
+    formatContext: {
+      decode,
+      count: (counter, n) => counters.add(counter, n),
+      warn: (code, describe) => counters.warn(code, describe),
+    },
     record(record, offset, buffer, start = 0) {
       inputRecords++;
       current = record;

@@ -1,0 +1,46 @@
+// Every warning that Lisping reports, with its summary and default hint.
+// `node tools/errors-doc.mjs` lists them in docs/errors.md.
+
+/** All warning codes, in alphabetical order. A code has at most 40 characters, to fit a Hadoop counter. */
+export const WARNINGS = {
+  LISPING_W_CLUSTER_MISMATCH: {
+    summary: 'The Hadoop configuration may belong to another cluster',
+    hint: 'Check that the NameNode and the ResourceManager belong to the same cluster.',
+  },
+  LISPING_W_EMPTY_OUTPUT: {
+    summary: 'The job wrote no output',
+    hint: 'Check the --input paths, and that the job calls emit(key, value).',
+  },
+  LISPING_W_ENVIRONMENT: {
+    summary: 'The job read an environment variable that was not passed',
+    hint: 'Pass it with `--env NAME=VALUE`.',
+  },
+  LISPING_W_LOCALE: {
+    summary: 'The job ran in another locale than on a cluster',
+    hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",
+  },
+  LISPING_W_TIME_ZONE: {
+    summary: 'The job ran in another time zone than on a cluster',
+    hint: 'Start Node with TZ=UTC, or pass the zone that you want as TZ in the `env` option.',
+  },
+  LISPING_W_UNUSED_PARAMETER: {
+    summary: 'The job never read a parameter',
+    hint: 'Check its spelling against the calls of context.parameter(), or remove the --param.',
+  },
+} as const;
+
+/** A key of {@link WARNINGS}. */
+export type WarningCode = keyof typeof WARNINGS;
+
+/** A problem that did not stop the job, but may have made its output wrong. */
+export interface Warning {
+  readonly code: WarningCode;
+  /** Describes the first occurrence, with its location. */
+  readonly message: string;
+  readonly hint: string;
+  /** The number of occurrences. */
+  readonly count: number;
+}
+
+/** Describes one occurrence of a warning. Without a hint, the code's default applies. */
+export type DescribeWarning = () => { readonly message: string; readonly hint?: string };
