@@ -10,8 +10,10 @@ export {
   min,
   pipeline,
   sortableInt,
+  sortableNumber,
   sum,
   text,
+  tuple,
 } from '@lisping/core';
 export type {
   Codec,

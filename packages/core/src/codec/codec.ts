@@ -69,3 +69,9 @@ export function builtIn<T>(codec: Codec<T>, wire: Wire): BuiltInCodec<T> {
     other.encode === codec.encode && other.decode === codec.decode;
   return { ...codec, [WIRE]: { ...wire, isOf } };
 }
+
+/** Returns whether `value` has the methods of a codec. */
+export function isCodec(value: unknown): value is Codec<unknown> {
+  if (typeof value !== 'object' || value === null) return false;
+  return ['encode', 'decode'].every((method) => typeof Reflect.get(value, method) === 'function');
+}

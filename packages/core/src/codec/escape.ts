@@ -39,6 +39,12 @@ export function unescapeBytes(bytes: Uint8Array, start: number, end: number): Ui
   return plain.subarray(0, length);
 }
 
+/** Like `unescapeBytes`, for a string. */
+export function unescapeText(text: string): string {
+  if (!text.includes('\\')) return text;
+  return text.replace(/\\[\\tnr]/g, (pair) => String.fromCharCode(UNESCAPES[pair.charCodeAt(1)]!));
+}
+
 function unescaped(letter: number | undefined): number {
   const byte = letter === undefined ? 0 : UNESCAPES[letter]!;
   if (byte === 0)

@@ -2,6 +2,7 @@
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 
 /** Returns `value`, with -0 normalized to 0. Throws unless it is a safe integer. */
@@ -52,5 +53,6 @@ const INT: BuiltInCodec<number> = builtIn(
  * job({ key: int(), map(line, emit) { emit(line.length, 1); } });
  */
 export function int(): BuiltInCodec<number> {
+  rejectSurplusArguments('int', arguments.length, 0);
   return INT;
 }

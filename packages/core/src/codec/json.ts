@@ -3,6 +3,7 @@ import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8, type Decoder } from '../bytes/utf8-decode.ts';
 import { writePlain, writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 import { isJson } from './json-check.ts';
 import { jsonError } from './json-error.ts';
@@ -17,6 +18,16 @@ const BACKSLASH = 0x5c;
 function encodeJson(value: unknown): string {
   if (!isJson(value)) throw jsonError(value);
   return JSON.stringify(value);
+}
+
+/** Sorts the properties of every object, so that equal keys have the same bytes. */
+function encodeKey(key: unknown): string {
+  if (!isJson(key)) throw jsonError(key);
+  return JSON.stringify(key, (_name, value: unknown) =>
+    typeof value !== 'object' || value === null || Array.isArray(value)
+      ? value
+      : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))),
+  );
 }
 
 /** Appends a value as JSON. Integers and plain strings, the most common values, skip `stringify`. */
@@ -76,7 +87,10 @@ function decodeJson(bytes: Uint8Array, start: number, end: number, decode: Decod
 const wire: Wire = {
   name: 'json',
   missing: 'empty',
-  write: (out, value, _role, encode) => writeJson(out, value, encode),
+  write(out, value, role, encode) {
+    if (typeof value === 'object' && role === 'key') writeUtf8(out, encodeKey(value));
+    else writeJson(out, value, encode);
+  },
   read: (bytes, start, end, _role, decode) => decodeJson(bytes, start, end, decode),
 };
 
@@ -93,8 +107,8 @@ const JSON_CODEC: BuiltInCodec<unknown> = builtIn(
  * the default for values. Anything that JSON would silently change, such as NaN, a Date, a Map or a
  * nested undefined, fails the task with `LISPING_E_KEY` or `LISPING_E_VALUE`.
  *
- * Object keys are equal only if their properties are in the same order. With `output: json()`, both
- * key and value are printed as JSON, so the output can be parsed without loss.
+ * The properties of a key are sorted by name, so equal objects form one group. With
+ * `output: json()`, key and value are printed as JSON, so the output can be parsed without loss.
  *
  * @typeParam T - The type of the data. It is not checked at run time.
  *
@@ -102,5 +116,6 @@ const JSON_CODEC: BuiltInCodec<unknown> = builtIn(
  * job({ value: json<{ stop: string }>(), map(line, emit) { emit(line, { stop: line }); } });
  */
 export function json<T = unknown>(): BuiltInCodec<T> {
+  rejectSurplusArguments('json', arguments.length, 0);
   return JSON_CODEC as BuiltInCodec<T>;
 }

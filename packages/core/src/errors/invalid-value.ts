@@ -5,7 +5,7 @@ import { LispingError } from './lisping-error.ts';
 
 /** A value that a codec or a fold cannot accept. */
 export class InvalidValueError extends LispingError {
-  readonly #problem: string;
+  readonly problem: string;
 
   /** @param problem - A clause that can follow a colon, such as `expected a string, got 5`. */
   constructor(
@@ -15,14 +15,14 @@ export class InvalidValueError extends LispingError {
     cause?: unknown,
   ) {
     super(code, `Invalid value: ${problem}`, { hint, cause });
-    this.#problem = problem;
+    this.problem = problem;
   }
 
   /** Restates the error for a subject such as `key` or `value in reduce()`. */
   about(subject: string, code: ErrorCode = this.code): LispingError {
     // A hint that was only the default of the old code must not hide that of the new one.
     const hint = this.hint === ERRORS[this.code].hint ? undefined : this.hint;
-    return new LispingError(code, `Invalid ${subject}: ${this.#problem}`, {
+    return new LispingError(code, `Invalid ${subject}: ${this.problem}`, {
       hint,
       cause: this.cause,
     });

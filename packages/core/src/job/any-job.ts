@@ -34,6 +34,8 @@ export interface AnyJob {
   readonly value: Codec<unknown>;
   /** Null means the default human-readable format. */
   readonly output: Codec<unknown> | null;
+  /** Makes the default format reversible. Set by `pipeline()` if the next pass unescapes it. */
+  readonly escapesBackslash?: true;
   /** The number of reduce tasks: 0 for a map-only job, or null to use the host's default. */
   readonly reduces: number | null;
   /** Null means `lines()`, which core cannot import. */

@@ -34,7 +34,10 @@ interface Common<R, K> {
 interface Reducing<K, V> {
   /** The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`] */
   readonly value?: Codec<V>;
-  /** The number of reduce tasks and output parts, up to 100,000. `--reduces` overrides it. */
+  /**
+   * The number of reduce tasks and output parts, up to 100,000. `--reduces` overrides it, except in
+   * a pipeline.
+   */
   readonly reduces?: number;
   /** Passes each key's values to `reduce` sorted by their encoded bytes (a secondary sort). */
   readonly sortValues?: boolean;

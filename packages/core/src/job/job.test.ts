@@ -85,7 +85,10 @@ test('a pipeline needs at least one job, and only the first may have a source', 
   expect(() => pipeline([])).toThrow(/one or more jobs/);
   expect(() => pipeline([{} as never])).toThrow(/one or more jobs/);
   expect(() => pipeline([good, sourced])).toThrow(/source/);
-  expect(pipeline([sourced, good]).jobs).toEqual([sourced, good]);
+  expect(pipeline([sourced, good]).jobs.map(({ source }) => source)).toEqual([
+    sourced.source,
+    null,
+  ]);
 });
 
 test('binds functions to the definition, and ignores undefined properties', () => {

@@ -6,6 +6,7 @@ import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, SortedTextJob } from './definition.ts';
 import type { CombineFunction } from './functions.ts';
 import { validateDefinition, type ValidDefinition } from './validate.ts';
+import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 
 declare const types: unique symbol;
 
@@ -46,6 +47,7 @@ export function job<R = string, K = string, V = unknown>(
   definition: MapOnlyJob<R, K, V>,
 ): Job<R, K, V>;
 export function job(definition: unknown): Job {
+  rejectSurplusArguments('job', arguments.length, 1, 'Put all properties in one object.');
   const valid = validateDefinition(definition);
   const sortValues = valid.sortValues ?? false;
   return asJob({

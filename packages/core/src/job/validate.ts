@@ -1,5 +1,5 @@
 // Validates a job definition when it is loaded, before any input is read.
-import type { Codec } from '../codec/codec.ts';
+import { isCodec, type Codec } from '../codec/codec.ts';
 import { describeValue } from '../errors/describe.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { suggestName } from '../errors/nearest.ts';
@@ -171,11 +171,11 @@ function checkSource(source: unknown): Problem | undefined {
 }
 
 function checkCodec(value: unknown): Problem | undefined {
-  return hasMethod(value, 'encode') && hasMethod(value, 'decode')
+  return isCodec(value)
     ? undefined
     : {
         expected: 'a codec',
-        hint: 'Use text(), int(), sortableInt(), json(), bytes() or `{ encode, decode }`.',
+        hint: 'Use text(), int(), sortableInt(), sortableNumber(), json(), bytes(), tuple() or `{ encode, decode }`.',
       };
 }
 

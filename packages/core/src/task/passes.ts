@@ -10,11 +10,13 @@ interface JobShape extends Pick<AnyJob, 'name' | 'reduces'> {
 }
 
 /**
- * Returns the number of reduce tasks for a job, given the value of `--reduces`.
+ * Returns the number of reduce tasks for a job, given the value of `--reduces`. In a pipeline,
+ * the flag applies only to the passes that do not set `reduces`.
  *
  * @throws `LISPING_E_USAGE` if a map-only job is asked for reduce tasks outside a pipeline.
  */
 export function reducesOf(job: JobShape, wanted: number | undefined, inPipeline: boolean): number {
+  if (inPipeline && job.reduces !== null) return job.reduces;
   if (job.reduce !== null) return wanted ?? job.reduces ?? 1;
   if (wanted === undefined || wanted === 0 || inPipeline) return 0;
   throw new LispingError(

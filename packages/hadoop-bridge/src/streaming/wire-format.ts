@@ -43,4 +43,4 @@ export function partitionModeOf(job: AnyJob, reduces: number): PartitionMode {
 }
 
 /** The field partitioner decodes keys as UTF-8, so it would hash invalid bytes as U+FFFD. */
-const ALWAYS_UTF8 = new Set(['text', 'int', 'json', 'sortableInt']);
+const ALWAYS_UTF8 = new Set(['text', 'int', 'json', 'sortableInt', 'sortableNumber']);

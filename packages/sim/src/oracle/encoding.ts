@@ -26,7 +26,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the name of a built-in codec, such as `text`, or `codec` for a user-defined one. */
-function nameOf(codec: Codec): string {
+export function nameOf(codec: Codec): string {
   const view: unknown = Reflect.get(codec, BUILT_IN);
   if (typeof view !== 'object' || view === null) return 'codec';
   return String(Reflect.get(view, 'name'));
@@ -42,7 +42,8 @@ export function encode(codec: Codec, item: unknown, role: 'key' | 'value'): Enco
   if (name === 'text' && typeof item !== 'string') throw new TypeError('Expected a string');
   if (name === 'bytes' && !(item instanceof Uint8Array))
     throw new TypeError('Expected a Uint8Array');
-  const encoded = codec.encode(item);
+  let encoded = codec.encode(item);
+  if (name === 'json' && role === 'key') encoded = codec.encode(withSortedProperties(item));
   const plain = typeof encoded === 'string' ? byteString(encoded) : latin1(encoded);
   if (name === 'bytes' && role === 'key') {
     if (/[\t\n\r]/.test(plain)) throw new TypeError('A bytes key contains TAB, LF or CR');
@@ -52,6 +53,15 @@ export function encode(codec: Codec, item: unknown, role: 'key' | 'value'): Enco
     ? plain.replace(/[\\\t\n\r]/g, (c) => ESCAPES[c] ?? c)
     : plain;
   return { wire, plain };
+}
+
+function withSortedProperties(item: unknown): unknown {
+  if (Array.isArray(item)) return item.map(withSortedProperties);
+  if (typeof item !== 'object' || item === null) return item;
+  const names = Object.keys(item).sort();
+  return Object.fromEntries(
+    names.map((name) => [name, withSortedProperties(Reflect.get(item, name))]),
+  );
 }
 
 /** Decodes a key or value into a fresh object, as a reducer would receive it. */

@@ -1,7 +1,7 @@
 /** The oracle's own implementation of the text format of part files. */
 import type { AnyJob } from '@lisping/core';
 import { json } from '@lisping/core';
-import { byteString, encode, latin1 } from './encoding.ts';
+import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
 /** Formats one output line, as a Latin-1 string of its bytes. */
 export function formatLine(job: AnyJob, key: unknown, value: unknown): string {
@@ -11,15 +11,19 @@ export function formatLine(job: AnyJob, key: unknown, value: unknown): string {
 }
 
 function formatField(
-  { output }: AnyJob,
+  { output, escapesBackslash }: AnyJob,
   item: unknown,
   role: 'key' | 'value',
   special: RegExp,
 ): string {
-  if (output !== null) return encode(output, item, role).wire;
-  if (typeof item === 'string') return escapeSpecial(byteString(item), special);
-  if (item instanceof Uint8Array) return escapeSpecial(latin1(item), special);
-  return byteString(json().encode(item).toString());
+  if (output !== null) return encode(output, item, nameOf(output) === 'json' ? 'value' : role).wire;
+  const text = readable(item);
+  return escapeSpecial(escapesBackslash ? text.replaceAll('\\', '\\\\') : text, special);
+}
+
+function readable(item: unknown): string {
+  if (item instanceof Uint8Array) return latin1(item);
+  return byteString(typeof item === 'string' ? item : json().encode(item).toString());
 }
 
 function escapeSpecial(text: string, special: RegExp): string {
