@@ -90,12 +90,16 @@ export {
   type InputEntry,
   type WalkRequest,
   type InputWalk,
+  type WalkOptions,
+  ambiguousPathError,
   inputWalk,
   fallbackResponse,
   isPattern,
+  matchesAnyDepth,
   patternWalk,
   walkInputs,
 } from './input/paths/input-walk.ts';
+export { escapeName } from './input/paths/name-pattern.ts';
 export { splitPathList } from './input/paths/path-list.ts';
 export {
   BLOCK_BYTES_DEFAULT,

@@ -151,7 +151,7 @@ function passesOf({ replay }: SimRequest, jobs: readonly AnyJob[]): readonly Any
 }
 
 /** Reads the inputs. Paths from `--input` need expanding; those in a replay id are already files. */
-function inputsOf({ inputs, replay }: SimRequest): InputBytes[] {
+function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
   const embedded = replay?.record.inputs.some(({ content }) => content !== undefined) ?? false;
   if (inputs.length > 0 && embedded && replay?.anyway === false) {
     throw new LispingError(
@@ -163,7 +163,7 @@ function inputsOf({ inputs, replay }: SimRequest): InputBytes[] {
     );
   }
   if (inputs.length > 0 || replay === null) {
-    return localFiles.resolve(inputs).map(({ path }) => readWhole(path));
+    return localFiles.resolve(inputs, { recursive }).map(({ path }) => readWhole(path));
   }
   return replay.record.inputs.map(({ path, content }) =>
     content === undefined ? readWhole(path) : { path, bytes: bytesIn(content) },

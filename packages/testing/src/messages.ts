@@ -19,6 +19,8 @@ export interface SimRequest {
   /** The path of a workload model to simulate instead of a job. */
   readonly workload: string | null;
   readonly inputs: readonly string[];
+  /** Reads the subdirectories of `inputs`. */
+  readonly recursive: boolean;
   readonly replicas: number;
   readonly failRate: number;
   /** `null` uses the job's own setting, or else 1. */

@@ -1,7 +1,7 @@
 // `lisping doctor`: checks that a Hadoop cluster can run a job.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { clusterFlags, inputFlag, JOB_DESCRIPTION } from '../flags/common.ts';
+import { clusterFlags, inputFlag, JOB_DESCRIPTION, recursiveFlag } from '../flags/common.ts';
 import { nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -30,6 +30,7 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
 
   static override flags = {
     input: inputFlag('Check that this input exists in HDFS'),
+    recursive: recursiveFlag,
     output: nonEmptyFlag({
       helpValue: 'PATH',
       summary: 'Check that this output directory can be created in HDFS',
@@ -45,6 +46,7 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
     const options = {
       ...clusterOptions(flags),
       inputs: flags.input ?? [],
+      recursive: flags.recursive,
       output: flags.output ?? null,
       trial: !flags['no-trial'],
     };

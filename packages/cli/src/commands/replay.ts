@@ -41,6 +41,7 @@ The exit codes are those of "lisping sim".`;
     const words = ['lisping', 'replay', args.id];
     if (args.job !== undefined) words.push(args.job);
     for (const input of flags.input ?? []) words.push('--input', input);
+    if (flags.recursive) words.push('--recursive');
     if (flags.anyway) words.push('--anyway');
     const request = replayRequest(args.id, args.job, flags);
     return await runSimulation(request, words.map(shellQuote).join(' '), io);

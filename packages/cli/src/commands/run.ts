@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import { addressFlag, SECRET_FILE } from '../flags/cluster.ts';
-import { inputFlag, jobArg, jobFlags, namenodeFlag } from '../flags/common.ts';
+import { inputFlag, jobArg, jobFlags, namenodeFlag, recursiveFlag } from '../flags/common.ts';
 import { integerFlag, memoryFlag, nonEmptyFlag, toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -14,7 +14,7 @@ export class RunCommand extends BaseCommand {
   static override usage = 'run JOB --input PATH... --output DIR [FLAGS]';
   static override description = `Splits, partitions and sorts as Hadoop does, so the output is byte-identical to that of "lisping submit".
 
-As on Hadoop, input files whose names start with _ or . are skipped, and a subdirectory in an input directory is an error.
+Files and directories whose names start with _ or . are skipped. To read subdirectories, pass --recursive, or use ** in a glob.
 
 With --on, the job runs on the replicas of a "lisping primary". Local input is uploaded unless the primary already has it, and the output is downloaded. Ctrl-C cancels the job.
 
@@ -45,6 +45,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     input: inputFlag(
       'Input file, directory, glob or comma-separated list; local, hdfs:// or webhdfs://; - for stdin',
     ),
+    recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'DIR',
@@ -90,6 +91,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     const { runJob } = await import('../support/run.ts');
     const options = {
       input: flags.input,
+      recursive: flags.recursive,
       output: flags.output,
       overwrite: flags.overwrite,
       reduces: flags.reduces,

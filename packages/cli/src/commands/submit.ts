@@ -1,6 +1,13 @@
 // `lisping submit`: runs a job on a Hadoop cluster.
 import { BaseCommand } from '../base-command.ts';
-import { clusterFlags, HDFS_HELP, inputFlag, jobArg, jobFlags } from '../flags/common.ts';
+import {
+  clusterFlags,
+  HDFS_HELP,
+  inputFlag,
+  jobArg,
+  jobFlags,
+  recursiveFlag,
+} from '../flags/common.ts';
 import { nonEmptyFlag, toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -35,6 +42,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
 
   static override flags = {
     input: inputFlag('Input file, directory, glob or comma-separated list in HDFS'),
+    recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'PATH',
@@ -54,6 +62,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
     const { submitJob } = await import('../support/submit.ts');
     const options = {
       inputs: flags.input ?? [],
+      recursive: flags.recursive,
       output: flags.output,
       splitBytes: flags['split-bytes'] ?? null,
       parameters: toRecord('param', flags.param),

@@ -19,6 +19,10 @@ export function inputFlag(summary: string) {
   return nonEmptyFlag({ ...REPEATABLE, helpValue: 'PATH', summary });
 }
 
+export const recursiveFlag = Flags.boolean({
+  summary: 'Also read the subdirectories of input directories, to any depth',
+});
+
 /** The flags that configure a job, wherever it runs. */
 export const jobFlags = {
   reduces: integerFlag({

@@ -1,12 +1,13 @@
 // The flags of `lisping sim` and `lisping replay`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, jobFlags, reportFlags } from './common.ts';
+import { inputFlag, jobFlags, recursiveFlag, reportFlags } from './common.ts';
 import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
 
 export const simFlags = {
   input: inputFlag('Local input file, directory, glob or comma-separated list'),
+  recursive: recursiveFlag,
   ...jobFlags,
   workload: nonEmptyFlag({
     helpValue: 'FILE',
@@ -87,6 +88,7 @@ export type SimFlags = Interfaces.InferredFlags<typeof simFlags>;
 
 export const replayFlags = {
   input: inputFlag('New location of the input, if it has moved'),
+  recursive: recursiveFlag,
   anyway: Flags.boolean({ summary: 'Replay even if Lisping, the job or the input has changed' }),
   'as-test': nonEmptyFlag({
     helpGroup: 'OUTPUT',

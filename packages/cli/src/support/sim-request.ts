@@ -20,6 +20,7 @@ export function simRequest(
     job: job ?? null,
     workload: flags.workload ?? null,
     inputs: flags.input ?? [],
+    recursive: flags.recursive,
     replicas: flags.replicas,
     failRate: flags['fail-rate'] ?? 0,
     faults: faultSource(flags.faults),
@@ -63,6 +64,7 @@ export function replayRequest(
       ? { job: movedTo ?? record.job?.path ?? null }
       : { workload: movedTo ?? record.workload.path }),
     inputs: flags.input ?? [],
+    recursive: flags.recursive,
     allChecks: flags.checks,
     asTest,
     ...validateTraceFiles(flags),
@@ -77,6 +79,7 @@ export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimReq
     job: null,
     workload: null,
     inputs: [],
+    recursive: false,
     replicas,
     failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
     faults: { kind: 'rate' },
@@ -111,6 +114,7 @@ export function simCommandLine(request: SimRequest): string {
   if (job !== null) words.push(job.startsWith('-') ? `./${job}` : job);
   add('--workload', request.workload);
   for (const input of request.inputs) add('--input', input);
+  if (request.recursive) words.push('--recursive');
   add('--replicas', request.replicas);
   if (request.failRate > 0) add('--fail-rate', request.failRate);
   add('--reduces', request.reduces);

@@ -95,6 +95,47 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
     );
   });
 
+  // Only the hadoop command expands paths itself. Over HTTP, Lisping writes the splits.
+  test(
+    'reads nested input as `lisping run` does',
+    async () => {
+      const files = {
+        'table/day=1/part': 'oak\n',
+        'table/day=2/hour=3/a[1],b': 'elm\n',
+        'table/day=2/_temporary/part': 'hidden\n',
+        'logs/2026/01/a.log': 'oak\n',
+        'logs/.staging/b.log': 'hidden\n',
+      };
+      for (const [name, text] of Object.entries(files)) {
+        await hdfs.create(`${root}/nested/${name}`, Buffer.from(text));
+      }
+      const job = join(EXAMPLES, 'word-count');
+      const inputs = (origin: string): string[] => [
+        ...['table', 'logs/**/*.log'].map((path) => `--input=${origin}${root}/nested/${path}`),
+        '--recursive',
+        '--reduces=1',
+      ];
+      const web = cluster.nameNode.replace('http:', 'webhdfs:');
+      const ran = await sandbox.lisping('run', job, ...inputs(web), '--output', 'nested');
+      expect(ran.code, ran.stderr).toBe(0);
+      const submitted = await sandbox.lispingWithEnv(
+        environmentOf('cli'),
+        'submit',
+        job,
+        ...inputs(''),
+        `--output=${root}/nested-out`,
+        '--fetch=nested-fetched',
+        '--via=cli',
+        `--resource-manager=${cluster.resourceManager}`,
+      );
+      expect(submitted.code, submitted.stderr).toBe(0);
+      for (const output of ['nested', 'nested-fetched']) {
+        expect(readFileSync(sandbox.file(`${output}/part-00000`), 'utf8')).toBe('elm\t1\noak\t2\n');
+      }
+    },
+    JOB_TIMEOUT_MS,
+  );
+
   test('leaves only the output in HDFS', async () => {
     expect(await hdfs.list(`${home}/.staging`)).toEqual([]);
     const names = (await hdfs.list(root)).map(({ path }) => path.slice(root.length + 1));

@@ -174,7 +174,7 @@ export const ERRORS = {
   LISPING_E_INPUT_IS_DIRECTORY: {
     exit: 2,
     title: 'An input directory contains a subdirectory',
-    hint: 'As on Hadoop, input directories are not read recursively. Pass the subdirectory, or a pattern such as `dir/*/*`.',
+    hint: 'Pass `--recursive` to read subdirectories too, or select files with a pattern such as `dir/**/*.csv`.',
   },
   LISPING_E_INPUT_COMPRESSED: {
     exit: 2,

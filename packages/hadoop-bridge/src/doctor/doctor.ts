@@ -33,6 +33,7 @@ import { checkHistoryServer, checkNodes, checkResourceManager } from './yarn-che
 export interface DoctorOptions extends Omit<RouteOptions, 'environment'> {
   /** Input paths, as for `submit`. Empty to skip the input check. */
   readonly inputs: readonly string[];
+  readonly recursive?: boolean;
   /** Null to skip the output check. */
   readonly output: string | null;
   readonly queue: string | null;
@@ -195,7 +196,7 @@ class Doctor {
   }
 
   async #checkHdfs(hdfs: Hdfs, paths: DoctorPaths): Promise<void> {
-    const { inputs, output } = this.#options;
+    const { inputs, recursive, output } = this.#options;
     const { check } = this.#checks;
     await check('namenode', [], () => checkNameNode(hdfs, paths.nameNodes));
     await check('permissions', ['namenode'], async () => {
@@ -205,7 +206,7 @@ class Doctor {
     });
     await check('datanode', ['permissions'], () => checkDataNode(hdfs, paths.work));
     if (inputs.length > 0) {
-      await check('input', ['namenode'], () => checkInputPaths(hdfs, inputs, paths));
+      await check('input', ['namenode'], () => checkInputPaths(hdfs, inputs, paths, { recursive }));
     }
     if (output !== null) {
       await check('output', ['namenode'], () => checkOutputPath(hdfs, output, paths));

@@ -1,4 +1,5 @@
 // The doctor's checks of a job's input and output paths.
+import type { WalkOptions } from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import type { HdfsOptions } from '../hdfs/options.ts';
 import { parentOf } from '../hdfs/hdfs-path.ts';
@@ -22,8 +23,9 @@ export async function checkInputPaths(
   hdfs: Hdfs,
   inputs: readonly string[],
   paths: DoctorPaths,
+  options: WalkOptions,
 ): Promise<string> {
-  const files = await findInputs(hdfs, toClusterPaths(inputs, paths));
+  const files = await findInputs(hdfs, toClusterPaths(inputs, paths), options);
   await checkReadable(hdfs, files);
   const size = files.reduce((sum, file) => sum + file.size, 0);
   return `${files.length} ${files.length === 1 ? 'file' : 'files'}, ${size} bytes`;

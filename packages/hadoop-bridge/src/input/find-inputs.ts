@@ -8,6 +8,7 @@ import {
   type WalkResponse,
   type InputEntry,
   type InputFile,
+  type WalkOptions,
   type WalkRequest,
 } from '@lisping/core';
 import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
@@ -22,13 +23,17 @@ export interface HdfsInputFile extends InputFile {
  *
  * @throws LISPING_E_HDFS_MISSING if an input does not exist, or another HDFS error.
  */
-export async function findInputs(hdfs: Hdfs, paths: readonly string[]): Promise<HdfsInputFile[]> {
+export async function findInputs(
+  hdfs: Hdfs,
+  paths: readonly string[],
+  options?: WalkOptions,
+): Promise<HdfsInputFile[]> {
   const known = new Map<string, FileStatus>(); // filled from listings, to save a request per file
   try {
     const files = await runWalk(
       hdfs,
       known,
-      inputWalk(paths, (path) => path),
+      inputWalk(paths, (path) => path, options),
     );
     // The cast is safe: the walk has requested the status of every file that it returns.
     return files.map((file) => ({ ...file, status: known.get(file.path) as FileStatus }));

@@ -1,5 +1,5 @@
 // Lets a local run read its input from HDFS. Files are found as for `submit` and read by range.
-import { isLispingError, LispingError, type InputFile } from '@lisping/core';
+import { isLispingError, LispingError, type InputFile, type WalkOptions } from '@lisping/core';
 import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
 import { createHdfsResolver } from '../hdfs/resolve.ts';
 import { isSameFile } from '../hdfs/http/schemas.ts';
@@ -17,7 +17,7 @@ export interface HdfsInputOptions {
 /** The input source behind HDFS URLs in `lisping run`. */
 export interface HdfsInput {
   /** Expands an `hdfs://` or `webhdfs://` URL or pattern. Each `path` is an absolute HDFS path. */
-  resolve(url: string): Promise<InputFile[]>;
+  resolve(url: string, options?: WalkOptions): Promise<InputFile[]>;
   /** Describes a file returned by `resolve`, so that another machine can `reopen` it. */
   locate(file: InputFile): { readonly url: string; readonly version: string };
   /** @throws LISPING_E_INPUT_CHANGED if the file has changed since `locate` described it. */
@@ -61,9 +61,9 @@ export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): 
     return { hdfs, origin, path };
   };
   return {
-    resolve: async (url) => {
+    resolve: async (url, options) => {
       const { hdfs, origin, path } = connect(url);
-      const files = await findInputs(hdfs, [path]);
+      const files = await findInputs(hdfs, [path], options);
       for (const file of files) found.set(file, { hdfs, origin, file });
       return files;
     },

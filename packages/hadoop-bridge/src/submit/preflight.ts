@@ -1,6 +1,13 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
-import { compressionOf, LispingError, type AnyJob, type InputFile } from '@lisping/core';
+import {
+  ambiguousPathError,
+  splitPathList,
+  compressionOf,
+  LispingError,
+  type AnyJob,
+  type InputFile,
+} from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import type { Configuration } from '../conf/configuration.ts';
 import { statusOrNull } from '../hdfs/exists.ts';
@@ -11,6 +18,7 @@ import { findInputs } from '../input/find-inputs.ts';
 import { inputModeOf } from '../streaming/wire-format.ts';
 import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
+import { toClusterPath, type PathContext } from './hdfs-location.ts';
 import { requestedMemory } from './memory.ts';
 import { isUnfinished } from './output/directory.ts';
 
@@ -27,6 +35,7 @@ interface OutputCheck {
 export interface FileCheck extends OutputCheck {
   /** HDFS paths and patterns. */
   readonly inputs: readonly string[];
+  readonly recursive: boolean;
 }
 
 /**
@@ -35,9 +44,9 @@ export interface FileCheck extends OutputCheck {
  * @throws LISPING_E_HDFS_MISSING, LISPING_E_HDFS_PATH, or the errors of {@link checkOutput}.
  */
 export async function checkFiles(check: FileCheck): Promise<InputFile[]> {
-  const { hdfs, inputs, output } = check;
+  const { hdfs, inputs, recursive, output } = check;
   assertNoVariables('output', output);
-  const [, files] = await allInOrder([checkOutput(check), findInputs(hdfs, inputs)]);
+  const [, files] = await allInOrder([checkOutput(check), findInputs(hdfs, inputs, { recursive })]);
   for (const { path } of files) assertNoVariables('input', path);
   return files;
 }
@@ -54,6 +63,20 @@ export function checkCompression(files: readonly InputFile[], job: AnyJob): void
   if (file === undefined) return;
   const text = `Input ${file.path} is compressed, but on Hadoop the ${inputFormatOf(job).name} format reads only uncompressed files`;
   throw new LispingError('LISPING_E_INPUT_COMPRESSED', text, { hint: 'Decompress it first.' });
+}
+
+/** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */
+export async function checkLists(
+  hdfs: Hdfs,
+  inputs: readonly string[],
+  home: PathContext,
+): Promise<void> {
+  for (const input of inputs) {
+    // A name in HDFS cannot contain the colon of a second URI.
+    if (splitPathList(input).length === 1 || /,.*:/s.test(input)) continue;
+    const status = await statusOrNull(hdfs, toClusterPath(input, home)).catch(() => null);
+    if (status !== null) throw ambiguousPathError(input);
+  }
 }
 
 /** Hadoop would expand `${...}` in the path, and read or write a different file. */

@@ -21,6 +21,7 @@ import { findInputs } from '../input/find-inputs.ts';
 import { planStreaming, PROGRAM_NAME } from '../streaming/plan.ts';
 import { buildProgram } from '../streaming/program.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
+import { commandInputs } from './cli/command-inputs.ts';
 import { diagnoseFailure } from './diagnose/diagnose.ts';
 import { retryWhileUnreachable } from './http/poll.ts';
 import { toClusterPath, toClusterPaths } from './hdfs-location.ts';
@@ -30,7 +31,7 @@ import { taskMemory, type TaskMemory } from './memory.ts';
 import { SHIPPED_NODE, shipNode } from './node-archive.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
 import { readParts, checkFetchDirectory, type Part } from './output/parts.ts';
-import { checkFiles, checkMemory, checkQueue, checkCompression } from './preflight.ts';
+import { checkFiles, checkLists, checkMemory, checkQueue, checkCompression } from './preflight.ts';
 import {
   runOverHttp,
   runThroughCommand,
@@ -60,6 +61,8 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   readonly bundle: PortableBundle;
   /** HDFS paths, patterns or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly string[];
+  /** Reads the subdirectories of input directories, to any depth. Default: false. */
+  readonly recursive?: boolean;
   readonly output: string;
   /** Null to split at the block boundaries of the input files. */
   readonly splitBytes: number | null;
@@ -172,8 +175,8 @@ class Submitter {
     if (route.warning !== null) this.#options.onEvent({ kind: 'note', text: route.warning });
     const context = this.#createContext(route);
     try {
-      const files = await this.#check(context);
-      const counters = await this.#runPasses(context, files);
+      const input = await this.#check(context);
+      const counters = await this.#runPasses(context, input);
       this.#hasSucceeded = true;
       const reading = { count: this.#parts, directory: fetch, stop: this.#stop.signal };
       return {
@@ -221,14 +224,16 @@ class Submitter {
     };
   }
 
-  async #check({ route, hdfs, inputs, output }: SubmitContext): Promise<readonly InputFile[]> {
-    const { passes, queue, user, onEvent } = this.#options;
+  async #check({ route, hdfs, inputs, output }: SubmitContext): Promise<PassInput> {
+    const { passes, queue, user, onEvent, recursive = false } = this.#options;
     const reduces = Math.max(...passes.map((pass) => pass.reduces));
     const staging = `${route.cluster.staging}/${user}`;
     const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes: route.nameNodes, user });
     try {
+      const home = { user, nameNodes: route.nameNodes, fileSystem: route.cluster.fileSystem };
+      await checkLists(hdfs, this.#options.inputs, home);
       const [files, queues] = await Promise.all([
-        checkFiles({ hdfs, probe, inputs, output, staging, reduces }),
+        checkFiles({ hdfs, probe, inputs, recursive, output, staging, reduces }),
         route.via === 'http' ? route.resourceManager.queues() : null,
       ]);
       const [first] = passes;
@@ -241,20 +246,21 @@ class Submitter {
         });
       checkQueue(queue, queues);
       if (route.via === 'http') checkMemory(route.configuration, route.application.memoryMax);
-      return files;
+      if (route.via === 'http') return { files, paths: inputs };
+      return { files, paths: await commandInputs(hdfs, { paths: inputs, recursive, files }) };
     } finally {
       probe.close();
     }
   }
 
-  async #runPasses(context: SubmitContext, files: readonly InputFile[]): Promise<Counters[]> {
-    const { hdfs, inputs, output, work } = context;
+  async #runPasses(context: SubmitContext, firstInput: PassInput): Promise<Counters[]> {
+    const { hdfs, output, work } = context;
     const { passes, user, shipNode: isShipped } = this.#options;
     const archives = isShipped ? [await shipNode(hdfs, user, this.#stop.signal)] : [];
     const counters: Counters[] = [];
     try {
       await this.#claim(context);
-      let input: PassInput = { files, paths: inputs };
+      let input = firstInput;
       if (passes[0]?.job.source !== null) input = await emptyInput(hdfs, work);
       for (const [index, pass] of passes.entries()) {
         const isLast = index === passes.length - 1;

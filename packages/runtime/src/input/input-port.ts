@@ -1,5 +1,5 @@
 // The interface through which the local engine reads input, from local files or a remote source.
-import type { InputFile } from '@lisping/core';
+import type { InputFile, WalkOptions } from '@lisping/core';
 
 /** A file that an `InputPort` has resolved. */
 export interface ResolvedFile extends InputFile {
@@ -28,7 +28,7 @@ export interface ByteRange {
 /** A source of input files. */
 export interface InputPort {
   /** Resolves paths and globs by Hadoop's rules, keeping the order of `paths`. */
-  resolve(paths: readonly string[]): ResolvedFile[];
+  resolve(paths: readonly string[], options?: WalkOptions): ResolvedFile[];
   /** Opens a file. At least `range` will be read, so a remote source can prefetch it. */
   open(file: ResolvedFile, range: ByteRange): OpenInput;
 }

@@ -1,5 +1,5 @@
 // Tests globs, lists, hidden files and extensions. The expectations were recorded on Hadoop 3.4.2.
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -108,7 +108,7 @@ describe('file extensions', () => {
 
 describe('a file name with glob characters', () => {
   it.each([
-    ['c,d/e', 'c?d/e'],
+    ['c,d/e', String.raw`c{\,}d/e`],
     ['f[1]', String.raw`f\[1\]`],
     ['g{', String.raw`g\{`],
   ])('hints at how to escape %s', (name, pattern) => {
@@ -185,4 +185,66 @@ describe("Hadoop's glob quirks", () => {
       );
     },
   );
+});
+
+describe('where Lisping departs from Hadoop', () => {
+  const TREE = ['t/a.log', 't/x/b.log', 't/x/y/c.log', 't/x/y/d.txt', 't/z.txt'];
+  const HIDDEN = ['t/_tmp/e.log', 't/x/.stage/deep/f.log', 't/x/_SUCCESS'];
+  const AMBIGUOUS = ['n/a[1]', 'n/a1', 'n/d[1]/f', 'n/d1/f', 'n/only*', 'n/p', 'n/p,q', 'q'];
+  const start = process.cwd();
+  let directory: string;
+
+  beforeAll(() => {
+    directory = mkdtempSync(join(tmpdir(), 'lisping-tree-'));
+    process.chdir(directory);
+    for (const name of [...TREE, ...HIDDEN, ...AMBIGUOUS, 'loop/in/f']) {
+      mkdirSync(dirname(name), { recursive: true });
+      writeFileSync(name, '');
+    }
+    symlinkSync('..', 'loop/in/up');
+    mkdirSync('links');
+    symlinkSync('../t/x/y', 'links/y');
+  });
+  afterAll(() => {
+    process.chdir(start);
+    rmSync(directory, { recursive: true });
+  });
+
+  const found = (pattern: string, recursive = false): string[] =>
+    localFiles.resolve([pattern], { recursive }).map(({ path }) => path);
+
+  it.each([
+    ['t/**/*.log', ['t/a.log', 't/x/b.log', 't/x/y/c.log']],
+    ['t/**', TREE],
+    ['t/**/*', TREE],
+    ['t/**/**/c.log', ['t/x/y/c.log']],
+    ['t/**/y', ['t/x/y/c.log', 't/x/y/d.txt']],
+    ['t/{**/d,z}.txt', ['t/x/y/d.txt', 't/z.txt']],
+    ['t/*/*.log', ['t/x/b.log']],
+    ['t/_tmp/*', ['t/_tmp/e.log']],
+    ['t/{_tmp,x}/*.log', ['t/_tmp/e.log', 't/x/b.log']],
+    ['n/only*', ['n/only*']],
+    [String.raw`n/a\[1\]`, ['n/a[1]']],
+    [String.raw`n/p{\,}q`, ['n/p,q']],
+  ])('%s', (pattern, expected) => {
+    expect(found(pattern)).toEqual(expected);
+  });
+
+  it('reads directories recursively, following links', () => {
+    expect(found('t', true)).toEqual(TREE);
+    expect(found('t/*', true)).toEqual(TREE);
+    expect(found('links', true)).toEqual(['links/y/c.log', 'links/y/d.txt']);
+  });
+
+  it.each([
+    ['loop', /cycle in the input: loop\/in\/up /],
+    ['loop/**/f', /cycle in the input: loop\/in\/up /],
+    ['t/**.log', /must be a whole path component/],
+    ['t/**/f.log', /No input matches/],
+    ['n/a[1]', /Ambiguous input: n\/a\[1\] exists/],
+    ['n/d[1]/*', /Ambiguous input: n\/d\[1\] exists/],
+    ['n/p,q', /Ambiguous input: n\/p,q exists/],
+  ])('rejects %s', (pattern, message) => {
+    expect(() => found(pattern, true)).toThrow(message);
+  });
 });

@@ -15,9 +15,9 @@ import { isUrl, type InputPort, type OpenInput } from './input-port.ts';
 
 /** Resolves and reads local files. URLs are rejected with `LISPING_E_USAGE`. */
 export const localFiles: InputPort = {
-  resolve: (paths) => {
+  resolve: (paths, options) => {
     paths.flatMap(splitPathList).forEach(assertNotUrl);
-    return walkInputs(paths, (path) => resolve(path), respond);
+    return walkInputs(paths, (path) => resolve(path), respond, options);
   },
   open: ({ path, storedAt = path }) => openLocal(storedAt),
 };
@@ -44,11 +44,11 @@ function isMissing(error: unknown): boolean {
 }
 
 function entryAt(path: string): InputEntry | null {
-  const stats = statSync(path, { throwIfNoEntry: false });
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
   if (stats === undefined) return null;
-  if (stats.isDirectory()) return { kind: 'directory' };
-  if (!stats.isFile() || (stats.size === 0 && hasBytes(path))) return { kind: 'other' };
-  return { kind: 'file', size: stats.size };
+  if (stats.isDirectory()) return { kind: 'directory', id: `${stats.dev}:${stats.ino}` };
+  if (!stats.isFile() || (stats.size === 0n && hasBytes(path))) return { kind: 'other' };
+  return { kind: 'file', size: Number(stats.size) };
 }
 
 /** Detects virtual files, such as those in /proc, which report a size of 0 but have content. */

@@ -1,6 +1,6 @@
 // The interface of asynchronous input sources, and the messages between the main thread, which
 // reads them, and the worker thread, which blocks until the data arrives.
-import type { ErrorReport, InputFile } from '@lisping/core';
+import type { ErrorReport, InputFile, WalkOptions } from '@lisping/core';
 import type { MessagePort } from 'node:worker_threads';
 import type { RingMemory } from './byte-ring.ts';
 
@@ -14,7 +14,7 @@ export interface RemoteLocation {
 /** A source of inputs that are named by URLs, such as HDFS. */
 export interface RemoteInput {
   /** Resolves a URL, which may be a glob, by Hadoop's rules. */
-  resolve(url: string): Promise<readonly InputFile[]>;
+  resolve(url: string, options?: WalkOptions): Promise<readonly InputFile[]>;
   /** Describes a resolved file, so that another machine can `reopen` it. */
   locate(file: InputFile): RemoteLocation;
   /** Resolves the file that `locate` described. Throws if it has changed since. */

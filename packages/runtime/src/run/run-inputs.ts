@@ -2,7 +2,13 @@
 import { appendFileSync, fstatSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import { assert, LispingError, splitPathList, type InputFile } from '@lisping/core';
+import {
+  assert,
+  LispingError,
+  splitPathList,
+  type InputFile,
+  type WalkOptions,
+} from '@lisping/core';
 import { isUrl, type ResolvedFile } from '../input/input-port.ts';
 import { localFiles, withReadErrors } from '../input/local-files.ts';
 import { inputChangedError } from '../input/read-split.ts';
@@ -28,7 +34,7 @@ export class RunInputs implements RemoteFiles {
   }
 
   /** Resolves paths by Hadoop's rules. One comma-separated list may mix local paths and URLs. */
-  async resolve(paths: readonly string[]): Promise<ResolvedFile[]> {
+  async resolve(paths: readonly string[], options: WalkOptions): Promise<ResolvedFile[]> {
     if (paths.filter((path) => path === STANDARD_STREAM).length > 1) {
       throw new LispingError('LISPING_E_USAGE', 'Cannot read stdin more than once', {
         hint: 'Pass `--input -` only once.',
@@ -40,7 +46,8 @@ export class RunInputs implements RemoteFiles {
       if (given === STANDARD_STREAM) files.push([{ path: given, size: 0, storedAt: '' }]);
       // Pass the list unsplit, so that an error can point out a file name that contains a comma.
       else
-        for (const path of parts.some(isUrl) ? parts : [given]) files.push(await this.#find(path));
+        for (const path of parts.some(isUrl) ? parts : [given])
+          files.push(await this.#find(path, options));
     }
     return files.flat();
   }
@@ -106,14 +113,14 @@ export class RunInputs implements RemoteFiles {
     this.#remote?.close();
   }
 
-  async #find(path: string): Promise<ResolvedFile[]> {
+  async #find(path: string, options: WalkOptions): Promise<ResolvedFile[]> {
     if (!isUrl(path) || this.#connect === undefined) {
-      const files = localFiles.resolve([path]);
+      const files = localFiles.resolve([path], options);
       for (const file of files) this.#versions.set(file, versionOf(file));
       return files;
     }
     this.#remote ??= await this.#connect();
-    return (await this.#remote.resolve(path)).map((file) => ({
+    return (await this.#remote.resolve(path, options)).map((file) => ({
       path: file.path,
       size: file.size,
       remoteId: this.#remoteFiles.push(file) - 1,

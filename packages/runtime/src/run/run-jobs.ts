@@ -30,6 +30,7 @@ interface RunJobs
   readonly startEngine: () => Promise<Engine>;
   /** Files, directories, globs or comma-separated lists, as the user typed them. */
   readonly paths: readonly string[];
+  readonly recursive: boolean;
   /** Undefined uses each job's own number, or else 1. */
   readonly reduces: number | undefined;
 }
@@ -57,7 +58,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
   const jobs = await pool.worker(0).outline();
   const reduces = jobs.map((job) => reducesOf(job, run.reduces, jobs.length > 1));
   validateInputs(jobs[0], run.paths, 'run');
-  const resolved = await inputs.resolve(run.paths);
+  const resolved = await inputs.resolve(run.paths, { recursive: run.recursive });
   assertOutputExcludesInputs(plan, [process.cwd(), jobFile ?? '', ...inputs.localPaths()]);
   const engine = await run.startEngine();
   run.signal.throwIfAborted();

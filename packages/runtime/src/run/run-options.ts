@@ -10,6 +10,8 @@ export interface RunOptions {
    * for a job with a `source`.
    */
   readonly input?: string | readonly string[] | undefined;
+  /** Reads the subdirectories of input directories, to any depth. [default: false] */
+  readonly recursive?: boolean | undefined;
   /**
    * The output directory. It must not exist, unless `overwrite` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.
@@ -54,6 +56,7 @@ export interface RunOptions {
 
 const OPTION_NAMES = Object.keys({
   input: true,
+  recursive: true,
   output: true,
   overwrite: true,
   reduces: true,
@@ -87,6 +90,9 @@ export function validateOptions(job: unknown, options: RunOptions): void {
   for (const name of ['onProgress', 'onNotice'] as const) {
     if (options[name] === undefined || typeof options[name] === 'function') continue;
     throw optionError(`"${name}" must be a function`, 'Pass a callback, or omit the option.');
+  }
+  if (options.recursive !== undefined && typeof options.recursive !== 'boolean') {
+    throw optionError('"recursive" must be a boolean', 'Pass true, or omit the option.');
   }
   if (options.signal !== undefined && !(options.signal instanceof AbortSignal)) {
     throw optionError(

@@ -148,6 +148,7 @@ async function runInWorkspace(
       startEngine: async () => (await host?.cluster?.connect(context)) ?? localEngine,
       plan,
       paths: typeof input === 'string' ? [input] : input,
+      recursive: options.recursive ?? false,
       splitBytes: options.splitBytes ?? null,
       reduces: options.reduces,
       parameters: options.parameters ?? {},

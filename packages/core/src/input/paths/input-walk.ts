@@ -1,19 +1,21 @@
 // Resolves input paths to files by the rules of Hadoop's FileInputFormat: globs are expanded, names
 // that start with `_` or `.` are hidden, a directory means the files in it, and a subdirectory is an
-// error. The walk is a generator that yields file system requests, so that both synchronous and
-// asynchronous file systems can drive it.
+// error unless the walk is recursive. Unlike on Hadoop, `**` matches any depth, and wildcards do not
+// enter hidden directories. The walk is a generator that yields file system requests, so that both
+// synchronous and asynchronous file systems can drive it.
 import { isLispingError, LispingError } from '../../errors/lisping-error.ts';
 import { compressionOf } from '../compression.ts';
 import type { InputFile } from '../plan-splits.ts';
 import { expandBraces } from './braces.ts';
-import { namePattern, escapeName, unescapeName } from './name-pattern.ts';
+import { ANY_DEPTH, escapeName, hasWildcard, namePattern, unescapeName } from './name-pattern.ts';
 import { compareMatches, compareNames } from './order.ts';
 import { splitPathList } from './path-list.ts';
 
 /** The type of a path. `other` is neither a regular file nor a directory. */
 export type InputEntry =
   | { readonly kind: 'file'; readonly size: number; readonly blockSize?: number }
-  | { readonly kind: 'directory' }
+  /** `id` identifies the directory on a file system whose symbolic links can form a cycle. */
+  | { readonly kind: 'directory'; readonly id?: string }
   | { readonly kind: 'other' };
 
 /** A file system operation for the host to perform. */
@@ -31,6 +33,14 @@ export type WalkResponse = InputEntry | null | readonly string[];
 export type InputWalk = Walk<InputFile[]>;
 type Walk<T> = Generator<WalkRequest, T, WalkResponse>;
 
+export interface WalkOptions {
+  /** Reads the subdirectories of an input directory, to any depth. [default: false] */
+  readonly recursive?: boolean | undefined;
+}
+
+/** `input` skips hidden names and rejects ambiguous ones. `any` matches as `hadoop fs` does. */
+type GlobMode = 'input' | 'any';
+
 /** Makes a path absolute. */
 export type ResolvePath = (path: string) => string;
 
@@ -38,16 +48,23 @@ export type ResolvePath = (path: string) => string;
  * Resolves paths, globs and comma-separated lists. Pass the response to each request to `next`.
  *
  * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_INPUT_IS_DIRECTORY`, `LISPING_E_INPUT_COMPRESSED`,
- * `LISPING_E_FILE`, or `LISPING_E_USAGE` for an invalid glob.
+ * `LISPING_E_FILE`, or `LISPING_E_USAGE` for an invalid or ambiguous glob.
  */
-export function* inputWalk(paths: readonly string[], absolute: ResolvePath): InputWalk {
+export function* inputWalk(
+  paths: readonly string[],
+  absolute: ResolvePath,
+  { recursive = false }: WalkOptions = {},
+): InputWalk {
   const files: InputFile[] = [];
   for (const given of paths) {
     try {
-      for (const path of splitPathList(given)) {
-        for (const match of yield* matchesOf(normalizePath(path), absolute)) {
-          for (const file of yield* filesUnder(match)) files.push(file);
-        }
+      const list = splitPathList(given).map(normalizePath);
+      for (const path of list) {
+        const matches = yield* matchesOf(path, absolute);
+        const isLiteral = list.length === 1 && matches.every((match) => match === path);
+        if (!isLiteral && (yield* entryAt(given, 'everything')) !== null)
+          throw ambiguousPathError(given);
+        for (const file of yield* filesOfMatches(path, matches, recursive)) files.push(file);
       }
     } catch (error) {
       throw yield* addEscapingHint(given, error);
@@ -56,9 +73,18 @@ export function* inputWalk(paths: readonly string[], absolute: ResolvePath): Inp
   return files;
 }
 
-/** Expands a glob in Hadoop's order, including hidden files and directories. */
+/** Expands a glob in Hadoop's order. Only `**` skips hidden files and directories. */
 export function* patternWalk(pattern: string): Walk<string[]> {
-  return yield* expandGlob(normalizePath(pattern), (path) => path);
+  return yield* expandGlob(normalizePath(pattern), (path) => path, 'any');
+}
+
+/** The error for a glob or list that matches other files than the one that has its literal name. */
+export function ambiguousPathError(path: string): LispingError {
+  return new LispingError(
+    'LISPING_E_USAGE',
+    `Ambiguous input: ${path} exists, but as a pattern or list it matches other files`,
+    { hint: `To read ${path} itself, write '${escapeName(path)}'. Otherwise, rename it.` },
+  );
 }
 
 /** If a file has the literal name that failed as a list or glob, hints at how to escape it. */
@@ -79,8 +105,9 @@ export function walkInputs(
   paths: readonly string[],
   absolute: ResolvePath,
   respond: (request: WalkRequest) => WalkResponse,
+  options?: WalkOptions,
 ): InputFile[] {
-  const walk = inputWalk(paths, absolute);
+  const walk = inputWalk(paths, absolute, options);
   let step = walk.next(null);
   while (step.done !== true) step = walk.next(respond(step.value));
   return step.value;
@@ -121,7 +148,7 @@ function* matchesOf(path: string, absolute: ResolvePath): Walk<string[]> {
       hint: 'As on Hadoop, names that start with _ or . are skipped. Rename it.',
     });
   }
-  const matches = (yield* expandGlob(path, absolute)).filter(isVisible);
+  const matches = (yield* expandGlob(path, absolute, 'input')).filter(isVisible);
   if (matches.length > 0) return matches;
   throw new LispingError('LISPING_E_INPUT_MISSING', `No input matches the pattern ${path}`);
 }
@@ -133,54 +160,126 @@ export function isPattern(path: string): boolean {
   return SPECIAL.test(path);
 }
 
+/** Returns whether `pattern` uses `**`, which Hadoop would treat as `*`. */
+export function matchesAnyDepth(pattern: string): boolean {
+  return expandBraces(pattern).some((each) => each.split('/').includes(ANY_DEPTH));
+}
+
 /** Returns the matching paths in Hadoop's order. Brace expansion can produce duplicates. */
-function* expandGlob(pattern: string, absolute: ResolvePath): Walk<string[]> {
+function* expandGlob(pattern: string, absolute: ResolvePath, mode: GlobMode): Walk<string[]> {
   // Hadoop makes a pattern absolute before it expands braces, so `{/a/b,c}` is a relative path.
   const root = pattern.startsWith('/') ? '/' : '';
   const matches: string[] = [];
   for (const alternative of expandBraces(pattern)) {
-    for (const match of yield* matchesBelow(root, alternative)) matches.push(match);
+    for (const match of yield* matchesBelow(root, alternative, mode)) matches.push(match);
   }
   return matches.sort((a, b) => compareMatches(absolute(a), absolute(b)));
 }
 
-function* matchesBelow(root: string, pattern: string): Walk<string[]> {
+function* matchesBelow(root: string, pattern: string, mode: GlobMode): Walk<string[]> {
+  const names = pattern.split('/').filter((name) => name !== '');
   let bases: string[] = [root];
-  for (const name of pattern.split('/')) {
-    if (name === '') continue;
-    const matcher = namePattern(name);
-    const next: string[] = [];
-    for (const base of bases)
-      for (const child of yield* childrenMatching(base, name, matcher)) next.push(child);
-    bases = next;
+  for (const [index, name] of names.entries()) {
+    const matcher = name === ANY_DEPTH ? null : namePattern(name);
+    const next = new Set<string>();
+    for (const base of bases) {
+      const matches =
+        name === ANY_DEPTH
+          ? yield* matchAnyDepth(base, index === names.length - 1)
+          : yield* childrenMatching(base, name, matcher, mode);
+      for (const match of matches) next.add(match);
+    }
+    bases = [...next];
   }
   return bases;
 }
 
-function* childrenMatching(base: string, name: string, matcher: RegExp | null): Walk<string[]> {
+/** `**` matches `base` and the directories below it. At the end of a pattern, it matches files. */
+function* matchAnyDepth(base: string, isLast: boolean): Walk<string[]> {
+  const entry = yield* entryAt(base === '' ? '.' : base);
+  if (entry?.kind !== 'directory') return [];
+  const found = yield* descendants(base === '' ? '.' : base, [entry.id], true);
+  const matches = found.filter((each) => (each.entry?.kind === 'directory') !== isLast);
+  return [...(isLast ? [] : [base]), ...matches.map(({ path }) => path)];
+}
+
+function* childrenMatching(
+  base: string,
+  name: string,
+  matcher: RegExp | null,
+  mode: GlobMode,
+): Walk<string[]> {
   if (matcher === null) {
     const path = childOf(base, unescapeName(name));
     return (yield* entryAt(path)) === null ? [] : [path];
   }
   // A non-directory or a deleted one matches nothing. An unreadable one is an error, as on Hadoop.
   const names = yield* namesIn(base === '' ? '.' : base, 'absence');
-  return names.filter((child) => matcher.test(child)).map((child) => childOf(base, child));
+  const skipsHidden = mode === 'input' && hasWildcard(name);
+  const matches = names.filter((child) => matcher.test(child) && !(skipsHidden && isHidden(child)));
+  if (mode === 'input' && names.includes(name) && matches.some((child) => child !== name))
+    throw ambiguousPathError(childOf(base, name));
+  return matches.map((child) => childOf(base, child));
 }
 
-function* filesUnder(path: string): Walk<InputFile[]> {
+function* filesOfMatches(
+  pattern: string,
+  matches: readonly string[],
+  recursive: boolean,
+): Walk<InputFile[]> {
+  const isDeep = matchesAnyDepth(pattern);
+  const files: InputFile[] = [];
+  for (const match of matches) {
+    for (const file of yield* filesUnder(match, recursive || isDeep)) files.push(file);
+  }
+  // With `**`, a file and its directories can all match. It is still read only once.
+  return isDeep ? [...new Map(files.map((file) => [file.path, file])).values()] : files;
+}
+
+function* filesUnder(path: string, recursive: boolean): Walk<InputFile[]> {
   const entry = yield* entryAt(path);
   if (entry === null) throw notFoundError(path);
   if (entry.kind !== 'directory') return [inputFile(path, entry)];
-  const names = (yield* namesIn(path)).filter((name) => !isHidden(name)).sort(compareNames);
   const files: InputFile[] = [];
-  for (const name of names) {
-    const child = childOf(path, name);
-    const inner = yield* entryAt(child);
-    if (inner === null) throw notFoundError(child); // deleted since the listing
-    if (inner.kind === 'directory') throw nestedDirectoryError(path, child);
-    files.push(inputFile(child, inner));
+  for (const { path: child, entry: inner } of yield* descendants(path, [entry.id], recursive)) {
+    if (inner === null) throw notFoundError(child);
+    if (inner.kind !== 'directory') files.push(inputFile(child, inner));
+    else if (!recursive) throw nestedDirectoryError(path, child);
   }
   return files;
+}
+
+interface Descendant {
+  readonly path: string;
+  /** Null for a broken link, or a path that was deleted after the listing. */
+  readonly entry: InputEntry | null;
+}
+
+/** Lists the visible paths in a directory, depth first. `ancestors` ends with the directory's id. */
+function* descendants(
+  directory: string,
+  ancestors: readonly (string | undefined)[],
+  recursive: boolean,
+): Walk<Descendant[]> {
+  const names = (yield* namesIn(directory)).filter((name) => !isHidden(name)).sort(compareNames);
+  const found: Descendant[] = [];
+  for (const name of names) {
+    const path = childOf(directory, name);
+    const entry = yield* entryAt(path);
+    found.push({ path, entry });
+    if (!recursive || entry?.kind !== 'directory') continue;
+    if (entry.id !== undefined && ancestors.includes(entry.id)) throw cycleError(path);
+    for (const each of yield* descendants(path, [...ancestors, entry.id], true)) found.push(each);
+  }
+  return found;
+}
+
+function cycleError(path: string): LispingError {
+  return new LispingError(
+    'LISPING_E_FILE',
+    `Symbolic link cycle in the input: ${path} leads to a directory that contains it`,
+    { hint: 'Remove the link, or start its name with _ so that it is skipped.' },
+  );
 }
 
 function notFoundError(path: string): LispingError {

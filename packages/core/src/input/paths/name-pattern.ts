@@ -4,6 +4,9 @@
 // the same translation and then converts the result to JavaScript syntax.
 import { LispingError } from '../../errors/lisping-error.ts';
 
+/** The path component that matches any number of directories. */
+export const ANY_DEPTH = '**';
+
 /** Returns null for a name without wildcards. Throws `LISPING_E_USAGE` for an invalid glob. */
 export function namePattern(name: string): RegExp | null {
   const { text, isWild, escaped } = toJavaRegex(name);
@@ -11,7 +14,20 @@ export function namePattern(name: string): RegExp | null {
   if (/[A-Za-z0-9]/.test(escaped))
     throw invalidPattern(name, 'letters and digits cannot be escaped');
   if (!isWild) return null;
+  // Hadoop would treat it as `*`, and miss the deeper files that the user asked for.
+  if (name.replaceAll(/\\.|\[[^\]]*\]/gsu, '?').includes(ANY_DEPTH)) {
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `Invalid glob pattern ${name}: ** must be a whole path component`,
+      { hint: "Write 'dir/**/*.log' to match at any depth, or 'dir/*.log' for one directory." },
+    );
+  }
   return new RegExp(`^${toJavaScriptRegex(name, text)}$`, 'su');
+}
+
+/** Returns whether a name has `*`, `?` or a class. Braces alone spell out the names they match. */
+export function hasWildcard(name: string): boolean {
+  return /[*?[]/.test(name.replaceAll(/\\./gsu, ''));
 }
 
 /** Removes the escapes from a name without wildcards. */
@@ -19,9 +35,9 @@ export function unescapeName(name: string): string {
   return name.replaceAll(/\\(.)/gsu, '$1');
 }
 
-/** Returns a glob that matches a literal name. A comma cannot be escaped, so it becomes `?`. */
+/** Returns a glob that matches only this name or path. Braces keep a comma from splitting a list. */
 export function escapeName(name: string): string {
-  return name.replaceAll(/[*?[\]{}\\]/g, '\\$&').replaceAll(',', '?');
+  return name.replaceAll(/[*?[\]{}\\]/g, '\\$&').replaceAll(',', '{\\,}');
 }
 
 export function invalidPattern(pattern: string, reason: string): LispingError {

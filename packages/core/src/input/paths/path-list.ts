@@ -1,5 +1,5 @@
 // Splits a comma-separated list of inputs as Hadoop does. Commas inside braces do not split. There
-// is no escape, so a name that contains a comma must be written as a glob: `a?b`.
+// is no escape, so a name that contains a comma must be written as a glob: `a{\,}b`.
 import { LispingError } from '../../errors/lisping-error.ts';
 
 /** Splits `a,{b,c}/d` into `a` and `{b,c}/d`. Throws `LISPING_E_USAGE` for an empty path. */
