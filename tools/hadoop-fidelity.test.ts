@@ -69,6 +69,13 @@ const NAMED_CASES: readonly NamedCase[] = [
     children: 'real',
   },
   {
+    title: 'setup and cleanup, with splits without records and reducers without input',
+    job: 'lifecycle',
+    files: { a: 'one long line\nb\n', b: '' },
+    splitBytes: 5,
+    reduces: 7,
+  },
+  {
     title: 'more parts than keys',
     job: 'raw-groups',
     files: { a: 'k\tv\nk\tw\n' },

@@ -117,12 +117,15 @@ function loadReference(request: SimRequest): Loaded {
 }
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
-  const {
-    jobs: passes,
-    locator: places,
-    hash,
-    reload: loadAnew,
-  } = await loadJob(path, request.running);
+  const loaded = await loadJob(path, request.running);
+  const { hash, reload } = loaded;
+  const isolated = loaded.jobs.some(keepsTaskState) ? await loaded.isolate() : null;
+  const { jobs: passes, locator: places } = isolated ?? loaded;
+  // Other jobs share one instance, which is faster and lets `findLeakedState` detect their state.
+  const loadAnew = async (): Promise<readonly AnyJob[]> =>
+    (await reload()).map((job, pass) =>
+      keepsTaskState(job) ? (isolated?.jobs[pass] ?? job) : job,
+    );
   const jobs = passesOf(request, passes);
   const inputs = inputsOf(request);
   rejectInputsWithSource(jobs[0], inputs.length);
@@ -136,6 +139,11 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     workload: null,
     loadAnew: async () => passesOf(request, await loadAnew()),
   };
+}
+
+/** Setup and cleanup functions exist to keep state for the duration of a task. */
+function keepsTaskState({ mapSetup, mapCleanup, reduceSetup, reduceCleanup }: AnyJob): boolean {
+  return (mapSetup ?? mapCleanup ?? reduceSetup ?? reduceCleanup) !== null;
 }
 
 /** Selects the passes to run. The replay of a minimized schedule runs only one. */

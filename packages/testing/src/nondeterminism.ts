@@ -45,7 +45,7 @@ export async function findLeakedState(
 }
 
 const STATE_HINT =
-  'Do not keep state between records: a process may run any number of tasks, in any order. Also avoid the clock, the locale, Math.random() and files.';
+  'Do not keep state between records: a process may run any number of tasks, in any order. State that lasts for one task belongs in mapSetup() or reduceSetup(). Also avoid the clock, the locale, Math.random() and files.';
 
 /** Reruns the reported schedule, and reports where the two executions diverge. */
 export async function findDivergence(

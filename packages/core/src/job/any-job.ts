@@ -2,11 +2,14 @@
 import type { Codec } from '../codec/codec.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
+import type { Context, MapContext } from './context.ts';
 import type {
+  CleanupFunction,
   CombineFunction,
   MapFunction,
   PartitionFunction,
   ReduceFunction,
+  SetupFunction,
 } from './functions.ts';
 
 const JOB: unique symbol = Symbol.for('lisping.job') as never; // cast to unique
@@ -25,9 +28,13 @@ export interface AnyJob {
   readonly [JOB]: true;
   readonly name: string;
   readonly map: MapFunction<unknown, unknown, unknown>;
+  readonly mapSetup: SetupFunction<MapContext> | null;
+  readonly mapCleanup: CleanupFunction<MapContext> | null;
   readonly combine: AnyCombine;
   /** Null for a map-only job. */
   readonly reduce: ReduceFunction<unknown, unknown> | null;
+  readonly reduceSetup: SetupFunction<Context> | null;
+  readonly reduceCleanup: CleanupFunction<Context> | null;
   /** Null means Hadoop's hash partitioner. */
   readonly partition: PartitionFunction<unknown> | null;
   readonly key: Codec<unknown>;
@@ -44,6 +51,8 @@ export interface AnyJob {
   readonly source: Iterable<unknown> | (() => Iterable<unknown>) | null;
   readonly final: ((results: Iterable<Result>) => void) | null;
   readonly sortValues: boolean;
+  /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
+  readonly instantiate?: () => AnyJob;
 }
 
 /** Brands and freezes a job. */

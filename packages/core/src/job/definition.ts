@@ -10,6 +10,8 @@ import type { Emit, EmitOutput } from './functions.ts';
 
 /** The properties of every job. */
 interface Common<R, K> {
+  /** Called once per map task before its first record, even if the split has none. */
+  mapSetup?(context: MapContext): void;
   /** The name shown in output, which also seeds `context.random()`. [default: `job`] */
   readonly name?: string;
   /** How input files are parsed into records. [default: `lines()`] */
@@ -48,12 +50,18 @@ interface Reducing<K, V> {
    * order is unspecified unless `sortValues` is set.
    */
   reduce(key: K, values: Iterable<V>, emit: EmitOutput, context: Context): void;
+  /** Called once per reduce task before its first key. A task without input skips it. */
+  reduceSetup?(context: Context): void;
+  /** Called once per reduce task after its last key. A task without input skips it. */
+  reduceCleanup?(emit: EmitOutput, context: Context): void;
 }
 
 /** A job whose combiner folds values `V` into accumulators `A`, which `reduce` then receives. */
 export interface FoldJob<R, K, V, A> extends Common<R, K>, Reducing<K, A> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
+  /** Called once per map task after its last record, even if the split has none. */
+  mapCleanup?(emit: Emit<K, V>, context: MapContext): void;
   /** Aggregates the values of each key inside the map task, before the shuffle. */
   readonly combine: FoldDefinition<V, A>;
 }
@@ -62,6 +70,8 @@ export interface FoldJob<R, K, V, A> extends Common<R, K>, Reducing<K, A> {
 export interface ReduceJob<R, K, V> extends Common<R, K>, Reducing<K, V> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
+  /** Called once per map task after its last record, even if the split has none. */
+  mapCleanup?(emit: Emit<K, V>, context: MapContext): void;
   /**
    * Pre-aggregates some of a key's values before the shuffle, and must emit only that key. How often
    * it runs is unspecified, so it must be associative and commutative. The return type rejects
@@ -80,9 +90,13 @@ export interface SortedTextJob<R, K> extends ReduceJob<R, K, string> {
 export interface MapOnlyJob<R, K, V> extends Common<R, K> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
+  /** Called once per map task after its last record, even if the split has none. */
+  mapCleanup?(emit: Emit<K, V>, context: MapContext): void;
   readonly value?: Codec<V>;
   readonly combine?: never;
   readonly reduce?: never;
+  readonly reduceSetup?: never;
+  readonly reduceCleanup?: never;
   readonly partition?: never;
   readonly sortValues?: never;
   readonly reduces?: 0;

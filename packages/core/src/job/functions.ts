@@ -39,3 +39,9 @@ export type CombineFunction<K, V> = (
 
 /** Returns the reduce task for a key, from 0 to `partitions - 1`. */
 export type PartitionFunction<K> = (key: K, partitions: number) => number;
+
+/** Called once per task, before its first record or key. */
+export type SetupFunction<C extends Context> = (context: C) => void;
+
+/** Called once per task, after its last record or key. */
+export type CleanupFunction<C extends Context> = (emit: Emit<unknown, unknown>, context: C) => void;

@@ -21,6 +21,7 @@ export interface Job<R = unknown, K = unknown, V = unknown> extends AnyJob {
  *
  * - `map` (required), `combine`, `partition` and `reduce` process the data. They must be
  *   synchronous and deterministic. A job without `reduce` is map-only.
+ * - `mapSetup`, `mapCleanup`, `reduceSetup` and `reduceCleanup` run at the start and end of a task.
  * - `input` or `source` provides the records, and `output` and `final` handle the results.
  * - `key` and `value` are the codecs for the pairs between `map` and `reduce`.
  * - `name`, `reduces` and `sortValues` configure the job.
@@ -53,8 +54,12 @@ export function job(definition: unknown): Job {
   return asJob({
     name: valid.name ?? 'job',
     map: valid.map.bind(definition),
+    mapSetup: valid.mapSetup?.bind(definition) ?? null,
+    mapCleanup: valid.mapCleanup?.bind(definition) ?? null,
     combine: combineOf(valid, definition),
     reduce: valid.reduce?.bind(definition) ?? null,
+    reduceSetup: valid.reduceSetup?.bind(definition) ?? null,
+    reduceCleanup: valid.reduceCleanup?.bind(definition) ?? null,
     partition: valid.partition?.bind(definition) ?? null,
     key: valid.key ?? text(),
     value: valid.value ?? (sortValues ? text() : json()),

@@ -6,11 +6,14 @@ import { suggestName } from '../errors/nearest.ts';
 import { isFold, type FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { Result } from './any-job.ts';
+import type { Context, MapContext } from './context.ts';
 import type {
+  CleanupFunction,
   CombineFunction,
   MapFunction,
   PartitionFunction,
   ReduceFunction,
+  SetupFunction,
 } from './functions.ts';
 
 /** A validated definition with its type parameters erased. */
@@ -20,6 +23,10 @@ export interface ValidDefinition {
   readonly combine?: FoldDefinition<unknown, unknown> | CombineFunction<unknown, unknown>;
   readonly reduce?: ReduceFunction<unknown, unknown>;
   readonly partition?: PartitionFunction<unknown>;
+  readonly mapSetup?: SetupFunction<MapContext>;
+  readonly mapCleanup?: CleanupFunction<MapContext>;
+  readonly reduceSetup?: SetupFunction<Context>;
+  readonly reduceCleanup?: CleanupFunction<Context>;
   readonly key?: Codec<unknown>;
   readonly value?: Codec<unknown>;
   readonly output?: Codec<unknown>;
@@ -54,6 +61,10 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
   combine: () => undefined, // see checkCombine, which has its own error code
   reduce: checkSynchronous,
   partition: checkSynchronous,
+  mapSetup: checkSynchronous,
+  mapCleanup: checkSynchronous,
+  reduceSetup: checkSynchronous,
+  reduceCleanup: checkSynchronous,
   key: checkCodec,
   value: checkCodec,
   output: checkCodec,
@@ -95,6 +106,8 @@ export function validateDefinition(definition: unknown): ValidDefinition {
       combine,
       partition,
       sortValues,
+      reduceSetup: properties['reduceSetup'],
+      reduceCleanup: properties['reduceCleanup'],
       reduces: reduces === 0 ? undefined : reduces,
     };
     for (const [name, value] of Object.entries(reduceOnly)) {

@@ -11,6 +11,7 @@ import type { TaskConfig } from './config.ts';
 /** Tracks the first failure of an attempt. The caller throws the returned errors. */
 export class FailureTracker {
   first: LispingError | null = null;
+  #hasRecord = true;
   readonly #position: Position;
   readonly #onLate: TaskConfig['onLate'];
 
@@ -21,7 +22,7 @@ export class FailureTracker {
 
   /** Attaches the current record to `error` and stores it, unless there was an earlier failure. */
   record(error: LispingError): LispingError {
-    this.first ??= error.with({ record: recordAt(this.#position) });
+    this.first ??= this.#hasRecord ? error.with({ record: recordAt(this.#position) }) : error;
     return this.first;
   }
 
@@ -64,6 +65,18 @@ export class FailureTracker {
     );
     this.#onLate?.(this.first);
     return this.first;
+  }
+
+  /** Calls a setup or cleanup function. Its failures do not belong to any record. */
+  callHook(code: ErrorCode, functionName: string, call: () => unknown): void {
+    this.#hasRecord = false;
+    try {
+      this.check(functionName, call());
+    } catch (cause) {
+      throw this.threw(code, functionName, cause);
+    } finally {
+      this.#hasRecord = true;
+    }
   }
 
   /** Called after a job function returns. Rethrows a swallowed failure; rejects async results. */

@@ -61,6 +61,7 @@ export function runMapTask(
           onRecord(offset);
           task.record(item, offset, buffer, start);
         };
+  task.start();
   if (input === null) readSource(task.config.job, record);
   else feedSplit(task, input, record);
   return task.finish();

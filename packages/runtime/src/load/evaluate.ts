@@ -17,9 +17,7 @@ export async function evaluateJobFile(
   { file, locator, running = {} }: ImportOptions,
 ): Promise<unknown> {
   try {
-    const exported = await evaluate();
-    // A job that tsc compiled to CommonJS has its export at `default.default`.
-    return isTranspiled(exported) ? defaultOf(exported) : exported;
+    return unwrapTranspiled(await evaluate());
   } catch (error) {
     const where = locator.find(error);
     if (isLispingError(error)) throw error.with({ where });
@@ -41,6 +39,11 @@ export function defaultOf(module: unknown): unknown {
   return typeof module === 'object' && module !== null && 'default' in module
     ? module.default
     : undefined;
+}
+
+/** A job that tsc compiled to CommonJS has its export at `default.default`. */
+export function unwrapTranspiled(exported: unknown): unknown {
+  return isTranspiled(exported) ? defaultOf(exported) : exported;
 }
 
 function isTranspiled(exported: unknown): boolean {

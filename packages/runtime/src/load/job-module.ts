@@ -5,9 +5,17 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
 import { withWriteErrors } from '../output/write-errors.ts';
-import { bundleJob, type RunningCopy } from './bundle.ts';
+import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import { findJobFile } from './job-file.ts';
-import type { JobModule } from './load-job.ts';
+
+/** A job file that `compileJobModule` has compiled, as plain data. */
+export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap'> {
+  /** The module whose default export evaluates the job file. */
+  readonly url: string;
+  /** The unchanged bundle. */
+  readonly bundleUrl: string;
+  readonly running: RunningCopy;
+}
 
 /**
  * Compiles a job file into `directory`, for `importJobModule` to load in any thread.
@@ -21,22 +29,36 @@ export async function compileJobModule(
 ): Promise<JobModule> {
   const [{ file, code, sourceMap }, lexer] = await Promise.all([
     bundleJob(findJobFile(path), running),
-    import('es-module-lexer'), // on demand, since it compiles WebAssembly when it loads
+    loadLexer(),
   ]);
-  await lexer.init;
   const write = (name: string, text: string): string => {
     withWriteErrors(directory, () => writeFileSync(join(directory, name), text));
     return pathToFileURL(join(directory, name)).href;
   };
-  const url = write('job.mjs', toFactory(code, lexer.parse(code)));
+  const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async '));
   return { file, sourceMap, running, url, bundleUrl: write('bundle.mjs', code) };
 }
 
+/** Returns a module whose default export evaluates `code`. Top-level `await` makes it invalid. */
+export async function toSynchronousFactory(code: string): Promise<string> {
+  return toFactory(code, (await loadLexer()).parse(code), '');
+}
+
+async function loadLexer(): Promise<{ parse: typeof parse }> {
+  const lexer = await import('es-module-lexer'); // on demand, since it compiles WebAssembly
+  await lexer.init;
+  return lexer;
+}
+
 /**
- * Wraps the statements between the imports in an async function, which returns the default export.
+ * Wraps the statements between the imports in a function, which returns the default export.
  * Every line and column stays as it is, so that the source map still applies.
  */
-function toFactory(code: string, [imports, [exported]]: ReturnType<typeof parse>): string {
+function toFactory(
+  code: string,
+  [imports, [exported]]: ReturnType<typeof parse>,
+  modifier: 'async ' | '',
+): string {
   if (exported?.ln === undefined) throw new Error('The bundle has no default export');
   const blank = (start: number, end: number): string =>
     code.slice(start, end).replaceAll(/[^\n]/g, ' ');
@@ -52,7 +74,7 @@ function toFactory(code: string, [imports, [exported]]: ReturnType<typeof parse>
   const exportEnd = code.indexOf('}', exported.s) + 1;
   body += code.slice(at, exportStart) + blank(exportStart, exportEnd) + code.slice(exportEnd);
   // The first line is esbuild's banner, which has no source positions.
-  return `export default async () => {${body}\nreturn ${exported.ln};\n};\n${hoisted.join('\n')}\n`;
+  return `export default ${modifier}() => {${body}\nreturn ${exported.ln};\n};\n${hoisted.join('\n')}\n`;
 }
 
 /** The lexer's `d` of an import statement, as opposed to `import()` or `import.meta`. */

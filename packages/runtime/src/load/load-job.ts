@@ -5,9 +5,10 @@ import { pathToFileURL } from 'node:url';
 import type { AnyJob } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
-import { defaultOf, evaluateJobFile, jobsOf } from './evaluate.ts';
+import { defaultOf, evaluateJobFile, jobsOf, unwrapTranspiled } from './evaluate.ts';
 import { makeJobDirectory } from './job-directory.ts';
 import { findJobFile } from './job-file.ts';
+import { toSynchronousFactory, type JobModule } from './job-module.ts';
 import { createSourceLocator, type SourceLocator } from './source-locator.ts';
 
 export interface LoadedJob {
@@ -20,6 +21,11 @@ export interface LoadedJob {
   readonly hash: string;
   /** Imports the bundle again, to get jobs with fresh module-level state. */
   readonly reload: () => Promise<readonly AnyJob[]>;
+  /**
+   * Returns the jobs with an `instantiate` function, which gives a task its own module-level state.
+   * Returns null if the job file uses top-level `await`, since that function is synchronous.
+   */
+  readonly isolate: () => Promise<Pick<LoadedJob, 'jobs' | 'locator'> | null>;
 }
 
 /**
@@ -34,16 +40,24 @@ export async function loadJob(path: string, running: RunningCopy): Promise<Loade
   const { exported, locator } = await importBundle(bundle, running);
   const reload = async (): Promise<readonly AnyJob[]> =>
     jobsOf((await importBundle(bundle, running)).exported, file);
-  return { file, jobs: jobsOf(exported, file), locator, hash, reload };
+  const isolate = (): ReturnType<LoadedJob['isolate']> => importIsolated(bundle, running);
+  return { file, jobs: jobsOf(exported, file), locator, hash, reload, isolate };
 }
 
-/** A job file that `compileJobModule` has compiled, as plain data. */
-export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap'> {
-  /** The module whose default export evaluates the job file. */
-  readonly url: string;
-  /** The unchanged bundle. */
-  readonly bundleUrl: string;
-  readonly running: RunningCopy;
+async function importIsolated(
+  bundle: Bundle,
+  running: RunningCopy,
+): ReturnType<LoadedJob['isolate']> {
+  const code = await toSynchronousFactory(bundle.code);
+  const imported = await importBundle({ ...bundle, code }, running).catch((error: unknown) => {
+    if (error instanceof Error && error.cause instanceof SyntaxError) return null;
+    throw error;
+  });
+  if (imported === null) return null;
+  const evaluate = imported.exported as () => unknown; // written by `toSynchronousFactory`
+  const instances = (): readonly AnyJob[] => jobsOf(unwrapTranspiled(evaluate()), bundle.file);
+  const jobs = instances().map((job, pass) => ({ ...job, instantiate: () => instances()[pass]! }));
+  return { jobs, locator: imported.locator };
 }
 
 /** Creates the jobs of a run, and locates their errors. */

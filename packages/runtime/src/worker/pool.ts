@@ -6,7 +6,7 @@ import type { AnyJob } from '@lisping/core';
 import { serveInput } from '../input/input-server.ts';
 import { localFiles } from '../input/local-files.ts';
 import type { RemoteFiles } from '../input/remote-input.ts';
-import type { JobModule } from '../load/load-job.ts';
+import type { JobModule } from '../load/job-module.ts';
 import type { JobOutline, OnTaskEvent, Pass, TaskRequest, TaskResult } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, readSharedRecord } from './current-record.ts';

@@ -9,7 +9,7 @@ export type Expected =
   | { readonly kind: 'order-dependent'; readonly detail: string };
 
 export interface ExpectedFailure {
-  /** The failing record. Null if there is none, as in a combiner or in `source`. */
+  /** The failing record. Null if there is none, as in a combiner, a setup or `source`. */
   readonly record: { readonly input: string; readonly offset: number } | null;
   readonly message: string;
   /** The required error code. If absent, any code is accepted. */

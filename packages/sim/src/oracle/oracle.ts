@@ -25,6 +25,12 @@ interface Pair {
   readonly value: Encoded;
 }
 
+/** The output of a map task, and the instance of the job that produced it and combines it. */
+interface MappedTask {
+  readonly run: OracleInput;
+  readonly pairs: readonly Pair[];
+}
+
 interface Group {
   readonly key: Encoded;
   values: Encoded[];
@@ -81,24 +87,29 @@ export function singleRunOutput(run: OracleInput, mode: ExecutionMode): Expected
 function runJob(
   run: OracleInput,
   mode: ExecutionMode,
-  reducePhase: (tasks: readonly Pair[][]) => Expected,
+  reducePhase: (tasks: readonly MappedTask[]) => Expected,
 ): Expected {
   const tasks = readTasks(run.job, run.inputs, run.splits);
   if (run.reduces === 0) {
     return collectParts(
-      tasks.map((input, task) => () => mapOnlyTask(run, task, input)),
+      tasks.map((input, task) => () => mapOnlyTask(forTask(run), task, input)),
       mode,
     );
   }
   const pairs = runTasks(
-    tasks.map((input, task) => () => mapTask(run, task, input)),
+    tasks.map((input, task) => () => mapTask(forTask(run), task, input)),
     mode,
   );
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
   return reducePhase(pairs.values);
 }
 
-function compareVariants(run: OracleInput, tasks: readonly Pair[][]): Expected {
+/** Gives a task its own instance of the job, if the job's module can be evaluated again. */
+function forTask(run: OracleInput): OracleInput {
+  return run.job.instantiate === undefined ? run : { ...run, job: run.job.instantiate() };
+}
+
+function compareVariants(run: OracleInput, tasks: readonly MappedTask[]): Expected {
   const combinerError = tryCombiner(run, tasks);
   if (combinerError !== null) return combinerError;
   const baseline = reduceAll(run, tasks, BASELINE);
@@ -128,16 +139,16 @@ function describeCombinerDependence(baseline: Expected, answer: Expected): strin
 }
 
 /** Every host runs the combine function once per map task, so a failure there fails the job. */
-function tryCombiner(run: OracleInput, tasks: readonly Pair[][]): Expected | null {
+function tryCombiner(run: OracleInput, tasks: readonly MappedTask[]): Expected | null {
   try {
-    for (const pairs of tasks) combineTask(run, pairs, 'once');
+    for (const task of tasks) combineTask(task, 'once');
     return null;
   } catch (error) {
     return combinerFailure(run, error);
   }
 }
 
-/** After the map phase, only failures of a combine function or a fold have no record. */
+/** After the map phase, only failures of a combiner, a setup or a cleanup have no record. */
 function isCombinerFailure(answer: Expected): boolean {
   return answer.kind === 'error' && answer.failures.every(({ record }) => record === null);
 }
@@ -153,7 +164,7 @@ function mapOnlyTask(run: OracleInput, task: number, input: TaskInput): Uint8Arr
 }
 
 /** Runs one map task. If the job combines with a fold, returns one accumulator per key. */
-function mapTask(run: OracleInput, task: number, input: TaskInput): Pair[] {
+function mapTask(run: OracleInput, task: number, input: TaskInput): MappedTask {
   const { job, reduces } = run;
   const { combine } = job;
   const pairs: Pair[] = [];
@@ -181,7 +192,7 @@ function mapTask(run: OracleInput, task: number, input: TaskInput): Pair[] {
     const value = atRecord(at, () => encode(job.value, total, 'value'));
     pairs.push({ partition, key, value });
   }
-  return pairs;
+  return { run, pairs };
 }
 
 function mapRecords(
@@ -194,6 +205,7 @@ function mapRecords(
   const file = fileOf(run, task);
   const position = { file, offset: 0 };
   const context = createContext(run, 'map', task, position);
+  inHook(() => job.mapSetup?.(context));
   for (const { record, offset } of records) {
     position.offset = offset;
     atRecord({ input: file, offset }, () =>
@@ -207,6 +219,9 @@ function mapRecords(
     const code = isLispingError(thrown) ? thrown.code : 'LISPING_E_SOURCE_THREW';
     throw new TaskFailure({ record: null, message: messageOf(thrown), code });
   }
+  inHook(() =>
+    job.mapCleanup?.((key: unknown, value?: unknown) => emit(key, value, position.offset), context),
+  );
 }
 
 function fileOf({ job, inputs, splits }: OracleInput, task: number): string {
@@ -235,14 +250,14 @@ function partitionOf(job: AnyJob, key: unknown, { wire }: Encoded, reduces: numb
 
 function reduceAll(
   run: OracleInput,
-  tasks: readonly Pair[][],
+  tasks: readonly MappedTask[],
   variant: Variant,
   mode: ExecutionMode = 'once',
 ): Expected {
   try {
     const groups = groupAll(run, tasks, variant);
     return collectParts(
-      groups.map((group, partition) => () => reduceTask(run, partition, group)),
+      groups.map((group, partition) => () => reduceTask(forTask(run), partition, group)),
       mode,
     );
   } catch (error) {
@@ -260,12 +275,12 @@ function combinerFailure({ job }: OracleInput, error: unknown): Expected {
 /** Returns the groups of each partition, by encoded key. */
 function groupAll(
   run: OracleInput,
-  tasks: readonly Pair[][],
+  tasks: readonly MappedTask[],
   { order, combining }: Variant,
 ): Map<string, Group>[] {
   const partitions = Array.from({ length: run.reduces }, () => new Map<string, Group>());
-  for (const pairs of tasks) {
-    for (const { partition, key, value } of combineTask(run, pairs, combining)) {
+  for (const task of tasks) {
+    for (const { partition, key, value } of combineTask(task, combining)) {
       const groups = partitions[partition];
       const group = groups?.get(key.wire);
       if (group === undefined) groups?.set(key.wire, { key, values: [value] });
@@ -283,11 +298,7 @@ function groupAll(
  * then the two results, and then that result again. The last pass catches a combiner that counts
  * its values, which would otherwise be correct by accident for a key with two values.
  */
-function combineTask(
-  run: OracleInput,
-  pairs: readonly Pair[],
-  combining: Combining,
-): readonly Pair[] {
+function combineTask({ run, pairs }: MappedTask, combining: Combining): readonly Pair[] {
   if (run.job.combine.kind !== 'function' || combining === 'never') return pairs;
   const groups = new Map<string, Pair[]>();
   for (const pair of pairs) {
@@ -357,18 +368,20 @@ function reduceTask(run: OracleInput, partition: number, groups: Map<string, Gro
   const context = createContext(run, 'reduce', partition, position);
   const end = job.sortValues ? '\t' : '';
   const keys = [...groups.keys()].sort((a, b) => compare(a + end, b + end));
+  const emit = (key: unknown, value?: unknown): void => {
+    lines.push(formatLine(job, key, value));
+  };
+  if (keys.length > 0) inHook(() => job.reduceSetup?.(context));
   keys.forEach((wire, number) => {
     const group = groups.get(wire);
     if (group === undefined || job.reduce === null) return;
     const { reduce } = job;
     atRecord({ input: position.file, offset: number }, () => {
       const values = onePass(job, group.values);
-      const emit = (key: unknown, value?: unknown): void => {
-        lines.push(formatLine(job, key, value));
-      };
       requireSynchronous(reduce(decode(job.key, group.key), values, emit, context));
     });
   });
+  if (keys.length > 0) inHook(() => job.reduceCleanup?.(emit, context));
   return Buffer.from(lines.join(''), 'latin1');
 }
 
@@ -401,8 +414,13 @@ function requireSynchronous(result: unknown): void {
   if ('then' in result || 'next' in result) throw new TypeError('The function is not synchronous');
 }
 
+/** Runs a setup or cleanup function, whose failure has no record. */
+function inHook(call: () => unknown): void {
+  atRecord(null, () => requireSynchronous(call()));
+}
+
 /** Runs user code and attributes any exception to the given record. */
-function atRecord<T>(record: { input: string; offset: number }, action: () => T): T {
+function atRecord<T>(record: ExpectedFailure['record'], action: () => T): T {
   try {
     return action();
   } catch (error) {

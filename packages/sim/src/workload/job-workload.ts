@@ -108,7 +108,6 @@ export class JobWorkload {
   firstTimeout: LispingError | null = null;
   private readonly options: JobWorkloadOptions;
   private timeouts = 0;
-  private uncombinedJob: AnyJob | null = null;
   private planned: { readonly spec: JobSpec; readonly plan: JobPlan } | null = null;
 
   constructor(options: JobWorkloadOptions) {
@@ -151,20 +150,21 @@ export class JobWorkload {
   }
 
   private runMap(task: number, attempt: number, isVariant: boolean): MapResult {
-    const { job, reduces } = this.options;
+    const { reduces } = this.options;
     const varies = isVariant && reduces > 0;
     const split = this.splits[task];
     if (split === undefined)
       throw new LispingError('LISPING_E_INTERNAL', `Map ${task} has no split`);
     const probe = new AttemptProbe(attempt);
+    const config = this.taskConfig(task, probe);
     const mapTask = createMapTask({
       file: this.inputs[split.file] ?? '',
-      ...this.taskConfig(task, probe),
-      ...(varies ? { job: (this.uncombinedJob ??= withoutCombiner(job)) } : {}),
+      ...config,
+      ...(varies ? { job: withoutCombiner(config.job) } : {}),
     });
     try {
       const output = runWithWatchdog(
-        () => runMapTask(mapTask, this.inputOf(split)),
+        () => runMapTask(mapTask, this.inputOf(config.job, split)),
         this.taskTimeoutMs,
       );
       const { counters, records } = output;
@@ -236,12 +236,13 @@ export class JobWorkload {
   }
 
   private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe) {
-    const { job, reduces, parameters, onLate } = this.options;
+    const { reduces, parameters, onLate } = this.options;
+    const job = this.options.job.instantiate?.() ?? this.options.job;
     return { job, task, attempt, onAttempt, reduces, parameters, decode, onLate };
   }
 
-  private inputOf(split: PlannedSplit): MapInput | null {
-    const { job, inputs } = this.options;
+  private inputOf(job: AnyJob, split: PlannedSplit): MapInput | null {
+    const { inputs } = this.options;
     if (job.source !== null) return null;
     const input = inputs[split.file];
     if (input === undefined)

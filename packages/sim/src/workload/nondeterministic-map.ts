@@ -8,7 +8,7 @@ import type { AnyJob, Segment } from '@lisping/core';
 
 /** Removes the job's combiner. With a fold, each value is emitted as its own accumulator. */
 export function withoutCombiner(job: AnyJob): AnyJob {
-  const { combine, map } = job;
+  const { combine, map, mapCleanup } = job;
   if (combine.kind !== 'fold') return { ...job, combine: { kind: 'none' } };
   const { fold } = combine;
   return {
@@ -16,6 +16,10 @@ export function withoutCombiner(job: AnyJob): AnyJob {
     combine: { kind: 'none' },
     map: (record, emit, context) =>
       map(record, (key, value) => emit(key, fold.add(fold.start(), value)), context),
+    mapCleanup:
+      mapCleanup &&
+      ((emit, context) =>
+        mapCleanup((key, value) => emit(key, fold.add(fold.start(), value)), context)),
   };
 }
 

@@ -33,10 +33,13 @@ export interface MapTask {
   readonly config: MapConfig;
   /** The context to pass to the input format, which updates this task's counters. */
   readonly formatContext: FormatContext;
+  /** Calls the job's `mapSetup`. */
+  start(): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Returns the current or most recent record. */
   where(): RecordRef;
+  /** Calls the job's `mapCleanup`, and completes the output. */
   finish(): MapOutput;
 }
 
@@ -78,7 +81,7 @@ export function beginMapTask(
   }));
   const ranges = new RangeCopier();
   const collector = createCollector(config, { counters, position, failures, context, ranges });
-  const { map } = job;
+  const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
   let outputRecords = 0;
   let isMapping = false;
@@ -107,6 +110,10 @@ export function beginMapTask(
       count: (counter, n) => counters.add(counter, n),
       warn: (code, describe) => counters.warn(code, describe),
     },
+    start() {
+      if (mapSetup !== null)
+        failures.callHook('LISPING_E_MAP_THREW', 'mapSetup', () => mapSetup(context));
+    },
     record(record, offset, buffer, start = 0) {
       inputRecords++;
       current = record;
@@ -128,6 +135,15 @@ export function beginMapTask(
     where: () => recordAt(position),
     finish() {
       if (failures.first !== null) throw failures.first;
+      if (mapCleanup !== null) {
+        isMapping = true;
+        try {
+          failures.callHook('LISPING_E_MAP_THREW', 'mapCleanup', () => mapCleanup(emit, context));
+        } finally {
+          isMapping = false;
+          ranges.setSource();
+        }
+      }
       const output = collector.finish();
       outputRecords += ranges.copied;
       counters.add('lisping.map_input_records', inputRecords);

@@ -50,7 +50,7 @@ export function executeReduce(
   options: ReduceOptions = {},
 ): ReduceOutput {
   const { job, decode = decodeUtf8 } = config;
-  const { reduce } = job;
+  const { reduce, reduceSetup, reduceCleanup } = job;
   assert(reduce !== null, 'a reduce task has a reduce function');
   const counters = new CounterSet();
   const merge = mergeOf(config, segments, options);
@@ -77,7 +77,11 @@ export function executeReduce(
     if (out.length >= CHUNK) flush(out, write);
   };
 
-  while (merge.nextGroup()) {
+  // Hadoop Streaming discards the output and counters of a reducer without input.
+  const hasInput = merge.nextGroup();
+  if (hasInput && reduceSetup !== null)
+    failures.callHook('LISPING_E_REDUCE_THREW', 'reduceSetup', () => reduceSetup(context));
+  for (let hasGroup = hasInput; hasGroup; hasGroup = merge.nextGroup()) {
     position.offset = groups++;
     const values = new Values(pullValue(), failures);
     isReducing = true;
@@ -91,6 +95,16 @@ export function executeReduce(
       isReducing = false;
     }
     values.close();
+  }
+  if (hasInput && reduceCleanup !== null) {
+    isReducing = true;
+    try {
+      failures.callHook('LISPING_E_REDUCE_THREW', 'reduceCleanup', () =>
+        reduceCleanup(emit, context),
+      );
+    } finally {
+      isReducing = false;
+    }
   }
   flush(out, write);
   counters.add('lisping.reduce_input_groups', groups);

@@ -196,7 +196,9 @@ function describe([first]: readonly ExpectedFailure[]): string {
   const { record, message, code } = first;
   if (code !== undefined) return `the expected error is ${code}: ${message}`;
   const location =
-    record === null ? 'in the combiner' : `at offset ${record.offset} of ${record.input}`;
+    record === null
+      ? 'in a combiner, setup or cleanup'
+      : `at offset ${record.offset} of ${record.input}`;
   return `the sequential run fails ${location}: ${message}`;
 }
 
