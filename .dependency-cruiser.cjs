@@ -69,6 +69,7 @@ module.exports = {
       'Formats are pure parsers that are bundled with the job.',
       core,
       npm('csv-parse'),
+      npm('iconv-lite'),
     ),
     only('bundle', 'The bundler is independent of the hosts.', core, builtin, npm('esbuild')),
     only('wire', 'The wire format is pure.', core, npm('valibot')),

@@ -25,7 +25,7 @@ export { checksum, type Checksum, type Checksummer, createChecksummer } from './
 export { compareBytes } from './bytes/compare.ts';
 export { copyOf } from './bytes/copy-of.ts';
 export { hashKey } from './bytes/hash.ts';
-export { type Decoder, decodeUtf8, isValidUtf8 } from './bytes/utf8-decode.ts';
+export { type Decoder, decodeUtf8, firstInvalidByte, isValidUtf8 } from './bytes/utf8-decode.ts';
 export { type Encoder, encodeUtf8 } from './bytes/utf8-encode.ts';
 export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';

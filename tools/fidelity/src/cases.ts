@@ -57,13 +57,19 @@ const many = fc
   .tuple(fc.array(piece, { minLength: 1, maxLength: 12 }), fc.integer({ min: 1, max: 3000 }))
   .map(([pieces, times]) => joined(Array.from({ length: times }, () => joined(pieces))));
 
-const anyBytes: fc.Arbitrary<Uint8Array> = fc.oneof(
-  { weight: 10, arbitrary: short },
-  { weight: 2, arbitrary: marked },
-  { weight: 2, arbitrary: empty },
-  { weight: 1, arbitrary: long },
-  { weight: 1, arbitrary: many },
-);
+/** Whether a file starts like UTF-16, which text formats refuse. */
+const isRefused = (bytes: Uint8Array): boolean =>
+  bytes[0] === 0 || bytes[1] === 0 || (bytes[0]! >= 0xfe && bytes[1]! >= 0xfe);
+
+const anyBytes: fc.Arbitrary<Uint8Array> = fc
+  .oneof(
+    { weight: 10, arbitrary: short },
+    { weight: 2, arbitrary: marked },
+    { weight: 2, arbitrary: empty },
+    { weight: 1, arbitrary: long },
+    { weight: 1, arbitrary: many },
+  )
+  .filter((bytes) => !isRefused(bytes));
 
 const end = fc.constantFrom('\n', '\r\n', '\r');
 const jsonBytes = fc

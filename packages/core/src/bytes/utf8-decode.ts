@@ -37,6 +37,11 @@ export function decodeUtf8(bytes: Uint8Array, start = 0, end: number = bytes.len
 
 /** Returns whether the range is well-formed UTF-8. */
 export function isValidUtf8(bytes: Uint8Array, start: number, end: number): boolean {
+  return firstInvalidByte(bytes, start, end) < 0;
+}
+
+/** Returns the position of the first sequence that is not UTF-8, or -1. */
+export function firstInvalidByte(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
   let at = start;
   while (at < end) {
     if (bytes[at]! < 0x80) {
@@ -44,10 +49,10 @@ export function isValidUtf8(bytes: Uint8Array, start: number, end: number): bool
       continue;
     }
     const { valid, next } = decodeSequence(bytes, at, end);
-    if (!valid) return false;
+    if (!valid) return at;
     at = next;
   }
-  return true;
+  return -1;
 }
 
 interface Sequence {

@@ -181,6 +181,11 @@ export const ERRORS = {
     title: 'Unsupported compression format',
     hint: 'Supported: .gz and .deflate. Decompress the file first, or rename it if it is not compressed.',
   },
+  LISPING_E_INPUT_NOT_TEXT: {
+    exit: 2,
+    title: 'An input is not text in the expected encoding',
+    hint: 'Convert the file to text, or set the `encoding` option of the input format.',
+  },
   LISPING_E_INPUT_CHANGED: {
     exit: 4,
     title: 'An input changed while the job was running',

@@ -11,6 +11,10 @@ export const WARNINGS = {
     summary: 'The job wrote no output',
     hint: 'Check the --input paths, and that the job calls emit(key, value).',
   },
+  LISPING_W_ENCODING: {
+    summary: 'The input has bytes that are invalid in its encoding',
+    hint: "Set the encoding of the job's input, as in `lines({ encoding: 'windows-1252' })`, or read it with bytes().",
+  },
   LISPING_W_ENVIRONMENT: {
     summary: 'The job read an environment variable that was not passed',
     hint: 'Pass it with `--env NAME=VALUE`.',

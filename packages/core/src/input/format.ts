@@ -18,6 +18,8 @@ export interface OpenSplit {
 /** The services that a host provides to a parser. */
 export interface FormatContext {
   decode: Decoder;
+  /** The name of the single-byte encoding that `decode` reads. Absent for UTF-8. */
+  readonly encoding?: string;
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */

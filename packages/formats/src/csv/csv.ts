@@ -2,10 +2,16 @@
 // the job rules that out.
 import type { InputFormat } from '@lisping/core';
 import { readCsvLines } from './line-reader.ts';
-import { checkCsvOptions, type CsvDialect, type CsvOptions } from './options.ts';
+import {
+  checkCsvOptions,
+  type CheckedCsvOptions,
+  type CsvDialect,
+  type CsvOptions,
+} from './options.ts';
 import type { CsvRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
 import { lineFormat } from '../lines/line-format.ts';
+import { textFormat } from '../text/text-format.ts';
 
 /**
  * Reads CSV (RFC 4180). A record is an array of strings, or an object keyed by column name if
@@ -31,7 +37,11 @@ export function csv<const C extends string>(
 ): InputFormat<Record<C, string>>;
 export function csv(options?: CsvDialect & { readonly header?: false }): InputFormat<string[]>;
 export function csv(options: CsvOptions = {}): InputFormat<CsvRecord> {
-  const checked = checkCsvOptions(options);
+  const format = utf8Csv(checkCsvOptions(options));
+  return textFormat(format, options, !format.splittable);
+}
+
+function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
   if (!checked.quotedNewlines && !checked.header) {
     return lineFormat<CsvRecord>('csv', (file, emit) => readCsvLines(checked, file, emit));
   }

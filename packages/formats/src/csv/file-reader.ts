@@ -1,5 +1,6 @@
 // Reads a whole CSV file, whose records may span lines.
 import { type FormatContext, isValidUtf8, type OpenSplit, type RecordParser } from '@lisping/core';
+import { reportInvalidText } from '../text/invalid-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem, type CsvRow } from './parser.ts';
 import { createRecordBuilder, type EmitRecord, invalidCsvError } from './record.ts';
@@ -26,7 +27,7 @@ export function openCsvFile(
     if (isBlank(fields, window, offset)) return;
     const hasReplacement = fields.some((field) => field.includes('\uFFFD'));
     if (hasReplacement && !isValidUtf8(window.between(offset, end), 0, end - offset)) {
-      context.count('lisping.invalid_utf8_lines', 1);
+      reportInvalidText(context, 'lines', split.file, offset);
     }
     const record = toRecord(fields, offset);
     if (record !== null) emit(record, offset);

@@ -1,9 +1,10 @@
 // The options of `csv()`, which are validated when the job is loaded.
 import { LispingError } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import type { TextOptions } from '../text/encodings.ts';
 
 /** The syntax of a CSV file. */
-export interface CsvDialect {
+export interface CsvDialect extends TextOptions {
   /** The field delimiter. [default: `,`] */
   readonly delimiter?: string;
   /** The quote character, or false to disable quoting. [default: `"`] */
@@ -32,7 +33,7 @@ export interface CheckedCsvOptions {
   readonly columns: readonly string[] | null;
 }
 
-const NAMES = ['delimiter', 'quote', 'quotedNewlines', 'header', 'columns'];
+const NAMES = ['delimiter', 'quote', 'quotedNewlines', 'header', 'columns', 'encoding'];
 
 /** @throws `LISPING_E_FORMAT` for an unknown or invalid option. */
 export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {

@@ -1,6 +1,8 @@
 // The JSON Lines input format.
 import { type InputFormat, LispingError } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import type { TextOptions } from '../text/encodings.ts';
+import { textFormat } from '../text/text-format.ts';
 import { lineFormat } from './line-format.ts';
 
 /**
@@ -11,14 +13,15 @@ import { lineFormat } from './line-format.ts';
  * @example
  * job({ input: jsonLines<{ user: string }>(), map(event, emit) { emit(event.user, 1); } });
  */
-export function jsonLines<T = unknown>(options?: Record<string, never>): InputFormat<T> {
-  assertFormatOptions('jsonLines', options, []);
-  return lineFormat<T>('jsonLines', (file, emit) => ({
+export function jsonLines<T = unknown>(options?: TextOptions): InputFormat<T> {
+  assertFormatOptions('jsonLines', options, ['encoding']);
+  const format = lineFormat<T>('jsonLines', (file, emit) => ({
     line(line, offset) {
       if (line.trim() === '') return;
       emit(parse(line, file, offset) as T, offset);
     },
   }));
+  return textFormat(format, options);
 }
 
 function parse(line: string, input: string, offset: number): unknown {

@@ -1,6 +1,8 @@
 // The input format for `key TAB value` lines, such as the output of another job.
 import { type InputFormat, LispingError } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import type { TextOptions } from '../text/encodings.ts';
+import { textFormat } from '../text/text-format.ts';
 import { lineFormat } from './line-format.ts';
 
 /**
@@ -12,9 +14,9 @@ import { lineFormat } from './line-format.ts';
  * job({ input: keyValue(), map([word, count], emit) { emit(word, Number(count)); } });
  */
 export function keyValue(
-  options: { readonly separator?: string } = {},
+  options: TextOptions & { readonly separator?: string } = {},
 ): InputFormat<[key: string, value: string]> {
-  assertFormatOptions('keyValue', options, ['separator'], { delimiter: 'separator' });
+  assertFormatOptions('keyValue', options, ['separator', 'encoding'], { delimiter: 'separator' });
   const { separator = '\t' } = options;
   if (separator === '' || /[\r\n]/.test(separator)) {
     throw new LispingError(
@@ -23,11 +25,12 @@ export function keyValue(
       { hint: "Use a separator such as '=', or omit it to split at a TAB." },
     );
   }
-  return lineFormat('keyValue', (_file, emit) => ({
+  const format = lineFormat<[string, string]>('keyValue', (_file, emit) => ({
     line(line, offset) {
       const at = line.indexOf(separator);
       if (at < 0) emit([line, ''], offset);
       else emit([line.slice(0, at), line.slice(at + separator.length)], offset);
     },
   }));
+  return textFormat(format, options);
 }

@@ -2,6 +2,7 @@
 // paid once per block.
 import { copyOf, type InputFormat } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import { withHeadCheck } from '../text/head-check.ts';
 import { createLineSplitter, lineEnd } from './line-splitter.ts';
 import { NUMBERED_LINES } from './numbered-lines.ts';
 import { createLfSplitter } from './lf-splitter.ts';
@@ -77,5 +78,5 @@ function linesOf(block: Uint8Array): number {
  */
 export function lineBlocks(options?: Record<string, never>): InputFormat<Uint8Array> {
   assertFormatOptions('lineBlocks', options, []);
-  return LINE_BLOCKS;
+  return withHeadCheck(LINE_BLOCKS, null);
 }

@@ -1,12 +1,7 @@
 // Parses numbered lines, `offset TAB line LF`, which Hadoop Streaming sends to a mapper when it is
 // told to include the keys. The offset is the line's position in its file.
-import {
-  type FormatContext,
-  isValidUtf8,
-  LispingError,
-  type OnRecord,
-  type RecordParser,
-} from '@lisping/core';
+import { type FormatContext, LispingError, type OnRecord, type RecordParser } from '@lisping/core';
+import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { forEachSlab } from './line-slabs.ts';
 import { createLfSplitter } from './lf-splitter.ts';
 import type { OnLine } from './text-lines.ts';
@@ -38,8 +33,8 @@ export function createNumberedTextLines(
       const line = text.slice(tab + 1, stop);
       if (hasReplacement) {
         const byteStop = bytes.indexOf(LF, byteAt);
-        if (line.includes(REPLACEMENT) && !isValidUtf8(bytes, byteAt, byteStop)) {
-          context.count('lisping.invalid_utf8_lines', 1);
+        if (line.includes(REPLACEMENT) && isInvalid(context, bytes, byteAt, byteStop)) {
+          reportInvalidText(context, 'lines', file, parseOffset(text, at, tab, file));
         }
         byteAt = byteStop + 1;
       }

@@ -1,7 +1,8 @@
 // Reads the lines of a split as strings. Decoding a whole block and then splitting the string is
 // several times faster than decoding each line. It gives the same lines, because CR and LF never
 // occur inside a multi-byte character.
-import { type FormatContext, isValidUtf8, type OpenSplit, type RecordParser } from '@lisping/core';
+import type { FormatContext, OpenSplit, RecordParser } from '@lisping/core';
+import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { createLineSplitter, type LineBlock } from './line-splitter.ts';
 
 const REPLACEMENT = '\uFFFD';
@@ -16,11 +17,17 @@ export function createTextLines(
   context: FormatContext,
 ): RecordParser {
   const end = split.start + split.length;
-  return createLineSplitter(split.start, end, (block) => emitLines(block, end, onLine, context));
+  return createLineSplitter(split.start, end, (block) => emitLines(block, split, onLine, context));
 }
 
-function emitLines(block: LineBlock, end: number, onLine: OnLine, context: FormatContext): boolean {
+function emitLines(
+  block: LineBlock,
+  split: OpenSplit,
+  onLine: OnLine,
+  context: FormatContext,
+): boolean {
   const { bytes, from, to, base } = block;
+  const end = split.start + split.length;
   const text = context.decode(bytes, from, to);
   const isOneBytePerUnit = text.length === to - from;
   const hasReplacement = text.includes(REPLACEMENT);
@@ -35,8 +42,12 @@ function emitLines(block: LineBlock, end: number, onLine: OnLine, context: Forma
     const next = stop === text.length ? stop : stop + (isCrLf ? 2 : 1);
     const line = text.slice(at, stop);
     const byteStop = isOneBytePerUnit ? byteAt + stop - at : byteEnd(block, byteAt, text[stop]);
-    if (hasReplacement && line.includes(REPLACEMENT) && !isValidUtf8(bytes, byteAt, byteStop)) {
-      context.count('lisping.invalid_utf8_lines', 1);
+    if (
+      hasReplacement &&
+      line.includes(REPLACEMENT) &&
+      isInvalid(context, bytes, byteAt, byteStop)
+    ) {
+      reportInvalidText(context, 'lines', split.file, offset);
     }
     onLine(line, offset);
     if (nextLf < next) nextLf = find(text, '\n', next);

@@ -1,6 +1,9 @@
 // The input format with one record per file.
-import { type InputFormat, isValidUtf8 } from '@lisping/core';
+import { firstInvalidByte, type InputFormat, isValidUtf8 } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import type { TextOptions } from '../text/encodings.ts';
+import { textFormat } from '../text/text-format.ts';
+import { reportInvalidText } from '../text/invalid-text.ts';
 import { createBufferingParser } from './buffering-parser.ts';
 
 const BOM = '\uFEFF';
@@ -8,11 +11,11 @@ const BOM = '\uFEFF';
 const WHOLE_FILES: InputFormat<string> = {
   name: 'wholeFiles',
   splittable: false,
-  open(_split, emit, context) {
+  open(split, emit, context) {
     return createBufferingParser((bytes) => {
       const text = context.decode(bytes, 0, bytes.length);
       if (text.includes('\uFFFD') && !isValidUtf8(bytes, 0, bytes.length)) {
-        context.count('lisping.invalid_utf8_files', 1);
+        reportInvalidText(context, 'files', split.file, firstInvalidByte(bytes));
       }
       emit(text.startsWith(BOM) ? text.slice(BOM.length) : text, 0);
     });
@@ -21,13 +24,13 @@ const WHOLE_FILES: InputFormat<string> = {
 
 /**
  * Reads each file as one string, without a leading byte order mark. `context.input.file` is its
- * path. Invalid UTF-8 becomes U+FFFD and is counted in `lisping.invalid_utf8_files`. A file must fit
+ * path. Invalid bytes become U+FFFD, with the warning `LISPING_W_ENCODING`. A file must fit
  * in a string (about 512 MiB), or the task fails with `LISPING_E_RECORD`.
  *
  * @example
  * job({ input: wholeFiles(), map(text, emit, context) { emit(context.input.file, text.length); } });
  */
-export function wholeFiles(options?: Record<string, never>): InputFormat<string> {
-  assertFormatOptions('wholeFiles', options, []);
-  return WHOLE_FILES;
+export function wholeFiles(options?: TextOptions): InputFormat<string> {
+  assertFormatOptions('wholeFiles', options, ['encoding']);
+  return textFormat(WHOLE_FILES, options, true);
 }

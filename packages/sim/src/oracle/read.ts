@@ -45,10 +45,13 @@ export function readTasks(
 ): TaskInput[] {
   if (job.source !== null) return [drain(job.source)];
   const tasks: OracleRecord[][] = splits.map(() => []);
+  const { splittable } = inputFormatOf(job);
   inputs.forEach((input, file) => {
     runParser(input.path, () => {
       for (const read of readFile(job, input)) {
-        const owner = splits.findIndex((split) => split.file === file && owns(split, read.offset));
+        const owner = splits.findIndex(
+          (split) => split.file === file && (!splittable || owns(split, read.offset)),
+        );
         tasks[owner]?.push(read);
       }
     });

@@ -1,0 +1,90 @@
+// Recognizes files that are not text, or are text in another encoding, by their first bytes.
+// oxlint-disable no-control-regex -- the signatures are binary
+import { LispingError } from '@lisping/core';
+import type { Encoding } from './encodings.ts';
+
+/** The number of bytes that the signatures cover. */
+export const HEAD_BYTES = 512;
+
+type Signature = readonly [pattern: RegExp, description: string, hint: string];
+
+const rename = (suffix: string, command: string): string =>
+  `Compression is detected by the file name. Give the file the suffix ${suffix}. If it has a compression suffix already, or comes from stdin, decompress it with \`${command}\`.`;
+const decompress = (command: string): string => `Decompress it first, with \`${command}\`.`;
+const extract = (command: string): string =>
+  `Extract it with \`${command}\`, and use the extracted files as the input.`;
+const convert = (tool: string): string =>
+  `Export it as CSV or JSON Lines, for example with ${tool}, and read that with csv() or jsonLines().`;
+const EXCLUDE = 'Choose an input pattern that matches only the text files.';
+
+/**
+ * The patterns match the head decoded as Latin-1. A magic number that is also a word counts only
+ * with the binary data that follows it. That excludes 0x01 to 0x03, which are Hive's delimiters.
+ * No pattern tells CR from LF, since Hadoop Streaming does not.
+ */
+const BINARY: readonly Signature[] = [
+  [/^PAR[1E]\x15/, 'a Parquet file', convert('DuckDB or Spark')],
+  [/^ORC[^]*[\0\x04-\x08]/, 'an ORC file', convert('Hive or Spark')],
+  [/^Obj\x01[^]*\x16avro\.schema|^Obj\x01[^]*\0/, 'an Avro file', convert('`avro-tools tojson`')],
+  [/^ARROW1\0\0/, 'an Arrow file', convert('pyarrow')],
+  [/^RCF\x01[^]*\0/, 'an RCFile', convert('Hive')],
+  [/^SQLite format 3\0/, 'an SQLite database', convert('`sqlite3 -csv`')],
+  [
+    /^SEQ[\x04-\x06]/,
+    'a Hadoop SequenceFile',
+    'Convert it to text with `hadoop fs -text FILE`, and read that with keyValue().',
+  ],
+  [/^\x1f\x8b\x08/, 'gzip data', rename('.gz', 'gzip -dc')],
+  [/^x[\x9c\xda][^]*[\0\x04-\x08]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
+  [/^BZh[1-9](1AY&SY|\x17rE8P\x90)/, 'bzip2 data', rename('.bz2', 'bzip2 -dc')],
+  [/^\x28\xb5\x2f\xfd/, 'zstd data', rename('.zst', 'zstd -dc')],
+  [/^\xfd7zXZ\0/, 'xz data', decompress('xz -d')],
+  [/^\x04\x22\x4d\x18/, 'LZ4 data', decompress('lz4 -d')],
+  [/^\x89LZO\0/, 'LZO data', decompress('lzop -d')],
+  [/^\x1f\x9d/, 'compress (.Z) data', decompress('uncompress')],
+  [/^\xff\x06\0\0sNaPpY|^\x82SNAPPY\0/, 'snappy data', decompress('snzip -d')],
+  [
+    /^PK(\x03\x04|\x05\x06|\x07\x08)/,
+    'a ZIP archive',
+    `${extract('unzip')} Save a spreadsheet as CSV.`,
+  ],
+  [/^[^]{257}ustar(\0| {2}\0)/, 'a tar archive', extract('tar -xf')],
+  [/^7z\xbc\xaf\x27\x1c/, 'a 7-Zip archive', extract('7z x')],
+  [/^Rar!\x1a\x07/, 'a RAR archive', extract('unrar x')],
+  [/^\xd0\xcf\x11\xe0\xa1\xb1/, 'a Microsoft Office file', 'Save it as CSV or plain text.'],
+  [/^%PDF-\d\.\d\s+%[\x80-\xff]/, 'a PDF file', 'Extract its text with `pdftotext`.'],
+  [/^\x89PNG[\r\n]/, 'a PNG image', EXCLUDE],
+  [/^\xff\xd8\xff/, 'a JPEG image', EXCLUDE],
+  [/^\x7fELF/, 'an executable', EXCLUDE],
+];
+
+/** Byte order marks, and ASCII characters in UTF-16 without one. The first match counts. */
+const ENCODINGS: readonly (readonly [pattern: RegExp, encoding: string])[] = [
+  [/^\xef\xbb\xbf/, 'utf-8'],
+  [/^\xff\xfe\0\0|^\0\0\xfe\xff/, 'utf-32'],
+  [/^\xff\xfe|^([\t -~]\0){8}/, 'utf-16le'],
+  [/^\xfe\xff|^(\0[\t -~]){8}/, 'utf-16be'],
+];
+
+/**
+ * Checks the start of a file, given as Latin-1. `encoding` is null for lines that are not decoded.
+ *
+ * @throws `LISPING_E_INPUT_NOT_TEXT` unless the file can be text in `encoding`.
+ */
+export function assertText(file: string, head: string, encoding: Encoding | null): void {
+  const binary = BINARY.find(([pattern]) => pattern.test(head));
+  if (binary !== undefined) {
+    const [, description, hint] = binary;
+    const message = `Cannot read ${file} as text: it is ${description}`;
+    throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, { hint });
+  }
+  const found = ENCODINGS.find(([pattern]) => pattern.test(head))?.[1];
+  if (found === undefined || found === (encoding?.kind ?? 'utf-8')) return;
+  const message = `Cannot read ${file} as ${encoding?.name ?? 'lines of bytes'}: it is ${found.toUpperCase()} text`;
+  throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, {
+    hint:
+      found === 'utf-32'
+        ? 'Convert it with `iconv -f UTF-32 -t UTF-8`.'
+        : `Set the encoding of the job's input, as in \`lines({ encoding: '${found}' })\`.`,
+  });
+}

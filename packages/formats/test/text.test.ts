@@ -1,0 +1,122 @@
+// Tests the encodings of the text formats, and their refusal of files that are not text.
+import { deflateSync, gzipSync } from 'node:zlib';
+import { decodeUtf8, type FormatContext, type InputFormat } from '@lisping/core';
+import { describe, expect, test } from 'vitest';
+import { bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles } from '../src/index.ts';
+import { allRecords, readSplits } from './support/read-splits.ts';
+
+const raw = (text: string): Buffer => Buffer.from(text, 'latin1');
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+
+function recordsOf<R>(format: InputFormat<R>, file: Uint8Array, split = 1e6, chunk = 4096): R[] {
+  return allRecords(readSplits(format, file, split, chunk)).map(([record]) => record);
+}
+
+/** Reads a file as one split, or as the numbered lines that Hadoop Streaming makes of it. */
+function read(format: InputFormat<unknown>, file: Buffer, host: 'local' | 'hadoop') {
+  const records: unknown[] = [];
+  const warnings: string[] = [];
+  const context: FormatContext = {
+    decode: decodeUtf8,
+    count() {},
+    warn: (_code, describeWarning) => void warnings.push(describeWarning().message),
+  };
+  const emit = (record: unknown): void => void records.push(record);
+  const split = { file: 'f', fileSize: file.length, start: 0, length: file.length };
+  const numbered = [...file.toString('latin1').matchAll(/(?!$)([^\r\n]*)(?:\r\n?|\n|$)/g)]
+    .map((match) => `${match.index}\t${match[1]!}\n`)
+    .join('')
+    .replace(/^0\t\xef\xbb\xbf/, '0\t');
+  const parser =
+    host === 'local' ? format.open(split, emit, context) : format.openNumbered!('f', emit, context);
+  parser.write(host === 'local' ? file : raw(numbered));
+  parser.end();
+  return { records, warnings };
+}
+
+describe.each(['local', 'hadoop'] as const)('%s', (host) => {
+  test.each([
+    ['Parquet', raw('PAR1\x15\x04\x15\x2a')],
+    ['ORC', raw('ORC\n\x06\x12\x04\x08\x03P\0')],
+    ['Avro', raw('Obj\x01\x04\x16avro.schema')],
+    ['SequenceFile', raw('SEQ\x06\x19org.apache.hadoop.io.Text')],
+    ['gzip', gzipSync('oak\n')],
+    ['zlib', deflateSync('oak\n')],
+    ['bzip2', raw('BZh91AY&SY')],
+    ['ZIP', raw('PK\x03\x04\n\0')],
+    ['tar', raw(`${'a\r\nb\n'.padEnd(257, '\0')}ustar\0`)],
+    ['UTF-16LE', utf16('\uFEFFa\r\n')],
+    ['UTF-16BE', utf16('no byte order mark').swap16()],
+    ['UTF-32', raw('\xff\xfe\0\0a\0\0\0')],
+  ])('refuses %s', (name, file) => {
+    for (const format of [lines(), jsonLines(), keyValue(), csv({ quote: false }), lineBlocks()]) {
+      expect(() => read(format, file, host)).toThrow(new RegExp(`^Cannot read f as .* ${name}\\b`));
+    }
+    expect(read(bytes(), file, host).records).not.toEqual([]);
+  });
+
+  test.each(['ORC', 'PAR1', 'SEQ', 'BZh', 'BZh9', 'PK', 'Obj', 'RCF', 'x', '%PDF-1.4'])(
+    'reads text that starts with %s',
+    (word) => {
+      for (const rest of ['', '\t1', ',a', 'HID', '\x01hive\x02row']) {
+        const text = [word + rest, 'next'];
+        expect(read(lines(), raw(text.join('\n')), host).records).toEqual(text);
+      }
+    },
+  );
+
+  test('refuses a UTF-8 byte order mark in another encoding', () => {
+    const format = lines({ encoding: 'latin1' });
+    expect(() => read(format, Buffer.from('\uFEFFé\nb\n'), host)).toThrow('it is UTF-8 text');
+    expect(read(format, raw('\xe9\r\nb\r\n'), host).records).toEqual(['é', 'b']);
+  });
+
+  test('tells windows-1252 from latin1', () => {
+    const file = raw('\x80\x93\xfc\n');
+    expect(read(lines({ encoding: 'windows-1252' }), file, host).records).toEqual(['€“ü']);
+    expect(read(lines({ encoding: 'latin1' }), file, host).records).toEqual(['\x80\x93ü']);
+  });
+
+  test('warns about invalid bytes, but not about a U+FFFD in the data', () => {
+    expect(read(lines(), raw('\xef\xbf\xbd\nM\xfc\n'), host).warnings).toEqual([
+      'Invalid UTF-8 in f at byte 4 was replaced by U+FFFD',
+    ]);
+    expect(read(lines({ encoding: 'cp1252' }), raw('a\n\xc2\x81\n'), host).warnings).toEqual([
+      'Invalid cp1252 in f at byte 2 was replaced by U+FFFD',
+    ]);
+  });
+});
+
+test('the formats that read whole files refuse binary files, in any chunk size', () => {
+  for (const format of [csv(), wholeFiles()] as InputFormat<unknown>[]) {
+    expect(() => recordsOf(format, gzipSync('a'), 1e6, 1)).toThrow('it is gzip data');
+  }
+});
+
+test.each([
+  ['latin1', raw],
+  ['utf-16le', (text: string) => utf16(`\uFEFF${text}`)],
+  ['UTF-16BE', (text: string) => utf16(text).swap16()],
+])('every text format reads %s in small splits and chunks', (encoding, encode) => {
+  const of = <R>(format: InputFormat<R>, text: string): R[] =>
+    recordsOf(format, encode(text), 4, 3);
+  expect(of(lines({ encoding }), 'Müller\r\nMöller\n')).toEqual(['Müller', 'Möller']);
+  expect(of(jsonLines({ encoding }), '"ß"\n["é"]')).toEqual(['ß', ['é']]);
+  expect(of(keyValue({ encoding, separator: '§' }), 'ä§ö')).toEqual([['ä', 'ö']]);
+  expect(of(wholeFiles({ encoding }), 'ä\nö')).toEqual(['ä\nö']);
+  expect(of(csv({ encoding, header: true }), 'é\n"ä\nö"')).toEqual([{ é: 'ä\nö' }]);
+  expect(of(csv({ encoding, delimiter: 'þ', quote: false }), 'äþö')).toEqual([['ä', 'ö']]);
+});
+
+test('UTF-16 keeps characters that contain the byte of a line ending, or span chunks', () => {
+  const format = lines({ encoding: 'utf-16le' });
+  expect(recordsOf(format, utf16('上😀\n不'), 2, 1)).toEqual(['上😀', '不']);
+  expect(read(format, utf16('ab').subarray(0, 3), 'local')).toEqual({
+    records: ['a\uFFFD'],
+    warnings: ['Invalid UTF-16LE in f at byte 2 was replaced by U+FFFD'],
+  });
+});
+
+test.each(['shift_jis', 'utf-16', 'constructor', ''])('rejects the encoding "%s"', (encoding) => {
+  expect(() => lines({ encoding })).toThrow('unsupported encoding');
+});
