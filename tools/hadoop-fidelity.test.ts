@@ -76,6 +76,30 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 7,
   },
   {
+    title: 'CSV with a header, comments and malformed rows',
+    job: 'dirty-csv',
+    files: {
+      a: '# a long comment\nx,y\n1,2\n"3,4\n5\n6,"7"\n8"x,9\n',
+      b: '\ufeffy,z\r\n1,2\r\n3,4\r\n5,6',
+    },
+    splitBytes: 9,
+    reduces: 0,
+  },
+  {
+    title: 'records that end at a blank line',
+    job: 'paragraphs',
+    files: { a: '\ufeffa\r\nb\n\nc\n\n\nd\n', b: '\n\n' },
+    splitBytes: 4,
+    reduces: 0,
+  },
+  {
+    title: 'integers beyond 2^53 in JSON',
+    job: 'json-lines',
+    files: { a: '{"id":1436278513418522631}\n[-9007199254740993,42]\n' },
+    splitBytes: 20,
+    reduces: 0,
+  },
+  {
     title: 'more parts than keys',
     job: 'raw-groups',
     files: { a: 'k\tv\nk\tw\n' },

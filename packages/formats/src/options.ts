@@ -18,3 +18,15 @@ export function assertFormatOptions(
 export function optionError(format: string, problem: string, hint: string): LispingError {
   return new LispingError('LISPING_E_FORMAT', `Invalid ${format}() options: ${problem}`, { hint });
 }
+
+/** @throws `LISPING_E_FORMAT` unless the option `name` has one of the values in `choices`. */
+export function assertChoice(
+  format: string,
+  name: string,
+  value: unknown,
+  choices: readonly (string | boolean)[],
+): void {
+  if (choices.some((choice) => choice === value)) return;
+  const list = choices.map((choice) => (typeof choice === 'string' ? `'${choice}'` : choice));
+  throw optionError(format, `"${name}" has an unknown value`, `Use ${list.join(' or ')}.`);
+}

@@ -127,7 +127,13 @@ test('keyValue() splits each line at the first TAB', () => {
 
 test('jsonLines() parses every non-empty line', () => {
   const jsonFile = fc.array(
-    fc.tuple(fc.oneof(fc.json(), fc.constant('')), fc.constantFrom('\n', '\r\n')),
+    fc.tuple(
+      fc.oneof(
+        fc.json().filter((json) => !/(?<![\d.])\d{16}/.test(json)),
+        fc.constant(''),
+      ),
+      fc.constantFrom('\n', '\r\n'),
+    ),
   );
   fc.assert(
     fc.property(jsonFile, cuts, (entries, { splitBytes, chunkBytes }) => {

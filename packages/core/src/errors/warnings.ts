@@ -23,6 +23,14 @@ export const WARNINGS = {
     summary: 'The job ran in another locale than on a cluster',
     hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",
   },
+  LISPING_W_MALFORMED_RECORD: {
+    summary: 'Malformed records were skipped',
+    hint: "Check that the count is plausible. Remove `malformed: 'skip'` to stop at the first one.",
+  },
+  LISPING_W_MULTILINE_RECORD: {
+    summary: 'A record of a tab-separated file spans lines',
+    hint: 'If quotes are part of the data, set `quote: false`. If fields do contain line breaks, set `quotedNewlines: true`.',
+  },
   LISPING_W_TIME_ZONE: {
     summary: 'The job ran in another time zone than on a cluster',
     hint: 'Start Node with TZ=UTC, or pass the zone that you want as TZ in the `env` option.',

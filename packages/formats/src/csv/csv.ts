@@ -21,7 +21,7 @@ import { textFormat } from '../text/text-format.ts';
  * `quote: false`, and do not use `header`.
  *
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails
- * the task with `LISPING_E_RECORD`.
+ * the task with `LISPING_E_RECORD`. See `relaxQuotes`, `relaxColumnCount` and `malformed`.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
@@ -29,6 +29,11 @@ import { textFormat } from '../text/text-format.ts';
  * job({ input: csv({ header: true }), map(row, emit) { emit(row['route'] ?? '', 1); } });
  * job({ input: csv({ columns: ['route', 'stop'] }), map(row, emit) { emit(row.stop, 1); } });
  */
+export function csv<const C extends string = string>(
+  options: CsvDialect & { readonly relaxColumnCount: true } & (
+      { readonly header: true } | { readonly columns: readonly C[] }
+    ),
+): InputFormat<Partial<Record<C, string>>>;
 export function csv(
   options: CsvDialect & { readonly header: true },
 ): InputFormat<Record<string, string>>;
@@ -36,14 +41,18 @@ export function csv<const C extends string>(
   options: CsvDialect & { readonly columns: readonly C[] },
 ): InputFormat<Record<C, string>>;
 export function csv(options?: CsvDialect & { readonly header?: false }): InputFormat<string[]>;
-export function csv(options: CsvOptions = {}): InputFormat<CsvRecord> {
+export function csv(
+  options: CsvOptions = {},
+): InputFormat<CsvRecord | Partial<Record<string, string>>> {
   const format = utf8Csv(checkCsvOptions(options));
   return textFormat(format, options, !format.splittable);
 }
 
 function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
   if (!checked.quotedNewlines && !checked.header) {
-    return lineFormat<CsvRecord>('csv', (file, emit) => readCsvLines(checked, file, emit));
+    return lineFormat<CsvRecord>('csv', (file, emit, context) =>
+      readCsvLines(checked, file, emit, context),
+    );
   }
   return {
     name: 'csv',

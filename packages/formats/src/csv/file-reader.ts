@@ -3,7 +3,8 @@ import { type FormatContext, isValidUtf8, type OpenSplit, type RecordParser } fr
 import { reportInvalidText } from '../text/invalid-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem, type CsvRow } from './parser.ts';
-import { createRecordBuilder, type EmitRecord, invalidCsvError } from './record.ts';
+import { createMalformedHandler } from '../malformed.ts';
+import { createRecordBuilder, type EmitRecord } from './record.ts';
 import { ByteWindow } from './byte-window.ts';
 
 const LF = 0x0a;
@@ -19,45 +20,106 @@ export function openCsvFile(
   context: FormatContext,
 ): RecordParser {
   const window = new ByteWindow(0);
-  const toRecord = createRecordBuilder(options, split.file);
+  const onMalformed = createMalformedHandler(options.skipsMalformed, context);
+  const records = createRecordBuilder(options, split.file, emit, onMalformed);
+  const comment = options.comment === null ? null : Buffer.from(options.comment);
+  let base = 0; // the offset at which the parser started
+  let fed = 0; // the offset up to which it has been fed
   let begin = 0; // the offset of the current record
-  const onRow = ({ fields, end }: CsvRow): void => {
-    const offset = begin;
+  const onRow = (row: CsvRow): void => {
+    const { fields } = row;
+    const offset = skipComments(window, begin, comment);
+    const end = base + row.end;
     begin = end;
     if (isBlank(fields, window, offset)) return;
     const hasReplacement = fields.some((field) => field.includes('\uFFFD'));
     if (hasReplacement && !isValidUtf8(window.between(offset, end), 0, end - offset)) {
       reportInvalidText(context, 'lines', split.file, offset);
     }
-    const record = toRecord(fields, offset);
-    if (record !== null) emit(record, offset);
+    if (options.warnsOfNewlines && fields.some((field) => /[\r\n]/.test(field))) {
+      context.warn('LISPING_W_MULTILINE_RECORD', () => ({
+        message: `A quote makes the record in ${split.file} at byte ${offset} span several lines`,
+      }));
+    }
+    records.row(fields, offset);
   };
-  const rows = createCsvRows({ ...options, bom: true }, onRow);
-  const guarded = (step: () => void): void => {
-    try {
-      step();
-    } catch (cause) {
-      const problem = csvProblem(cause);
-      if (problem === undefined) throw cause;
-      const bytes = window.between(begin, begin + EXCERPT_BYTES);
-      throw invalidCsvError(problem, split.file, begin, context.decode(bytes, 0, bytes.length));
+  let rows = createCsvRows({ ...options, bom: true }, onRow);
+  let invalid: { problem: string; offset: number } | null = null; // until its line has ended
+
+  /** Reports the invalid record. If it is skipped, starts a new parser on its second line. */
+  const recover = (problem: string, offset: number, next: number): void => {
+    const bytes = window.between(offset, Math.min(next, offset + EXCERPT_BYTES));
+    records.invalid(problem, offset, context.decode(bytes, 0, bytes.length).trimEnd());
+    base = fed = begin = next;
+    rows = createCsvRows({ ...options, bom: false }, onRow);
+    invalid = null;
+  };
+  const parse = (isEnd: boolean): void => {
+    for (;;) {
+      if (invalid !== null) {
+        const { next, isComplete } = nextLine(window, invalid.offset);
+        if (!isComplete && !isEnd) return;
+        recover(invalid.problem, invalid.offset, next);
+      }
+      try {
+        for (let chunk = window.from(fed); chunk.length > 0; chunk = window.from(fed)) {
+          fed += chunk.length;
+          rows.write(chunk);
+        }
+        if (isEnd) rows.end();
+        return;
+      } catch (cause) {
+        const problem = csvProblem(cause);
+        if (problem === undefined) throw cause;
+        invalid = { problem, offset: skipComments(window, begin, comment) };
+      }
     }
   };
   return {
     write(chunk) {
-      guarded(() => rows.write(window.add(chunk)));
+      window.add(chunk);
+      parse(false);
       window.discardBefore(begin);
       return true;
     },
-    end: () => guarded(() => rows.end()),
+    end: () => parse(true),
   };
+}
+
+/** Finds the start of the line after the one at `offset`. It is incomplete if the window ends first. */
+function nextLine(window: ByteWindow, offset: number): { next: number; isComplete: boolean } {
+  let at = offset;
+  for (let chunk = window.from(at); chunk.length > 0; chunk = window.from(at)) {
+    const stop = chunk.findIndex((byte) => byte === LF || byte === CR);
+    if (stop >= 0) {
+      const next = at + stop + 1;
+      const isCrLf = chunk[stop] === CR && window.from(next)[0] === LF;
+      return { next: isCrLf ? next + 1 : next, isComplete: true };
+    }
+    at += chunk.length;
+  }
+  return { next: at, isComplete: false };
+}
+
+/** Returns the offset of the first line from `offset` on that is not a comment. */
+function skipComments(window: ByteWindow, offset: number, comment: Buffer | null): number {
+  if (comment === null) return offset;
+  for (let at = offset; ; at = nextLine(window, at).next) {
+    const start = textStart(window, at);
+    if (!comment.equals(window.between(start, start + comment.length))) return at;
+  }
+}
+
+/** Skips a byte order mark at the start of the file. */
+function textStart(window: ByteWindow, offset: number): number {
+  if (offset !== 0) return offset;
+  const bytes = window.between(0, BOM.length);
+  return BOM.every((byte, i) => bytes[i] === byte) ? BOM.length : 0;
 }
 
 /** Distinguishes a blank line from `""`. The parser returns one empty field for both. */
 function isBlank(fields: readonly string[], window: ByteWindow, offset: number): boolean {
   if (fields.length !== 1 || fields[0] !== '') return false;
-  const bytes = window.between(offset, offset + BOM.length + 1);
-  const hasBom = offset === 0 && BOM.every((byte, i) => bytes[i] === byte);
-  const first = bytes[hasBom ? BOM.length : 0];
+  const [first] = window.from(textStart(window, offset));
   return first === LF || first === CR;
 }

@@ -1,9 +1,10 @@
 // Reads splittable CSV, which has one record per line. A split's lines are fed to a single parser,
-// and a record that does not end with its line is an error.
-import { encodeUtf8 } from '@lisping/core';
+// and a record that does not end with its line is malformed.
+import { encodeUtf8, type FormatContext } from '@lisping/core';
+import { createMalformedHandler } from '../malformed.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem, type CsvRow } from './parser.ts';
-import { createRecordBuilder, type EmitRecord, invalidCsvError } from './record.ts';
+import { createRecordBuilder, type EmitRecord } from './record.ts';
 import type { LineReader } from '../lines/line-format.ts';
 
 /** A line that was written to the parser. `end` is a position in the parser's input. */
@@ -13,48 +14,73 @@ interface FedLine {
   readonly end: number;
 }
 
+/** The parser looks only a few bytes ahead, so a row that lags this far has an open quote. */
+const LAG_LINES_MAX = 64;
+
+class UnclosedQuoteError extends Error {
+  constructor() {
+    super('a quoted field is not closed before the end of the line');
+  }
+}
+
 /** Creates a reader for the lines of one split. */
 export function readCsvLines(
   options: CheckedCsvOptions,
   file: string,
   emit: EmitRecord,
+  context: FormatContext,
 ): LineReader {
-  const toRecord = createRecordBuilder(options, file);
+  const onMalformed = createMalformedHandler(options.skipsMalformed, context);
+  const records = createRecordBuilder(options, file, emit, onMalformed);
   const pending: FedLine[] = []; // the parser looks ahead, so rows lag behind lines
   let fed = 0;
   const onRow = ({ fields, end }: CsvRow): void => {
-    const line = pending.shift();
-    if (line === undefined || line.end !== end) throw unclosedQuoteError(file, line);
-    const record = toRecord(fields, line.offset);
-    if (record !== null) emit(record, line.offset);
+    const [line] = pending;
+    if (line?.end !== end) throw new UnclosedQuoteError();
+    pending.shift();
+    records.row(fields, line.offset);
   };
-  const rows = createCsvRows({ ...options, bom: false }, onRow);
-  const guarded = (step: () => void): void => {
+  const dialect = { ...options, bom: false, comment: null };
+  let rows = createCsvRows(dialect, onRow);
+
+  /** Reports the oldest pending line. If it is skipped, feeds the others to a new parser. */
+  const recover = (cause: unknown): void => {
+    const problem = cause instanceof UnclosedQuoteError ? cause.message : csvProblem(cause);
+    const [invalid, ...others] = pending.splice(0);
+    if (problem === undefined || invalid === undefined) throw cause;
+    records.invalid(problem, invalid.offset, invalid.line);
+    rows = createCsvRows(dialect, onRow);
+    fed = 0;
+    for (const { line, offset } of others) feed(line, offset);
+  };
+  const feed = (line: string, offset: number): void => {
+    const bytes = encodeUtf8(`${line}\n`);
+    fed += bytes.length;
+    pending.push({ line, offset, end: fed });
     try {
-      step();
+      rows.write(bytes);
+      if (pending.length > LAG_LINES_MAX) throw new UnclosedQuoteError();
     } catch (cause) {
-      const problem = csvProblem(cause);
-      if (problem === undefined) throw cause;
-      throw invalidCsvError(problem, file, pending[0]?.offset ?? 0, pending[0]?.line ?? '');
+      recover(cause);
+    }
+  };
+  const end = (): void => {
+    try {
+      rows.end();
+    } catch (cause) {
+      recover(cause);
+      end();
     }
   };
   return {
     line(line, offset) {
-      if (line === '') return;
-      const bytes = encodeUtf8(`${line}\n`);
-      fed += bytes.length;
-      pending.push({ line, offset, end: fed });
-      guarded(() => rows.write(bytes));
+      if (isRow(line, options)) feed(line, offset);
     },
-    end: () => guarded(() => rows.end()),
+    end,
   };
 }
 
-function unclosedQuoteError(file: string, line: FedLine | undefined): Error {
-  return invalidCsvError(
-    'a quoted field is not closed before the end of the line',
-    file,
-    line?.offset ?? 0,
-    line?.line ?? '',
-  );
+/** False for a blank line or a comment. */
+function isRow(line: string, { comment }: CheckedCsvOptions): boolean {
+  return line !== '' && (comment === null || !line.startsWith(comment));
 }

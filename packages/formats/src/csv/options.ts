@@ -1,10 +1,10 @@
 // The options of `csv()`, which are validated when the job is loaded.
-import { LispingError } from '@lisping/core';
-import { assertFormatOptions } from '../options.ts';
+import { type MalformedOption, skipsMalformed } from '../malformed.ts';
+import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 
 /** The syntax of a CSV file. */
-export interface CsvDialect extends TextOptions {
+export interface CsvDialect extends TextOptions, MalformedOption {
   /** The field delimiter. [default: `,`] */
   readonly delimiter?: string;
   /** The quote character, or false to disable quoting. [default: `"`] */
@@ -14,6 +14,17 @@ export interface CsvDialect extends TextOptions {
    * splittable. [default: true, unless `quote` is false]
    */
   readonly quotedNewlines?: boolean;
+  /** The character that escapes a quote inside a quoted field. [default: the quote, doubled] */
+  readonly escape?: string;
+  /** Reads a quote that neither opens nor closes a field as text. [default: false] */
+  readonly relaxQuotes?: boolean;
+  /**
+   * Accepts rows with fewer or more fields than there are named columns. Missing columns are
+   * absent from the record, and surplus fields are dropped. [default: false]
+   */
+  readonly relaxColumnCount?: boolean;
+  /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */
+  readonly comment?: string;
 }
 
 /** The options of `csv()`. `header` and `columns` are mutually exclusive. */
@@ -29,46 +40,100 @@ export interface CheckedCsvOptions {
   readonly delimiter: string;
   readonly quote: string | false;
   readonly quotedNewlines: boolean;
+  /** Whether to warn about a record that spans lines. */
+  readonly warnsOfNewlines: boolean;
+  readonly escape: string | false;
+  readonly relaxQuotes: boolean;
+  readonly relaxColumnCount: boolean;
+  readonly comment: string | null;
+  readonly skipsMalformed: boolean;
   readonly header: boolean;
   readonly columns: readonly string[] | null;
 }
 
-const NAMES = ['delimiter', 'quote', 'quotedNewlines', 'header', 'columns', 'encoding'];
+const NAMES = [
+  'delimiter',
+  'quote',
+  'quotedNewlines',
+  'header',
+  'columns',
+  'escape',
+  'relaxQuotes',
+  'relaxColumnCount',
+  'comment',
+  'malformed',
+  'encoding',
+];
 
 /** @throws `LISPING_E_FORMAT` for an unknown or invalid option. */
 export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   assertFormatOptions('csv', options, NAMES, { separator: 'delimiter', sep: 'delimiter' });
   const { delimiter = ',', quote = '"', header = false, columns = null } = options;
-  const { quotedNewlines = quote !== false } = options;
+  const { quotedNewlines = quote !== false, escape = quote, comment = null } = options;
+  const { relaxQuotes = false, relaxColumnCount = false } = options;
+  const flags = { header, quotedNewlines, relaxQuotes, relaxColumnCount };
+  for (const [name, flag] of Object.entries(flags)) assertChoice('csv', name, flag, [true, false]);
   if (delimiter === '' || /[\r\n]/.test(delimiter)) {
     throw optionError(
+      'csv',
       '"delimiter" must not be empty or contain a line break',
       "Use a delimiter such as ',' or '\\t'.",
     );
   }
   if (quote !== false && quote.length !== 1) {
     throw optionError(
+      'csv',
       '"quote" must be one character, or false',
       'Use `quote: false` to disable quoting.',
     );
   }
   if (quote === delimiter) {
     throw optionError(
+      'csv',
       '"quote" and "delimiter" must differ',
       'Change one of them, or use `quote: false`.',
     );
   }
+  if (escape !== quote && (quote === false || typeof escape !== 'string' || escape.length !== 1)) {
+    throw optionError(
+      'csv',
+      '"escape" must be one character, and applies only to quoted fields',
+      "Use an escape such as '\\\\', without `quote: false`.",
+    );
+  }
+  if (comment !== null && (typeof comment !== 'string' || !/^[^\r\n]+$/.test(comment))) {
+    throw optionError(
+      'csv',
+      '"comment" must be a string that is not empty and has no line break',
+      "Use a prefix such as '#'.",
+    );
+  }
   if (header && columns !== null) {
     throw optionError(
+      'csv',
       '"header" and "columns" cannot be combined',
       'Use `header: true` if the files start with the column names, and `columns` if they do not.',
     );
   }
   const duplicate = columns === null ? undefined : findDuplicate(columns);
   if (duplicate !== undefined) {
-    throw optionError(`"columns" contains "${duplicate}" twice`, 'Give each column a unique name.');
+    throw optionError(
+      'csv',
+      `"columns" contains "${duplicate}" twice`,
+      'Give each column a unique name.',
+    );
   }
-  return { delimiter, quote, quotedNewlines, header, columns };
+  return {
+    ...flags,
+    delimiter,
+    quote,
+    escape,
+    comment,
+    columns,
+    // Most tab-separated files have no quoting, so a stray quote would merge their lines.
+    warnsOfNewlines: delimiter === '\t' && options.quotedNewlines === undefined,
+    skipsMalformed: skipsMalformed('csv', options),
+  };
 }
 
 /** Returns the first name that occurs more than once. */
@@ -79,8 +144,4 @@ export function findDuplicate(names: readonly string[]): string | undefined {
     seen.add(name);
   }
   return undefined;
-}
-
-function optionError(problem: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_FORMAT', `Invalid csv() options: ${problem}`, { hint });
 }

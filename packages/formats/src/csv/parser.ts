@@ -23,7 +23,8 @@ interface Parsed {
 
 /** Returns the message of a csv-parse syntax error, or undefined for any other error. */
 export function csvProblem(error: unknown): string | undefined {
-  return error instanceof CsvError ? error.message : undefined;
+  // Its line numbers count from where the parser started, which need not be the start of the file.
+  return error instanceof CsvError ? error.message.replace(/ at line \d+/, '') : undefined;
 }
 
 /** Creates a parser. It retains the chunks, so the caller must not modify them. */
@@ -36,7 +37,10 @@ export function createCsvRows(
     delimiter: options.delimiter,
     info: true,
     quote: options.quote === false ? null : options.quote,
-    escape: options.quote === false ? null : options.quote, // a quote is escaped by doubling it
+    escape: options.escape === false ? null : options.escape,
+    comment: options.comment,
+    comment_no_infix: true, // otherwise `#` would silently truncate a URL
+    relax_quotes: options.relaxQuotes,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true, // record.ts checks the count and reports the offset
   });

@@ -1,5 +1,6 @@
 // Converts the fields of a CSV row to the record that `map` receives.
 import { LispingError } from '@lisping/core';
+import type { OnMalformed } from '../malformed.ts';
 import { findDuplicate, type CheckedCsvOptions } from './options.ts';
 
 /** An array of fields, or an object keyed by column name. */
@@ -8,46 +9,56 @@ export type CsvRecord = string[] | Record<string, string>;
 /** Receives a record and its byte offset in the file. */
 export type EmitRecord = (record: CsvRecord, offset: number) => void;
 
-/** Returns a function that converts a file's rows to records. It returns null for the header. */
-export function createRecordBuilder(
-  { header, columns }: CheckedCsvOptions,
-  file: string,
-): (fields: string[], offset: number) => CsvRecord | null {
-  let names = columns;
-  const rowError = (problem: string, offset: number, fields: string[]): LispingError => {
-    const record = { input: file, offset, text: fields.join() };
-    return new LispingError('LISPING_E_RECORD', `${problem} in ${file} at byte ${offset}`, {
-      record,
-    });
-  };
-  return (fields, offset) => {
-    if (names === null) {
-      if (!header) return fields;
-      const duplicate = findDuplicate(fields);
-      if (duplicate !== undefined)
-        throw rowError(`Duplicate column "${duplicate}"`, offset, fields);
-      names = fields;
-      return null;
-    }
-    if (fields.length !== names.length) {
-      const expected = names.length === 1 ? '1 column' : `${names.length} columns`;
-      throw rowError(`Expected ${expected}, got ${fields.length}`, offset, fields);
-    }
-    return Object.fromEntries(names.map((name, i) => [name, fields[i]!]));
-  };
+/** Converts the rows of one file to records. */
+export interface RecordBuilder {
+  /** Emits the row, unless it is the header or is skipped as malformed. */
+  row(fields: string[], offset: number): void;
+  /** Reports a syntax error in the row at `offset`. Returns only if the row is to be skipped. */
+  invalid(problem: string, offset: number, text: string): void;
 }
 
-/** The error for a CSV syntax problem. */
-export function invalidCsvError(
-  problem: string,
+const QUOTE_HINT =
+  'If quotes are part of the data, set `relaxQuotes: true` or `quote: false`. If they are escaped with a backslash, set `escape`.';
+
+/** Creates the builder for one split. A malformed header is never skipped. */
+export function createRecordBuilder(
+  { header, columns, delimiter, relaxColumnCount }: CheckedCsvOptions,
   input: string,
-  offset: number,
-  text: string,
-): LispingError {
-  const record = { input, offset, text };
-  return new LispingError(
-    'LISPING_E_RECORD',
-    `Invalid CSV in ${input} at byte ${offset}: ${problem}`,
-    { record },
-  );
+  emit: EmitRecord,
+  onMalformed: OnMalformed,
+): RecordBuilder {
+  let names = columns;
+  const readHeader = (fields: string[], offset: number): void => {
+    const duplicate = findDuplicate(fields);
+    if (duplicate !== undefined) {
+      const message = `Duplicate column "${duplicate}" in ${input} at byte ${offset}`;
+      const record = { input, offset, text: fields.join(delimiter) };
+      throw new LispingError('LISPING_E_RECORD', message, { record });
+    }
+    names = fields;
+  };
+  return {
+    row(fields, offset) {
+      if (names === null) {
+        if (header) readHeader(fields, offset);
+        else emit(fields, offset);
+      } else if (fields.length === names.length || relaxColumnCount) {
+        const present = fields.length < names.length ? names.slice(0, fields.length) : names;
+        emit(Object.fromEntries(present.map((name, i) => [name, fields[i]!])), offset);
+      } else {
+        const expected = names.length === 1 ? '1 column' : `${names.length} columns`;
+        onMalformed({
+          message: `Expected ${expected}, got ${fields.length} in ${input} at byte ${offset}`,
+          record: { input, offset, text: fields.join(delimiter) },
+          hint: 'Check `delimiter`, or set `relaxColumnCount: true` to accept rows of any length.',
+        });
+      }
+    },
+    invalid(problem, offset, text) {
+      const message = `Invalid CSV in ${input} at byte ${offset}: ${problem}`;
+      const details = { record: { input, offset, text }, hint: QUOTE_HINT };
+      if (header && names === null) throw new LispingError('LISPING_E_RECORD', message, details);
+      onMalformed({ message, ...details });
+    },
+  };
 }

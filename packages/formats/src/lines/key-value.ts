@@ -1,6 +1,6 @@
 // The input format for `key TAB value` lines, such as the output of another job.
-import { type InputFormat, LispingError } from '@lisping/core';
-import { assertFormatOptions } from '../options.ts';
+import type { InputFormat } from '@lisping/core';
+import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
 import { lineFormat } from './line-format.ts';
@@ -19,10 +19,10 @@ export function keyValue(
   assertFormatOptions('keyValue', options, ['separator', 'encoding'], { delimiter: 'separator' });
   const { separator = '\t' } = options;
   if (separator === '' || /[\r\n]/.test(separator)) {
-    throw new LispingError(
-      'LISPING_E_FORMAT',
-      'Invalid keyValue() options: "separator" must not be empty or contain a line break',
-      { hint: "Use a separator such as '=', or omit it to split at a TAB." },
+    throw optionError(
+      'keyValue',
+      '"separator" must not be empty or contain a line break',
+      "Use a separator such as '=', or omit it to split at a TAB.",
     );
   }
   const format = lineFormat<[string, string]>('keyValue', (_file, emit) => ({

@@ -14,17 +14,21 @@ export interface LineReader {
 /** Creates a splittable format. `read` is called once per split. */
 export function lineFormat<R>(
   name: string,
-  read: (file: string, emit: (record: R, offset: number) => void) => LineReader,
+  read: (
+    file: string,
+    emit: (record: R, offset: number) => void,
+    context: FormatContext,
+  ) => LineReader,
 ): InputFormat<R> & Required<Pick<InputFormat<R>, 'openNumbered'>> {
   return {
     name,
     splittable: true,
     open(split, emit, context) {
-      const reader = read(split.file, emit);
+      const reader = read(split.file, emit, context);
       return endingWith(createTextLines(split, reader.line, context), reader);
     },
     openNumbered(file, emit, context: FormatContext) {
-      const reader = read(file, emit);
+      const reader = read(file, emit, context);
       return endingWith(createNumberedTextLines(file, reader.line, context), reader);
     },
   };

@@ -1,11 +1,22 @@
 // The default input format, with one record per line.
-import type { InputFormat } from '@lisping/core';
-import { assertFormatOptions } from '../options.ts';
+import { encodeUtf8, type InputFormat } from '@lisping/core';
+import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
+import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { textFormat } from '../text/text-format.ts';
+import { createDelimitedRecords } from './delimited-records.ts';
 import { lineFormat } from './line-format.ts';
 
 const LINES: InputFormat<string> = lineFormat<string>('lines', (_file, emit) => ({ line: emit }));
+
+/** The options of `lines()`. */
+export interface LinesOptions extends TextOptions {
+  /**
+   * The exact text that ends a record, such as `'\n\n'` for paragraphs. With it, files are not
+   * splittable. [default: LF, CR or CRLF]
+   */
+  readonly delimiter?: string;
+}
 
 /**
  * Reads each line as a string, without its line ending. This is the default `input`, and matches
@@ -15,7 +26,31 @@ const LINES: InputFormat<string> = lineFormat<string>('lines', (_file, emit) => 
  * @example
  * job({ input: lines(), map(line, emit) { emit(line, 1); } });
  */
-export function lines(options?: TextOptions): InputFormat<string> {
-  assertFormatOptions('lines', options, ['encoding']);
-  return textFormat(LINES, options);
+export function lines(options: LinesOptions = {}): InputFormat<string> {
+  assertFormatOptions('lines', options, ['delimiter', 'encoding'], { separator: 'delimiter' });
+  const { delimiter } = options;
+  if (delimiter === undefined) return textFormat(LINES, options);
+  return textFormat(delimitedLines(delimiter), options, true);
+}
+
+function delimitedLines(delimiter: unknown): InputFormat<string> {
+  if (typeof delimiter !== 'string' || delimiter === '') {
+    throw optionError(
+      'lines',
+      '"delimiter" must be a string that is not empty',
+      "Use a delimiter such as '\\n\\n', or omit it to read lines.",
+    );
+  }
+  return {
+    name: 'lines',
+    splittable: false,
+    open: ({ file }, emit, context) =>
+      createDelimitedRecords(encodeUtf8(delimiter), (bytes, from, to, offset) => {
+        const text = context.decode(bytes, from, to);
+        if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to)) {
+          reportInvalidText(context, 'lines', file, offset);
+        }
+        emit(offset === 0 ? text.replace(/^\uFEFF/, '') : text, offset);
+      }),
+  };
 }

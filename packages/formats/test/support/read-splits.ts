@@ -1,5 +1,11 @@
 // Feeds a file to a format as a host would: split by split, in chunks that reuse one buffer.
-import { decodeUtf8, type InputFormat, planSplits, type Split } from '@lisping/core';
+import {
+  decodeUtf8,
+  type FormatContext,
+  type InputFormat,
+  planSplits,
+  type Split,
+} from '@lisping/core';
 
 /** A record and its byte offset. */
 export type OffsetRecord<R> = readonly [record: R, offset: number];
@@ -8,6 +14,8 @@ export interface SplitRead<R> {
   readonly split: Split;
   readonly records: OffsetRecord<R>[];
   readonly counters: Record<string, number>;
+  /** Each occurrence, as `code: message`. */
+  readonly warnings: string[];
 }
 
 /** Reads every split of a file, in file order. */
@@ -30,9 +38,10 @@ function readSplit<R>(
 ): SplitRead<R> {
   const records: OffsetRecord<R>[] = [];
   const counters: Record<string, number> = {};
-  const context = {
+  const warnings: string[] = [];
+  const context: FormatContext = {
     decode: decodeUtf8,
-    warn() {},
+    warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {
       counters[counter] = (counters[counter] ?? 0) + n;
     },
@@ -49,7 +58,7 @@ function readSplit<R>(
   }
   buffer.fill(0x2a);
   parser.end();
-  return { split, records, counters };
+  return { split, records, counters, warnings };
 }
 
 export function allRecords<R>(reads: readonly SplitRead<R>[]): OffsetRecord<R>[] {

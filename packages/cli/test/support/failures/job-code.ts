@@ -103,7 +103,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
       exit: 1,
       error: { code: 'LISPING_E_RECORD', record: { offset: 4 } },
       message: /Expected 1 column, got 2 .*map task 0/,
-      hint: /Fix the input at the reported offset/,
+      hint: /relaxColumnCount: true.*malformed: 'skip'/,
     },
   },
   {
@@ -115,7 +115,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
       exit: 1,
       error: { code: 'LISPING_E_RECORD', record: { offset: 3, text: '{"a": 1,' } },
       message: /Invalid JSON in .*map task 0/,
-      hint: /Fix the input at the reported offset/,
+      hint: /malformed: 'skip'/,
     },
   },
   {

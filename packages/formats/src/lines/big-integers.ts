@@ -1,0 +1,32 @@
+// Finds the integers in JSON text that a JavaScript number cannot hold exactly.
+
+/** The number of digits in 2^53. Every shorter integer is safe. */
+const DIGITS_MIN = 16;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const QUOTE = 0x22;
+const POINT = 0x2e;
+
+/** A fast filter: false means that `json` has no big integer. It samples every 16th character. */
+export function mayHaveBigInteger(json: string): boolean {
+  for (let at = DIGITS_MIN - 1; at < json.length; at += DIGITS_MIN) {
+    if (!isDigit(json.charCodeAt(at))) continue;
+    let start = at;
+    while (start > 0 && isDigit(json.charCodeAt(start - 1))) start--;
+    while (at < json.length && isDigit(json.charCodeAt(at))) at++;
+    if (at - start < DIGITS_MIN) continue;
+    const before = json.charCodeAt(start - 1);
+    if (before !== QUOTE && before !== POINT) return true;
+  }
+  return false;
+}
+
+/** Replaces each integer literal beyond ±(2^53 - 1) in `json`, which must be valid JSON. */
+export function replaceBigIntegers(json: string, replace: (literal: string) => string): string {
+  return json.replace(STRING_OR_NUMBER, (token) =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? replace(token) : token,
+  );
+}
+
+function isDigit(code: number): boolean {
+  return code >= 0x30 && code <= 0x39;
+}

@@ -1,0 +1,147 @@
+// Tests malformed records, relaxed CSV, big integers in JSON, and record delimiters.
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import type { InputFormat } from '@lisping/core';
+import { allRecords, readSplits } from './support/read-splits.ts';
+import { csv, jsonLines, lines } from '../src/index.ts';
+
+/** Reads `text` with several split and chunk sizes, which must all give the same result. */
+function read<R>(format: InputFormat<R>, text: string) {
+  const [first, ...others] = [1000, 7, 2, 1].map((size) => {
+    const reads = readSplits(format, Buffer.from(text), size * 3, size);
+    const found = allRecords(reads);
+    return {
+      records: found.map(([record]) => record),
+      offsets: found.map(([, offset]) => offset),
+      skipped: reads.reduce(
+        (n, { counters }) => n + (counters['lisping.malformed_records'] ?? 0),
+        0,
+      ),
+      warnings: reads.flatMap(({ warnings }) => warnings),
+    };
+  });
+  for (const other of others)
+    expect({ ...other, warnings: other.warnings.length }).toEqual({
+      ...first,
+      warnings: first!.warnings.length,
+    });
+  return first!;
+}
+
+describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => {
+  test('skips invalid quoting and rows of the wrong length, and keeps their neighbors', () => {
+    const format = csv({ header: true, malformed: 'skip', quotedNewlines });
+    const text = 'k,v\r\na,1\r\nb"x,2\r\nc,3\n"d"x,4\ne\n"f,6\n"g",7\n"h,8\ni,9';
+    const { records, offsets, skipped, warnings } = read(format, text);
+    expect(records.map(({ k }) => k)).toEqual(['a', 'c', 'g', 'i']);
+    expect(offsets).toEqual(['a,1', 'c,3', '"g"', 'i,9'].map((row) => text.indexOf(row)));
+    expect(skipped).toBe(5);
+    expect(warnings[0]).toMatch(/^LISPING_W_MALFORMED_RECORD: .* f at byte 10: .*Skipped: b"x,2$/);
+  });
+
+  test('loses only one line to a quote that is never closed', () => {
+    const text = `"open\n${'a,b\n'.repeat(200)}`;
+    const { records, skipped } = read(csv({ malformed: 'skip', quotedNewlines }), text);
+    expect([records.length, skipped]).toEqual([200, 1]);
+  });
+
+  test('never skips the header', () => {
+    const format = csv({ header: true, malformed: 'skip', quotedNewlines });
+    expect(() => read(format, 'k"x,v\na,1\nb,2\n')).toThrow('Invalid CSV in f at byte 0');
+  });
+
+  test('supports relaxQuotes and escape', () => {
+    expect(read(csv({ relaxQuotes: true, quotedNewlines }), '19" rack,"a,b"\n').records).toEqual([
+      ['19" rack', 'a,b'],
+    ]);
+    expect(read(csv({ escape: '\\', quotedNewlines }), '"a\\"b","c\\\\"\n').records).toEqual([
+      ['a"b', 'c\\'],
+    ]);
+  });
+
+  test('supports relaxColumnCount', () => {
+    const format = csv({ columns: ['a', 'b'], relaxColumnCount: true, quotedNewlines });
+    expect(read(format, '1\n2,3,4\n').records).toStrictEqual([{ a: '1' }, { a: '2', b: '3' }]);
+  });
+
+  test('skips comment lines, also before the header', () => {
+    const text = '\uFEFF# say "hi\r\n\n#\nurl,n\n# x\r\n/a#top,1\n#\n\n/b,#2\n# end';
+    const { records, offsets } = read(csv({ header: true, comment: '#', quotedNewlines }), text);
+    expect(records).toEqual([
+      { url: '/a#top', n: '1' },
+      { url: '/b', n: '#2' },
+    ]);
+    expect(offsets).toEqual(['/a', '/b'].map((row) => Buffer.from(text).indexOf(row)));
+  });
+});
+
+test('csv warns when a tab-separated record spans lines, unless the job expects that', () => {
+  const text = 'a\t1\n"b\t2\nc"\t3\n';
+  expect(read(csv({ delimiter: '\t' }), text).warnings).toEqual([
+    'LISPING_W_MULTILINE_RECORD: A quote makes the record in f at byte 4 span several lines',
+  ]);
+  expect(read(csv({ delimiter: '\t', quotedNewlines: true }), text).warnings).toEqual([]);
+  expect(read(csv(), text.replaceAll('\t', ',')).warnings).toEqual([]);
+});
+
+describe('jsonLines', () => {
+  test('skips invalid JSON on request', () => {
+    expect(read(jsonLines({ malformed: 'skip' }), '1\n{"a":\n\nnull\n]')).toMatchObject({
+      records: [1, null],
+      skipped: 2,
+      warnings: { 0: 'LISPING_W_MALFORMED_RECORD: Invalid JSON in f at byte 2. Skipped: {"a":' },
+    });
+  });
+
+  test.each(['9007199254740993', '{"a":[-1436278513418522631]}'])(
+    'refuses to round %s, even when skipping',
+    (line) => {
+      expect(() => read(jsonLines({ malformed: 'skip' }), `1\n${line}`)).toThrow(
+        /^The integer -?\d+ in f at byte 2 /,
+      );
+    },
+  );
+
+  test('leaves strings, fractions and safe integers alone', () => {
+    const line = String.raw`["x 12345678901234567890","\" 12345678901234567890",0.12345678901234567890,12345678901234567890e2,9007199254740991]`;
+    expect(read(jsonLines(), line).records).toEqual([JSON.parse(line)]);
+  });
+
+  test('keeps a big integer at any position as a string', () => {
+    for (let pad = 0; pad < 40; pad++) {
+      const line = `${' '.repeat(pad)}[9007199254740993,42]`;
+      expect(read(jsonLines({ bigints: 'string' }), line).records).toEqual([
+        ['9007199254740993', 42],
+      ]);
+    }
+  });
+});
+
+test('lines cuts at a delimiter as String#split does, without an empty last record', () => {
+  const texts = fc.string({ unit: fc.constantFrom('\n', '\r', 'a', 'é'), maxLength: 30 });
+  fc.assert(
+    fc.property(texts, fc.constantFrom('\n\n', '\n', 'aéa'), (text, delimiter) => {
+      const expected = text.split(delimiter);
+      if (expected.at(-1) === '') expected.pop();
+      const { records, offsets } = read(lines({ delimiter }), text);
+      expect(records).toEqual(expected);
+      const before = (i: number) => expected.slice(0, i).map((record) => record + delimiter);
+      expect(offsets).toEqual(expected.map((_, i) => Buffer.byteLength(before(i).join(''))));
+    }),
+  );
+  expect(read(lines({ delimiter: ';' }), '\uFEFFa;b').records).toEqual(['a', 'b']);
+});
+
+test.each([
+  [jsonLines, { malformed: 'ignore' }],
+  [jsonLines, { bigints: true }],
+  [csv, { relaxQuotes: 'no' }],
+  [csv, { escape: '\\', quote: false }],
+  [csv, { comment: '' }],
+  [lines, { delimiter: '' }],
+  [lines, { delimiter: /\n\n/ }],
+])('rejects an invalid option value (%#)', (format, options) => {
+  expect(() => (format as (options: unknown) => unknown)(options)).toThrow(
+    `Invalid ${format.name}() options`,
+  );
+});
