@@ -24,6 +24,8 @@ export interface ManifestFile {
 
 export interface Manifest {
   readonly files: readonly ManifestFile[];
+  /** The side files, whose `path` is their name. Absent if there are none. */
+  readonly sideFiles?: readonly ManifestFile[];
   readonly isSplittable: boolean;
   /** The job has a `source` instead of files. It gets one empty split. */
   readonly hasSource: boolean;
@@ -33,28 +35,36 @@ export interface Manifest {
   readonly nameNode?: string;
 }
 
+const Files = v.array(
+  v.object({
+    path: v.string(),
+    size: Count,
+    blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
+    source: v.variant('kind', [
+      v.object({ kind: v.literal('blob'), sha256: Sha256 }),
+      v.object({
+        kind: v.literal('part'),
+        job: jobIdSchema,
+        name: PartName,
+      }),
+      v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
+    ]),
+  }),
+);
+
 const ManifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
-  files: v.array(
-    v.object({
-      path: v.string(),
-      size: Count,
-      blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
-      source: v.variant('kind', [
-        v.object({ kind: v.literal('blob'), sha256: Sha256 }),
-        v.object({
-          kind: v.literal('part'),
-          job: jobIdSchema,
-          name: PartName,
-        }),
-        v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
-      ]),
-    }),
-  ),
+  files: Files,
+  sideFiles: v.exactOptional(Files),
   isSplittable: v.boolean(),
   hasSource: v.boolean(),
   capturesResults: v.boolean(),
   nameNode: v.exactOptional(v.string()),
 });
+
+/** Returns the input files and the side files. */
+export function allFilesOf({ files, sideFiles = [] }: Manifest): ManifestFile[] {
+  return [...files, ...sideFiles];
+}
 
 export function encodeManifest(manifest: Manifest): Buffer {
   return Buffer.from(JSON.stringify(manifest));

@@ -109,3 +109,4 @@ export {
 } from './input/plan-splits.ts';
 
 export * from './protocol/index.ts';
+export { checkSideFileName, sideFileError } from './input/side-files.ts';

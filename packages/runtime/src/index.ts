@@ -33,3 +33,4 @@ export {
   type Supervised,
   type SupervisorOptions,
 } from './worker/supervise.ts';
+export { localSideFile } from './input/side-files.ts';

@@ -1,6 +1,6 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import {
   BLOCK_BYTES_DEFAULT,
   isLispingError,
@@ -8,10 +8,16 @@ import {
   rejectInputsWithSource,
   type AnyJob,
 } from '@lisping/core';
-import { loadJob, localFiles, readWhole, type SourceLocator } from '@lisping/runtime';
+import {
+  loadJob,
+  localFiles,
+  localSideFile,
+  readWhole,
+  type SourceLocator,
+} from '@lisping/runtime';
 import { referenceWorkload, variantOptions, type InputBytes } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
-import type { ReplayRecord } from './replay/record.ts';
+import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { contentHash } from './files/content-hash.ts';
 import type { SimRequest } from './messages.ts';
 import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
@@ -27,6 +33,8 @@ export interface LoadedSimulation {
   /** A workload model to simulate instead of `jobs`. */
   readonly workload: WorkloadFile | null;
   readonly fingerprint: string;
+  /** The side files by name, with their paths as given. */
+  readonly sideFiles: Readonly<Record<string, HashedFile>>;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
   readonly loadAnew: (() => Promise<readonly AnyJob[]>) | null;
 }
@@ -41,10 +49,22 @@ export async function loadSimulation(request: SimRequest): Promise<LoadedSimulat
     : loadForReplay(request, request.replay.record));
   if (request.replay !== null && !request.replay.anyway)
     assertSameFiles(request, request.replay.record, loaded);
-  return { ...loaded, fingerprint };
+  return { ...loaded, fingerprint, sideFiles: sideFilesOf(request) };
 }
 
-type Loaded = Omit<LoadedSimulation, 'fingerprint'>;
+/** Hashes the side files. A replay reads them at their recorded paths. */
+function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedFile> {
+  return Object.fromEntries(
+    Object.entries(files).map(([name, path]) => {
+      const hash = contentHash(readFileSync(localSideFile(name, path).path));
+      if (replay !== null && !replay.anyway && replay.record.files?.[name]?.hash !== hash)
+        throw inputMismatch(`${path} differs from the side file that created the replay id`);
+      return [name, { path, hash }];
+    }),
+  );
+}
+
+type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'sideFiles'>;
 
 async function load(request: SimRequest): Promise<Loaded> {
   if (request.workload !== null) return loadWorkload(request.workload);

@@ -28,6 +28,8 @@ export interface SimRequest {
   /** `null` uses the default split size. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The path of each side file as the user gave it, by name. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly seed: string;
   readonly schedules: number;
   /** The maximum number of threads that run schedules. The result does not depend on it. */

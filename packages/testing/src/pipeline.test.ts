@@ -36,6 +36,7 @@ test('sums canceled and failed jobs over all passes', () => {
     workload: null,
     fingerprint: '',
     loadAnew: null,
+    sideFiles: {},
   };
   const shared = {
     replicas: 3,

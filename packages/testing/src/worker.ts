@@ -1,5 +1,6 @@
 // The worker thread of `lisping sim` and `lisping replay`. It loads the job, simulates it, writes
 // the requested files, and builds the replay id.
+import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { isLispingError, LispingError, partName, reducesOf, type ErrorReport } from '@lisping/core';
 import {
@@ -87,6 +88,9 @@ async function runSimulation(
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
     parameters: request.parameters,
+    files: Object.fromEntries(
+      Object.entries(loaded.sideFiles).map(([name, { path }]) => [name, resolve(path)]),
+    ),
     memo: request.memo,
     onLate: late.onLate,
     ...progressReporters(progress),
@@ -301,6 +305,7 @@ function regressionOf(
     variant: request.variant,
     pass: inPipeline ? (request.replay?.record.pass ?? results.length - 1) : null,
     inputs,
+    files: last.files ?? {},
     options: { replicas, slots, reduces, splitBytes, parameters, memo },
     knobs,
     seed,
@@ -334,6 +339,7 @@ function recordOf(
     reduces: request.reduces,
     splitBytes: request.splitBytes,
     parameters: { ...request.parameters },
+    ...(Object.keys(loaded.sideFiles).length > 0 && { files: loaded.sideFiles }),
     memo: request.memo,
     ...(request.variant === null ? {} : { variant: request.variant }),
     seed: results.at(-1)?.resolved.seed ?? request.seed,

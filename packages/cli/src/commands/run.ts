@@ -99,6 +99,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       workers: flags.workers,
       maxMemory: flags['max-memory'],
       parameters: toRecord('param', flags.param),
+      files: toRecord('file', flags.file),
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,
       on: flags.on,

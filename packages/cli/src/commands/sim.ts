@@ -63,6 +63,7 @@ const NOT_WITH_WORKLOAD = [
   '--reduces',
   '--split-bytes',
   '--param',
+  '--file',
   '--no-memo',
   '--output',
   '--check-determinism',

@@ -66,6 +66,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       output: flags.output,
       splitBytes: flags['split-bytes'] ?? null,
       parameters: toRecord('param', flags.param),
+      files: toRecord('file', flags.file),
       fetch: flags.fetch ?? null,
       ...clusterOptions(flags),
     };

@@ -36,6 +36,11 @@ export const jobFlags = {
       'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: the HDFS block size, or 128 MiB]',
   }),
   param: nameValueFlag({ ...REPEATABLE, summary: 'Set a value for context.parameter(NAME)' }),
+  file: nameValueFlag({
+    ...REPEATABLE,
+    helpValue: 'NAME=PATH',
+    summary: 'Ship a side file to every task, for context.file(NAME)',
+  }),
 };
 
 const NAMENODE = {

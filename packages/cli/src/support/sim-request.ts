@@ -27,6 +27,7 @@ export function simRequest(
     reduces: flags.reduces ?? null,
     splitBytes: flags['split-bytes'] ?? null,
     parameters: toRecord('param', flags.param),
+    files: toRecord('file', flags.file),
     // Ten digits make collisions unlikely and are still easy to copy.
     seed: flags.seed ?? String(randomInt(1_000_000_000, 10_000_000_000)),
     schedules: flags.schedules,
@@ -86,6 +87,9 @@ export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimReq
     reduces,
     splitBytes,
     parameters,
+    files: Object.fromEntries(
+      Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path]),
+    ),
     seed,
     schedules: 1,
     workers: 1,
@@ -121,6 +125,7 @@ export function simCommandLine(request: SimRequest): string {
   add('--split-bytes', request.splitBytes);
   for (const [name, value] of Object.entries(request.parameters))
     add('--param', `${name}=${value}`);
+  for (const [name, path] of Object.entries(request.files ?? {})) add('--file', `${name}=${path}`);
   if (faults.kind !== 'rate') add('--faults', faults.kind === 'file' ? faults.path : 'swarm');
   if (request.schedules > 1) add('--schedules', request.schedules);
   if (!request.memo) words.push('--no-memo');

@@ -8,6 +8,18 @@ import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 
 const sandbox = createSandbox({
   'in.txt': 'first\nsecond\nthird\n',
+  'empty.txt': '',
+  'side.ts': `import { readFileSync } from 'node:fs';
+import { job, pipeline } from 'lisping';
+const size = (context, name) => readFileSync(context.file(name)).length;
+export default pipeline([
+  job({ map() {}, mapCleanup: (emit, context) => emit('map', size(context, 'full')) }),
+  job({
+    map: (line, emit) => emit('key', 1),
+    reduce() {},
+    reduceCleanup: (emit, context) => emit(size(context, 'full'), size(context, 'empty')),
+  }),
+]);`,
   'probe.ts': `import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { Worker } from 'node:worker_threads';
@@ -187,4 +199,10 @@ test('an endless loop times out and names the record', async () => {
     code: 'LISPING_E_TASK_STUCK',
     record: SECOND_LINE,
   });
+});
+
+test('the tasks of every pass can read the side files', async () => {
+  const files = ['--file=full=in.txt', '--file=empty=empty.txt'];
+  const args = ['side.ts', '--input=in.txt', '--output=-', ...files, ...cluster.flags];
+  expect(await sandbox.lisping('run', ...args)).toMatchObject({ code: 0, stdout: '19\t0\n' });
 });

@@ -1,4 +1,5 @@
-// Setup and cleanup functions give the same output in the local engine and in the simulator.
+// Setup and cleanup functions, and side files, give the same output in the local engine and in the simulator.
+import { writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 
@@ -19,6 +20,15 @@ const sandbox = createSandbox({
       reduceSetup() { keys += 10; },
       reduce(key, values) { keys++; total += sum(values); },
       reduceCleanup: (emit) => emit(keys, total),
+    });`,
+  '_[table].txt': 'side',
+  'side.mjs': `import { readFileSync } from 'node:fs';
+    import { job } from 'lisping';
+    const read = (context) => readFileSync(context.file('table'), 'utf8');
+    export default job({
+      source: ['x'],
+      map: (line, emit, context) => emit(read(context), 1),
+      reduce: (key, values, emit, context) => emit(key, read(context)),
     });`,
   'throws.mjs': `import { job } from 'lisping';
     export default job({
@@ -50,3 +60,32 @@ test.each([[['run', '--output=failed']], [['sim', '--no-shrink']]])(
     expect(parseJson(result)['error']).not.toHaveProperty('record');
   },
 );
+
+test('maps and reduces read a side file, whose path is not a pattern', async () => {
+  const result = await sandbox.lisping(
+    'run',
+    'side.mjs',
+    '--file=table=_[table].txt',
+    '--output=-',
+  );
+  expect(result).toMatchObject({ code: 0, stdout: 'side\tside\n' });
+});
+
+test('a replay id records its side files, and notices a change', async () => {
+  writeFileSync(sandbox.file('changes'), 'old');
+  const flags = ['--file=table=changes', '--output=side', '--json'];
+  const { replay } = parseJson(await sandbox.lisping('sim', 'side.mjs', ...flags));
+  expect(sandbox.readDirectory('side')['part-00000']).toBe('old\told\n');
+  expect(await sandbox.lisping('replay', String(replay))).toMatchObject({ code: 0 });
+  writeFileSync(sandbox.file('changes'), 'new');
+  const changed = await sandbox.lisping('replay', String(replay), '--json');
+  expect(parseJson(changed)['error']).toMatchObject({ code: 'LISPING_E_REPLAY_INPUT' });
+});
+
+test.each([
+  ['other=in/a', 'Missing side file "table"'],
+  ['table=in', 'in is not a regular file'],
+])('rejects --file %s', async (file, message) => {
+  const result = await sandbox.lisping('run', 'side.mjs', '--file', file, '--output=-');
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});

@@ -1,5 +1,5 @@
 // Submits the examples over HTTP and with the hadoop command, and compares with `lisping run`.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -132,6 +132,39 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       for (const output of ['nested', 'nested-fetched']) {
         expect(readFileSync(sandbox.file(`${output}/part-00000`), 'utf8')).toBe('elm\t1\noak\t2\n');
       }
+    },
+    JOB_TIMEOUT_MS,
+  );
+
+  test(
+    'ships a local side file and one in HDFS through the distributed cache',
+    async () => {
+      writeFileSync(sandbox.file('local.txt'), 'from here');
+      writeFileSync(
+        sandbox.file('side.mjs'),
+        `import { readFileSync } from 'node:fs';
+        import { job } from 'lisping';
+        const read = (context, name) => readFileSync(context.file(name), 'utf8');
+        export default job({
+          source: ['x'],
+          map: (line, emit, context) => emit(read(context, 'local'), 1),
+          reduce: (key, values, emit, context) => emit(key, read(context, 'remote')),
+        });`,
+      );
+      await hdfs.create(`${root}/remote.txt`, Buffer.from('from HDFS'));
+      const submitted = await sandbox.lispingWithEnv(
+        environmentOf('http'),
+        'submit',
+        'side.mjs',
+        '--file=local=local.txt',
+        `--file=remote=hdfs://${root}/remote.txt`,
+        `--output=${root}/side-out`,
+        '--fetch=side-fetched',
+        '--via=http',
+        `--resource-manager=${cluster.resourceManager}`,
+      );
+      expect(submitted, submitted.stderr).toMatchObject({ code: 0 });
+      expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe('from here\tfrom HDFS\n');
     },
     JOB_TIMEOUT_MS,
   );

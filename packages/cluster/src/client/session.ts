@@ -5,7 +5,7 @@ import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } fro
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
-import { encodeManifest, type FileSource } from '../manifest.ts';
+import { encodeManifest, type FileSource, type ManifestFile } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { sha256Of } from '../transport/primary-api.ts';
 import { requestCancel } from './cancel.ts';
@@ -50,6 +50,8 @@ class Session implements ClusterSession {
   #connection: Connection | null = null;
   /** The ids of all passes. They are known once the input has been hashed. */
   #ids: readonly JobId[] = [];
+  /** They are uploaded with the first pass, and every pass names them. */
+  #sideFiles: readonly ManifestFile[] = [];
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
@@ -114,7 +116,7 @@ class Session implements ClusterSession {
     // Later passes are submitted even when attaching. The primary runs each id only once.
     const attaches = attach !== undefined && index === 0;
     const sources =
-      index === 0 ? await uploadInput(context, request, attaches) : this.#partsOf(request);
+      index === 0 ? await this.#upload(context, request, attaches) : this.#partsOf(request);
     const manifest = this.#manifestOf(request, sources);
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
     if (index === 0) {
@@ -159,6 +161,23 @@ class Session implements ClusterSession {
     }
   }
 
+  /** Uploads the input and the side files, and returns the sources of the input. */
+  async #upload(
+    context: TransferContext,
+    request: PassRequest,
+    dryRun: boolean,
+  ): Promise<FileSource[]> {
+    const { files, sideFiles } = request;
+    const all = [...files, ...sideFiles.values()];
+    const sources = await uploadInput(context, { ...request, files: all }, dryRun);
+    this.#sideFiles = [...sideFiles].map(([name, { size }], index) => ({
+      path: name,
+      size,
+      source: sources[files.length + index]!,
+    }));
+    return sources.slice(0, files.length);
+  }
+
   /** The input of a later pass is the output of the one before. */
   #partsOf({ index, files }: PassRequest): FileSource[] {
     const job = this.#ids[index - 1]!;
@@ -177,6 +196,7 @@ class Session implements ClusterSession {
         ...(blockSize !== undefined && { blockSize }),
         source: sources[file]!,
       })),
+      ...(this.#sideFiles.length > 0 && { sideFiles: this.#sideFiles }),
       isSplittable: job.isSplittable,
       hasSource: job.source !== null,
       capturesResults,

@@ -3,7 +3,7 @@ import { BLOCK_BYTES_DEFAULT, compressionOf, internalError, isLispingError } fro
 import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
 import type { EffectResult, JobSpec, Split } from '@lisping/core';
 import * as v from 'valibot';
-import { decodeManifest, type Manifest } from '../manifest.ts';
+import { allFilesOf, decodeManifest, type Manifest } from '../manifest.ts';
 import { Sha256 } from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
 import { missing } from './files.ts';
@@ -41,7 +41,7 @@ async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Ma
     throw tooLarge('it has too many input files', 'Merge small files.');
   }
   const manifest = decodeManifest(await blobs.read(spec.input));
-  for (const { path, size, source } of manifest.files) {
+  for (const { path, size, source } of allFilesOf(manifest)) {
     if (source.kind === 'url') continue;
     const stored = source.kind === 'blob' ? blobs.locate(source.sha256) : outputs.locate(source);
     if (stored?.length !== size) throw missing(`the input ${path.slice(0, 1000)}`);

@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from '@lisping/core';
-import { decodeManifest, type FileSource } from '../manifest.ts';
+import { allFilesOf, decodeManifest, type FileSource } from '../manifest.ts';
 import type { BlobStore } from './blob-store.ts';
 import { renew } from './files.ts';
 import type { OutputStore } from './output-store.ts';
@@ -28,7 +28,7 @@ export async function usedBy(jobs: readonly JobSpec[], { blobs }: Stores): Promi
     inUse.outputs.add(job);
     inUse.blobs.add(code).add(input);
     if (blobs.locate(input) === null) continue;
-    for (const { source } of decodeManifest(await blobs.read(input)).files) add(source);
+    for (const { source } of allFilesOf(decodeManifest(await blobs.read(input)))) add(source);
   }
   return inUse;
 }

@@ -135,6 +135,7 @@ export class Attempt {
       files.manifests.get(task.input),
     ]);
     await writeFile(program, bundle);
+    const sideFiles = await this.#downloadSideFiles(manifest, signal);
     let request: TaskOrder['request'] = { kind: 'map', task: this.#id.task, input: null };
     let input: TaskInput | null = null;
     if (effect.kind === 'run-reduce') {
@@ -148,7 +149,7 @@ export class Attempt {
       request = { ...request, input: { file: { path: file.path, size: file.size }, split } };
       input = await files.open(file, manifest.nameNode, signal);
     }
-    const order = this.#orderOf(effect, manifest, request);
+    const order = this.#orderOf(effect, manifest, request, sideFiles);
     const total =
       effect.kind === 'run-reduce' ? totalLength(effect.sources) : (task.split?.length ?? 0);
     try {
@@ -171,10 +172,27 @@ export class Attempt {
     }
   }
 
+  /** Copies the side files to the scratch directory, which the task can read. Returns their paths. */
+  async #downloadSideFiles(
+    { sideFiles = [], nameNode }: Manifest,
+    signal: AbortSignal,
+  ): Promise<Record<string, string>> {
+    const paths = new Map<string, string>();
+    for (const file of sideFiles) {
+      // The name comes from a client, so it must not become part of a path.
+      const path = join(this.workspace.scratch, `side-file-${paths.size}`);
+      const input = await this.#host.files.open(file, nameNode, signal);
+      await writeFile(path, input.read(0, file.size), { signal }).finally(input.close);
+      paths.set(file.path, path);
+    }
+    return Object.fromEntries(paths);
+  }
+
   #orderOf(
     { task }: RunMap | RunReduce,
     { capturesResults }: Manifest,
     request: TaskOrder['request'],
+    files: TaskOrder['pass']['files'],
   ): TaskOrder {
     const { scratch } = this.workspace;
     const { number } = this.#id;
@@ -184,6 +202,7 @@ export class Attempt {
       maps,
       reduces,
       parameters,
+      files,
       capturesResults,
       valueOrder: undefined,
       memoryBytes: Math.floor(this.#host.sandbox.heapMiB * 2 ** 20 * BUFFER_SHARE),

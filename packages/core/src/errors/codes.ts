@@ -124,6 +124,11 @@ export const ERRORS = {
     title: 'The values of a key were iterated twice, or after the function returned',
     hint: 'Values are streamed in a single pass. To reuse them, copy them first: `const all = [...values]`.',
   },
+  LISPING_E_SIDE_FILE: {
+    exit: 2,
+    title: 'Missing or invalid side file',
+    hint: 'Pass a file that exists with `--file NAME=PATH`, and read it at the path that context.file(NAME) returns.',
+  },
   LISPING_E_PARAMETER: {
     exit: 2,
     title: 'Missing job parameter',

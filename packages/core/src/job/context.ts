@@ -38,6 +38,15 @@ export interface Context {
    * const minLength = Number(context.parameter('min-length', '3'));
    */
   parameter(name: string, fallback?: string): string;
+  /**
+   * Returns the local path of the side file passed as `--file NAME=PATH`. Do not modify the file.
+   * The path differs between hosts and attempts.
+   *
+   * @throws `LISPING_E_SIDE_FILE` if there is no such file.
+   * @example
+   * const names = JSON.parse(readFileSync(context.file('names'), 'utf8'));
+   */
+  file(name: string): string;
 }
 
 /** The last argument of `map`. */

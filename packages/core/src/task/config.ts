@@ -15,6 +15,8 @@ export interface TaskConfig {
   /** The number of reduce tasks. 0 makes the job map-only even if it has a `reduce`. */
   readonly reduces: number;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The local paths of the side files, by name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
   /** `hadoop` reproduces Hadoop's order of values. The default is by map task, then emit order. */
   readonly valueOrder?: 'hadoop' | undefined;
   /** A faster replacement for `decodeUtf8`. */

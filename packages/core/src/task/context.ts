@@ -48,6 +48,14 @@ function commonContext(
       draw ??= createRandom(SEED, job.name, kind, task);
       return draw();
     },
+    file(name) {
+      const { files = {} } = config;
+      if (Object.hasOwn(files, name)) return files[name]!;
+      const hint = `Pass it with \`--file ${name}=PATH\`.`;
+      throw failures.record(
+        new LispingError('LISPING_E_SIDE_FILE', `Missing side file "${name}"`, { hint }),
+      );
+    },
     parameter(name, fallback) {
       const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
       if (value !== undefined) return value;

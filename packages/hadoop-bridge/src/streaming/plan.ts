@@ -7,6 +7,11 @@ import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from
 /** The file name of the bundle in a task's working directory. */
 export const PROGRAM_NAME = 'lisping-job.mjs';
 
+/** The name of a side file in a task's working directory. The prefix avoids Hadoop's own files. */
+export function sideFileLink(name: string): string {
+  return `lisping-file-${name}`;
+}
+
 /** The settings that are appended to the bundle for the mapper and reducer to read. */
 export interface ChildSettings {
   readonly version: 1;
@@ -16,6 +21,8 @@ export interface ChildSettings {
   readonly input: InputMode;
   readonly pairs: PartitionMode;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The names of the side files. */
+  readonly files?: readonly string[];
   /** The heartbeat stops when one record has taken this long. */
   readonly stuckAfterMs: number;
   /** The approximate size limit of a mapper's combine buffer. */
@@ -28,6 +35,8 @@ export interface StreamingOptions {
   readonly reduces: number;
   readonly pass?: number;
   readonly parameters?: Readonly<Record<string, string>>;
+  /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
+  readonly files?: readonly string[];
   /** The command that starts Node, as arguments without double quotes. Default: `['node']`. */
   readonly node?: Readonly<Record<'map' | 'reduce', readonly string[]>>;
   readonly stuckAfterMs?: number;
@@ -76,6 +85,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     input,
     pairs,
     parameters,
+    ...(options.files !== undefined && { files: options.files }),
     stuckAfterMs,
     combineBytes,
   };

@@ -1,5 +1,6 @@
 // Runs one map or reduce task of a Streaming job. The caller owns the process and decides how it
 // exits.
+import { resolve } from 'node:path';
 import {
   SOURCE_FILE,
   type AnyJob,
@@ -10,7 +11,7 @@ import {
 import { createDecoder, encodeNative } from '@lisping/formats';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import { runMapChild, type ChildResult } from './map-child.ts';
-import type { ChildSettings } from './plan.ts';
+import { sideFileLink, type ChildSettings } from './plan.ts';
 import { runReduceChild } from './reduce-child.ts';
 import { reportCounters } from './reporter.ts';
 import { readStream, type ByteStream } from './standard-input.ts';
@@ -45,6 +46,9 @@ export function runTask(options: Task): ChildResult {
     attempt,
     reduces: settings.reduces,
     parameters: settings.parameters,
+    files: Object.fromEntries(
+      (settings.files ?? []).map((name) => [name, resolve(sideFileLink(name))]),
+    ),
     decode: createDecoder(),
     encode: encodeNative,
     onStatus: options.onStatus,

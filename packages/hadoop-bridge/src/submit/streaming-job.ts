@@ -23,6 +23,8 @@ export interface StreamingJob {
   readonly reducer: string | null;
   readonly properties: Properties;
   readonly files: readonly ShippedFile[];
+  /** Files that are in HDFS already, to link into every task's working directory. */
+  readonly links?: readonly ShippedArchive[];
   readonly archives: readonly ShippedArchive[];
   /** The YARN queue, or null to let the cluster choose. */
   readonly queue: string | null;

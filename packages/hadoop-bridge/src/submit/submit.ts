@@ -45,6 +45,7 @@ import {
   type RouteOptions,
   type Via,
 } from './route.ts';
+import { prepareSideFiles, type SideFiles } from './side-files.ts';
 import { countMaps, type ShippedArchive, type StreamingJob } from './streaming-job.ts';
 
 /** One job of a pipeline. */
@@ -67,6 +68,8 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   /** Null to split at the block boundaries of the input files. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The side files by name: local paths, or URLs in the cluster's HDFS. */
+  readonly files?: Readonly<Record<string, string>>;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
   /** The YARN queue, or null to let the cluster choose. */
@@ -161,6 +164,7 @@ class Submitter {
   #ownsOutput = false;
   /** The number of parts that the last pass writes. */
   #parts = 0;
+  #sideFiles: SideFiles = { files: [], links: [] };
 
   constructor(options: SubmitOptions) {
     this.#options = options;
@@ -232,6 +236,7 @@ class Submitter {
     try {
       const home = { user, nameNodes: route.nameNodes, fileSystem: route.cluster.fileSystem };
       await checkLists(hdfs, this.#options.inputs, home);
+      this.#sideFiles = await prepareSideFiles(hdfs, this.#options.files ?? {}, home);
       const [files, queues] = await Promise.all([
         checkFiles({ hdfs, probe, inputs, recursive, output, staging, reduces }),
         route.via === 'http' ? route.resourceManager.queues() : null,
@@ -374,6 +379,7 @@ class Submitter {
       ...pass,
       pass: index,
       parameters,
+      files: Object.keys(this.#options.files ?? {}),
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
     });
     return {
@@ -381,7 +387,11 @@ class Submitter {
       mapper: plan.mapper,
       reducer: plan.reducer,
       properties: { ...properties, ...memory.properties, ...plan.properties },
-      files: [{ name: PROGRAM_NAME, bytes: buildProgram(bundle.code, plan.settings) }],
+      files: [
+        { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, plan.settings) },
+        ...this.#sideFiles.files,
+      ],
+      links: this.#sideFiles.links,
       archives,
       queue,
       splitBytes: plan.splittable ? splitBytes : Number.MAX_SAFE_INTEGER,

@@ -40,6 +40,8 @@ export interface PassRequest extends Pick<
   readonly passes: number;
   /** The run's input, or the parts of the previous pass. */
   readonly files: readonly ResolvedFile[];
+  /** The side files by name, all of them on this machine. */
+  readonly sideFiles: ReadonlyMap<string, ResolvedFile>;
   /** Null splits at block boundaries. */
   readonly splitBytes: number | null;
 }

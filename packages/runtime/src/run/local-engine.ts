@@ -1,6 +1,6 @@
 // The local engine. It runs a pass on a pool of workers: all map tasks, then all reduce tasks.
 import { mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { planSplits, sumCounters } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import type { JobOutline, MapRequest, Pass, TaskRequest, TaskResult } from '../task/messages.ts';
@@ -30,6 +30,9 @@ export async function runPassLocally(
     maps: splits.length,
     reduces,
     parameters,
+    files: Object.fromEntries(
+      [...request.sideFiles].map(([name, { path, storedAt = path }]) => [name, resolve(storedAt)]),
+    ),
     valueOrder: options.valueOrder,
     memoryBytes: options.memoryBytes,
     segments: join(plan.workspace, 'segments'),

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import {
   assert,
+  checkSideFileName,
   LispingError,
+  sideFileError,
   splitPathList,
   type InputFile,
   type WalkOptions,
@@ -13,6 +15,7 @@ import { isUrl, type ResolvedFile } from '../input/input-port.ts';
 import { localFiles, withReadErrors } from '../input/local-files.ts';
 import { inputChangedError } from '../input/read-split.ts';
 import type { RemoteFiles, RemoteInput, RemoteLocation } from '../input/remote-input.ts';
+import { localSideFile } from '../input/side-files.ts';
 import type { OutputPlan } from '../output/output-plan.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
 
@@ -52,6 +55,36 @@ export class RunInputs implements RemoteFiles {
     return files.flat();
   }
 
+  /** Resolves the side files, each of which is one local or remote file. */
+  async resolveSideFiles(
+    paths: Readonly<Record<string, string>>,
+  ): Promise<Map<string, ResolvedFile>> {
+    const files = new Map<string, ResolvedFile>();
+    for (const [name, path] of Object.entries(paths).sort(([a], [b]) => (a < b ? -1 : 1))) {
+      if (isUrl(path) && this.#connect !== undefined) {
+        checkSideFileName(name);
+        const [file, ...others] = await this.#find(path, { recursive: false });
+        if (file === undefined || others.length > 0)
+          throw sideFileError(name, path, 'is not a single file');
+        files.set(name, file);
+      } else {
+        const file = localSideFile(name, path);
+        this.#versions.set(file, versionOf(file));
+        files.set(name, file);
+      }
+    }
+    return files;
+  }
+
+  /** Downloads the remote side files to the workspace. */
+  async storeSideFiles(
+    files: ReadonlyMap<string, ResolvedFile>,
+    plan: OutputPlan,
+  ): Promise<Map<string, ResolvedFile>> {
+    const stored = await this.store([...files.values()], plan, true, 'side-file');
+    return new Map([...files.keys()].map((name, index) => [name, stored[index]!]));
+  }
+
   /** The paths of the local files that have been resolved. */
   localPaths(): string[] {
     return [...this.#versions.keys()].map(({ path }) => path);
@@ -65,10 +98,11 @@ export class RunInputs implements RemoteFiles {
     files: readonly ResolvedFile[],
     plan: OutputPlan,
     download: boolean,
+    prefix = 'input',
   ): Promise<ResolvedFile[]> {
     const stored: ResolvedFile[] = [];
     for (const { remoteId, ...file } of files) {
-      const storedAt = join(plan.workspace, `input-${stored.length}`);
+      const storedAt = join(plan.workspace, `${prefix}-${stored.length}`);
       if (file.storedAt !== undefined) {
         const size = await this.#copy(readStdin(this.#signal), storedAt, plan);
         stored.push({ ...file, size, storedAt });

@@ -30,6 +30,8 @@ interface RunJobs
   readonly startEngine: () => Promise<Engine>;
   /** Files, directories, globs or comma-separated lists, as the user typed them. */
   readonly paths: readonly string[];
+  /** The path or URL of each side file, by name. */
+  readonly sideFiles: Readonly<Record<string, string>>;
   readonly recursive: boolean;
   /** Undefined uses each job's own number, or else 1. */
   readonly reduces: number | undefined;
@@ -59,12 +61,14 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
   const reduces = jobs.map((job) => reducesOf(job, run.reduces, jobs.length > 1));
   validateInputs(jobs[0], run.paths, 'run');
   const resolved = await inputs.resolve(run.paths, { recursive: run.recursive });
+  const resolvedSideFiles = await inputs.resolveSideFiles(run.sideFiles);
   assertOutputExcludesInputs(plan, [process.cwd(), jobFile ?? '', ...inputs.localPaths()]);
   const engine = await run.startEngine();
   run.signal.throwIfAborted();
   prepareOutput(plan);
 
   let files: readonly ResolvedFile[] = await inputs.store(resolved, plan, jobFile === null);
+  const sideFiles = await inputs.storeSideFiles(resolvedSideFiles, plan);
   const results: PassResult[] = [];
   for (const [index, job] of jobs.entries()) {
     const isLast = index === jobs.length - 1;
@@ -73,6 +77,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
       index,
       passes: jobs.length,
       files,
+      sideFiles,
       splitBytes: run.splitBytes,
       reduces: reduces[index] ?? 1,
       parameters: run.parameters,
@@ -101,7 +106,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
 
 function runFinal(pool: Pool, request: PassRequest, tasks: number): Promise<unknown> {
   const { index, reduces, parameters, plan, capturesResults } = request;
-  const unused = { maps: 0, valueOrder: undefined, memoryBytes: 0, segments: '' };
+  const unused = { maps: 0, files: {}, valueOrder: undefined, memoryBytes: 0, segments: '' };
   const pass = { index, reduces, parameters, plan, capturesResults, ...unused };
   return pool.worker(0).run(pass, { kind: 'final', tasks }, () => undefined);
 }

@@ -25,6 +25,8 @@ export interface RunOptions {
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
   /** `hadoop` reproduces Hadoop's order of values. [default: by map task, then emit order] */
   readonly valueOrder?: 'hadoop' | undefined;
   /** The number of threads for a job file. [default: the available cores] */
@@ -62,6 +64,7 @@ const OPTION_NAMES = Object.keys({
   reduces: true,
   splitBytes: true,
   parameters: true,
+  files: true,
   valueOrder: true,
   workers: true,
   maxMemory: true,
@@ -105,6 +108,12 @@ export function validateOptions(job: unknown, options: RunOptions): void {
     throw optionError(
       '"output" must be the path of a directory',
       "Pass a path, as in `{ output: 'out' }`, or omit it to iterate over the results.",
+    );
+  }
+  if (options.files !== undefined && !isRecordOfStrings(options.files)) {
+    throw optionError(
+      '"files" must map names to paths',
+      "Pass `{ files: { names: 'names.json' } }`.",
     );
   }
   if (reduces !== undefined) requireInteger('The run() option "reduces"', reduces, 0);
@@ -168,6 +177,13 @@ function validateClusterOptions(job: unknown, options: RunOptions): void {
     if (options[name] !== undefined)
       refuse(`Cannot use ${flagOf(name)} with --on`, LOCAL_ONLY[name]);
   }
+}
+
+function isRecordOfStrings(value: unknown): boolean {
+  return (
+    Object.prototype.toString.call(value) === '[object Object]' &&
+    Object.values(value as object).every((item) => typeof item === 'string')
+  );
 }
 
 function flagOf(option: keyof RunOptions): string {

@@ -152,6 +152,7 @@ async function runInWorkspace(
       splitBytes: options.splitBytes ?? null,
       reduces: options.reduces,
       parameters: options.parameters ?? {},
+      sideFiles: options.files ?? {},
       capturesResults: options.output === undefined,
     });
     return await Promise.race([failed, finished]);

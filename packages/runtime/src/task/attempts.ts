@@ -119,6 +119,7 @@ function configOf({ job, pass, task, number, onAttempt, onLate }: Attempt): Task
     attempt: number,
     reduces,
     parameters,
+    files: pass.files,
     valueOrder,
     ...native,
     onAttempt,

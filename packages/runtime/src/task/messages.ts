@@ -23,6 +23,8 @@ export interface Pass {
   /** 0 runs the job as map-only, with one part per split. */
   readonly reduces: number;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The local paths of the side files, by name. */
+  readonly files: Readonly<Record<string, string>>;
   readonly valueOrder: 'hadoop' | undefined;
   /** The budget for the buffers of one task. */
   readonly memoryBytes: number;

@@ -10,7 +10,7 @@ export interface InputPosition {
 }
 
 export function createContext(
-  { job, parameters }: OracleInput,
+  { job, files = {}, parameters }: OracleInput,
   kind: 'map' | 'reduce',
   task: number,
   position: InputPosition,
@@ -29,6 +29,11 @@ export function createContext(
     random() {
       draw ??= createRandom(['', job.name, kind, String(task)].join('\0'));
       return draw();
+    },
+    file(name) {
+      const path = Object.hasOwn(files, name) ? files[name] : undefined;
+      if (path === undefined) throw new TypeError(`Missing side file "${name}"`);
+      return path;
     },
     parameter(name, fallback) {
       const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;

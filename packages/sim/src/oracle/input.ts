@@ -9,4 +9,5 @@ export interface OracleInput {
   readonly splits: readonly Split[];
   readonly reduces: number;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly files?: Readonly<Record<string, string>> | undefined;
 }

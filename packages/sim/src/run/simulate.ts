@@ -119,6 +119,7 @@ export class Simulation {
         reduces,
         splitBytes,
         parameters,
+        files: options.files,
         taskTimeoutMs: this.taskTimeoutMs,
         onLate: options.onLate,
       });
@@ -360,10 +361,10 @@ export class Simulation {
   }
 
   private oracleWithin(milliseconds: number): Expected {
-    const { job, inputs, reduces, parameters } = this.options;
+    const { job, inputs, reduces, parameters, files } = this.options;
     const { splits } = this.workload;
     return runWithWatchdog(
-      () => expectedOutput({ job, inputs, splits, reduces, parameters }),
+      () => expectedOutput({ job, inputs, splits, reduces, parameters, files }),
       milliseconds,
     );
   }

@@ -44,6 +44,7 @@ export interface JobWorkloadOptions {
   readonly reduces: number;
   readonly splitBytes: number;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly files?: Readonly<Record<string, string>> | undefined;
   /** The wall-clock time after which a task is considered stuck. */
   readonly taskTimeoutMs: number;
   /** Called if the job emits after its function has returned. */
@@ -236,9 +237,9 @@ export class JobWorkload {
   }
 
   private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe) {
-    const { reduces, parameters, onLate } = this.options;
+    const { reduces, parameters, files, onLate } = this.options;
     const job = this.options.job.instantiate?.() ?? this.options.job;
-    return { job, task, attempt, onAttempt, reduces, parameters, decode, onLate };
+    return { job, task, attempt, onAttempt, reduces, parameters, files, decode, onLate };
   }
 
   private inputOf(job: AnyJob, split: PlannedSplit): MapInput | null {

@@ -20,7 +20,7 @@ function runnerFor(task: HelperTask, loaded: LoadedSimulation): RunAhead {
 await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
   async ({ request, port }) => {
     // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
-    const loaded = await loadSimulation({ ...request, inputs: [], workload: null });
+    const loaded = await loadSimulation({ ...request, inputs: [], files: {}, workload: null });
     for await (const [message] of on(port, 'message')) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);

@@ -4,7 +4,7 @@ import type { Knobs } from '@lisping/sim';
 import * as v from 'valibot';
 
 /** The path of a file as the user gave it, and the hash of its content. */
-interface HashedFile {
+export interface HashedFile {
   readonly path: string;
   /** 16 hex digits. */
   readonly hash: string;
@@ -30,6 +30,8 @@ export interface ReplayRecord {
   readonly reduces: number | null;
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The side files, by name. Absent if there are none. */
+  readonly files?: Readonly<Record<string, HashedFile>> | undefined;
   readonly memo: boolean;
   /** The cluster variant, for a schedule found by the exhaustive search. */
   readonly variant?: string | undefined;
@@ -96,6 +98,7 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
   reduces: v.nullable(NonNegative),
   splitBytes: v.nullable(NonNegative),
   parameters: v.record(v.string(), v.string()),
+  files: v.optional(v.record(v.string(), File)),
   memo: v.boolean(),
   variant: v.optional(v.string()),
   seed: v.string(),

@@ -24,6 +24,8 @@ export interface RegressionTest {
   /** The pass of a pipeline, or `null` if the file exports a single job. */
   readonly pass: number | null;
   readonly inputs: readonly InputBytes[];
+  /** The paths of the side files, by name. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly options: Readonly<{
     replicas: number;
     slots: number;
@@ -73,6 +75,10 @@ function sourceOf(file: string, test: RegressionTest): string {
   const { replicas, slots, reduces, splitBytes, parameters, memo } = options;
   const inputs = test.inputs.map((input) => inputSource(file, input));
   const readsFiles = inputs.some((input) => input.includes('readFileSync'));
+  const files = Object.entries(test.files ?? {}).map(
+    ([name, path]) =>
+      `${quoted(name)}: \`\${import.meta.dirname}/\` + ${quoted(relativeTo(file, path))}`,
+  );
   // Empty knobs are spelled out for a variant, to override the variant's own.
   const omitKnobs = test.variant === null && Object.keys(knobs).length === 0;
   const origin = test.verdict === 'passed' ? 'passed' : 'failed';
@@ -89,7 +95,7 @@ test(${quoted(titleOf(test))}, () => {
     reduces: ${reduces},
     splitBytes: ${splitBytes},
     parameters: ${JSON.stringify(parameters)},
-    memo: ${memo},
+${files.length === 0 ? '' : `    files: { ${files.join(', ')} },\n`}    memo: ${memo},
     failRate: 0,
     seed: ${quoted(seed)},
     schedules: 1,

@@ -15,7 +15,7 @@ import { readCommandOutput, type CommandOutput } from './command-output.ts';
 import { lostContactError, killedError } from '../http/poll.ts';
 import type { HadoopCounter } from '../output/counters.ts';
 import type { Properties } from '../http/job-xml.ts';
-import type { StreamingJob } from '../streaming-job.ts';
+import type { ShippedArchive, StreamingJob } from '../streaming-job.ts';
 
 export interface CommandSubmission {
   readonly job: StreamingJob;
@@ -272,12 +272,16 @@ function argumentsOf(
     ...job.properties,
     ...ON_YARN,
   };
-  // An archive path without a scheme would refer to a local file.
-  const archives = job.archives.map(({ name, path }) => `${fileSystem}${encodeURI(path)}#${name}`);
+  // A path without a scheme would refer to a local file.
+  const uriOf = ({ name, path }: ShippedArchive): string =>
+    `${fileSystem}${encodeURI(path)}#${name}`;
+  const archives = job.archives.map(uriOf);
   return [
     ...definitions(properties),
     '-files',
-    job.files.map(({ name }) => join(directory, name)).join(','),
+    [...job.files.map(({ name }) => join(directory, name)), ...(job.links ?? []).map(uriOf)].join(
+      ',',
+    ),
     ...(archives.length === 0 ? [] : ['-archives', archives.join(',')]),
     ...inputs.flatMap((input) => ['-input', input]),
     '-output',

@@ -70,7 +70,10 @@ async function uploadAll(
   staging: Staging,
 ): Promise<object> {
   const { job, cluster, user, application } = submission;
-  const files = job.files.map((file) => resourceOf(staging, file));
+  const links = await Promise.all(
+    (job.links ?? []).map((link) => archiveResource(submission, link)),
+  );
+  const files = [...job.files.map((file) => resourceOf(staging, file)), ...links];
   const properties = buildJobProperties({
     job,
     cluster,

@@ -37,13 +37,13 @@ export function detectRetainedState(
   options: RetainedStateOptions,
 ): string | null {
   const inputs = options.inputs.map(({ path, bytes }) => ({ path, bytes: truncate(bytes) }));
-  const { reduces, parameters } = options;
+  const { reduces, parameters, files } = options;
   const largest = inputs.reduce((max, { bytes }) => Math.max(max, bytes.length), 1);
   const splitBytes = Math.min(options.splitBytes, Math.ceil(largest / TARGET_SPLITS));
   const planned = { job: copy, inputs, reduces, splitBytes, parameters, taskTimeoutMs: TIMEOUT_MS };
   const { splits } = new JobWorkload(planned);
   const run = (job: AnyJob, mode: ExecutionMode): Expected =>
-    singleRunOutput({ job, inputs, splits, reduces, parameters }, mode);
+    singleRunOutput({ job, inputs, splits, reduces, parameters, files }, mode);
   try {
     const first = runWithWatchdog(() => run(copy, 'once'), TIMEOUT_MS);
     // Patch the globals outside the watchdog: a terminated call skips its `finally` blocks.

@@ -1,0 +1,20 @@
+// The rules that every host applies to the side files of `--file NAME=PATH`.
+import { LispingError } from '../errors/lisping-error.ts';
+
+/** On Hadoop, a name becomes part of a file name, a URI and a comma-separated list. */
+const NAME = /^[A-Za-z0-9][\w.-]{0,99}$/;
+
+/** @throws `LISPING_E_SIDE_FILE` if `name` cannot name a side file. */
+export function checkSideFileName(name: string): void {
+  if (NAME.test(name)) return;
+  throw new LispingError('LISPING_E_SIDE_FILE', `Invalid side file name "${name}"`, {
+    hint: 'Use up to 100 letters, digits, dots, dashes and underscores, starting with a letter or digit.',
+  });
+}
+
+/** Returns the error for a side file that cannot be used. `problem` completes the sentence. */
+export function sideFileError(name: string, path: string, problem: string): LispingError {
+  return new LispingError('LISPING_E_SIDE_FILE', `Side file "${name}": ${path} ${problem}`, {
+    hint: `Pass one readable file with \`--file ${name}=PATH\`. Write a path in HDFS as hdfs:///PATH.`,
+  });
+}

@@ -1,0 +1,50 @@
+// Prepares side files for Hadoop's distributed cache. A local file is uploaded with the job, and a
+// file in HDFS is referenced where it is.
+import { readFile } from 'node:fs/promises';
+import { checkSideFileName, isLispingError, sideFileError } from '@lisping/core';
+import type { Hdfs } from '../hdfs/hdfs.ts';
+import { sideFileLink } from '../streaming/plan.ts';
+import { toClusterPath, type PathContext } from './hdfs-location.ts';
+import type { ShippedArchive, ShippedFile } from './streaming-job.ts';
+
+export interface SideFiles {
+  readonly files: readonly ShippedFile[];
+  readonly links: readonly ShippedArchive[];
+}
+
+const URL_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
+/** Hadoop keeps the cache as a comma-separated list of URIs, which it does not escape reliably. */
+const SAFE_PATH = /^[\w./=@-]+$/;
+
+/** Reads the local files and checks the others. @throws `LISPING_E_SIDE_FILE` */
+export async function prepareSideFiles(
+  hdfs: Pick<Hdfs, 'status'>,
+  paths: Readonly<Record<string, string>>,
+  home: PathContext,
+): Promise<SideFiles> {
+  const files: ShippedFile[] = [];
+  const links: ShippedArchive[] = [];
+  for (const [name, given] of Object.entries(paths)) {
+    checkSideFileName(name);
+    const refuse = (problem: string): never => {
+      throw sideFileError(name, given, problem);
+    };
+    if (!URL_SCHEME.test(given)) {
+      const bytes = await readFile(given).catch(({ code }: NodeJS.ErrnoException) =>
+        refuse(code === 'ENOENT' ? 'does not exist on this machine' : `cannot be read (${code})`),
+      );
+      files.push({ name: sideFileLink(name), bytes });
+      continue;
+    }
+    const path = toClusterPath(given, home);
+    if (!SAFE_PATH.test(path)) refuse('may contain only letters, digits and _ . / = @ - on Hadoop');
+    const { kind } = await hdfs.status(path).catch((error: unknown) => {
+      if (isLispingError(error) && error.code === 'LISPING_E_HDFS_MISSING')
+        refuse('does not exist');
+      throw error;
+    });
+    if (kind !== 'file') refuse('is not a regular file');
+    links.push({ name: sideFileLink(name), path });
+  }
+  return { files, links };
+}
