@@ -100,6 +100,14 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 0,
   },
   {
+    title: 'tuples, sortable numbers and CSV output',
+    job: 'table',
+    files: { a: 'é 10.25 x,y\né 9.5 "q"\né -1.5 a|b||c\nb\t 2 \nc 1e21 z\n' },
+    splitBytes: 20,
+    reduces: 5,
+    children: 'real',
+  },
+  {
     title: 'more parts than keys',
     job: 'raw-groups',
     files: { a: 'k\tv\nk\tw\n' },

@@ -25,6 +25,7 @@ export type {
   InputFormat,
   Job,
   MapContext,
+  OutputFormat,
   Pipeline,
 } from '@lisping/core';
 export { bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles } from '@lisping/formats';

@@ -18,6 +18,7 @@ export type { FoldJob, MapOnlyJob, ReduceJob } from './job/definition.ts';
 export { emitRange } from './job/emit-range.ts';
 export type { Emit, EmitOutput } from './job/functions.ts';
 export { job, type Job } from './job/job.ts';
+export { isOutputFormat, type OutputFormat, type PartFormatter } from './job/output-format.ts';
 export { isPipeline, pipeline, type Pipeline } from './job/pipeline.ts';
 
 export { codecName } from './codec/wire.ts';

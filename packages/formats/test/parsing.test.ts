@@ -42,7 +42,6 @@ describe('csv', () => {
     [{ delimiter: '' }, /must not be empty/],
     [{ quote: '""' }, /one character/],
     [{ quote: ',' }, /must differ/],
-    [{ header: true, columns: ['a'] }, /cannot be combined/],
     [{ columns: ['a', 'a'] }, /twice/],
   ])('rejects the options %j', (options, message) => {
     const load = csv as (options: unknown) => unknown;

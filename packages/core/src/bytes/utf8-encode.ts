@@ -42,17 +42,22 @@ export function writeUtf8(out: ByteWriter, text: string): void {
   out.length = at;
 }
 
-/** Like `writeUtf8`, but writes ASCII `c` as a backslash and `escapes[c]` if that is not 0. */
+/**
+ * Like `writeUtf8`, but writes ASCII `c` as a backslash and `escapes[c]` if that is not 0. Returns
+ * whether it escaped anything.
+ */
 export function writeEscapedUtf8(
   out: ByteWriter,
   text: string,
   escapes: Uint8Array,
   encode?: Encoder,
-): void {
-  if (text.length >= NATIVE_MIN && encode !== undefined && writePlain(out, text, encode)) return;
+): boolean {
+  if (text.length >= NATIVE_MIN && encode !== undefined && writePlain(out, text, encode))
+    return false;
   out.reserve(text.length * 3);
   const { bytes } = out;
   let at = out.length;
+  let isEscaped = false;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     if (unit < 0x80) {
@@ -60,6 +65,7 @@ export function writeEscapedUtf8(
       if (escape !== 0) {
         bytes[at++] = 0x5c;
         bytes[at++] = escape;
+        isEscaped = true;
       } else {
         bytes[at++] = unit;
       }
@@ -69,6 +75,7 @@ export function writeEscapedUtf8(
     }
   }
   out.length = at;
+  return isEscaped;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 
 /** Returns `value`, with -0 normalized to 0. Throws unless it is a safe integer. */
@@ -52,7 +52,7 @@ const INT: BuiltInCodec<number> = builtIn(
  * @example
  * job({ key: int(), map(line, emit) { emit(line.length, 1); } });
  */
-export function int(): BuiltInCodec<number> {
-  rejectSurplusArguments('int', arguments.length, 0);
+export function int(...none: []): BuiltInCodec<number> {
+  rejectCodecOptions('int', none);
   return INT;
 }

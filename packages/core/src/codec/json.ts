@@ -3,7 +3,7 @@ import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8, type Decoder } from '../bytes/utf8-decode.ts';
 import { writePlain, writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 import { isJson } from './json-check.ts';
 import { jsonError } from './json-error.ts';
@@ -115,7 +115,7 @@ const JSON_CODEC: BuiltInCodec<unknown> = builtIn(
  * @example
  * job({ value: json<{ stop: string }>(), map(line, emit) { emit(line, { stop: line }); } });
  */
-export function json<T = unknown>(): BuiltInCodec<T> {
-  rejectSurplusArguments('json', arguments.length, 0);
+export function json<T = unknown>(...none: []): BuiltInCodec<T> {
+  rejectCodecOptions('json', none);
   return JSON_CODEC as BuiltInCodec<T>;
 }

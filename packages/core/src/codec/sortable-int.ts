@@ -4,7 +4,7 @@
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 import { parseInteger, safeInteger } from './int.ts';
 
@@ -72,7 +72,7 @@ const SORTABLE_INT: BuiltInCodec<number> = builtIn(
  *   reduce(key, lengths, emit) { emit(key, [...lengths]); },
  * });
  */
-export function sortableInt(): BuiltInCodec<number> {
-  rejectSurplusArguments('sortableInt', arguments.length, 0);
+export function sortableInt(...none: []): BuiltInCodec<number> {
+  rejectCodecOptions('sortableInt', none);
   return SORTABLE_INT;
 }

@@ -4,7 +4,7 @@
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 
 const SIGN = 0x8000_0000;
@@ -64,7 +64,7 @@ const SORTABLE_NUMBER: BuiltInCodec<number> = builtIn(
  * @example
  * job({ key: sortableNumber(), map(line, emit) { emit(Number(line), 1); } });
  */
-export function sortableNumber(): BuiltInCodec<number> {
-  rejectSurplusArguments('sortableNumber', arguments.length, 0);
+export function sortableNumber(...none: []): BuiltInCodec<number> {
+  rejectCodecOptions('sortableNumber', none);
   return SORTABLE_NUMBER;
 }

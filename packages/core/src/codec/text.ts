@@ -3,7 +3,7 @@ import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { writeEscapedUtf8 } from '../bytes/utf8-encode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
 import { ESCAPES, unescapeBytes } from './escape.ts';
 
@@ -44,8 +44,8 @@ function notAStringError(value: unknown, role: 'key' | 'value'): InvalidValueErr
  * @example
  * job({ value: text(), map(line, emit) { emit(line, 'seen'); } });
  */
-export function text(): BuiltInCodec<string> {
-  rejectSurplusArguments('text', arguments.length, 0);
+export function text(...none: []): BuiltInCodec<string> {
+  rejectCodecOptions('text', none);
   return TEXT;
 }
 

@@ -97,7 +97,7 @@ export const ERRORS = {
   LISPING_E_KEY: {
     exit: 1,
     title: 'A key cannot be encoded',
-    hint: 'Keys are strings by default. For other types, set `key` to int(), sortableInt(), json() or bytes().',
+    hint: 'Keys are strings by default. For other types, set `key` to int(), sortableInt(), sortableNumber(), tuple(), json() or bytes().',
   },
   LISPING_E_VALUE: {
     exit: 1,

@@ -1,4 +1,5 @@
 // Counts the values of a key.
+import { rejectSurplusValues } from '../errors/surplus-arguments.ts';
 
 /**
  * Counts the values by consuming them.
@@ -9,7 +10,9 @@
  * @example
  * reduce(word, lines, emit) { emit(word, count(lines)); }
  */
-export function count(values: Iterable<unknown>): number {
+export function count(values: Iterable<unknown>): number;
+export function count(values: Iterable<unknown>, ...surplus: unknown[]): number {
+  rejectSurplusValues('count', surplus);
   let total = 0;
   for (const _ of values) total++;
   return total;

@@ -101,6 +101,7 @@ function round(total: ExactTotal): number {
  * exactSum([0.1, 0.2, 0.3]); // 0.6, whereas 0.1 + 0.2 + 0.3 is 0.6000000000000001
  */
 export const exactSum: Fold<number, ExactTotal> = createFold<number, ExactTotal>(
+  'exactSum',
   { start, add, merge },
   (values) => {
     let total = start();

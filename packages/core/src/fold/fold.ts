@@ -1,6 +1,7 @@
 // Folds: associative, commutative aggregations that the engine applies in memory during a map task.
 // Built-in folds are recognized by a registered symbol, because a job file and its host may each
 // load their own copy of this module.
+import { rejectSurplusValues } from '../errors/surplus-arguments.ts';
 
 const FOLD: unique symbol = Symbol.for('lisping.fold') as never; // cast to unique
 
@@ -39,10 +40,14 @@ export interface Fold<V, A = V> extends FoldDefinition<V, A> {
 
 /** Creates a built-in fold. `ofValues` implements its call signature. */
 export function createFold<V, A>(
+  name: string,
   definition: FoldDefinition<V, A>,
   ofValues: (values: Iterable<V | A>) => V,
 ): Fold<V, A> {
-  const call = (values: Iterable<V | A>): V => ofValues(values);
+  const call = (values: Iterable<V | A>, ...surplus: unknown[]): V => {
+    rejectSurplusValues(name, surplus);
+    return ofValues(values);
+  };
   return Object.assign(call, definition, { [FOLD]: true } as const);
 }
 

@@ -11,12 +11,16 @@ function finite(value: number): number {
   );
 }
 
-function extreme(start: number, isBetter: (a: number, b: number) => boolean): Fold<number, number> {
+function extreme(
+  name: string,
+  start: number,
+  isBetter: (a: number, b: number) => boolean,
+): Fold<number, number> {
   const add = (best: number, value: number): number => {
     const checked = finite(value);
     return isBetter(checked, best) ? checked : best;
   };
-  return createFold({ start: () => start, add, merge: add }, (values) => {
+  return createFold(name, { start: () => start, add, merge: add }, (values) => {
     let best = start;
     for (const value of values) best = add(best, value);
     return best;
@@ -31,7 +35,7 @@ function extreme(start: number, isBetter: (a: number, b: number) => boolean): Fo
  * @example
  * min([3, 1, 2]); // 1
  */
-export const min: Fold<number, number> = extreme(Infinity, (a, b) => a < b);
+export const min: Fold<number, number> = extreme('min', Infinity, (a, b) => a < b);
 
 /**
  * Finds the largest number, or `-Infinity` if there are none. Use it as a job's `combine`, or call
@@ -41,4 +45,4 @@ export const min: Fold<number, number> = extreme(Infinity, (a, b) => a < b);
  * @example
  * max([3, 1, 2]); // 3
  */
-export const max: Fold<number, number> = extreme(-Infinity, (a, b) => a > b);
+export const max: Fold<number, number> = extreme('max', -Infinity, (a, b) => a > b);

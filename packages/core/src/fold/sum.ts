@@ -41,6 +41,7 @@ function sumError(total: unknown, value: unknown): InvalidValueError {
  * });
  */
 export const sum: Fold<number, number> = createFold(
+  'sum',
   { start: () => 0, add, merge: add },
   (values) => {
     let total = 0;

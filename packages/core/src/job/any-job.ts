@@ -11,6 +11,7 @@ import type {
   ReduceFunction,
   SetupFunction,
 } from './functions.ts';
+import type { OutputFormat } from './output-format.ts';
 
 const JOB: unique symbol = Symbol.for('lisping.job') as never; // cast to unique
 
@@ -40,7 +41,7 @@ export interface AnyJob {
   readonly key: Codec<unknown>;
   readonly value: Codec<unknown>;
   /** Null means the default human-readable format. */
-  readonly output: Codec<unknown> | null;
+  readonly output: Codec<unknown> | OutputFormat | null;
   /** Makes the default format reversible. Set by `pipeline()` if the next pass unescapes it. */
   readonly escapesBackslash?: true;
   /** The number of reduce tasks: 0 for a map-only job, or null to use the host's default. */

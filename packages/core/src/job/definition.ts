@@ -7,6 +7,7 @@ import type { InputFormat } from '../input/format.ts';
 import type { Result } from './any-job.ts';
 import type { Context, MapContext } from './context.ts';
 import type { Emit, EmitOutput } from './functions.ts';
+import type { OutputFormat } from './output-format.ts';
 
 /** The properties of every job. */
 interface Common<R, K> {
@@ -27,9 +28,10 @@ interface Common<R, K> {
   readonly key?: Codec<K>;
   /**
    * The codec for both halves of each `key TAB value` output line. By default, strings and bytes
-   * are printed as they are and other values as JSON. Use `json()` for lossless output.
+   * are printed as they are and other values as JSON. Use `json()` for lossless output, or
+   * `csv()` for a table.
    */
-  readonly output?: Codec<unknown>;
+  readonly output?: Codec<unknown> | OutputFormat;
 }
 
 /** The properties of a job with a reduce phase. */

@@ -3,6 +3,7 @@
 // registered symbol, because a job file and its host may each load their own copy of this module.
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { surplusEmitError } from '../errors/surplus-arguments.ts';
 import type { Emit } from './functions.ts';
 
 const RANGE: unique symbol = Symbol.for('lisping.emitRange') as never; // cast to unique
@@ -29,7 +30,9 @@ export function emitRange<V>(
   start: number,
   end: number,
   value: V,
+  surplus?: never,
 ): void {
+  if (surplus !== undefined) throw surplusEmitError(surplus, 'emitRange');
   const range = (emit as RangeEmit)[RANGE]; // present on the engine's `emit`
   (range ?? subarrayFallback(emit as RangeEmit))(bytes, start, end, value);
 }

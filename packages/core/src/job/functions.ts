@@ -5,8 +5,8 @@ import type { Context, MapContext } from './context.ts';
  * Emits a key-value pair. If `V` includes `undefined`, the value may be omitted. Call it only while
  * the function that received it is running. Annotating it fixes the job's key and value types.
  *
- * @throws `LISPING_E_KEY` or `LISPING_E_VALUE` if the pair cannot be encoded. The task fails even if
- * the error is caught.
+ * @throws `LISPING_E_KEY` or `LISPING_E_VALUE` if the pair cannot be encoded, or if there is a
+ * third argument. The task fails even if the error is caught.
  *
  * @example
  * map(line: string, emit: Emit<string, number>) { emit(line, 1); }

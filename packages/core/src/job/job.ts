@@ -47,8 +47,8 @@ export function job<R = string, K = string, V = unknown>(
 export function job<R = string, K = string, V = unknown>(
   definition: MapOnlyJob<R, K, V>,
 ): Job<R, K, V>;
-export function job(definition: unknown): Job {
-  rejectSurplusArguments('job', arguments.length, 1, 'Put all properties in one object.');
+export function job(definition: unknown, ...surplus: unknown[]): Job {
+  rejectSurplusArguments('job', surplus, 'Put all properties in one object.');
   const valid = validateDefinition(definition);
   const sortValues = valid.sortValues ?? false;
   return asJob({

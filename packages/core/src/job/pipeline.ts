@@ -4,6 +4,7 @@ import { codecName } from '../codec/wire.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 import { asJob, isJob, type AnyJob } from './any-job.ts';
+import { isOutputFormat } from './output-format.ts';
 
 const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
 
@@ -23,9 +24,9 @@ export interface Pipeline {
  * @example
  * export default pipeline([countWords, sortByCount]);
  */
-export function pipeline(jobs: readonly AnyJob[]): Pipeline {
+export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
   const usage = 'Pass the jobs in one array, as in `pipeline([first, second])`.';
-  rejectSurplusArguments('pipeline', arguments.length, 1, usage);
+  rejectSurplusArguments('pipeline', none, usage);
   if (!Array.isArray(jobs) || jobs.length === 0 || !jobs.every(isJob)) {
     throw new LispingError(
       'LISPING_E_JOB_SHAPE',
@@ -65,7 +66,8 @@ function connect(jobs: readonly AnyJob[]): AnyJob[] {
   for (let pass = 1; pass < passes.length; pass++) {
     const [writer, reader] = [passes[pass - 1]!, passes[pass]!];
     const unescape = UNESCAPE.get(reader.input?.name ?? 'lines');
-    const isEscaped = writer.output === null || codecName(writer.output) === 'text';
+    const { output } = writer;
+    const isEscaped = output === null || (!isOutputFormat(output) && codecName(output) === 'text');
     if (unescape === undefined || !isEscaped) continue;
     const { map } = reader;
     passes[pass - 1] = asJob({ ...writer, escapesBackslash: true });

@@ -15,6 +15,7 @@ import type {
   ReduceFunction,
   SetupFunction,
 } from './functions.ts';
+import { isOutputFormat, type OutputFormat } from './output-format.ts';
 
 /** A validated definition with its type parameters erased. */
 export interface ValidDefinition {
@@ -29,7 +30,7 @@ export interface ValidDefinition {
   readonly reduceCleanup?: CleanupFunction<Context>;
   readonly key?: Codec<unknown>;
   readonly value?: Codec<unknown>;
-  readonly output?: Codec<unknown>;
+  readonly output?: Codec<unknown> | OutputFormat;
   readonly reduces?: number;
   readonly input?: InputFormat<unknown>;
   readonly source?: Iterable<unknown> | (() => Iterable<unknown>);
@@ -67,7 +68,7 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
   reduceCleanup: checkSynchronous,
   key: checkCodec,
   value: checkCodec,
-  output: checkCodec,
+  output: checkOutput,
   reduces: (value) =>
     Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_PARTS
       ? undefined
@@ -80,7 +81,9 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
       ? undefined
       : {
           expected: 'an input format',
-          hint: 'Use lines(), bytes(), lineBlocks(), keyValue(), jsonLines(), csv() or wholeFiles(). Pass input paths with `--input`.',
+          hint: isOutputFormat(value)
+            ? '"header" and "columns" cannot be combined for input. Use `header: true` if the files start with the column names, and `columns` if they do not.'
+            : 'Use lines(), bytes(), lineBlocks(), keyValue(), jsonLines(), csv() or wholeFiles(). Pass input paths with `--input`.',
         },
   source: checkSource,
   final: checkSynchronous,
@@ -181,6 +184,15 @@ function checkSource(source: unknown): Problem | undefined {
   // A retried task reads its records again from the start, which an iterator cannot do.
   const isIterator = /(Iterator|Generator)\]$/.test(Object.prototype.toString.call(source));
   return isIterator ? { expected: 'iterable more than once', hint } : undefined;
+}
+
+function checkOutput(value: unknown): Problem | undefined {
+  if (isOutputFormat(value)) value.openOutput(); // throws if its options are not for output
+  if (isOutputFormat(value) || isCodec(value)) return undefined;
+  return {
+    expected: 'a codec or csv()',
+    hint: 'Use csv() for a table, json() for lossless output, or another codec.',
+  };
 }
 
 function checkCodec(value: unknown): Problem | undefined {

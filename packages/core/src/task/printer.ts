@@ -3,18 +3,23 @@
 // escaped: LF, CR, and a TAB in a key that is followed by a value. Between the passes of a
 // pipeline, backslashes are escaped too, so that the next pass can restore the text.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { writeEscapedUtf8, type Encoder } from '../bytes/utf8-encode.ts';
+import { writeEscapedUtf8, writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
 import type { Codec, Role } from '../codec/codec.ts';
 import { ESCAPES } from '../codec/escape.ts';
 import { json, writeJson } from '../codec/json.ts';
 import { wireOf } from '../codec/wire.ts';
+import { recordText } from '../errors/describe.ts';
 import { missingKeyError } from '../errors/invalid-value.ts';
+import { isOutputFormat, type PartFormatter } from '../job/output-format.ts';
+import type { CounterSet } from './counters.ts';
+import type { Position } from './position.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { TaskConfig } from './config.ts';
 
 const TAB = 0x09;
 const LF = 0x0a;
 const BACKSLASH = 0x5c;
+const SAMPLE_LENGTH = 80; // the characters of a key or value that a warning shows
 
 const BREAKS_LINE: Uint8Array = new Uint8Array(256);
 BREAKS_LINE[0x0a] = 0x6e;
@@ -27,13 +32,32 @@ REVERSIBLE_LINE[BACKSLASH] = BACKSLASH;
 /** Appends the output line for a pair. Fails the task if the pair cannot be encoded. */
 export type Printer = (out: ByteWriter, key: unknown, value: unknown) => void;
 
-/** Creates a printer that uses the job's `output` codec, or the default format. */
+/** The state of the task that a printer reports to. */
+interface PrinterContext {
+  readonly failures: FailureTracker;
+  readonly counters: CounterSet;
+  readonly position: Position;
+}
+
+/** Creates the printer of one part, which uses the job's `output` or the default format. */
 export function createPrinter(
-  { job, encode, onResult }: TaskConfig,
-  failures: FailureTracker,
+  config: TaskConfig,
+  { failures, counters, position }: PrinterContext,
 ): Printer {
-  const putDefault = job.escapesBackslash ? putReversible : putReadable;
-  const put = job.output === null ? putDefault(encode) : putWith(job.output, encode);
+  const { job, encode, onResult } = config;
+  if (isOutputFormat(job.output)) return printWith(job.output.openOutput(), failures, onResult);
+  const warn: OnEscape = (item, role) =>
+    counters.warn('LISPING_W_OUTPUT_ESCAPED', () => ({
+      message: describeEscape(
+        item,
+        role,
+        'file' in config
+          ? `at byte ${position.offset} of ${position.input}`
+          : `in ${position.input}`,
+      ),
+    }));
+  const putDefault = job.escapesBackslash ? putReversible(encode) : putReadable(encode, warn);
+  const put = job.output === null ? putDefault : putWith(job.output, encode);
   return (out, key, value) => {
     let role: Role = 'key';
     try {
@@ -52,14 +76,42 @@ export function createPrinter(
   };
 }
 
+function printWith(
+  formatter: PartFormatter,
+  failures: FailureTracker,
+  onResult: TaskConfig['onResult'],
+): Printer {
+  let { header } = formatter;
+  return (out, key, value) => {
+    if (key === undefined) throw failures.encodingFailed('key', missingKeyError());
+    try {
+      writeUtf8(out, header + formatter.format(key, value));
+    } catch (cause) {
+      throw failures.encodingFailed('value', cause);
+    }
+    header = '';
+    onResult?.(key, value);
+  };
+}
+
 type Put = (out: ByteWriter, item: unknown, escapes: Uint8Array, role: Role) => void;
 
-function putReadable(encode: Encoder | undefined): Put {
-  return (out, item, escapes) => {
-    if (typeof item === 'string') writeEscapedUtf8(out, item, escapes, encode);
-    else if (item instanceof Uint8Array) writeRaw(out, item, escapes);
-    else writeJson(out, item, encode);
+type OnEscape = (item: string | Uint8Array, role: Role) => void;
+
+function putReadable(encode: Encoder | undefined, onEscape?: OnEscape): Put {
+  return (out, item, escapes, role) => {
+    if (typeof item === 'string') {
+      if (writeEscapedUtf8(out, item, escapes, encode)) onEscape?.(item, role);
+    } else if (item instanceof Uint8Array) {
+      if (writeRaw(out, item, escapes)) onEscape?.(item, role);
+    } else writeJson(out, item, encode);
   };
+}
+
+function describeEscape(item: string | Uint8Array, role: Role, where: string): string {
+  const text = recordText(item).slice(0, SAMPLE_LENGTH);
+  const what = role === 'key' ? 'A tab or line break' : 'A line break';
+  return `${what} in the output ${role} ${JSON.stringify(text)} was written as a backslash escape, ${where}`;
 }
 
 function putReversible(encode: Encoder | undefined): Put {
@@ -78,11 +130,14 @@ function putWith(codec: Codec<unknown>, encode: Encoder | undefined): Put {
   return (out, item, _escapes, role) => wire.write(out, item, role, encode);
 }
 
-function writeRaw(out: ByteWriter, bytes: Uint8Array, escapes: Uint8Array): void {
+/** Returns whether it escaped anything. */
+function writeRaw(out: ByteWriter, bytes: Uint8Array, escapes: Uint8Array): boolean {
+  const start = out.length;
   for (let at = 0; at < bytes.length; at++) {
     const byte = bytes[at]!;
     const letter = escapes[byte]!;
     if (letter !== 0) out.writeByte(BACKSLASH);
     out.writeByte(letter === 0 ? byte : letter);
   }
+  return out.length - start > bytes.length;
 }

@@ -1,6 +1,6 @@
-// The CSV input format. A quoted field can contain a line break, so a file is not splittable unless
+// The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
-import type { InputFormat } from '@lisping/core';
+import type { InputFormat, OutputFormat } from '@lisping/core';
 import { readCsvLines } from './line-reader.ts';
 import {
   checkCsvOptions,
@@ -10,6 +10,7 @@ import {
 } from './options.ts';
 import type { CsvRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
+import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
 import { textFormat } from '../text/text-format.ts';
 
@@ -23,12 +24,23 @@ import { textFormat } from '../text/text-format.ts';
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails
  * the task with `LISPING_E_RECORD`. See `relaxQuotes`, `relaxColumnCount` and `malformed`.
  *
+ * As a job's `output`, it takes `columns`, `header` and `delimiter`, and writes one row per pair:
+ * the fields of the key, then those of the value. An array is several fields, and the properties of
+ * an object go to the columns of the same names. With `header`, every part that has rows starts with
+ * the column names. A row that does not fit `columns` fails the task with `LISPING_E_VALUE`.
+ *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
  * @example
  * job({ input: csv({ header: true }), map(row, emit) { emit(row['route'] ?? '', 1); } });
  * job({ input: csv({ columns: ['route', 'stop'] }), map(row, emit) { emit(row.stop, 1); } });
+ * job({ output: csv({ columns: ['line', 'length'], header: true }), map(line, emit) { emit(line, line.length); } });
  */
+export function csv(options: {
+  readonly columns: readonly string[];
+  readonly header: true;
+  readonly delimiter?: string;
+}): OutputFormat;
 export function csv<const C extends string = string>(
   options: CsvDialect & { readonly relaxColumnCount: true } & (
       { readonly header: true } | { readonly columns: readonly C[] }
@@ -36,16 +48,22 @@ export function csv<const C extends string = string>(
 ): InputFormat<Partial<Record<C, string>>>;
 export function csv(
   options: CsvDialect & { readonly header: true },
-): InputFormat<Record<string, string>>;
+): InputFormat<Record<string, string>> & OutputFormat;
 export function csv<const C extends string>(
   options: CsvDialect & { readonly columns: readonly C[] },
-): InputFormat<Record<C, string>>;
-export function csv(options?: CsvDialect & { readonly header?: false }): InputFormat<string[]>;
+): InputFormat<Record<C, string>> & OutputFormat;
+export function csv(
+  options?: CsvDialect & { readonly header?: false },
+): InputFormat<string[]> & OutputFormat;
 export function csv(
   options: CsvOptions = {},
-): InputFormat<CsvRecord | Partial<Record<string, string>>> {
-  const format = utf8Csv(checkCsvOptions(options));
-  return textFormat(format, options, !format.splittable);
+): InputFormat<CsvRecord | Partial<Record<string, string>>> | OutputFormat {
+  const checked = checkCsvOptions(options);
+  const output: OutputFormat = { openOutput: () => openCsvOutput(options) };
+  // Input takes the column names either from the header or from `columns`.
+  if (checked.header && checked.columns !== null) return output;
+  const format = utf8Csv(checked);
+  return { ...textFormat(format, options, !format.splittable), ...output };
 }
 
 function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {

@@ -27,7 +27,7 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly comment?: string;
 }
 
-/** The options of `csv()`. `header` and `columns` are mutually exclusive. */
+/** The options of `csv()`. `header` and `columns` can be combined only for output. */
 export interface CsvOptions extends CsvDialect {
   /** Reads the column names from the first record of each file. [default: false] */
   readonly header?: boolean;
@@ -106,13 +106,6 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'csv',
       '"comment" must be a string that is not empty and has no line break',
       "Use a prefix such as '#'.",
-    );
-  }
-  if (header && columns !== null) {
-    throw optionError(
-      'csv',
-      '"header" and "columns" cannot be combined',
-      'Use `header: true` if the files start with the column names, and `columns` if they do not.',
     );
   }
   const duplicate = columns === null ? undefined : findDuplicate(columns);

@@ -2,9 +2,10 @@
 // exits.
 import { resolve } from 'node:path';
 import {
+  isOutputFormat,
+  LispingError,
   SOURCE_FILE,
   type AnyJob,
-  type LispingError,
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
@@ -41,7 +42,7 @@ export function runTask(options: Task): ChildResult {
   const { kind, job, settings, environment, input, output, onProgress, trackPosition } = options;
   const { task, attempt, inputFile, inputLength } = environment;
   const config: TaskConfig = {
-    job,
+    job: rejectingCarriageReturns(job),
     task,
     attempt,
     reduces: settings.reduces,
@@ -64,6 +65,24 @@ export function runTask(options: Task): ChildResult {
     case 'reduce':
       return runReduceChild({ ...common, config });
   }
+}
+
+/** Hadoop Streaming would turn a CR in the output into an LF. Codecs escape it, but formats do not. */
+function rejectingCarriageReturns(job: AnyJob): AnyJob {
+  if (!isOutputFormat(job.output)) return job;
+  const part = job.output.openOutput();
+  const format = (key: unknown, value: unknown): string => {
+    const record = part.format(key, value);
+    if (!record.includes('\r')) return record;
+    throw new LispingError(
+      'LISPING_E_VALUE',
+      'Hadoop Streaming cannot write an output field that contains a carriage return',
+      {
+        hint: "Replace it first, as in `text.replace(/\\r\\n?/g, '\\n')`, or use `output: json()`.",
+      },
+    );
+  };
+  return { ...job, output: { openOutput: () => ({ header: part.header, format }) } };
 }
 
 /** Later passes see `pass-0/part-00000`, as in `lisping run`, without the random work directory. */

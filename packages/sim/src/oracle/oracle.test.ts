@@ -1,6 +1,6 @@
 // Tests the oracle against hand-written answers, and against the engine, which shares no code with
 // it.
-import { bytesCodec, int, job, json, sortableInt, sum, text } from '@lisping/core';
+import { bytesCodec, int, job, json, pipeline, sortableInt, sum, text } from '@lisping/core';
 import type { AnyJob, Emit } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import fc from 'fast-check';
@@ -44,6 +44,25 @@ const wordCount = job({
   reduce(word, counts, emit) {
     emit(word, sum(counts));
   },
+});
+
+test('groups JSON keys whatever their property order, and writes one CSV header', () => {
+  const table = job({
+    key: json(),
+    output: csv({ columns: ['b', 'a', 'n'], header: true }),
+    map: (line: string, emit) => emit(JSON.parse(line), 1),
+    combine: sum,
+    reduce: (key, counts, emit) => emit(key, sum(counts)),
+  });
+  const input = '{"a":1,"b":2}\n{"b":2,"a":1}\n{"b":0,"a":3}\n';
+  expect(partsOf(table, input)).toEqual(['b,a,n\n2,1,2\n0,3,1\n']);
+});
+
+test('escapes backslashes between the passes of a pipeline', () => {
+  const first = job({ map: (line: string, emit) => emit(line, ['\n']) });
+  expect(partsOf(pipeline([first, wordCount]).jobs[0]!, 'a\\b', { reduces: 0 })).toEqual([
+    'a\\\\b\t["\\\\n"]\n',
+  ]);
 });
 
 test('counts words and sorts them by bytes', () => {

@@ -158,7 +158,7 @@ function isCombinerFailure(answer: Expected): boolean {
 function mapOnlyTask(run: OracleInput, task: number, input: TaskInput): Uint8Array {
   const lines: string[] = [];
   mapRecords(run, task, input, (key, value) => {
-    lines.push(formatLine(run.job, key, value));
+    lines.push(formatLine(run.job, key, value, lines.length === 0));
   });
   return Buffer.from(lines.join(''), 'latin1');
 }
@@ -205,13 +205,17 @@ function mapRecords(
   const file = fileOf(run, task);
   const position = { file, offset: 0 };
   const context = createContext(run, 'map', task, position);
+  const emitAt =
+    (offset: number) =>
+    (key: unknown, value?: unknown, surplus?: unknown): void => {
+      requireAbsent(surplus);
+      emit(key, value, offset);
+    };
   inHook(() => job.mapSetup?.(context));
   for (const { record, offset } of records) {
     position.offset = offset;
     atRecord({ input: file, offset }, () =>
-      requireSynchronous(
-        job.map(record, (key: unknown, value?: unknown) => emit(key, value, offset), context),
-      ),
+      requireSynchronous(job.map(record, emitAt(offset), context)),
     );
   }
   if (sourceFailure !== undefined) {
@@ -219,9 +223,7 @@ function mapRecords(
     const code = isLispingError(thrown) ? thrown.code : 'LISPING_E_SOURCE_THREW';
     throw new TaskFailure({ record: null, message: messageOf(thrown), code });
   }
-  inHook(() =>
-    job.mapCleanup?.((key: unknown, value?: unknown) => emit(key, value, position.offset), context),
-  );
+  inHook(() => job.mapCleanup?.(emitAt(position.offset), context));
 }
 
 function fileOf({ job, inputs, splits }: OracleInput, task: number): string {
@@ -323,7 +325,8 @@ function combineGroup(run: OracleInput, pairs: readonly Pair[]): Pair[] {
   if (first === undefined || combine.kind !== 'function') return [];
   const context = createContext(run, 'map', 0, { file: '', offset: 0 });
   const combined: Pair[] = [];
-  const emit = (key: unknown, value?: unknown): void => {
+  const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
+    requireAbsent(surplus);
     if (encode(job.key, key, 'key').wire !== first.key.wire)
       throw new Error('The combiner changed the key');
     combined.push({ ...first, value: encode(job.value, value, 'value') });
@@ -368,8 +371,9 @@ function reduceTask(run: OracleInput, partition: number, groups: Map<string, Gro
   const context = createContext(run, 'reduce', partition, position);
   const end = job.sortValues ? '\t' : '';
   const keys = [...groups.keys()].sort((a, b) => compare(a + end, b + end));
-  const emit = (key: unknown, value?: unknown): void => {
-    lines.push(formatLine(job, key, value));
+  const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
+    requireAbsent(surplus);
+    lines.push(formatLine(job, key, value, lines.length === 0));
   };
   if (keys.length > 0) inHook(() => job.reduceSetup?.(context));
   keys.forEach((wire, number) => {
@@ -408,6 +412,10 @@ function onePass(
 }
 
 // -------------------------------------------------------------------- failures
+
+function requireAbsent(surplus: unknown): void {
+  if (surplus !== undefined) throw new TypeError('emit() was given a third argument');
+}
 
 function requireSynchronous(result: unknown): void {
   if (typeof result !== 'object' || result === null) return;

@@ -1,11 +1,15 @@
 /** The oracle's own implementation of the text format of part files. */
 import type { AnyJob } from '@lisping/core';
-import { json } from '@lisping/core';
+import { isOutputFormat, json } from '@lisping/core';
 import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
-/** Formats one output line, as a Latin-1 string of its bytes. */
-export function formatLine(job: AnyJob, key: unknown, value: unknown): string {
+/** Formats one output line, as a Latin-1 string of its bytes. A header precedes the first one. */
+export function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {
   if (key === undefined) throw new TypeError('The key is undefined');
+  if (isOutputFormat(job.output)) {
+    const part = job.output.openOutput();
+    return byteString((isFirst ? part.header : '') + part.format(key, value));
+  }
   if (value === undefined) return `${formatField(job, key, 'key', /[\n\r]/g)}\n`;
   return `${formatField(job, key, 'key', /[\n\r\t]/g)}\t${formatField(job, value, 'value', /[\n\r]/g)}\n`;
 }
@@ -16,7 +20,8 @@ function formatField(
   role: 'key' | 'value',
   special: RegExp,
 ): string {
-  if (output !== null) return encode(output, item, nameOf(output) === 'json' ? 'value' : role).wire;
+  if (output !== null && !isOutputFormat(output))
+    return encode(output, item, nameOf(output) === 'json' ? 'value' : role).wire;
   const text = readable(item);
   return escapeSpecial(escapesBackslash ? text.replaceAll('\\', '\\\\') : text, special);
 }

@@ -4,6 +4,7 @@ import { compareRanges } from '../../bytes/compare.ts';
 import type { Decoder } from '../../bytes/utf8-decode.ts';
 import { readValue, wireOf } from '../../codec/wire.ts';
 import { LispingError } from '../../errors/lisping-error.ts';
+import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { Context } from '../../job/context.ts';
 import type { CombineFunction } from '../../job/functions.ts';
@@ -78,8 +79,9 @@ function combineGroup(
   position.text = () => decode(bytes, start, end);
   let isCombining = true;
 
-  const emit = (emitted: unknown, value?: unknown): void => {
+  const emit = (emitted: unknown, value?: unknown, surplus?: unknown): void => {
     if (!isCombining) throw failures.lateCall('combine');
+    if (surplus !== undefined) throw failures.record(surplusEmitError(surplus));
     const { arena } = pairs.store;
     const at = arena.length;
     encoder.writeKey(arena, emitted);

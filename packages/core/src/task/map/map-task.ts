@@ -16,6 +16,7 @@ import type { MapConfig } from '../config.ts';
 import type { EmitRange, CollectorContext, Collector } from './collector.ts';
 import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
+import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 
 /** The result of a map attempt. */
 export interface MapOutput {
@@ -85,8 +86,9 @@ export function beginMapTask(
   let inputRecords = 0;
   let outputRecords = 0;
   let isMapping = false;
-  const emit = (key: unknown, value?: unknown): void => {
+  const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
     if (!isMapping) throw failures.lateCall('map');
+    if (surplus !== undefined) throw failures.record(surplusEmitError(surplus));
     outputRecords++;
     collector.emit(key, value);
   };

@@ -155,8 +155,8 @@ function bufferPairs(
   };
 }
 
-function mapOnlyCollector(config: MapConfig, { failures }: CollectorContext): Collector {
-  const print = createPrinter(config, failures);
+function mapOnlyCollector(config: MapConfig, shared: CollectorContext): Collector {
+  const print = createPrinter(config, shared);
   const out = new ByteWriter();
   return {
     emit: (key, value) => print(out, key, value),

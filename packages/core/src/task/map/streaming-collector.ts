@@ -97,10 +97,10 @@ function finishStreaming(writer: { flush(): void }): ReturnType<Collector['finis
 /** Creates a collector that prints pairs and passes the lines on in chunks. */
 export function createMapOnlyCollector(
   config: MapConfig,
-  { failures }: CollectorContext,
+  shared: CollectorContext,
   lines: StreamingOutput['lines'],
 ): Collector {
-  const print = createPrinter(config, failures);
+  const print = createPrinter(config, shared);
   const out = new ByteWriter(CHUNK);
   const flush = (): void => {
     lines(out.bytes, out.length);

@@ -4,6 +4,7 @@ import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { readValue, wireOf } from '../../codec/wire.ts';
 import { assert } from '../../errors/assert.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
+import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet, type Counters } from '../counters.ts';
 import { mergeOrder } from '../hadoop-order/merge-order.ts';
@@ -63,15 +64,16 @@ export function executeReduce(
   options.trackPosition?.(() => recordAt(position));
   const failures = new FailureTracker(position, config.onLate);
   const context = createContext(config, counters, failures);
-  const print = createPrinter(config, failures);
+  const print = createPrinter(config, { failures, counters, position });
   const out = new ByteWriter(CHUNK);
   const keyWire = wireOf(job.key);
   const pullValue = valuesOf(config, merge, failures, options);
   let groups = 0;
   let records = 0;
   let isReducing = false;
-  const emit = (key: unknown, value?: unknown): void => {
+  const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
     if (!isReducing) throw failures.lateCall('reduce');
+    if (surplus !== undefined) throw failures.record(surplusEmitError(surplus));
     print(out, key, value);
     records++;
     if (out.length >= CHUNK) flush(out, write);

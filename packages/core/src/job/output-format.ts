@@ -1,0 +1,25 @@
+// The interface between the engine and output formats. The built-in one is in @lisping/formats.
+
+/** Formats the pairs of one part. */
+export interface PartFormatter {
+  /** The text before the first record. A part without records stays empty. */
+  readonly header: string;
+  /** Returns a record, including its final LF. `value` is undefined if none was emitted. */
+  format(key: unknown, value: unknown): string;
+}
+
+/**
+ * Writes a job's output as something other than `key TAB value` lines.
+ *
+ * @example
+ * const format: OutputFormat = csv({ columns: ['word', 'count'], header: true });
+ */
+export interface OutputFormat {
+  /** Called once per part, and once by `job()` to report options that do not apply to output. */
+  openOutput(): PartFormatter;
+}
+
+/** Returns whether a job's `output` is a format rather than a codec. */
+export function isOutputFormat(value: unknown): value is OutputFormat {
+  return typeof value === 'object' && value !== null && 'openOutput' in value;
+}

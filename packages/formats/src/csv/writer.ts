@@ -1,0 +1,77 @@
+// The output side of `csv()`. The fields of a row are those of the key, then those of the value.
+import { json, LispingError, type PartFormatter } from '@lisping/core';
+import { optionError } from '../options.ts';
+import type { CsvOptions } from './options.ts';
+
+const NAMES = ['columns', 'header', 'delimiter'];
+
+/** @throws `LISPING_E_FORMAT` for an option that applies only to input. */
+export function openCsvOutput(options: CsvOptions): PartFormatter {
+  const { columns, header = false, delimiter = ',' } = options;
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined || NAMES.includes(name)) continue;
+    const hint = `Valid options for output: ${NAMES.join(', ')}.`;
+    throw optionError('csv', `"${name}" applies only to input`, hint);
+  }
+  if (header && columns === undefined) {
+    const hint = "Name the columns, as in `csv({ columns: ['word', 'count'], header: true })`.";
+    throw optionError('csv', 'output with a "header" needs "columns"', hint);
+  }
+  // A reader would drop a leading byte order mark, and skip a blank line.
+  const special = ['"', '\n', '\r', '\ufeff', ...delimiter.split('')];
+  const quoted = (text: string): string =>
+    special.some((each) => text.includes(each)) ? `"${text.replaceAll('"', '""')}"` : text;
+  const line = (fields: readonly unknown[]): string =>
+    `${fields.map((field) => quoted(textOf(field))).join(delimiter) || '""'}\n`;
+  return {
+    header: header && columns !== undefined ? line(columns) : '',
+    format(key, value) {
+      const items = value === undefined ? [key] : [key, value];
+      return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
+    },
+  };
+}
+
+function unnamedFields(items: readonly unknown[]): unknown[] {
+  if (items.some(isRow)) {
+    throw rowError('an object has no column order', 'Set `columns` in csv(), or emit an array.');
+  }
+  return items.flatMap(spread);
+}
+
+/** Places the properties of objects by name. The other fields fill the remaining columns in order. */
+function namedFields(items: readonly unknown[], columns: readonly string[]): unknown[] {
+  const hint = (): string =>
+    `Emit one field per column: ${columns.join(', ')}. Use null for an empty field.`;
+  const named = new Map<string, unknown>();
+  for (const [name, field] of items.filter(isRow).flatMap((row) => Object.entries(row))) {
+    if (!columns.includes(name)) throw rowError(`there is no column "${name}"`, hint());
+    if (named.has(name)) throw rowError(`column "${name}" is in both key and value`, hint());
+    named.set(name, field);
+  }
+  const others = items.filter((item) => !isRow(item)).flatMap(spread);
+  const count = named.size + others.length;
+  if (count !== columns.length) {
+    throw rowError(`expected ${columns.length} fields, got ${count}`, hint());
+  }
+  return columns.map((name) => (named.has(name) ? named.get(name) : others.shift()));
+}
+
+/** Unlike `flat`, keeps the holes of an array, so that later fields stay in their columns. */
+function spread(item: unknown): unknown[] {
+  return Array.isArray(item) ? Array.from<unknown>(item) : [item];
+}
+
+function isRow(item: unknown): item is Record<string, unknown> {
+  return Object.prototype.toString.call(item) === '[object Object]';
+}
+
+function textOf(field: unknown): string {
+  if (field === null || field === undefined) return '';
+  if (typeof field === 'string' || typeof field === 'bigint') return String(field);
+  return String(json().encode(field));
+}
+
+function rowError(problem: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_VALUE', `Cannot write a CSV row: ${problem}`, { hint });
+}

@@ -1,0 +1,105 @@
+// Tests that output can be read back: as CSV, and by the next pass of a pipeline.
+import { createMapTask, job, pipeline, reducesOf, runMapTask, splitWarnings } from '@lisping/core';
+import type { AnyJob, OutputFormat } from '@lisping/core';
+import { parse } from 'csv-parse/sync';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { bytes, csv, inputFormatOf, keyValue } from '../src/index.ts';
+
+type Pair = readonly [unknown, unknown?];
+
+/** Runs a map-only job on its source, or on `input`. */
+function run(one: AnyJob, input?: Uint8Array) {
+  const config = { job: one, task: 0, attempt: 0, reduces: 0, parameters: {}, file: 'in' };
+  const size = input?.length ?? 0;
+  const split = { file: 'in', fileSize: size, start: 0, length: size };
+  const chunks = [input];
+  const { part, counters } = runMapTask(
+    createMapTask(config),
+    input === undefined
+      ? null
+      : {
+          open: (record, context) => inputFormatOf(one).open(split, record, context),
+          next: () => chunks.shift() ?? null,
+        },
+  );
+  return { part: Buffer.from(part!), warnings: splitWarnings(counters).warnings };
+}
+
+const emitting = (source: readonly Pair[], output?: OutputFormat): AnyJob =>
+  job<Pair, unknown>({
+    source,
+    ...(output && { output }),
+    map: ([key, value], emit) => emit(key, value),
+  });
+const field = fc.string({ unit: fc.constantFrom(...'\t\n\r\\tn",; é'.split('')), maxLength: 5 });
+
+test('csv() output is read back by csv-parse', () => {
+  const rows = fc.array(fc.tuple(field, field, field), { minLength: 1 });
+  fc.assert(
+    fc.property(rows, fc.constantFrom(',', '\t', ';;'), (table, delimiter) => {
+      const columns = ['a', 'b,', 'c'];
+      const pairs = table.map(([a, b, c]): Pair => [[a, b], c]);
+      const { part, warnings } = run(emitting(pairs, csv({ columns, header: true, delimiter })));
+      expect(parse(part, { delimiter })).toEqual([columns, ...table]);
+      expect(warnings).toEqual([]);
+    }),
+  );
+});
+
+test.each<[Pair, string]>([
+  [[{ c: 3, a: null, b: [1, 2] }], ',"[1,2]",3\n'],
+  [['k', { c: true, b: 1.5 }], 'k,1.5,true\n'],
+  [[{ b: 'k' }, [1, 2]], '1,k,2\n'],
+])('csv() places %j by column', (pair, row) => {
+  expect(run(emitting([pair], csv({ columns: ['a', 'b', 'c'] }))).part.toString()).toBe(row);
+});
+
+test.each<[Pair, RegExp]>([
+  [['k'], /expected 2 fields, got 1/],
+  [['k', { z: 1 }], /no column "z"/],
+  [['k', NaN], /NaN/],
+])('csv() rejects the row %j', (pair, message) => {
+  expect(() => run(emitting([pair], csv({ columns: ['a', 'b'] })))).toThrow(message);
+});
+
+test('job() rejects csv() options of the other direction', () => {
+  expect(() => emitting([], csv({ quote: false }))).toThrow(/applies only to input/);
+  expect(() => emitting([], csv({ header: true }))).toThrow(/needs "columns"/);
+  const input = csv({ header: true, columns: ['a'] }) as never;
+  expect(() => job({ input, map() {} })).toThrow(/must be an input format/);
+});
+
+test('warns about each field that the default format escapes', () => {
+  const pairs: Pair[] = [['a\tb'], ['k', 'a\tb\\'], ['u\tmon', 1], ['k', Uint8Array.of(10)]];
+  expect(run(emitting(pairs)).warnings).toMatchObject([
+    { code: 'LISPING_W_OUTPUT_ESCAPED', count: 2, message: expect.stringContaining('"u\\tmon"') },
+  ]);
+});
+
+test('pairs reach the next pass unchanged, without a warning', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(field, fc.oneof(field, fc.array(field)))), (pairs) => {
+      const texts = pairs.map(([k, v]) => [k, typeof v === 'string' ? v : JSON.stringify(v)]);
+      const lines = texts.map((pair) => pair.join('\t'));
+      const seen: unknown[] = [];
+      const readers = [
+        job({ input: keyValue(), map: (pair) => void seen.push(pair) }),
+        job({ map: (line) => void seen.push(line) }),
+        job({ input: bytes(), map: (line) => void seen.push(Buffer.from(line).toString()) }),
+      ];
+      for (const reader of readers) {
+        const [first, second] = pipeline([emitting(pairs), reader]).jobs;
+        const { part, warnings } = run(first!);
+        expect(warnings).toEqual([]);
+        run(second!, part);
+      }
+      expect(seen).toEqual([...texts, ...lines, ...lines]);
+    }),
+  );
+});
+
+test('--reduces applies to the passes that do not set their own', () => {
+  const passes = [job({ map() {}, reduce() {} }), job({ map() {}, reduce() {}, reduces: 1 })];
+  expect(passes.map((pass) => reducesOf(pass, 3, true))).toEqual([3, 1]);
+});
