@@ -98,7 +98,7 @@ module.exports = {
       formats,
       bundle,
       builtin,
-      npm('es-module-lexer', 'pako'),
+      npm('es-module-lexer', 'fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
     ),
     only(
       'hadoop-bridge',

@@ -212,7 +212,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     ['a glob without matches', (at: string) => `${at}/lines/*.md`, 'LISPING_E_HDFS_MISSING', 4],
     [
       'an unsupported compression format',
-      (at: string) => `${at}/packed/a.bz2`,
+      (at: string) => `${at}/packed/a.lz4`,
       'LISPING_E_INPUT_COMPRESSED',
       2,
     ],
@@ -228,7 +228,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     ['a URI without a host', () => 'webhdfs:///a', 'LISPING_E_CONFIG', 2],
     ['an unreachable NameNode', () => 'webhdfs://127.0.0.1:1/a', 'LISPING_E_NETWORK', 4],
   ] as const)('%s fails without output', async (_, at, code, exit) => {
-    for (const name of ['packed/a.gz', 'packed/a.bz2', 'nested/in/a', 'private/a']) {
+    for (const name of ['packed/a.gz', 'packed/a.lz4', 'nested/in/a', 'private/a']) {
       await hdfs.create(`${root}/${name}`, Buffer.from('x\n'), { overwrite: true });
     }
     await hdfs.setPermission(`${root}/private`, '700');

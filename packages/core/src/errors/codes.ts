@@ -184,7 +184,7 @@ export const ERRORS = {
   LISPING_E_INPUT_COMPRESSED: {
     exit: 2,
     title: 'Unsupported compression format',
-    hint: 'Supported: .gz and .deflate. Decompress the file first, or rename it if it is not compressed.',
+    hint: 'Supported: .gz, .deflate, .bz2, .snappy and .zst. Decompress the file first, or rename it if it is not compressed.',
   },
   LISPING_E_INPUT_NOT_TEXT: {
     exit: 2,

@@ -1,8 +1,8 @@
 // Detects compressed inputs by file extension, ignoring case, as Hadoop does.
 import { LispingError } from '../errors/lisping-error.ts';
 
-/** `gzip` is RFC 1952, and `zlib` is RFC 1950. */
-export type Compression = 'gzip' | 'zlib';
+/** `gzip` is RFC 1952, `zlib` is RFC 1950, and `snappy` is Hadoop's block framing. */
+export type Compression = 'gzip' | 'zlib' | 'bzip2' | 'snappy' | 'zstd';
 
 const SUFFIX = /\.(gz|deflate|bz2|lz4|snappy|zst)$/i;
 
@@ -19,6 +19,12 @@ export function compressionOf(path: string): Compression | null {
       return 'gzip';
     case 'deflate':
       return 'zlib';
+    case 'bz2':
+      return 'bzip2';
+    case 'snappy':
+      return 'snappy';
+    case 'zst':
+      return 'zstd';
     default:
       throw new LispingError(
         'LISPING_E_INPUT_COMPRESSED',

@@ -91,8 +91,8 @@ describe('file extensions', () => {
     return resolved(name);
   }
 
-  // Hadoop always decompresses these. On plain text, lz4 and zst fail, and the rest yield nothing.
-  it.each(['a.bz2', 'a.BZ2', 'a.lz4', 'a.snappy', 'a.zst'])('rejects %s', (name) => {
+  // Hadoop always decompresses these.
+  it.each(['a.lz4', 'a.LZ4'])('rejects %s', (name) => {
     expect(() => resolveNewFile(name)).toThrow(
       expect.objectContaining({ code: 'LISPING_E_INPUT_COMPRESSED' }),
     );

@@ -14,7 +14,7 @@ import {
 } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import type { CurrentRecord } from '../worker/current-record.ts';
-import { createInflatingParser } from './inflate.ts';
+import { createDecompressingParser } from '../compression/decompress.ts';
 import type { ResolvedFile, InputPort, OpenInput } from './input-port.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -79,7 +79,7 @@ function openParser(
   }
   const unknown = Number.POSITIVE_INFINITY;
   const whole = { file: path, fileSize: unknown, start: 0, length: unknown };
-  return createInflatingParser(path, compression, format.open(whole, record, context));
+  return createDecompressingParser(path, compression, format.open(whole, record, context));
 }
 
 /** The file existed when the splits were planned, so a missing file counts as a changed input. */

@@ -1,7 +1,7 @@
 // Reads a whole local file into memory, as the simulator requires.
 import { readFileSync } from 'node:fs';
 import { compressionOf } from '@lisping/core';
-import { inflateAll } from './inflate.ts';
+import { decompressAll } from '../compression/decompress.ts';
 import { withReadErrors } from './local-files.ts';
 
 export interface WholeInput {
@@ -17,5 +17,5 @@ export function readWhole(path: string): WholeInput {
   const bytes = withReadErrors(path, () => readFileSync(path));
   const compression = compressionOf(path);
   if (compression === null) return { path, bytes };
-  return { path, bytes: inflateAll(path, compression, bytes), compressedSize: bytes.length };
+  return { path, bytes: decompressAll(path, compression, bytes), compressedSize: bytes.length };
 }
