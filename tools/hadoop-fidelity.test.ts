@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { skipReason, STARTING_MS } from './hadoop/src/index.ts';
@@ -19,11 +20,51 @@ const CASE_MS = 10_000; // about 0.3 s on an idle machine
 
 interface NamedCase extends Omit<Case, 'files'> {
   readonly title: string;
-  readonly files: Readonly<Record<string, string>>;
+  readonly files: Readonly<Record<string, string | Buffer>>;
 }
 
 /** Past regressions and known edge cases. */
 const NAMED_CASES: readonly NamedCase[] = [
+  {
+    title: 'compressed input: bzip2 and Snappy with two members',
+    job: 'offsets',
+    files: {
+      'a.bz2': Buffer.from(
+        'QlpoOTFBWSZTWWmzr58AAAHBAAASOAAgADDNAMaAXTCnF3JFOFCQabOvn0JaaDkxQVkmU1nMrplJAAABQgAAEABgIAAwzAx6gnF3JFOFCQzK6ZSQ',
+        'base64',
+      ),
+      'b.snappy': Buffer.from(
+        '00000009000000040204610a00000009071862620d0a6363630000000400000006040c580a590a',
+        'hex',
+      ),
+    },
+    splitBytes: 1000,
+    reduces: 0,
+  },
+  {
+    title: 'compressed input: CSV with a header',
+    job: 'csv-files',
+    files: {
+      'a.gz': gzipSync('x,y\n1,"a\nb"\r\n2,c\r\n'),
+      'b.gz': gzipSync('\ufeffx,y\n3,4'),
+      'c.gz': gzipSync('x,y'),
+      d: 'x,y\n5,6',
+    },
+    splitBytes: 4,
+    reduces: 2,
+  },
+  {
+    title: 'compressed input: whole files with and without a final LF',
+    job: 'whole-files',
+    files: {
+      'a.gz': gzipSync('\ufeffx\r\ny'),
+      'b.gz': gzipSync('z\n\n'),
+      'c.gz': gzipSync(''),
+      d: '\n~',
+    },
+    splitBytes: 3,
+    reduces: 2,
+  },
   {
     title: 'CR and CRLF line endings at any split boundary',
     job: 'offsets',

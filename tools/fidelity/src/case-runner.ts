@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { AnyJob } from '@lisping/core';
+import { compressionOf, type AnyJob } from '@lisping/core';
 import {
   bundleForHadoop,
   jobCounters,
@@ -121,6 +121,7 @@ export class CaseRunner {
     const plan = planStreaming({
       job,
       reduces,
+      hasCompressedInput: Object.keys(testCase.files).some((name) => compressionOf(name) !== null),
       parameters: PARAMETERS,
       ...(combineBytes === undefined ? {} : { combineBytes }),
     });

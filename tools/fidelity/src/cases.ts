@@ -119,7 +119,7 @@ const name = fc.constantFrom('a', 'b', 'c d', 'é', 'e%20f', 'z+', '世');
 
 /** The compression suffix of a file. Most files are uncompressed. */
 const suffix = fc.constantFrom('', '', '', '', '', '', '.gz', '.GZ', '.deflate');
-/** These jobs read whole files, which cannot be reassembled from compressed input. */
+/** These jobs read whole files. Fixed cases cover their compressed input. */
 const PLAIN_ONLY = new Set(['csv-files', 'whole-files']);
 
 /** Compresses each half separately, which produces a multi-member file. */

@@ -12,6 +12,7 @@ export interface TaskEnvironment {
   readonly timeoutMs: number;
 }
 
+const STAND_IN = /^.*?\/lisping-stand-ins(\/.*)\.empty$/s;
 const TIMEOUT_MS = 600_000; // Hadoop's default
 
 /**
@@ -26,10 +27,15 @@ export function taskEnvironment(
   return {
     task: numberOf(env['mapreduce_task_partition']) ?? 0,
     attempt: numberOf(env['mapreduce_task_attempt_id']?.split('_').at(-1)) ?? 0,
-    inputFile: pathOf(env['mapreduce_map_input_file'] ?? ''),
+    inputFile: pathOf(env['mapreduce_map_input_file'] ?? '').replace(STAND_IN, '$1'),
     inputLength: numberOf(env['mapreduce_map_input_length']) ?? 0,
     timeoutMs: numberOf(env['mapreduce_task_timeout']) ?? TIMEOUT_MS,
   };
+}
+
+/** The path of a plain file in `directory` that Hadoop reads in place of the empty file `path`. */
+export function standInPath(directory: string, path: string): string {
+  return `${directory}/lisping-stand-ins${path}.empty`;
 }
 
 function numberOf(text: string | undefined): number | undefined {

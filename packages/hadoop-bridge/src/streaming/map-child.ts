@@ -1,5 +1,6 @@
 // The Streaming mapper: parses standard input into records and writes pairs to standard output.
 import {
+  compressionOf,
   createStreamingMapTask,
   type Counters,
   type FormatContext,
@@ -13,7 +14,7 @@ import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';
 import type { ByteOutput } from './standard-output.ts';
-import { createWholeFile, type WholeFile } from './whole-file.ts';
+import { createUndividedFile, createWholeFile, type WholeFile } from './whole-file.ts';
 
 const LF = 0x0a;
 
@@ -62,6 +63,7 @@ function splitOf(child: MapChild): CountingInput | null {
     case 'numbered-lines':
       return numberedLines(child);
     case 'whole-files':
+    case 'undivided-files':
       return wholeFile(child);
   }
 }
@@ -98,12 +100,22 @@ function numberedLines({ config: { job, file }, input }: MapChild): CountingInpu
   };
 }
 
-function wholeFile({ config: { job, file }, input, inputLength }: MapChild): CountingInput {
-  const split = { file, fileSize: inputLength, start: 0, length: inputLength };
+function wholeFile({
+  config: { job, file },
+  input,
+  inputLength,
+  settings,
+}: MapChild): CountingInput {
+  const length = compressionOf(file) === null ? inputLength : Number.POSITIVE_INFINITY;
+  const split = { file, fileSize: length, start: 0, length };
   let whole: WholeFile | undefined;
   return {
     open(record, context) {
-      whole = createWholeFile(file, inputLength, inputFormatOf(job).open(split, record, context));
+      const parser = inputFormatOf(job).open(split, record, context);
+      whole =
+        settings.input === 'whole-files'
+          ? createWholeFile(file, length, parser)
+          : createUndividedFile(parser);
       return whole;
     },
     next: () => input.next(),

@@ -34,6 +34,7 @@ export interface StreamingOptions {
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
   readonly reduces: number;
   readonly pass?: number;
+  readonly hasCompressedInput?: boolean;
   readonly parameters?: Readonly<Record<string, string>>;
   /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
   readonly files?: readonly string[];
@@ -61,6 +62,8 @@ export interface StreamingPlan {
 
 const PLAIN_NODE = { map: ['node'], reduce: ['node'] };
 const STUCK_AFTER_MS = 60 * 60 * 1000;
+/** Random text that no input is expected to contain. */
+const NO_DELIMITER = '~lisping-5f0c9be1d7a34e62b8a1c47d903e6f25';
 const TEXT = 'org.apache.hadoop.io.Text';
 const KEY_ONLY_READER = 'org.apache.hadoop.streaming.io.KeyOnlyTextOutputReader';
 
@@ -76,7 +79,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
   const { job, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
   const { stuckAfterMs = STUCK_AFTER_MS, combineBytes = COMBINE_BYTES } = options;
   assert(job.reduce !== null || reduces === 0, 'A job without reduce must have 0 reduce tasks');
-  const input = inputModeOf(job);
+  const input = inputModeOf(job, options.hasCompressedInput);
   const pairs = partitionModeOf(job, reduces);
   const settings: ChildSettings = {
     version: 1,
@@ -94,7 +97,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     reducer: reduces === 0 ? null : commandLine([...node.reduce, PROGRAM_NAME, 'reduce']),
     reduces,
     input,
-    splittable: input !== 'whole-files',
+    splittable: input !== 'whole-files' && input !== 'undivided-files',
     settings: JSON.stringify(settings),
     properties: {
       'mapreduce.job.reduces': String(reduces),
@@ -143,10 +146,11 @@ function inputProperties(input: InputMode): Record<string, string> {
     case 'source':
       return withOffsets;
     case 'whole-files':
+    case 'undivided-files':
       return {
         ...withOffsets,
         // By default Hadoop drops the CR of a CRLF, so the file could not be reassembled.
-        'textinputformat.record.delimiter': '\n',
+        'textinputformat.record.delimiter': input === 'whole-files' ? '\n' : NO_DELIMITER,
         'mapreduce.input.fileinputformat.split.minsize': '9223372036854775807',
       };
   }

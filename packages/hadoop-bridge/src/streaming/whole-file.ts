@@ -19,6 +19,8 @@ export interface WholeFile extends RecordParser {
 /**
  * Reads `offset TAB piece LF` for each piece and passes the original bytes to `parser`.
  *
+ * `length` is `Infinity` for a compressed file, which is then assumed to end with LF.
+ *
  * @throws LISPING_E_INTERNAL if the pieces do not add up to `length` bytes.
  */
 export function createWholeFile(file: string, length: number, parser: RecordParser): WholeFile {
@@ -63,12 +65,38 @@ export function createWholeFile(file: string, length: number, parser: RecordPars
     write: (chunk) => lines.write(chunk),
     end() {
       lines.end();
-      if (pieces === 0) writeFirst(new Uint8Array(0), length);
+      if (length === Number.POSITIVE_INFINITY) {
+        if (first !== null) writeFirst(first, 0);
+        if (pieces > 0) out.write(LF_BYTES);
+      } else if (pieces === 0) writeFirst(new Uint8Array(0), length);
       else {
         if (first !== null) writeFirst(first, length - first.length >= BOM.length ? BOM.length : 0);
         if (out.written() === length - 1) out.write(LF_BYTES);
         if (out.written() !== length) throw reassemblyError(file, out.written());
       }
+      out.flush();
+      parser.end();
+    },
+  };
+}
+
+/** Reads `0 TAB contents LF`, or nothing for an empty file, and passes the contents to `parser`. */
+export function createUndividedFile(parser: RecordParser): WholeFile {
+  const out = createBatcher(parser);
+  let received = 0;
+  let last: Uint8Array = new Uint8Array(0); // held back, because the final byte is Hadoop's LF
+  return {
+    pieces: () => Math.min(received, 1),
+    write(chunk) {
+      const contents = chunk.subarray(Math.max(0, '0\t'.length - received));
+      received += chunk.length;
+      if (contents.length === 0) return true;
+      out.write(last);
+      out.write(contents.subarray(0, -1));
+      last = Uint8Array.from(contents.subarray(-1));
+      return true;
+    },
+    end() {
       out.flush();
       parser.end();
     },

@@ -7,9 +7,11 @@ import { inputFormatOf } from '@lisping/formats';
  * How input reaches the mapper.
  * - `numbered-lines`: Hadoop splits the input into lines and sends each with its offset.
  * - `whole-files`: Hadoop splits at LF, and the child reassembles the file byte for byte.
+ * - `undivided-files`: Hadoop sends each file as one record. It does not report the decompressed
+ *   length of a file, without which `whole-files` cannot tell whether the file ends with LF.
  * - `source`: the job supplies its own records, and the child ignores Hadoop's input.
  */
-export type InputMode = 'numbered-lines' | 'whole-files' | 'source';
+export type InputMode = 'numbered-lines' | 'whole-files' | 'undivided-files' | 'source';
 
 /**
  * How pairs are partitioned.
@@ -21,11 +23,13 @@ export type InputMode = 'numbered-lines' | 'whole-files' | 'source';
 export type PartitionMode = 'none' | 'hash' | 'first-field' | 'token';
 
 /** @throws LISPING_E_FORMAT if Hadoop Streaming cannot feed the job's input format. */
-export function inputModeOf(job: AnyJob): InputMode {
+export function inputModeOf(job: AnyJob, hasCompressedInput = false): InputMode {
   if (job.source !== null) return 'source';
   const format = inputFormatOf(job);
   if (format.openNumbered !== undefined) return 'numbered-lines';
-  if (!format.splittable) return 'whole-files';
+  // A final LF makes no difference to CSV, whose files may be too large for one record.
+  const needsLastByte = hasCompressedInput && format.name !== 'csv';
+  if (!format.splittable) return needsLastByte ? 'undivided-files' : 'whole-files';
   throw new LispingError(
     'LISPING_E_FORMAT',
     `Input format ${format.name} has its own split rules, which Hadoop Streaming does not support`,

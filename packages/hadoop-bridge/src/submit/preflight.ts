@@ -1,21 +1,12 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
-import {
-  ambiguousPathError,
-  splitPathList,
-  compressionOf,
-  LispingError,
-  type AnyJob,
-  type InputFile,
-} from '@lisping/core';
-import { inputFormatOf } from '@lisping/formats';
+import { ambiguousPathError, splitPathList, LispingError, type InputFile } from '@lisping/core';
 import type { Configuration } from '../conf/configuration.ts';
 import { statusOrNull } from '../hdfs/exists.ts';
 import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
 import { parentOf } from '../hdfs/hdfs-path.ts';
 import type { Access, WriteProbe } from '../hdfs/write-probe.ts';
 import { findInputs } from '../input/find-inputs.ts';
-import { inputModeOf } from '../streaming/wire-format.ts';
 import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
@@ -49,20 +40,6 @@ export async function checkFiles(check: FileCheck): Promise<InputFile[]> {
   const [, files] = await allInOrder([checkOutput(check), findInputs(hdfs, inputs, { recursive })]);
   for (const { path } of files) assertNoVariables('input', path);
   return files;
-}
-
-/**
- * Hadoop decompresses a file before splitting it into lines, but reports only the compressed
- * length. A child therefore cannot reassemble a compressed file.
- *
- * @throws LISPING_E_INPUT_COMPRESSED if the input format needs whole files and one is compressed.
- */
-export function checkCompression(files: readonly InputFile[], job: AnyJob): void {
-  if (inputModeOf(job) !== 'whole-files') return;
-  const file = files.find(({ path }) => compressionOf(path) !== null);
-  if (file === undefined) return;
-  const text = `Input ${file.path} is compressed, but on Hadoop the ${inputFormatOf(job).name} format reads only uncompressed files`;
-  throw new LispingError('LISPING_E_INPUT_COMPRESSED', text, { hint: 'Decompress it first.' });
 }
 
 /** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */

@@ -22,6 +22,12 @@ import { planStreaming, PROGRAM_NAME } from '../streaming/plan.ts';
 import { buildProgram } from '../streaming/program.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
 import { commandInputs } from './cli/command-inputs.ts';
+import {
+  isCompressed,
+  needsStandIn,
+  splitBytesForCommand,
+  withStandIns,
+} from './compressed-input.ts';
 import { diagnoseFailure } from './diagnose/diagnose.ts';
 import { retryWhileUnreachable } from './http/poll.ts';
 import { toClusterPath, toClusterPaths } from './hdfs-location.ts';
@@ -31,7 +37,7 @@ import { taskMemory, type TaskMemory } from './memory.ts';
 import { SHIPPED_NODE, shipNode } from './node-archive.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
 import { readParts, checkFetchDirectory, type Part } from './output/parts.ts';
-import { checkFiles, checkLists, checkMemory, checkQueue, checkCompression } from './preflight.ts';
+import { checkFiles, checkLists, checkMemory, checkQueue } from './preflight.ts';
 import {
   runOverHttp,
   runThroughCommand,
@@ -242,7 +248,9 @@ class Submitter {
         route.via === 'http' ? route.resourceManager.queues() : null,
       ]);
       const [first] = passes;
-      if (first !== undefined) checkCompression(files, first.job);
+      if (first !== undefined && route.via === 'cli') {
+        splitBytesForCommand(files, this.#options.splitBytes, planStreaming(first).splittable);
+      }
       const enclosing = inputs.find((input) => output.startsWith(`${input}/`));
       if (enclosing !== undefined)
         onEvent({
@@ -265,12 +273,21 @@ class Submitter {
     const counters: Counters[] = [];
     try {
       await this.#claim(context);
-      let input = firstInput;
+      let input: PassInput = {
+        ...firstInput,
+        files: await withStandIns(hdfs, firstInput.files, work),
+      };
       if (passes[0]?.job.source !== null) input = await emptyInput(hdfs, work);
       for (const [index, pass] of passes.entries()) {
         const isLast = index === passes.length - 1;
         const target = isLast ? output : `${work}/${passName(index)}`;
-        const job = this.#streamingJob(context, { pass, index, output: target, archives });
+        const job = this.#streamingJob(context, {
+          pass,
+          index,
+          output: target,
+          files: input.files,
+          archives,
+        });
         this.#parts = pass.reduces === 0 ? countMaps(job, input.files) : pass.reduces;
         counters.push(await this.#runPass(context, { index, job, input }));
         if (!isLast) input = { files: await findInputs(hdfs, [target]), paths: [target] };
@@ -280,7 +297,8 @@ class Submitter {
       if (this.#ownsOutput && !this.#mayRun()) await removeFailedOutput(hdfs, output);
       throw error;
     } finally {
-      const hasWork = passes.length > 1 || passes[0]?.job.source !== null;
+      const hasWork =
+        passes.length > 1 || passes[0]?.job.source !== null || firstInput.files.some(needsStandIn);
       if (hasWork && !this.#mayRun()) await removeQuietly(hdfs, work);
     }
   }
@@ -365,23 +383,26 @@ class Submitter {
   }
 
   #streamingJob(
-    { memory }: SubmitContext,
-    { pass, index, output, archives }: PassTarget,
+    { memory, route }: SubmitContext,
+    { pass, index, output, files, archives }: PassTarget,
   ): StreamingJob {
     const { bundle, parameters, queue, properties, shipNode: isShipped } = this.#options;
     // Split intermediate files as `lisping run` does, regardless of the cluster's block size.
     const defaultSplitBytes = index === 0 ? null : BLOCK_BYTES_DEFAULT;
-    const splitBytes = this.#options.splitBytes ?? defaultSplitBytes;
+    const requested = this.#options.splitBytes ?? defaultSplitBytes;
     const nodeWith = (heapMb: number): string[] => {
       return [isShipped ? SHIPPED_NODE : 'node', `--max-old-space-size=${heapMb}`];
     };
     const plan = planStreaming({
       ...pass,
       pass: index,
+      hasCompressedInput: files.some(isCompressed),
       parameters,
       files: Object.keys(this.#options.files ?? {}),
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
     });
+    const splitBytes =
+      route.via === 'cli' ? splitBytesForCommand(files, requested, plan.splittable) : requested;
     return {
       name: pass.job.name,
       mapper: plan.mapper,
@@ -424,6 +445,7 @@ interface PassTarget {
   readonly pass: Pass;
   readonly index: number;
   readonly output: string;
+  readonly files: readonly InputFile[];
   readonly archives: readonly ShippedArchive[];
 }
 

@@ -14,7 +14,7 @@ import { OUT_BYTES, TRUNCATED, type MemberDecoder } from './decoder.ts';
 /** The maximum window size. Adding 16 makes zlib expect a gzip header. */
 const WINDOW_BITS = { zlib: 15, gzip: 15 + 16 };
 
-export function createInflater(container: keyof typeof WINDOW_BITS): MemberDecoder {
+export function createInflater(container: 'gzip' | 'zlib'): MemberDecoder {
   const stream = new ZStream();
   zlibInflateInit2(stream, WINDOW_BITS[container]);
   stream.output = new Uint8Array(OUT_BYTES);

@@ -132,11 +132,19 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    /Unexpected end of input stream|not a gzip file|incorrect (header|data) check|invalid (block type|distance)/,
+    /native zStandard library not available/,
+    {
+      code: 'LISPING_E_INPUT_COMPRESSED',
+      cause: 'Hadoop cannot read .zst input on this cluster, because it has no native zstd library',
+      hint: 'Recompress the input with gzip or bzip2, or use `lisping run`, which reads zstd itself. `hadoop checknative` on a node shows whether the library is installed.',
+    },
+  ],
+  [
+    /bzip2\.CBZip2InputStream|BZip2 CRC error|unexpected end of stream|SnappyDecompressor|BlockDecompressorStream|Unexpected end of input stream|not a gzip file|incorrect (header|data) check|invalid (block type|distance)/,
     {
       code: 'LISPING_E_INPUT_READ',
       cause: 'A compressed input file is corrupt',
-      hint: 'Test the file with `gzip -t`, and upload it again.',
+      hint: 'Test the file with `gzip -t` or `bzip2 -t`, and upload it again. Hadoop also rejects zero padding after gzip data: recompress such a file.',
     },
   ],
   [
