@@ -15,6 +15,7 @@ export interface CommandIO {
   /** True under --json. The command must then write nothing to `stdout`. */
   readonly json: boolean;
   readonly stdout: Output;
+  readonly stderr: Output;
   readonly progress: Progress;
   /** Receives what the job prints: stdout, or stderr under --json. */
   readonly jobOutput: NodeJS.WritableStream;
@@ -33,6 +34,7 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
   const io: CommandIO = {
     json,
     stdout: createOutput(process.stdout),
+    stderr,
     progress: json || hasFlag('--quiet') ? NO_PROGRESS : createProgress(stderr),
     jobOutput: json ? process.stderr : process.stdout,
     onInterrupt: (handler) => void (onInterrupt = handler),

@@ -1,12 +1,16 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
 import { existsSync, readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import {
   BLOCK_BYTES_DEFAULT,
   isLispingError,
   LispingError,
   rejectInputsWithSource,
   type AnyJob,
+  enterEnvironment,
+  jobEnvironment,
+  type ReportReads,
 } from '@lisping/core';
 import {
   loadJob,
@@ -35,11 +39,15 @@ export interface LoadedSimulation {
   readonly fingerprint: string;
   /** The side files by name, with their paths as given. */
   readonly sideFiles: Readonly<Record<string, HashedFile>>;
+  readonly reportReads: ReportReads;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
   readonly loadAnew: (() => Promise<readonly AnyJob[]>) | null;
 }
 
+/** Also gives the calling thread the job's environment. */
 export async function loadSimulation(request: SimRequest): Promise<LoadedSimulation> {
+  const reportReads = enterEnvironment(process, jobEnvironment(request.env, process.env));
+  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const fingerprint = protocolFingerprint();
   if (request.replay !== null && !request.replay.anyway) {
     assertSameProtocol(request.replay.record, fingerprint);
@@ -49,7 +57,7 @@ export async function loadSimulation(request: SimRequest): Promise<LoadedSimulat
     : loadForReplay(request, request.replay.record));
   if (request.replay !== null && !request.replay.anyway)
     assertSameFiles(request, request.replay.record, loaded);
-  return { ...loaded, fingerprint, sideFiles: sideFilesOf(request) };
+  return { ...loaded, fingerprint, reportReads, sideFiles: sideFilesOf(request) };
 }
 
 /** Hashes the side files. A replay reads them at their recorded paths. */
@@ -64,7 +72,7 @@ function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedF
   );
 }
 
-type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'sideFiles'>;
+type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'reportReads' | 'sideFiles'>;
 
 async function load(request: SimRequest): Promise<Loaded> {
   if (request.workload !== null) return loadWorkload(request.workload);

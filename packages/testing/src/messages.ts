@@ -8,7 +8,7 @@ import type {
   TimelineLine,
   TaskProgress,
 } from '@lisping/sim';
-import type { ErrorReport } from '@lisping/core';
+import type { ErrorReport, Warning } from '@lisping/core';
 import type { ReplayRecord } from './replay/record.ts';
 
 /** What to simulate, for a new run or for a replay. */
@@ -30,6 +30,10 @@ export interface SimRequest {
   readonly parameters: Readonly<Record<string, string>>;
   /** The path of each side file as the user gave it, by name. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The environment variables that the user passed. The caller sets the process's time zone. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether warnings are an error. */
+  readonly strict: boolean;
   readonly seed: string;
   readonly schedules: number;
   /** The maximum number of threads that run schedules. The result does not depend on it. */
@@ -102,6 +106,7 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly parts: readonly Part[];
   /** The paths that were written (output, trace, test, report), as the user gave them. */
   readonly written: readonly string[];
+  readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
   readonly shrunk: ShrunkReply | null;
   /** The summary of a workload model, or `null` for a job. */

@@ -1,4 +1,4 @@
-import { BLOCK_BYTES_DEFAULT, job, sum, type AnyJob } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT, job, sum, type AnyJob, type Counters } from '@lisping/core';
 import { NO_KNOBS, parseFaults, type FaultGenerator } from '@lisping/sim';
 import { expect, test } from 'vitest';
 import { simulatePipeline } from './pipeline.ts';
@@ -37,6 +37,7 @@ test('sums canceled and failed jobs over all passes', () => {
     fingerprint: '',
     loadAnew: null,
     sideFiles: {},
+    reportReads: (counters: Counters) => counters,
   };
   const shared = {
     replicas: 3,

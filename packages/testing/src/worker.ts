@@ -2,7 +2,16 @@
 // the requested files, and builds the replay id.
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
-import { isLispingError, LispingError, partName, reducesOf, type ErrorReport } from '@lisping/core';
+import {
+  isLispingError,
+  LispingError,
+  partName,
+  reducesOf,
+  type ErrorReport,
+  jobWarnings,
+  rejectWarnings,
+  sumCounters,
+} from '@lisping/core';
 import {
   workerMain,
   commitOutput,
@@ -251,6 +260,17 @@ function replyOf(
   const last = results.at(-1);
   const isComplete = total.verdict === 'passed' && last !== undefined && hasOutput(last);
   const plan = isComplete ? request.plan : null;
+  const hasInput =
+    model !== null || loaded.inputs.length > 0 || loaded.jobs.some((job) => job.source !== null);
+  const totals = loaded.reportReads(sumCounters(results.map(({ counters }) => counters)), (read) =>
+    loaded.places?.find(read),
+  );
+  // Only a complete run shows that a parameter is unused.
+  const { warnings } = jobWarnings(totals, {
+    parameters: isComplete ? request.parameters : {},
+    isEmpty: isComplete && model === null && hasInput && output.records === 0,
+  });
+  if (request.strict && total.verdict === 'passed') rejectWarnings(warnings);
   const parts = plan === null ? [] : writeParts(plan, total);
   return {
     ...figures,
@@ -269,8 +289,8 @@ function replyOf(
     shrunk: null,
     model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
-    hasInput:
-      model !== null || loaded.inputs.length > 0 || loaded.jobs.some((job) => job.source !== null),
+    warnings,
+    hasInput,
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
 }
@@ -340,6 +360,7 @@ function recordOf(
     splitBytes: request.splitBytes,
     parameters: { ...request.parameters },
     ...(Object.keys(loaded.sideFiles).length > 0 && { files: loaded.sideFiles }),
+    ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
     ...(request.variant === null ? {} : { variant: request.variant }),
     seed: results.at(-1)?.resolved.seed ?? request.seed,

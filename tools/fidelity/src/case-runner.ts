@@ -5,7 +5,13 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { compressionOf, type AnyJob } from '@lisping/core';
+import {
+  compressionOf,
+  jobWarnings,
+  type AnyJob,
+  type Counters,
+  type Warning,
+} from '@lisping/core';
 import {
   bundleForHadoop,
   jobCounters,
@@ -147,7 +153,7 @@ export class CaseRunner {
     const counted = Object.entries(answer.counters).flatMap(([group, names]) =>
       Object.entries(names).map(([name, total]) => ({ group, name, total })),
     );
-    return { ...partsIn(output), counters: jobCounters(counted) };
+    return { ...partsIn(output), counters: comparable(jobCounters(counted)) };
   }
 }
 
@@ -175,7 +181,7 @@ export async function runLocally(
   input: string,
   output: string,
 ): Promise<Outcome> {
-  const { counters } = await run(job, {
+  const { counters, warnings } = await run(job, {
     input: job.source === null ? filesIn(input) : [],
     output,
     splitBytes: testCase.splitBytes,
@@ -183,8 +189,27 @@ export async function runLocally(
     ...(testCase.valueOrder === undefined ? {} : { valueOrder: testCase.valueOrder }),
     ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
   });
-  return { ...partsIn(output), counters };
+  return { ...partsIn(output), counters: withWarnings({ counters, warnings }) };
 }
+
+/** Replaces the counters that carry warnings, as a host does before it reports them. */
+function comparable(totals: Counters): Counters {
+  return withWarnings(jobWarnings(totals, { parameters: {}, isEmpty: false }));
+}
+
+/** Adds the count of each warning that tasks report, under its code. */
+export function withWarnings({
+  counters,
+  warnings,
+}: {
+  counters: Counters;
+  warnings: readonly Warning[];
+}): Counters {
+  const ofTasks = warnings.filter(({ code }) => !HOST_WARNINGS.test(code));
+  return { ...counters, ...Object.fromEntries(ofTasks.map(({ code, count }) => [code, count])) };
+}
+
+const HOST_WARNINGS = /_W_(EMPTY_OUTPUT|LOCALE|TIME_ZONE|UNUSED_PARAMETER)$/;
 
 /** Small enough that crashes are likely to hit running tasks. */
 const CLUSTER = { replicas: 4, slots: 2, failRate: 0.4, schedules: 1 } as const;
@@ -209,7 +234,10 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
     throw new Error(`Simulation verdict ${verdict}: ${broken.join('; ')}`);
   }
   const parts = output.parts.map((bytes, i) => [partName(i), Buffer.from(bytes)] as const);
-  return { ...named(Object.fromEntries([...parts, ['_SUCCESS', Buffer.alloc(0)]])), counters };
+  return {
+    ...named(Object.fromEntries([...parts, ['_SUCCESS', Buffer.alloc(0)]])),
+    counters: comparable(counters),
+  };
 }
 
 /** Loads a job from `jobs`. */

@@ -18,6 +18,7 @@ import {
   runLocally,
   type Case,
   type Outcome,
+  withWarnings,
 } from './case-runner.ts';
 import { anyCase } from './cases.ts';
 import { difference } from './compare.ts';
@@ -84,8 +85,8 @@ async function submitted(
     ],
     { env: { ...process.env, HADOOP_USER_NAME: cluster.user }, maxBuffer: PRINTED_MAX },
   );
-  const { counters } = JSON.parse(stdout) as Pick<Outcome, 'counters'>; // the documented --json output
-  return { ...partsIn(fetched), counters };
+  const result = JSON.parse(stdout) as Parameters<typeof withWarnings>[0]; // the documented --json output
+  return { ...partsIn(fetched), counters: withWarnings(result) };
 }
 
 function described({ job, files, splitBytes, reduces }: Case): string {

@@ -100,6 +100,8 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       maxMemory: flags['max-memory'],
       parameters: toRecord('param', flags.param),
       files: toRecord('file', flags.file),
+      env: toRecord('env', flags.env),
+      strict: flags.strict,
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,
       on: flags.on,

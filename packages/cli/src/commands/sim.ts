@@ -64,6 +64,7 @@ const NOT_WITH_WORKLOAD = [
   '--split-bytes',
   '--param',
   '--file',
+  '--env',
   '--no-memo',
   '--output',
   '--check-determinism',

@@ -67,6 +67,8 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       splitBytes: flags['split-bytes'] ?? null,
       parameters: toRecord('param', flags.param),
       files: toRecord('file', flags.file),
+      env: toRecord('env', flags.env),
+      strict: flags.strict,
       fetch: flags.fetch ?? null,
       ...clusterOptions(flags),
     };

@@ -41,6 +41,11 @@ export const jobFlags = {
     helpValue: 'NAME=PATH',
     summary: 'Ship a side file to every task, for context.file(NAME)',
   }),
+  env: nameValueFlag({
+    ...REPEATABLE,
+    summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
+  }),
+  strict: Flags.boolean({ summary: 'Fail, and write no output, if there are warnings' }),
 };
 
 const NAMENODE = {

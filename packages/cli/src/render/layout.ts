@@ -82,6 +82,6 @@ export function mark(status: keyof typeof MARKS, { style }: Output): string {
 }
 
 /** Formats a verdict as a colored block, such as ` PASSED `. */
-export function badge(color: 'green' | 'red', text: string, { style }: Output): string {
+export function badge(color: 'green' | 'yellow' | 'red', text: string, { style }: Output): string {
   return ` ${style([color, 'inverse', 'bold'], ` ${text} `)}`;
 }

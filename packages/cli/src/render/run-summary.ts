@@ -2,9 +2,10 @@
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { escapeControls } from './escape.ts';
-import { badge, header, row } from './layout.ts';
+import { header, row } from './layout.ts';
 import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
+import { successBadge, warningLines } from './warnings.ts';
 
 const MAX_PARTS_LISTED = 8;
 
@@ -15,7 +16,7 @@ export function formatJobSummary(
   wallMilliseconds: number,
   output: Output,
 ): string {
-  const { counters, parts } = result;
+  const { counters, parts, warnings } = result;
   const isSubmit = 'applications' in result;
   const lines = [
     ...partLines(parts, output),
@@ -30,9 +31,8 @@ export function formatJobSummary(
   if (isSubmit) lines.push(row('YARN', [...result.applications, `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
-  const warning = emptyOutputWarning(result);
-  if (warning !== null) lines.push(row('Warning', warning, output));
-  lines.push('', `${badge('green', 'DONE', output)} Wrote ${result.output}`, '');
+  if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
+  lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
   return (
     header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output) + lines.join('\n')
   );
@@ -62,13 +62,4 @@ function outputTotals(parts: JobResult['parts']): string[] {
   if (parts.some((part) => part.records === null)) return totals;
   const records = parts.reduce((sum, part) => sum + (part.records ?? 0), 0);
   return [plural(records, 'record'), ...totals];
-}
-
-/** As on Hadoop, empty output is not an error, but it is usually a mistake. */
-export function emptyOutputWarning({ parts, counters }: JobResult): string | null {
-  if (parts.some((part) => part.bytes > 0)) return null;
-  const records = (name: string): number => counters[`lisping.${name}_records`] ?? 0;
-  if (records('map_input') === 0) return 'The input has no records. Check the --input paths.';
-  const phase = records('map_output') === 0 ? 'map' : 'reduce';
-  return `${phase}() emitted nothing. Its return value is ignored: call emit(key, value).`;
 }

@@ -3,11 +3,12 @@ import type { ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
 import { escapeControls } from './escape.ts';
-import { badge, unwrappedRow, header, row, wrapItems } from './layout.ts';
+import { unwrappedRow, header, row, wrapItems } from './layout.ts';
 import { formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
 import { checkCounts, checkLines } from './sim-checks.ts';
 import { failureLines } from './sim-failure.ts';
+import { successBadge, warningLines } from './warnings.ts';
 import { simNotes } from './sim-notes.ts';
 
 /** The header is printed before the first event, so the seed is known even if the run crashes. */
@@ -40,12 +41,13 @@ export function formatSimSummary(reply: SimReply, options: SummaryOptions, outpu
   const { request, error, rerunCommand } = options;
   const verdict =
     reply.verdict === 'passed'
-      ? [`${badge('green', 'PASSED', output)} Rerun with: ${rerunCommand}`]
+      ? [`${successBadge('PASSED', reply.warnings, output)} Rerun with: ${rerunCommand}`]
       : failureLines(reply, error, request.asTest !== null, output);
   const sections = [
     dataflowLines(reply, output),
     checkLines(reply, request.allChecks, output),
     statisticsRows(reply, options, output),
+    warningLines(reply.warnings, output),
     verdict,
     reply.written.map((path) => unwrappedRow('Wrote', path, output)),
   ];

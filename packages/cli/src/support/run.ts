@@ -1,4 +1,5 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
+import { jobEnvironment } from '@lisping/core';
 import type { RunOptions, RunProgress } from '@lisping/runtime';
 import { run } from '../api/run.ts';
 import { usageError } from '../flags/usage-error.ts';
@@ -6,7 +7,8 @@ import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, success, type Outcome } from '../outcome.ts';
 import type { Progress } from '../render/progress.ts';
 import { describeRunProgress } from '../render/run-progress.ts';
-import { emptyOutputWarning, formatJobSummary } from '../render/run-summary.ts';
+import { formatJobSummary } from '../render/run-summary.ts';
+import { warningLines } from '../render/warnings.ts';
 
 export async function runJob(
   job: string,
@@ -20,6 +22,7 @@ export async function runJob(
       'Remove `--json`, or write the output to a directory.',
     );
   }
+  process.env['TZ'] = jobEnvironment(options.env, {}).passed.TZ; // threads share their process's zone
   const interrupt = new AbortController();
   const outcome = run(job, {
     ...options,
@@ -29,8 +32,8 @@ export async function runJob(
     onNotice: io.progress.note,
   }).then((result) => {
     const wallMilliseconds = elapsedMilliseconds();
-    const warning = isPiped ? emptyOutputWarning(result) : null;
-    if (warning !== null) io.progress.note(warning);
+    if (isPiped && result.warnings.length > 0)
+      io.stderr.write(`${warningLines(result.warnings, io.stderr).join('\n')}\n`);
     const text = isPiped ? '' : formatJobSummary(result, wallMilliseconds, io.stdout);
     return success({ ...result, wallMilliseconds }, text);
   });

@@ -97,6 +97,7 @@ function toJson(
     traceHash: reply.traceHash,
     replay: reply.replay,
     checks: reply.checks,
+    warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,
     workload: model === null ? undefined : workloadJson(model),

@@ -28,6 +28,8 @@ export function simRequest(
     splitBytes: flags['split-bytes'] ?? null,
     parameters: toRecord('param', flags.param),
     files: toRecord('file', flags.file),
+    env: toRecord('env', flags.env),
+    strict: flags.strict,
     // Ten digits make collisions unlikely and are still easy to copy.
     seed: flags.seed ?? String(randomInt(1_000_000_000, 10_000_000_000)),
     schedules: flags.schedules,
@@ -90,6 +92,8 @@ export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimReq
     files: Object.fromEntries(
       Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path]),
     ),
+    env: record.env ?? {},
+    strict: false,
     seed,
     schedules: 1,
     workers: 1,
@@ -126,6 +130,8 @@ export function simCommandLine(request: SimRequest): string {
   for (const [name, value] of Object.entries(request.parameters))
     add('--param', `${name}=${value}`);
   for (const [name, path] of Object.entries(request.files ?? {})) add('--file', `${name}=${path}`);
+  for (const [name, value] of Object.entries(request.env)) add('--env', `${name}=${value}`);
+  if (request.strict) words.push('--strict');
   if (faults.kind !== 'rate') add('--faults', faults.kind === 'file' ? faults.path : 'swarm');
   if (request.schedules > 1) add('--schedules', request.schedules);
   if (!request.memo) words.push('--no-memo');

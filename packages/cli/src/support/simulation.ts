@@ -1,6 +1,6 @@
 // Runs a simulation in a worker thread for `lisping sim` and `lisping replay`. Prints the header
 // and the progress, and turns the reply or an interruption into an outcome.
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, LispingError, jobEnvironment } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
 import { discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
@@ -38,6 +38,7 @@ export async function runSimulation(
     replicas,
     schedules: state.schedules,
   });
+  process.env['TZ'] = jobEnvironment(request.env, {}).passed.TZ; // threads share their process's zone
   const worker = simulateInWorker(
     { ...request, rerunCommand, version: lispingVersion() },
     { onProgress: (event) => showProgress(event, request, state, io), jobOutput: io.jobOutput },

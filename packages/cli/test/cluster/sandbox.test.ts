@@ -3,10 +3,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ENVIRONMENT_JOB } from '../support/jobs.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 
 const sandbox = createSandbox({
+  'job.ts': ENVIRONMENT_JOB.source,
+  'ab.txt': 'a\nb\n',
   'in.txt': 'first\nsecond\nthird\n',
   'empty.txt': '',
   'side.ts': `import { readFileSync } from 'node:fs';
@@ -132,6 +135,14 @@ test('a task is confined to its scratch directory, and what it prints is logged 
   expect(printed[0]).toBe('printed 0');
   expect(printed).toContain('[Further output of this attempt is not logged]');
   expect(printed).not.toContain('printed 200');
+});
+
+test('a task gets the passed environment, and its warnings reach the client', async () => {
+  const { machine, flags, output, warnings } = ENVIRONMENT_JOB;
+  const args = ['job.ts', '--input', 'ab.txt', '--split-bytes', '2', '--output', 'env', '--json'];
+  const result = await sandbox.lispingWithEnv(machine, 'run', ...args, ...flags, ...cluster.flags);
+  expect(parseJson(result)).toMatchObject({ warnings });
+  expect(sandbox.readDirectory('env')['part-00000']).toBe(output);
 });
 
 test('attempts, random numbers, counters and long records are as in the local engine', async () => {

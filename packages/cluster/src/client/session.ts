@@ -1,7 +1,14 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
-import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } from '@lisping/core';
+import {
+  assert,
+  checkJobLimits,
+  isLispingError,
+  LispingError,
+  sumCounters,
+  jobEnvironment,
+} from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
@@ -12,6 +19,7 @@ import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
 import { passIds } from './job-ids.ts';
+import { ENVIRONMENT_PARAMETER } from '../task/messages.ts';
 import { downloadOutput, uploadBytes, uploadInput, type TransferContext } from './transfers.ts';
 
 const RECONNECT_TIMEOUT_DEFAULT = 600;
@@ -30,7 +38,9 @@ const RESUMABLE: readonly ErrorCode[] = [
 ];
 
 export interface SessionOptions
-  extends ConnectionOptions, Pick<RunOptions, 'attach' | 'output' | 'reduces' | 'nameNode'> {
+  extends
+    ConnectionOptions,
+    Pick<RunOptions, 'attach' | 'env' | 'output' | 'reduces' | 'nameNode'> {
   /** The file URL of `lisping/job`. */
   readonly jobApi: string;
 }
@@ -112,7 +122,9 @@ class Session implements ClusterSession {
     const { connection, signal } = context;
     const { index, passes, reduces, parameters, splitBytes } = request;
     const { on, attach, output } = this.#options;
-    checkJobLimits({ reduces, parameters });
+    const environment = jobEnvironment(this.#options.env, process.env);
+    const shipped = { ...parameters, [ENVIRONMENT_PARAMETER]: JSON.stringify(environment) };
+    checkJobLimits({ reduces, parameters: shipped });
     // Later passes are submitted even when attaching. The primary runs each id only once.
     const attaches = attach !== undefined && index === 0;
     const sources =
@@ -120,7 +132,9 @@ class Session implements ClusterSession {
     const manifest = this.#manifestOf(request, sources);
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
     if (index === 0) {
-      const sorted = Object.entries(parameters).sort(([a], [b]) => (a < b ? -1 : 1));
+      const sorted = [parameters, environment.passed].map((values) =>
+        Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1)),
+      );
       // Without an output directory, the last pass also captures its pairs for `run()` to return.
       // `input` covers only the first pass's manifest, so it does not show that for a pipeline.
       const returnsPairs = output === undefined;
@@ -137,7 +151,7 @@ class Session implements ClusterSession {
     signal.throwIfAborted();
     this.#submitted.push(job);
     this.#state = 'running';
-    const spec = { job, name, input, code, pass: index, reduces, parameters, output: job };
+    const spec = { job, name, input, code, pass: index, reduces, parameters: shipped, output: job };
     if (attaches) connection.driver.call('attach', job);
     else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
     const completed = await follow(context, request, job, this.#options);

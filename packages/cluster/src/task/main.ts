@@ -1,6 +1,7 @@
 // The entry point of a task process. It runs one attempt with the local engine's task host, and
 // reports to its replica. All I/O is blocking, because the job's functions are synchronous.
 import { readFileSync, readSync, writeSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
@@ -14,6 +15,9 @@ import {
   shortenError,
   type AnyJob,
   type RecordRef,
+  enterEnvironment,
+  jobEnvironment,
+  type JobEnvironment,
 } from '@lisping/core';
 import {
   evaluateJobFile,
@@ -26,7 +30,13 @@ import {
   type OpenInput,
 } from '@lisping/runtime/task';
 import { instrument, Pacer, traceRecords } from './instrument.ts';
-import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from './messages.ts';
+import {
+  CHANNEL_FD,
+  inputRanges,
+  type TaskMessage,
+  type TaskOrder,
+  ENVIRONMENT_PARAMETER,
+} from './messages.ts';
 
 /** Runs the attempt that stdin describes, and exits. `importJob` evaluates the job file `file`. */
 export async function main(
@@ -34,7 +44,13 @@ export async function main(
   importJob: () => Promise<{ default?: unknown }>,
 ): Promise<void> {
   const order = JSON.parse(readFileSync(0, 'utf8')) as TaskOrder; // written by the replica
-  const { pass, request, number } = order;
+  const { request, number } = order;
+  const { [ENVIRONMENT_PARAMETER]: shipped, ...parameters } = order.pass.parameters;
+  const pass = { ...order.pass, parameters };
+  const environment =
+    shipped === undefined ? jobEnvironment({}, {}) : (JSON.parse(shipped) as JobEnvironment); // written by the client
+  const reportReads = enterEnvironment(process, environment);
+  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   // `import.meta.url` is a placeholder in a portable bundle.
   const { href } = pathToFileURL(process.argv[1] ?? '');
   const locator = { find: (error: unknown) => findPortableSourceLocation(error, href) };
@@ -68,7 +84,7 @@ export async function main(
       reportProgress();
     });
     await host.finish(() => late.settled());
-    const { counters } = result;
+    const counters = reportReads(result.counters, locator.find);
     if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
     else send({ kind: 'mapped', segments: segmentsOf(order), counters });
   } catch (error) {

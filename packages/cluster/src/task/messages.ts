@@ -51,3 +51,6 @@ export function* inputRanges(
     start = end;
   }
 }
+
+/** The job parameter that carries the `JobEnvironment` as JSON. No `--param` can have this name. */
+export const ENVIRONMENT_PARAMETER = '=environment';

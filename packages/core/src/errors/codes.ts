@@ -479,6 +479,11 @@ export const ERRORS = {
     title: 'A local path is missing or unusable',
     hint: 'Check the path and its parent directories.',
   },
+  LISPING_E_STRICT: {
+    exit: 1,
+    title: 'The job has warnings, and --strict is set',
+    hint: 'Fix the cause of each warning, or remove --strict.',
+  },
   LISPING_E_NOT_BUILT: {
     exit: 2,
     title: 'Lisping has not been built',

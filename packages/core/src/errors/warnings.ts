@@ -31,13 +31,21 @@ export const WARNINGS = {
     summary: 'A record of a tab-separated file spans lines',
     hint: 'If quotes are part of the data, set `quote: false`. If fields do contain line breaks, set `quotedNewlines: true`.',
   },
+  LISPING_W_NO_COUNTERS: {
+    summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
+    hint: 'Check that the MapReduce history server is running.',
+  },
+  LISPING_W_OUTPUT_IN_INPUT: {
+    summary: 'The output directory is inside an input directory',
+    hint: 'Choose an --output outside the input.',
+  },
   LISPING_W_OUTPUT_ESCAPED: {
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
   LISPING_W_TIME_ZONE: {
     summary: 'The job ran in another time zone than on a cluster',
-    hint: 'Start Node with TZ=UTC, or pass the zone that you want as TZ in the `env` option.',
+    hint: 'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.',
   },
   LISPING_W_UNUSED_PARAMETER: {
     summary: 'The job never read a parameter',

@@ -5,6 +5,7 @@ import type { Context, InputPosition, MapContext } from '../job/context.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { CounterSet } from './counters.ts';
 import { createRandom } from './random.ts';
+import { trackParameters } from './job-warnings.ts';
 import type { TaskConfig } from './config.ts';
 
 /** Seeds `context.random()` along with the job and task, so that all hosts draw the same numbers. */
@@ -32,6 +33,7 @@ function commonContext(
   failures: FailureTracker,
 ): Omit<Context, 'attempt'> {
   const { job, task, parameters, onStatus } = config;
+  const markRead = trackParameters(parameters, counters);
   let draw: (() => number) | null = null; // created lazily, since most jobs never use it
   return {
     task,
@@ -57,6 +59,7 @@ function commonContext(
       );
     },
     parameter(name, fallback) {
+      markRead(name);
       const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
       if (value !== undefined) return value;
       const hint = `Pass it with \`--param ${name}=VALUE\`.`;

@@ -24,6 +24,10 @@ export class CounterSet {
     this.#totals.set(name, (this.#totals.get(name) ?? 0) + n);
   }
 
+  delete(name: string): void {
+    this.#totals.delete(name);
+  }
+
   /** Counts a warning. `describe` is called only for the first occurrence of `code`. */
   warn(code: WarningCode, describe: DescribeWarning): void {
     let name = this.#warnings.get(code);

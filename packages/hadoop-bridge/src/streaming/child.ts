@@ -15,6 +15,8 @@ import {
   type AnyJob,
   type ErrorCode,
   type RecordRef,
+  enterEnvironment,
+  type ReportReads,
 } from '@lisping/core';
 import { taskEnvironment } from './environment.ts';
 import { startHeartbeat } from './heartbeat.ts';
@@ -36,6 +38,8 @@ const program = pathToFileURL(realpathSync(process.argv[1] ?? ''));
 let phase: 'loading' | 'running' | 'ended' = 'loading';
 let jobName = 'job';
 const output = new ByteOutput(isolateOutput());
+let settings: ChildSettings;
+let reportReads: ReportReads;
 let currentRecord = (): RecordRef | undefined => undefined;
 
 /** Must run before the job module is evaluated, so that load errors are reported too. */
@@ -48,22 +52,24 @@ export function prepareChild(): void {
   // Standard output is the task's data, so send the job's prints to standard error. This also keeps
   // Node from creating its stdout stream, which would make the pipe non-blocking.
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
-  syncBuiltinESMExports(); // also for `import { stdout } from 'node:process'`
+  settings = readSettings(readFileSync(program));
+  reportReads = enterEnvironment(process, settings.environment);
+  syncBuiltinESMExports(); // also for `import { env, stdout } from 'node:process'`
 }
 
 /** Runs this task. `exported` is the default export of the job file. */
 export async function runChild(exported: unknown): Promise<void> {
   try {
-    const settings = readSettings(readFileSync(program));
     const job = jobOf(exported, settings.pass);
     jobName = job.name;
     phase = 'running';
     const before = process.getActiveResourcesInfo();
-    const { counters, recordsRead } = runWithHeartbeat(job, settings);
+    const { counters, recordsRead } = runWithHeartbeat(job);
     const left = pendingWorkError(before, process.getActiveResourcesInfo());
     await drainEventLoop(); // an error thrown by a timer is more useful than "a timer was pending"
     if (left !== null) fail(left);
-    reportCounters(counters, recordsRead);
+    const all = reportReads(counters, (read) => findPortableSourceLocation(read, program.href));
+    reportCounters(all, recordsRead, { kind, task: environment.task });
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
   } catch (error) {
@@ -71,7 +77,7 @@ export async function runChild(exported: unknown): Promise<void> {
   }
 }
 
-function runWithHeartbeat(job: AnyJob, settings: ChildSettings): ChildResult {
+function runWithHeartbeat(job: AnyJob): ChildResult {
   const { timeoutMs } = environment;
   const heartbeat = startHeartbeat({ timeoutMs, stuckAfterMs: settings.stuckAfterMs });
   const onStatus = createStatus((text) => heartbeat.status(oneLine(text)));

@@ -1,6 +1,12 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
-import { assert, COMBINE_BYTES, type AnyJob } from '@lisping/core';
+import {
+  assert,
+  COMBINE_BYTES,
+  type AnyJob,
+  jobEnvironment,
+  type JobEnvironment,
+} from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 
@@ -23,6 +29,7 @@ export interface ChildSettings {
   readonly parameters: Readonly<Record<string, string>>;
   /** The names of the side files. */
   readonly files?: readonly string[];
+  readonly environment: JobEnvironment;
   /** The heartbeat stops when one record has taken this long. */
   readonly stuckAfterMs: number;
   /** The approximate size limit of a mapper's combine buffer. */
@@ -38,6 +45,7 @@ export interface StreamingOptions {
   readonly parameters?: Readonly<Record<string, string>>;
   /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
   readonly files?: readonly string[];
+  readonly environment?: JobEnvironment;
   /** The command that starts Node, as arguments without double quotes. Default: `['node']`. */
   readonly node?: Readonly<Record<'map' | 'reduce', readonly string[]>>;
   readonly stuckAfterMs?: number;
@@ -89,6 +97,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     pairs,
     parameters,
     ...(options.files !== undefined && { files: options.files }),
+    environment: options.environment ?? jobEnvironment({}, {}),
     stuckAfterMs,
     combineBytes,
   };

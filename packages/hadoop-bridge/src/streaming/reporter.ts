@@ -1,7 +1,8 @@
 // Writes a child's status, counters and error reports to standard error. Hadoop interprets lines
 // that start with the reporter prefix. All other lines go to the task log, which outlives a
 // failure.
-import { LispingError, type Counters, type ErrorReport } from '@lisping/core';
+import { LispingError, type Counters, type ErrorReport, splitWarnings } from '@lisping/core';
+import { packWarnings } from './warning-counters.ts';
 import { writeFully } from './standard-output.ts';
 
 const STDERR = 2;
@@ -20,6 +21,9 @@ const COUNTER_GROUP = 'lisping';
 export const CHECK_GROUP = 'lisping check';
 /** Starts the log line that holds a {@link TaskFailure} as ASCII JSON. */
 const FAILURE_PREFIX = 'lisping:failure ';
+
+/** Starts the log line that describes a task's first occurrence of a warning. */
+export const WARNING_PREFIX = 'lisping:warning';
 
 /** A task failure, as written to the task log. */
 export interface TaskFailure {
@@ -63,8 +67,13 @@ function statusLine(text: string): string {
  *
  * @throws LISPING_E_COUNTER if the counters exceed Hadoop's limits.
  */
-export function reportCounters(counters: Counters, recordsRead: number, fd?: number): void {
-  const entries = Object.entries(counters);
+export function reportCounters(
+  counters: Counters,
+  recordsRead: number,
+  task: Pick<TaskFailure, 'kind' | 'task'>,
+  fd?: number,
+): void {
+  const entries = Object.entries(packWarnings(counters, task, COUNTERS_MAX));
   if (entries.length > COUNTERS_MAX) {
     throw new LispingError(
       'LISPING_E_COUNTER',
@@ -84,6 +93,8 @@ export function reportCounters(counters: Counters, recordsRead: number, fd?: num
     ([, n], at) => `${REPORTER_PREFIX}counter:${names[at]!.join(',')},${n}`,
   );
   lines.push(`${REPORTER_PREFIX}counter:${CHECK_GROUP},records_read,${recordsRead}`);
+  for (const { code, message, hint } of splitWarnings(counters).warnings)
+    lines.push(`${WARNING_PREFIX} ${code}: ${oneLine(`${message}. ${hint}`)}`);
   writeFreshLine(lines.join('\n'), fd);
 }
 

@@ -122,5 +122,5 @@ export function runDelegatedTask({ kind, job, settings, env, streams }: Delegate
     onStatus: () => undefined,
     trackPosition: () => undefined,
   });
-  reportCounters(counters, recordsRead, log);
+  reportCounters(counters, recordsRead, { kind, task: taskEnvironment(env).task }, log);
 }

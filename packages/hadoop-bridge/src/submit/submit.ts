@@ -10,6 +10,14 @@ import {
   type AnyJob,
   type Counters,
   type InputFile,
+  createWarning,
+  jobEnvironment,
+  jobWarnings,
+  rejectWarnings,
+  WARNINGS,
+  type JobEnvironment,
+  type Warning,
+  type WarningCode,
 } from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import { parentOf } from '../hdfs/hdfs-path.ts';
@@ -20,6 +28,7 @@ import { webHdfs } from '../hdfs/webhdfs.ts';
 import { findInputs } from '../input/find-inputs.ts';
 import { planStreaming, PROGRAM_NAME } from '../streaming/plan.ts';
 import { buildProgram } from '../streaming/program.ts';
+import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
 import { commandInputs } from './cli/command-inputs.ts';
 import {
@@ -76,6 +85,10 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   readonly parameters: Readonly<Record<string, string>>;
   /** The side files by name: local paths, or URLs in the cluster's HDFS. */
   readonly files?: Readonly<Record<string, string>>;
+  /** Environment variables for the tasks. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Fails, and removes the output, if there are warnings. */
+  readonly strict?: boolean;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
   /** The YARN queue, or null to let the cluster choose. */
@@ -117,6 +130,7 @@ export interface SubmitResult {
   readonly parts: readonly Part[];
   /** Summed over tasks and passes. */
   readonly counters: Counters;
+  readonly warnings: readonly Warning[];
 }
 
 export interface Submission {
@@ -162,6 +176,9 @@ export function submit(options: SubmitOptions): Submission {
 class Submitter {
   readonly #options: SubmitOptions;
   readonly #applications: string[] = [];
+  readonly #taskEnvironment: JobEnvironment;
+  /** The warnings of the submitter itself, as opposed to those of tasks. */
+  readonly #warnings = new Map<WarningCode, Warning>();
   #running: RunningPass | null = null;
   readonly #stop = new AbortController();
   #hasSucceeded = false;
@@ -174,6 +191,7 @@ class Submitter {
 
   constructor(options: SubmitOptions) {
     this.#options = options;
+    this.#taskEnvironment = jobEnvironment(options.env, options.environment ?? process.env);
   }
 
   async run(): Promise<SubmitResult> {
@@ -182,11 +200,13 @@ class Submitter {
     if (fetch !== null) await checkFetchDirectory(fetch);
     const route = await findRoute({ ...this.#options, environment });
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
-    if (route.warning !== null) this.#options.onEvent({ kind: 'note', text: route.warning });
+    if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     const context = this.#createContext(route);
     try {
       const input = await this.#check(context);
+      if (this.#options.strict) rejectWarnings([...this.#warnings.values()]);
       const counters = await this.#runPasses(context, input);
+      const summary = await this.#summarize(context, counters);
       this.#hasSucceeded = true;
       const reading = { count: this.#parts, directory: fetch, stop: this.#stop.signal };
       return {
@@ -195,7 +215,7 @@ class Submitter {
         via: route.via,
         applications: this.#applications,
         parts: await readParts(context.hdfs, context.output, reading),
-        counters: sumCounters(counters),
+        ...summary,
       };
     } finally {
       this.#isOver = true;
@@ -212,6 +232,39 @@ class Submitter {
     if (this.#hasSucceeded) return 'succeeded';
     if (this.#mayRun()) return 'running';
     return this.#applications.length === 0 ? 'pending' : 'ended';
+  }
+
+  /** Also sends a note at once, because the warning may explain a failure. */
+  #warn(code: WarningCode, text: string): void {
+    this.#warnings.set(code, createWarning(code, text));
+    this.#options.onEvent({ kind: 'note', text });
+  }
+
+  /** Collects the warnings. If `strict` rejects them, removes the output. */
+  async #summarize(
+    { hdfs, output }: SubmitContext,
+    passes: readonly Counters[],
+  ): Promise<Pick<SubmitResult, 'counters' | 'warnings'>> {
+    const { parameters, strict } = this.#options;
+    const isCounted = !this.#warnings.has('LISPING_W_NO_COUNTERS');
+    const lastPhase = this.#options.passes.at(-1)?.reduces === 0 ? 'map' : 'reduce';
+    const found = jobWarnings(sumCounters(passes), {
+      parameters: isCounted ? parameters : {},
+      isEmpty: isCounted && !passes.at(-1)?.[`lisping.${lastPhase}_output_records`],
+    });
+    const logs = this.#applications.map(
+      (id) => `\`yarn logs -applicationId ${id} | grep ${WARNING_PREFIX}\``,
+    );
+    const withLogs = (warning: Warning): Warning =>
+      warning.message === WARNINGS[warning.code].summary
+        ? { ...warning, hint: `${warning.hint} For the locations, run ${logs.join(' and ')}.` }
+        : warning;
+    const warnings = [...this.#warnings.values(), ...found.warnings.map(withLogs)];
+    if (strict && warnings.length > 0) {
+      await removeQuietly(hdfs, output);
+      rejectWarnings(warnings);
+    }
+    return { counters: found.counters, warnings };
   }
 
   #createContext(route: Route): SubmitContext {
@@ -235,7 +288,7 @@ class Submitter {
   }
 
   async #check({ route, hdfs, inputs, output }: SubmitContext): Promise<PassInput> {
-    const { passes, queue, user, onEvent, recursive = false } = this.#options;
+    const { passes, queue, user, recursive = false } = this.#options;
     const reduces = Math.max(...passes.map((pass) => pass.reduces));
     const staging = `${route.cluster.staging}/${user}`;
     const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes: route.nameNodes, user });
@@ -253,10 +306,10 @@ class Submitter {
       }
       const enclosing = inputs.find((input) => output.startsWith(`${input}/`));
       if (enclosing !== undefined)
-        onEvent({
-          kind: 'note',
-          text: `Output ${output} is inside the input ${enclosing}, so later jobs on that input will read it too`,
-        });
+        this.#warn(
+          'LISPING_W_OUTPUT_IN_INPUT',
+          `Output ${output} is inside the input ${enclosing}, so later jobs on that input will read it too`,
+        );
       checkQueue(queue, queues);
       if (route.via === 'http') checkMemory(route.configuration, route.application.memoryMax);
       if (route.via === 'http') return { files, paths: inputs };
@@ -353,7 +406,7 @@ class Submitter {
         : runOverHttp(route, application ?? route.application, options);
     const counters = await this.#awaitPass(route, this.#running);
     if (counters === null) {
-      onEvent({ kind: 'note', text: NO_COUNTERS_NOTE });
+      this.#warn('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE);
       return {};
     }
     try {
@@ -399,6 +452,7 @@ class Submitter {
       hasCompressedInput: files.some(isCompressed),
       parameters,
       files: Object.keys(this.#options.files ?? {}),
+      environment: this.#taskEnvironment,
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
     });
     const splitBytes =

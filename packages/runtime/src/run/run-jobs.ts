@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import {
   passName,
   reducesOf,
-  splitWarnings,
+  jobWarnings,
   sumCounters,
   type Counters,
   type Warning,
@@ -100,7 +100,10 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
     job: jobs.map((job) => job.name).join(' + '),
     inputFiles: resolved.length,
     parts: results.at(-1)?.parts ?? [],
-    ...splitWarnings(sumCounters(results.map((result) => result.counters))),
+    ...jobWarnings(sumCounters(results.map((result) => result.counters)), {
+      parameters: run.parameters,
+      isEmpty: results.at(-1)?.parts.every((part) => part.records === 0) ?? true,
+    }),
   };
 }
 

@@ -27,6 +27,13 @@ export interface RunOptions {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Environment variables for the tasks of a job file. On this machine, `TZ` must be the zone of
+   * the calling process. [default: `{ TZ: 'UTC' }`]
+   */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Fails with `LISPING_E_STRICT`, and leaves no output, if there are warnings. [default: false] */
+  readonly strict?: boolean | undefined;
   /** `hadoop` reproduces Hadoop's order of values. [default: by map task, then emit order] */
   readonly valueOrder?: 'hadoop' | undefined;
   /** The number of threads for a job file. [default: the available cores] */
@@ -65,6 +72,8 @@ const OPTION_NAMES = Object.keys({
   splitBytes: true,
   parameters: true,
   files: true,
+  env: true,
+  strict: true,
   valueOrder: true,
   workers: true,
   maxMemory: true,
@@ -136,6 +145,12 @@ export function validateOptions(job: unknown, options: RunOptions): void {
     throw optionError(
       `"valueOrder" must be "hadoop", got ${String(valueOrder)}`,
       'Omit it for the default order.',
+    );
+  }
+  if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
+    throw optionError(
+      '"env" requires a job file',
+      'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
     );
   }
   validateClusterOptions(job, options);

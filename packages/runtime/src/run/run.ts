@@ -10,6 +10,8 @@ import {
   type Job,
   type Pipeline,
   type Result,
+  jobEnvironment,
+  rejectWarnings,
 } from '@lisping/core';
 import type { RemoteInput } from '../input/remote-input.ts';
 import type { RunningCopy } from '../load/bundle.ts';
@@ -26,6 +28,7 @@ import type { ClusterSession, Engine, RunProgress } from './engine.ts';
 import { runPassLocally } from './local-engine.ts';
 import { RunInputs, STANDARD_STREAM } from './run-inputs.ts';
 import { runJobs, type RunResult } from './run-jobs.ts';
+import { processWarnings } from './process-warnings.ts';
 import { validateOptions, type RunOptions } from './run-options.ts';
 
 /** What the runtime needs from the packages above it, for job files, input URLs and clusters. */
@@ -73,7 +76,11 @@ export async function run(
     : planOutput(output, overwrite);
   const discard = (): void => (directory === null ? discardOutput(plan) : remove(directory));
   try {
-    const result = await runInWorkspace(job, options, plan, host);
+    const ofProcess = processWarnings(job, options);
+    if (options.strict) rejectWarnings(ofProcess);
+    const finished = await runInWorkspace(job, options, plan, host);
+    const result = { ...finished, warnings: [...ofProcess, ...finished.warnings] };
+    if (options.strict) rejectWarnings(result.warnings);
     if (output === STANDARD_STREAM) {
       await printParts(plan, result.parts, options.signal);
       discard();
@@ -183,7 +190,8 @@ function createPool(
   module.catch(() => undefined); // the first request reports it
   const { output, jobOutput } = options;
   const printTo = jobOutput ?? (output === STANDARD_STREAM ? process.stderr : process.stdout);
-  return new Pool(workerCount(options), () => startThread(module, inputs, printTo));
+  const environment = jobEnvironment(options.env, process.env);
+  return new Pool(workerCount(options), () => startThread(module, inputs, printTo, environment));
 }
 
 function workerCount(options: RunOptions): number {

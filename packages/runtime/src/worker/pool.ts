@@ -2,7 +2,7 @@
 import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
-import type { AnyJob } from '@lisping/core';
+import type { AnyJob, JobEnvironment } from '@lisping/core';
 import { serveInput } from '../input/input-server.ts';
 import { localFiles } from '../input/local-files.ts';
 import type { RemoteFiles } from '../input/remote-input.ts';
@@ -83,11 +83,17 @@ export function startThread(
   module: Promise<JobModule>,
   remote: RemoteFiles,
   jobOutput: NodeJS.WritableStream,
+  environment: JobEnvironment,
 ): TaskWorker {
   const server = serveInput(remote);
   const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
-  const data: WorkerData = { requests: workerPort, inputChannel: server.channel, sharedRecord };
+  const data: WorkerData = {
+    requests: workerPort,
+    inputChannel: server.channel,
+    sharedRecord,
+    environment,
+  };
   let listener: (event: WorkerEvent) => void = () => undefined;
   const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
     onProgress: (event) => listener(event),

@@ -1,7 +1,8 @@
 // The entry point of a task worker. It answers the pool's requests, one at a time.
 import { once } from 'node:events';
+import { syncBuiltinESMExports } from 'node:module';
 import type { MessagePort } from 'node:worker_threads';
-import { assert } from '@lisping/core';
+import { assert, enterEnvironment, type JobEnvironment } from '@lisping/core';
 import { createInputClient } from '../input/input-client.ts';
 import type { InputPort } from '../input/input-port.ts';
 import { localFiles } from '../input/local-files.ts';
@@ -20,6 +21,7 @@ export interface WorkerData {
   readonly requests: MessagePort;
   readonly inputChannel: InputChannel;
   readonly sharedRecord: SharedRecord;
+  readonly environment: JobEnvironment;
 }
 
 export interface WorkerRequest {
@@ -42,6 +44,8 @@ async function receive({ requests }: WorkerData): Promise<WorkerRequest> {
 await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   let next = await receive(data);
   assert(next.module !== undefined, 'the first request names the job');
+  const reportReads = enterEnvironment(process, data.environment);
+  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const factory = await importJobModule(next.module);
   const remote = createInputClient(data.inputChannel);
   const open: InputPort['open'] = (file, range) =>
@@ -56,7 +60,9 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
     if (next.request.kind === 'outline') send({ kind: 'response', response: await host.outline() });
     else {
       assert(next.pass !== undefined, 'a task names its pass');
-      send({ kind: 'response', response: await host.run(next.pass, next.request, send) });
+      const result = await host.run(next.pass, next.request, send);
+      const counters = reportReads(result.counters, (read) => factory.locator.find(read));
+      send({ kind: 'response', response: { ...result, counters } });
       releaseBuffers(next.pass.memoryBytes);
     }
     next = await receive(data);

@@ -32,6 +32,8 @@ export interface ReplayRecord {
   readonly parameters: Readonly<Record<string, string>>;
   /** The side files, by name. Absent if there are none. */
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
+  /** The variables of `--env`, if any. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   readonly memo: boolean;
   /** The cluster variant, for a schedule found by the exhaustive search. */
   readonly variant?: string | undefined;
@@ -99,6 +101,7 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
   splitBytes: v.nullable(NonNegative),
   parameters: v.record(v.string(), v.string()),
   files: v.optional(v.record(v.string(), File)),
+  env: v.optional(v.record(v.string(), v.string())),
   memo: v.boolean(),
   variant: v.optional(v.string()),
   seed: v.string(),

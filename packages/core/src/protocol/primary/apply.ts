@@ -3,6 +3,7 @@
  * marks as journaled. Newly written and replayed entries take the same path, so a successor
  * reaches the same journaled state as its predecessor.
  */
+import { warningCodeOf } from '../../task/counters.ts';
 import { unreachable } from '../../errors/assert.ts';
 import { checksumsDigest, versionElement } from '../digest.ts';
 import type { JobId } from '../ids.ts';
@@ -173,9 +174,14 @@ function uncommittedProgress(running: ReadonlySet<LiveAttempt>): number {
 export function sumCounters(job: Job): TaskCounters {
   // Use no prototype, because a counter may have a name such as "constructor".
   const sums = Object.create(null) as Record<string, number>;
+  // The name of a warning's counter describes an occurrence. Keep only the first of each code.
+  const firstNames: Record<string, string> = {};
   const add = (counters: TaskCounters): void => {
-    for (const name of Object.keys(counters))
-      sums[name] = (sums[name] ?? 0) + (counters[name] ?? 0);
+    for (const name of Object.keys(counters)) {
+      const code = warningCodeOf(name);
+      const total = code === null ? name : (firstNames[code] ??= name);
+      sums[total] = (sums[total] ?? 0) + (counters[name] ?? 0);
+    }
   };
   for (const task of job.maps) if (task.canonical !== null) add(task.canonical.counters);
   for (const task of committingTasks(job))

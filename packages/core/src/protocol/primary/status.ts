@@ -1,6 +1,7 @@
 /**
  * Reports the status of a job, or of the whole cluster, to clients.
  */
+import { warningCodeOf } from '../../task/counters.ts';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation } from '../ids.ts';
 import type { JobId, Microseconds, NodeId } from '../ids.ts';
@@ -126,7 +127,10 @@ function summarizeJob(
   { name, status, progress, error }: Pick<JobSummary, 'name' | 'status' | 'progress' | 'error'>,
   counters: TaskCounters,
 ): JobSummary {
-  const all = Object.entries(counters);
+  const all = Object.entries(counters).map(([name, n]): [string, number] => [
+    warningCodeOf(name) ?? name,
+    n,
+  ]);
   const listed = takeBytes(all, MAX_COUNTER_BYTES_PER_JOB);
   return {
     id,

@@ -18,7 +18,12 @@ function report(names: readonly string[]): { group: string; name: string; total:
   const log = join(directory, 'log');
   const fd = openSync(log, 'w');
   try {
-    reportCounters(Object.fromEntries(names.map((name) => [name, 2])), 0, fd);
+    reportCounters(
+      Object.fromEntries(names.map((name) => [name, 2])),
+      0,
+      { kind: 'map', task: 0 },
+      fd,
+    );
   } finally {
     closeSync(fd);
   }

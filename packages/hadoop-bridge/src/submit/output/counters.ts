@@ -1,6 +1,7 @@
 // Converts Hadoop's counters to Lisping's, and verifies that the tasks read every input record.
 import { LispingError, type Counters } from '@lisping/core';
 import { CHECK_GROUP, decodeCounterName } from '../../streaming/reporter.ts';
+import { unpackWarnings } from '../../streaming/warning-counters.ts';
 
 /** A Hadoop counter, summed over all tasks. */
 export interface HadoopCounter {
@@ -16,7 +17,7 @@ export function jobCounters(all: readonly HadoopCounter[]): Counters {
     const own = decodeCounterName(group, name);
     if (own !== undefined) counters.set(own, (counters.get(own) ?? 0) + total);
   }
-  return Object.fromEntries(counters);
+  return unpackWarnings(Object.fromEntries(counters));
 }
 
 /** Hadoop's task counter group, as named by the REST API and by the `hadoop` command. */

@@ -30,8 +30,9 @@ export class CountersChecker extends BaseChecker {
     if (job === this.context.job && status === 'succeeded') this.compare(now, counters);
   }
 
-  private compare(now: Microseconds, counters: TaskCounters | null): void {
-    if (counters === null) return this.violation.report(now, 'the job succeeded without counters');
+  private compare(now: Microseconds, totals: TaskCounters | null): void {
+    if (totals === null) return this.violation.report(now, 'the job succeeded without counters');
+    const counters = Object.fromEntries(entriesOf(totals));
     const expected = this.sums();
     for (const [name, sum] of expected) {
       const reported = counters[name] ?? 0;
@@ -49,7 +50,7 @@ export class CountersChecker extends BaseChecker {
     for (const winner of [...this.journal.maps, ...this.journal.parts]) {
       if (winner === undefined) continue;
       const counted = this.history.recordOf(winner.entry.attempt).execution?.counters ?? {};
-      for (const [name, n] of Object.entries(counted)) sums.set(name, (sums.get(name) ?? 0) + n);
+      for (const [name, n] of entriesOf(counted)) sums.set(name, (sums.get(name) ?? 0) + n);
     }
     return sums;
   }
@@ -60,4 +61,12 @@ export class CountersChecker extends BaseChecker {
       ? this.violation.verdict()
       : this.violation.skipped(`skipped (${reason})`);
   }
+}
+
+/** Drops the description from the name of a warning's counter, since it differs between tasks. */
+function entriesOf(counters: TaskCounters): [string, number][] {
+  return Object.entries(counters).map(([name, n]) => [
+    name.replace(/^(lisping\.warning\.\w+) .*/s, '$1'),
+    n,
+  ]);
 }

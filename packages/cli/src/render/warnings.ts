@@ -1,0 +1,22 @@
+// Formats the warnings of a job for the summaries of `run`, `sim` and `submit`.
+import type { Warning } from '@lisping/core';
+import { badge, row } from './layout.ts';
+import { formatCount, plural } from './numbers.ts';
+import type { Output } from './output.ts';
+
+/** Returns a block per warning, with blank lines between them. */
+export function warningLines(warnings: readonly Warning[], output: Output): string[] {
+  return warnings.flatMap(({ code, message, hint, count }, index) => [
+    ...(index === 0 ? [] : ['']),
+    row('Warning', message.endsWith('.') ? message : `${message}.`, output),
+    row('Count', [formatCount(count), code], output),
+    row('Hint', hint, output),
+  ]);
+}
+
+/** Formats the verdict of a success. It is green only if there are no warnings. */
+export function successBadge(text: string, warnings: readonly Warning[], output: Output): string {
+  if (warnings.length === 0) return badge('green', text, output);
+  const count = output.style('yellow', `${plural(warnings.length, 'warning')}.`);
+  return `${badge('yellow', text, output)} ${count}`;
+}

@@ -1,0 +1,127 @@
+// Gives tasks the same environment variables, time zone and locale on every host, and notices when
+// a job reads a variable that only the user's machine has. Only hosts call this module, before
+// they load a job. The record engine and the protocol do not.
+/* oxlint-disable no-restricted-globals -- it configures Date and Intl, and never reads the clock */
+import { LispingError } from '../errors/lisping-error.ts';
+import { CounterSet, type Counters } from './counters.ts';
+
+type Variables = Record<string, string | undefined>;
+type Locate = (error: Error) => { readonly file: string; readonly line: number } | undefined;
+
+/** The environment of a job's tasks, as plain data. */
+export interface JobEnvironment {
+  /** The variables that the user passed, and always `TZ`. */
+  readonly passed: Readonly<Record<string, string>> & { readonly TZ: string };
+  /** The names of the other variables of the user's machine. Their values never leave it. */
+  readonly unpassed: readonly string[];
+}
+
+/** Adds a warning to `counters` if the job has read unpassed variables since the last call. */
+export type ReportReads = (counters: Counters, locate: Locate) => Counters;
+
+const LOCALE = 'en-US';
+const MAX_NAMES_LISTED = 5;
+
+/**
+ * Combines the variables that the user passed with those of the user's machine.
+ *
+ * @throws `LISPING_E_USAGE` for an invalid name, value or time zone.
+ */
+export function jobEnvironment(
+  given: Readonly<Record<string, string>> | undefined,
+  local: Readonly<Variables>,
+): JobEnvironment {
+  const passed = { TZ: 'UTC', ...given };
+  for (const [name, value] of Object.entries(passed)) {
+    if (/^[^=\0]+$/.test(name) && typeof value === 'string' && !value.includes('\0')) continue;
+    throw new LispingError('LISPING_E_USAGE', `Invalid environment variable "${name}"`, {
+      hint: 'Pass a name without "=", and a string as its value.',
+    });
+  }
+  if (passed.TZ !== 'UTC') passed.TZ = canonicalZone(passed.TZ);
+  return { passed, unpassed: Object.keys(local).filter((name) => !Object.hasOwn(passed, name)) };
+}
+
+/** Node silently uses UTC for a `TZ` that it does not know, or that has the wrong case. */
+function canonicalZone(timeZone: string): string {
+  try {
+    const known = new Intl.DateTimeFormat(LOCALE, { timeZone }).resolvedOptions().timeZone;
+    if (/^[a-z]/i.test(known)) return known;
+  } catch {
+    // Reported below, as is an offset such as +01:00, which only Intl accepts.
+  }
+  throw new LispingError('LISPING_E_USAGE', `Unknown time zone "${timeZone}"`, {
+    hint: 'Pass an IANA name, as in `--env TZ=Europe/Stockholm`.',
+  });
+}
+
+/**
+ * Sets up a thread or process that runs only tasks, before it loads the job. `host` is `process`.
+ * The time zone changes only on a main thread.
+ */
+export function enterEnvironment(host: { env: Variables }, job: JobEnvironment): ReportReads {
+  if (!hasStandardLocale(host.env)) pinLocale();
+  const unpassed = new Set<string | symbol>(job.unpassed);
+  const reads = new Map<string | symbol, Error>();
+  const onRead = (name: string | symbol): void => {
+    if (!unpassed.has(name) || reads.has(name)) return;
+    const error = new Error();
+    // The frames are this function, the trap and the reader. Node reads variables for itself too.
+    if (!/[ (]node:/.test(error.stack?.split('\n')[3] ?? '')) reads.set(name, error);
+  };
+  host.env = new Proxy(Object.assign(host.env, job.passed), {
+    get: (variables, name) => (onRead(name), Reflect.get(variables, name) as unknown),
+    has: (variables, name) => (onRead(name), Reflect.has(variables, name)),
+    set: (variables, name, value) => (unpassed.delete(name), Reflect.set(variables, name, value)),
+  });
+  return (counters, locate) => {
+    const found = [...reads].flatMap(([name, error]) => {
+      const where = locate(error); // undefined if Lisping itself was the reader
+      return where === undefined ? [] : [{ name: String(name), ...where }];
+    });
+    reads.clear();
+    const [first] = found;
+    if (first === undefined) return counters;
+    const names = found.slice(0, MAX_NAMES_LISTED).map(({ name }) => name);
+    const all = new CounterSet();
+    all.merge(counters);
+    all.warn('LISPING_W_ENVIRONMENT', () => ({
+      message: `The job reads ${names.join(', ')} from the environment at ${first.file}:${first.line}. Tasks on a cluster do not get this machine's variables`,
+      hint: `Pass ${names.map((name) => `--env ${name}="$${name}"`).join(' ')}.`,
+    }));
+    return all.snapshot();
+  };
+}
+
+/** Whether Node's default locale is en-US. Asking `Intl` would slow down every start. */
+export function hasStandardLocale(variables: Readonly<Variables>): boolean {
+  const name = variables['LC_ALL'] ?? variables['LC_MESSAGES'] ?? variables['LANG'] ?? 'C';
+  return /^(C|POSIX|en_US)(\.|$)/.test(name);
+}
+
+/** A process cannot change its default locale, so replace the default in every function that has one. */
+function pinLocale(): void {
+  const pin = (owner: object, name: string, at: number): void => {
+    const original: unknown = Reflect.get(owner, name);
+    if (typeof original !== 'function') return;
+    const withLocale = (args: unknown[]): unknown[] => {
+      const given = args[at];
+      if (given === undefined || given === 'default' || (Array.isArray(given) && !given.length))
+        args[at] = LOCALE;
+      return args;
+    };
+    const pinned = new Proxy(original, {
+      apply: (target, self, args): unknown => Reflect.apply(target, self, withLocale(args)),
+      construct: (target, args, type) =>
+        Reflect.construct(target, withLocale(args), type) as object,
+    });
+    Reflect.set(owner, name, pinned);
+  };
+  pin(String.prototype, 'localeCompare', 1);
+  for (const { prototype } of [String, Number, BigInt, Date]) {
+    for (const name of Object.getOwnPropertyNames(prototype))
+      if (name.startsWith('toLocale')) pin(prototype, name, 0);
+  }
+  for (const name of Object.getOwnPropertyNames(Intl))
+    if (/^[A-Z]/.test(name) && name !== 'Locale') pin(Intl, name, 0);
+}

@@ -1,0 +1,36 @@
+// A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
+import { job, jobEnvironment, splitWarnings } from '@lisping/core';
+import { expect, onTestFinished, test } from 'vitest';
+import { jobCounters } from '../../src/submit/output/counters.ts';
+import { prepareJob } from '../support/children.ts';
+
+const SOURCE = `import { job } from 'lisping';
+const { CITY, NEEDLE } = process.env;
+export default job({
+  map: (_line, emit) => emit([CITY, NEEDLE, new Date(0).getHours(), (0.5).toLocaleString()].join('|')),
+});`;
+
+test('passes variables, and reports the first description and the total count', async () => {
+  const environment = jobEnvironment({ CITY: 'Tokyo', TZ: 'Asia/Tokyo' }, { NEEDLE: 'oak' });
+  const prepared = await prepareJob(SOURCE, job({ map() {} }), { environment });
+  onTestFinished(() => prepared.remove());
+  const [first = [], second = []] = ['0', '1'].map((task) => {
+    const { out, log } = prepared.map('0\ta\n', {
+      mapreduce_task_partition: task,
+      LC_ALL: 'sv_SE',
+    });
+    expect(out).toBe('Tokyo||9|0.5\n');
+    expect(log.at(-1)).toMatch(/^lisping:warning LISPING_W_ENVIRONMENT: The job reads NEEDLE/);
+    return log.flatMap((line) => {
+      // Hadoop's limits on the lengths of a group and a name.
+      const [, group, name = '', n] = /:counter:([^,]{1,127}),([^,]{1,63}),(\d+)$/.exec(line) ?? [];
+      return group === undefined ? [] : [{ group, name, total: Number(n) }];
+    });
+  });
+  expect(splitWarnings(jobCounters([...second, ...first])).warnings).toMatchObject([
+    { hint: 'Pass --env NEEDLE="$NEEDLE".', count: 2 },
+  ]);
+  expect(splitWarnings(jobCounters(second)).warnings).toMatchObject([
+    { message: 'The job read an environment variable that was not passed', count: 1 },
+  ]);
+});

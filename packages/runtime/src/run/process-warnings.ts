@@ -1,0 +1,22 @@
+// Warns about the settings that local tasks inherit from the calling process and cannot change.
+import { createWarning, hasStandardLocale, jobEnvironment, type Warning } from '@lisping/core';
+import type { RunOptions } from './run-options.ts';
+
+/** Compares the process's time zone and locale with those that a cluster would use. */
+export function processWarnings(job: unknown, options: RunOptions): Warning[] {
+  const { TZ } = jobEnvironment(options.env, {}).passed;
+  if (options.on !== undefined) return [];
+  const warnings: Warning[] = [];
+  // Avoid Intl if possible, because it is slow to load.
+  const zone = process.env['TZ'] === TZ ? TZ : new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  if (zone !== TZ) {
+    const message = `The tasks run in this process's time zone, ${zone}, instead of ${TZ}`;
+    warnings.push(createWarning('LISPING_W_TIME_ZONE', message));
+  }
+  if (typeof job !== 'string' && !hasStandardLocale(process.env)) {
+    const { locale } = new Intl.Collator().resolvedOptions();
+    const message = `A job object runs in this process's locale, ${locale}, instead of en-US`;
+    warnings.push(createWarning('LISPING_W_LOCALE', message));
+  }
+  return warnings;
+}
