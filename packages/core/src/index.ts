@@ -109,6 +109,7 @@ export {
   walkInputs,
 } from './input/paths/input-walk.ts';
 export { escapeName } from './input/paths/name-pattern.ts';
+export { HEADER_BYTES_MAX, headerOf } from './input/header.ts';
 export { splitPathList } from './input/paths/path-list.ts';
 export {
   BLOCK_BYTES_DEFAULT,

@@ -1,7 +1,7 @@
 // Tests malformed records, relaxed CSV, big integers in JSON, and record delimiters.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { InputFormat } from '@lisping/core';
+import { HEADER_BYTES_MAX, headerOf, type InputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { csv, jsonLines, lines } from '../src/index.ts';
 
@@ -72,6 +72,26 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
       { url: '/b', n: '#2' },
     ]);
     expect(offsets).toEqual(['/a', '/b'].map((row) => Buffer.from(text).indexOf(row)));
+  });
+});
+
+describe('a split of CSV with a header', () => {
+  const format = csv({ header: true, quotedNewlines: false, encoding: 'latin1' });
+
+  test('decodes the header in the encoding of the file', () => {
+    const reads = readSplits(format, Buffer.from('é\n1\n2\n3\n', 'latin1'), 2, 100);
+    expect(reads.map(({ records }) => records)).toEqual([
+      [[{ é: '1' }, 2]],
+      [[{ é: '2' }, 4]],
+      [[{ é: '3' }, 6]],
+      [],
+    ]);
+  });
+
+  test('fails rather than use a truncated header', () => {
+    expect(() => headerOf(format, 'f', Buffer.alloc(HEADER_BYTES_MAX, 'a'))).toThrow(
+      'does not end within its first MiB',
+    );
   });
 });
 

@@ -72,9 +72,9 @@ describe('csv', () => {
     ]);
   });
 
-  test('is splittable only without a header and quoted line breaks', () => {
+  test('is splittable only without quoted line breaks', () => {
     expect(csv().splittable).toBe(false);
-    expect(csv({ header: true, quotedNewlines: false }).splittable).toBe(false);
+    expect(csv({ header: true, quotedNewlines: false }).splittable).toBe(true);
     expect(csv({ quotedNewlines: false }).splittable).toBe(true);
     expect(csv({ quote: false }).splittable).toBe(true);
   });

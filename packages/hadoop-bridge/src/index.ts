@@ -28,6 +28,7 @@ export {
   type StreamingOptions,
   type StreamingPlan,
 } from './streaming/plan.ts';
+export { readHeaders } from './submit/headers.ts';
 export { buildProgram } from './streaming/program.ts';
 export { CHECK_GROUP, parseFailureLine, type TaskFailure } from './streaming/reporter.ts';
 export { runDelegatedTask, type DelegatedTask } from './streaming/task.ts';

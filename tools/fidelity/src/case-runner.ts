@@ -1,7 +1,15 @@
 // Runs one job and input three ways, and collects the parts and counters of each: on the local
 // engine, in a simulated cluster with faults, and on Hadoop Streaming.
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  createReadStream,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -18,6 +26,7 @@ import {
   planStreaming,
   PROGRAM_NAME,
   buildProgram,
+  readHeaders,
 } from '@lisping/hadoop-bridge';
 import { loadJob, readWhole, run } from '@lisping/runtime';
 import { simulate } from '@lisping/sim';
@@ -124,8 +133,12 @@ export class CaseRunner {
   ): Promise<Outcome> {
     const reduces = job.reduce === null ? 0 : testCase.reduces;
     const { combineBytes } = testCase;
+    const inputs = filesIn(input).map((path) => ({ path, size: statSync(path).size }));
     const plan = planStreaming({
       job,
+      headers: await readHeaders(job, inputs, (path, length) =>
+        createReadStream(path, { end: length - 1 }),
+      ),
       reduces,
       hasCompressedInput: Object.keys(testCase.files).some((name) => compressionOf(name) !== null),
       parameters: PARAMETERS,

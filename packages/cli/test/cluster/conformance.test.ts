@@ -1,7 +1,7 @@
 // Every example writes the same bytes in the simulator, on the local engine and on a live cluster.
 // The examples' own tests check that those bytes are right.
 // @module-tag long
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createClient, createPrimary, createReplica, type Machine } from '@lisping/core';
@@ -68,6 +68,30 @@ test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, sc
   for (const field of ['job', 'parts', 'counters', 'warnings', 'inputFiles']) {
     expect(live.json[field]).toEqual(local.json[field]);
   }
+});
+
+test('every split of a CSV file receives the header on a live cluster', async () => {
+  const rows = Array.from({ length: 30 }, (_, n) => `${n},${n % 2 === 0 ? 'even' : 'odd'}\n`);
+  writeFileSync(sandbox.file('numbers.csv'), `n,kind\n${rows.join('')}"truncated\n`);
+  writeFileSync(
+    sandbox.file('by-kind.mjs'),
+    `import { csv, job, sum } from 'lisping';
+    export default job({
+      input: csv({ header: true, quotedNewlines: false, malformed: 'skip' }),
+      map: (row, emit) => emit(row.kind, Number(row.n)),
+      reduce: (kind, numbers, emit) => emit(kind, sum(numbers)),
+    });`,
+  );
+  const flags = ['--input=numbers.csv', '--output=kinds', '--split-bytes=80', ...cluster.flags];
+  const result = await sandbox.lispingWithEnv(
+    environment,
+    'run',
+    'by-kind.mjs',
+    ...flags,
+    '--json',
+  );
+  expect(parseJson(result)).toMatchObject({ counters: { 'lisping.malformed_records': 1 } });
+  expect(readFileSync(sandbox.file('kinds/part-00000'), 'utf8')).toBe('even\t210\nodd\t225\n');
 });
 
 interface Call {

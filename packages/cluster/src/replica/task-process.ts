@@ -2,7 +2,13 @@
 // The process runs user code, so its messages and files are validated like those of a peer.
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import type { Duplex, Readable } from 'node:stream';
-import { assert, type Checksum, type SegmentInfo, type TaskError } from '@lisping/core';
+import {
+  HEADER_BYTES_MAX,
+  assert,
+  type Checksum,
+  type SegmentInfo,
+  type TaskError,
+} from '@lisping/core';
 import { countersSchema, taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from '../task/messages.ts';
@@ -29,7 +35,7 @@ export interface TaskProcessOptions {
 }
 
 /** How a task process ended. */
-export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'more' }>;
+export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'header' | 'more' }>;
 
 export const segmentInfoSchema: v.GenericSchema<unknown, SegmentInfo> = v.object({
   length: Count,
@@ -45,6 +51,7 @@ const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
   v.parseJson(),
   v.variant('kind', [
     v.object({ kind: v.literal('progress'), bytes: Count }),
+    v.object({ kind: v.literal('header') }),
     v.object({ kind: v.literal('more') }),
     v.object({
       kind: v.literal('mapped'),
@@ -128,6 +135,7 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     hasStarted = true;
     restartTimeout();
     if (message.kind === 'progress') options.onProgress(message.bytes);
+    else if (message.kind === 'header') input.sendHeader();
     else if (message.kind === 'more') input.sendNextRange();
     else end(message);
   });
@@ -139,7 +147,6 @@ export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskO
     (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_TAIL_LENGTH)),
   );
   stdin.end(JSON.stringify(order));
-  input.sendNextRange();
 
   await closed.finally(() => {
     hasClosed = true;
@@ -180,6 +187,8 @@ class InputFeeder {
   readonly #channel: Duplex;
   readonly #onError: (error: unknown) => void;
   readonly #onReadingChange: () => void;
+  /** The bytes to send for the header. Zero once they have been sent. */
+  #headerBytes: number;
   #sent = Promise.resolve();
   /** The input is being read, so the task may be waiting for it. */
   isReading = false;
@@ -192,6 +201,7 @@ class InputFeeder {
   ) {
     const input = request.kind === 'map' ? request.input : null;
     this.#ranges = input && inputRanges(input.split, input.file.size);
+    this.#headerBytes = Math.min(input?.file.size ?? 0, HEADER_BYTES_MAX);
     this.#read = read;
     this.#channel = channel;
     this.#onReadingChange = onReadingChange;
@@ -200,8 +210,16 @@ class InputFeeder {
 
   sendNextRange(): void {
     const range = this.#ranges?.next().value;
-    if (range === undefined) return;
-    this.#sent = this.#sent.then(() => this.#send(range.start, range.end)).catch(this.#onError);
+    if (range !== undefined) this.#enqueue(range.start, range.end);
+  }
+
+  sendHeader(): void {
+    if (this.#headerBytes > 0) this.#enqueue(0, this.#headerBytes);
+    this.#headerBytes = 0;
+  }
+
+  #enqueue(start: number, end: number): void {
+    this.#sent = this.#sent.then(() => this.#send(start, end)).catch(this.#onError);
   }
 
   #setReading(isReading: boolean): void {

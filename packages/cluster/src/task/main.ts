@@ -68,7 +68,10 @@ export async function main(
     const trace = recordFile === null ? null : traceRecords(recordFile, () => host.where());
     return jobsOf(exported, file).map((job) => instrument(job, pacer, trace));
   };
-  const host: TaskHost = new TaskHost({ instantiate, locator }, { open: () => openInput(order) });
+  const host: TaskHost = new TaskHost(
+    { instantiate, locator },
+    { open: (_file, { start }) => openInput(order, start) },
+  );
   const onExit = (code: number): void => {
     const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
     sendFailure(error.with({ where: locator.find(error) }));
@@ -112,17 +115,19 @@ function bytesMapped({ request }: TaskOrder, record: RecordRef | undefined): num
   return isComparable ? record.offset - split.start : 0;
 }
 
-/** A split is read once and in order, so its input is a stream. The replica detects changes. */
-function openInput({ request }: TaskOrder): OpenInput {
+/** A header and a split are each read once and in order, as a stream. The replica detects changes. */
+function openInput({ request }: TaskOrder, start: number): OpenInput {
   assert(request.kind === 'map' && request.input !== null, 'only a map with a split reads input');
   const { file, split } = request.input;
   const ranges = inputRanges(split, file.size);
-  let range = ranges.next().value;
+  const isHeader = start < split.start;
+  if (isHeader) send({ kind: 'header' });
+  let end = isHeader ? undefined : start; // of the bytes requested from `ranges`
   return {
     size: file.size,
     read(buffer, position) {
-      if (position === range?.end) {
-        range = ranges.next().value;
+      if (position === end) {
+        end = ranges.next().value?.end;
         send({ kind: 'more' });
       }
       return readSync(CHANNEL_FD, buffer);

@@ -3,7 +3,7 @@
 //   stdin           the TaskOrder, as JSON
 //   stdout, stderr  whatever the job prints
 //   descriptor 3    to the replica: TaskMessages, one line of JSON each
-//                   to a map task: the bytes of its file, from the start of its split
+//                   to a map task: the bytes of its file that it requests
 import type { Counters, SegmentInfo, Split, TaskError } from '@lisping/core';
 import type { MapRequest, Pass, ReduceRequest } from '@lisping/runtime/task';
 
@@ -19,11 +19,13 @@ export interface TaskOrder {
   readonly recordFile: string | null;
 }
 
-/** A task process sends any number of `progress` and `more` messages, then one of the others. */
+/** A task process sends any number of `progress`, `header` and `more` messages, then one of the others. */
 export type TaskMessage =
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
-  /** The map has read one of its `inputRanges`, and needs the next. */
+  /** The map needs the first `HEADER_BYTES_MAX` bytes of its file, before its split. */
+  | { readonly kind: 'header' }
+  /** The map needs the first of its `inputRanges`, or has read one and needs the next. */
   | { readonly kind: 'more' }
   | {
       readonly kind: 'mapped';

@@ -20,6 +20,11 @@ export interface FormatContext {
   decode: Decoder;
   /** The name of the single-byte encoding that `decode` reads. Absent for UTF-8. */
   readonly encoding?: string;
+  /**
+   * For a format with `headerLength`: the start of the file, through the end of its header. It may
+   * overlap the split, and may be absent if the split starts the file.
+   */
+  readonly header?: Uint8Array | undefined;
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */
@@ -52,6 +57,11 @@ export interface InputFormat<R> {
   readonly name: string;
   /** If false, each file is read from its start by a single map task. */
   readonly splittable: boolean;
+  /**
+   * For splittable files with a header: returns its length in bytes, or null if it does not end in
+   * `head`, the first bytes of the file. Parsers receive it as `context.header`.
+   */
+  headerLength?(head: Uint8Array): number | null;
   /** Creates a parser for one split. Every record must belong to exactly one split. */
   open(split: OpenSplit, emit: OnRecord<R>, context: FormatContext): RecordParser;
   /**

@@ -1,6 +1,7 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
 import type { InputFormat, OutputFormat } from '@lisping/core';
+import { afterHeader, csvHeaderLength } from './header.ts';
 import { readCsvLines } from './line-reader.ts';
 import {
   checkCsvOptions,
@@ -19,7 +20,7 @@ import { textFormat } from '../text/text-format.ts';
  * `header` or `columns` is set. Blank lines are skipped.
  *
  * Each file is read by a single map task. To split large files, set `quotedNewlines: false` or
- * `quote: false`, and do not use `header`.
+ * `quote: false`.
  *
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails
  * the task with `LISPING_E_RECORD`. See `relaxQuotes`, `relaxColumnCount` and `malformed`.
@@ -67,14 +68,17 @@ export function csv(
 }
 
 function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
-  if (!checked.quotedNewlines && !checked.header) {
-    return lineFormat<CsvRecord>('csv', (file, emit, context) =>
-      readCsvLines(checked, file, emit, context),
-    );
+  if (checked.quotedNewlines) {
+    return {
+      name: 'csv',
+      splittable: false,
+      open: (split, emit, context) => openCsvFile(checked, split, emit, context),
+    };
   }
-  return {
-    name: 'csv',
-    splittable: false,
-    open: (split, emit, context) => openCsvFile(checked, split, emit, context),
-  };
+  const format = lineFormat<CsvRecord>('csv', (file, emit, context) => {
+    const reader = readCsvLines(checked, file, emit, context);
+    return checked.header ? afterHeader(reader, file, context) : reader;
+  });
+  if (!checked.header) return format;
+  return { ...format, headerLength: (head) => csvHeaderLength(checked, head) };
 }

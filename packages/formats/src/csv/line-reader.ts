@@ -81,6 +81,6 @@ export function readCsvLines(
 }
 
 /** False for a blank line or a comment. */
-function isRow(line: string, { comment }: CheckedCsvOptions): boolean {
+export function isRow(line: string, { comment }: CheckedCsvOptions): boolean {
   return line !== '' && (comment === null || !line.startsWith(comment));
 }

@@ -10,8 +10,8 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   /** The quote character, or false to disable quoting. [default: `"`] */
   readonly quote?: string | false;
   /**
-   * Whether a quoted field may contain a line break. False makes files without a header
-   * splittable. [default: true, unless `quote` is false]
+   * Whether a quoted field may contain a line break. False makes files splittable.
+   * [default: true, unless `quote` is false]
    */
   readonly quotedNewlines?: boolean;
   /** The character that escapes a quote inside a quoted field. [default: the quote, doubled] */
@@ -101,10 +101,10 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       "Use an escape such as '\\\\', without `quote: false`.",
     );
   }
-  if (comment !== null && (typeof comment !== 'string' || !/^[^\r\n]+$/.test(comment))) {
+  if (comment !== null && (typeof comment !== 'string' || !/^[ -~]+$/.test(comment))) {
     throw optionError(
       'csv',
-      '"comment" must be a string that is not empty and has no line break',
+      '"comment" must be one or more printable ASCII characters',
       "Use a prefix such as '#'.",
     );
   }

@@ -2,6 +2,7 @@
 import {
   decodeUtf8,
   type FormatContext,
+  headerOf,
   type InputFormat,
   planSplits,
   type Split,
@@ -41,6 +42,7 @@ function readSplit<R>(
   const warnings: string[] = [];
   const context: FormatContext = {
     decode: decodeUtf8,
+    header: split.start > 0 ? headerOf(format, 'f', bytes) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {
       counters[counter] = (counters[counter] ?? 0) + n;

@@ -24,6 +24,8 @@ export interface MapChild {
   readonly settings: ChildSettings;
   /** The length of the split in bytes. */
   readonly inputLength: number;
+  /** The header of the split's file, if the input format needs one. */
+  readonly header?: Uint8Array | undefined;
   readonly input: ByteStream;
   readonly output: ByteOutput;
   /** Called before each record is mapped. */
@@ -68,7 +70,7 @@ function splitOf(child: MapChild): CountingInput | null {
   }
 }
 
-function numberedLines({ config: { job, file }, input }: MapChild): CountingInput {
+function numberedLines({ config: { job, file }, header, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);
   if (openNumbered === undefined)
@@ -79,6 +81,7 @@ function numberedLines({ config: { job, file }, input }: MapChild): CountingInpu
     open(record, taskContext) {
       const context: FormatContext = {
         ...taskContext,
+        header,
         count(counter, n) {
           if (counter === NUMBERED_LINES) countedByFormat = (countedByFormat ?? 0) + n;
           else taskContext.count(counter, n);

@@ -25,6 +25,8 @@ export interface ChildSettings {
   readonly pass: number;
   readonly reduces: number;
   readonly input: InputMode;
+  /** See {@link StreamingOptions.headers}. */
+  readonly headers: Readonly<Record<string, string>>;
   readonly pairs: PartitionMode;
   readonly parameters: Readonly<Record<string, string>>;
   /** The names of the side files. */
@@ -42,6 +44,8 @@ export interface StreamingOptions {
   readonly reduces: number;
   readonly pass?: number;
   readonly hasCompressedInput?: boolean;
+  /** The result of `readHeaders`: the input files' headers in base64, by path. */
+  readonly headers?: Readonly<Record<string, string>>;
   readonly parameters?: Readonly<Record<string, string>>;
   /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
   readonly files?: readonly string[];
@@ -94,6 +98,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     pass,
     reduces,
     input,
+    headers: options.headers ?? {},
     pairs,
     parameters,
     ...(options.files !== undefined && { files: options.files }),

@@ -60,7 +60,9 @@ export function runTask(options: Task): ChildResult {
     case 'map': {
       const file =
         settings.input === 'source' ? SOURCE_FILE : displayFile(inputFile, settings.pass);
-      return runMapChild({ ...common, config: { ...config, file }, inputLength });
+      const encoded = settings.headers[inputFile];
+      const header = encoded === undefined ? undefined : Buffer.from(encoded, 'base64');
+      return runMapChild({ ...common, header, config: { ...config, file }, inputLength });
     }
     case 'reduce':
       return runReduceChild({ ...common, config });

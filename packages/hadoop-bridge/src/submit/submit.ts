@@ -40,6 +40,7 @@ import {
 import { diagnoseFailure } from './diagnose/diagnose.ts';
 import { retryWhileUnreachable } from './http/poll.ts';
 import { toClusterPath, toClusterPaths } from './hdfs-location.ts';
+import { readHeaders } from './headers.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 import { checkRecordsRead, jobCounters } from './output/counters.ts';
 import { taskMemory, type TaskMemory } from './memory.ts';
@@ -334,9 +335,13 @@ class Submitter {
       for (const [index, pass] of passes.entries()) {
         const isLast = index === passes.length - 1;
         const target = isLast ? output : `${work}/${passName(index)}`;
+        const headers = await readHeaders(pass.job, input.files, (path, length) =>
+          hdfs.open(path, { length }),
+        );
         const job = this.#streamingJob(context, {
           pass,
           index,
+          headers,
           output: target,
           files: input.files,
           archives,
@@ -437,7 +442,7 @@ class Submitter {
 
   #streamingJob(
     { memory, route }: SubmitContext,
-    { pass, index, output, files, archives }: PassTarget,
+    { pass, index, headers, output, files, archives }: PassTarget,
   ): StreamingJob {
     const { bundle, parameters, queue, properties, shipNode: isShipped } = this.#options;
     // Split intermediate files as `lisping run` does, regardless of the cluster's block size.
@@ -450,6 +455,7 @@ class Submitter {
       ...pass,
       pass: index,
       hasCompressedInput: files.some(isCompressed),
+      headers,
       parameters,
       files: Object.keys(this.#options.files ?? {}),
       environment: this.#taskEnvironment,
@@ -496,6 +502,7 @@ interface SubmitContext {
 }
 
 interface PassTarget {
+  readonly headers: Readonly<Record<string, string>>;
   readonly pass: Pass;
   readonly index: number;
   readonly output: string;

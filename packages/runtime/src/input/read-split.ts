@@ -2,8 +2,11 @@
 // the last record is complete.
 import {
   compressionOf,
+  HEADER_BYTES_MAX,
+  headerOf,
   isLispingError,
   LispingError,
+  runParser,
   type AnyJob,
   type FormatContext,
   type InputFile,
@@ -15,7 +18,7 @@ import {
 import { inputFormatOf } from '@lisping/formats';
 import type { CurrentRecord } from '../worker/current-record.ts';
 import { createDecompressingParser } from '../compression/decompress.ts';
-import type { ResolvedFile, InputPort, OpenInput } from './input-port.ts';
+import type { ByteRange, ResolvedFile, InputPort, OpenInput } from './input-port.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 const READ_AHEAD_BYTES = 64 * 1024; // for a last record that crosses the end of the split
@@ -36,6 +39,7 @@ export function readSplit<T>(
   map: (input: MapInput) => T,
 ): T {
   const { start, length } = split;
+  const header = start > 0 ? readHeader(job, port, file) : undefined;
   const input = openPlanned(port, file, split);
   try {
     if (input.size !== file.size) throw inputChangedError(file);
@@ -46,7 +50,7 @@ export function readSplit<T>(
     currentRecord?.begin(file.path);
     const result = map({
       start,
-      open: (record, context) => openParser(job, file, split, record, context),
+      open: (record, context) => openParser(job, file, split, record, { ...context, header }),
       next() {
         if (at > start) onRead(Math.min(at - start, length));
         if (at >= file.size) return null;
@@ -62,6 +66,28 @@ export function readSplit<T>(
   } finally {
     input.close();
   }
+}
+
+/** Reads the file's header, if the job's input format needs one. */
+function readHeader(
+  job: AnyJob,
+  port: Pick<InputPort, 'open'>,
+  file: ResolvedFile,
+): Uint8Array | undefined {
+  const format = inputFormatOf(job);
+  if (format.headerLength === undefined) return undefined;
+  const head = new Uint8Array(Math.min(file.size, HEADER_BYTES_MAX));
+  const input = openPlanned(port, file, { start: 0, length: head.length });
+  try {
+    for (let at = 0; at < head.length;) {
+      const got = input.read(head.subarray(at), at);
+      if (got === 0) throw inputChangedError(file);
+      at += got;
+    }
+  } finally {
+    input.close();
+  }
+  return runParser(file.path, () => headerOf(format, file.path, head));
 }
 
 /** Opens the job's parser, behind a decompressor if the file is compressed. */
@@ -83,9 +109,13 @@ function openParser(
 }
 
 /** The file existed when the splits were planned, so a missing file counts as a changed input. */
-function openPlanned(port: Pick<InputPort, 'open'>, file: ResolvedFile, split: Split): OpenInput {
+function openPlanned(
+  port: Pick<InputPort, 'open'>,
+  file: ResolvedFile,
+  range: ByteRange,
+): OpenInput {
   try {
-    return port.open(file, split);
+    return port.open(file, range);
   } catch (error) {
     const isGone = isLispingError(error) && error.code === 'LISPING_E_INPUT_MISSING';
     throw isGone ? inputChangedError(file) : error;

@@ -6,6 +6,8 @@ import {
   checksum,
   createMapTask,
   executeReduce,
+  HEADER_BYTES_MAX,
+  headerOf,
   isLispingError,
   LispingError,
   planSplits,
@@ -254,7 +256,12 @@ export class JobWorkload {
     let at = start;
     return {
       start,
-      open: (record, context) => inputFormatOf(job).open(range, record, context),
+      open(record, context) {
+        const format = inputFormatOf(job);
+        const header =
+          start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined;
+        return format.open(range, record, { ...context, header });
+      },
       next() {
         if (at >= bytes.length) return null;
         // The first chunk is the split plus some slack, which usually completes its last record.

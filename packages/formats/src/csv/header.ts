@@ -1,0 +1,37 @@
+// Gives every split of a CSV file the column names from the start of the file.
+import { assert, type FormatContext } from '@lisping/core';
+import type { LineReader } from '../lines/line-format.ts';
+import { createTextLines } from '../lines/text-lines.ts';
+import { isRow } from './line-reader.ts';
+import type { CheckedCsvOptions } from './options.ts';
+
+/** Returns the position after the first row, or null if its line does not end in `head`. */
+export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): number | null {
+  const text = Buffer.from(head.buffer, head.byteOffset, head.length).toString('latin1');
+  const lines = /([^\r\n]*)[\r\n]/y;
+  lines.lastIndex = text.startsWith('\xef\xbb\xbf') ? 3 : 0;
+  for (let match = lines.exec(text); match !== null; match = lines.exec(text)) {
+    if (isRow(match[1]!, options)) return lines.lastIndex;
+  }
+  return null;
+}
+
+/** Passes `reader` the lines of `context.header`, and then the split's lines that follow those. */
+export function afterHeader(reader: LineReader, file: string, context: FormatContext): LineReader {
+  const { header = new Uint8Array(0) } = context;
+  const { length } = header;
+  // Invalid bytes in these lines are reported once, by the split that contains them.
+  const silent = { ...context, count() {}, warn() {} };
+  const lines = createTextLines({ file, fileSize: length, start: 0, length }, reader.line, silent);
+  lines.write(header);
+  lines.end();
+  let hasStart = length > 0; // whether `reader` has seen the start of the file
+  return {
+    ...reader,
+    line(text, offset) {
+      hasStart ||= offset === 0;
+      assert(hasStart, 'a split of a CSV file receives its header');
+      if (offset >= length) reader.line(text, offset);
+    },
+  };
+}
