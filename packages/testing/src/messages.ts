@@ -58,6 +58,7 @@ export interface SimRequest {
   readonly trace: string | null;
   readonly report: string | null;
   readonly plan: OutputPlan | null;
+  readonly compress?: 'gzip' | undefined;
   /** Set for a replay. `anyway` replays even if Lisping, the job or the input has changed. */
   readonly replay: { readonly record: ReplayRecord; readonly anyway: boolean } | null;
 }

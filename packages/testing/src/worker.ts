@@ -2,6 +2,7 @@
 // the requested files, and builds the replay id.
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
+import { gzipSync } from 'node:zlib';
 import {
   isLispingError,
   LispingError,
@@ -271,7 +272,7 @@ function replyOf(
     isEmpty: isComplete && model === null && hasInput && output.records === 0,
   });
   if (request.strict && total.verdict === 'passed') rejectWarnings(warnings);
-  const parts = plan === null ? [] : writeParts(plan, total);
+  const parts = plan === null ? [] : writeParts(plan, total, request.compress);
   return {
     ...figures,
     title,
@@ -424,12 +425,16 @@ function assertSameTrace({ replay }: SimRequest, { results }: PipelineResult): v
   );
 }
 
-function writeParts(plan: OutputPlan, { output }: SimulationResult): Part[] {
+function writeParts(
+  plan: OutputPlan,
+  { output }: SimulationResult,
+  compress: SimRequest['compress'],
+): Part[] {
   try {
     prepareOutput(plan);
     const parts = output.parts.map((bytes, request) => {
-      const part = createPart(plan, partName(request));
-      part.write(bytes);
+      const part = createPart(plan, partName(request) + (compress === undefined ? '' : '.gz'));
+      part.write(compress === undefined ? bytes : gzipSync(bytes));
       return part.finish(linesIn(bytes));
     });
     createPart(plan, '_SUCCESS').finish(0);

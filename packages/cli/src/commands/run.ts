@@ -2,7 +2,14 @@
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import { addressFlag, SECRET_FILE } from '../flags/cluster.ts';
-import { inputFlag, jobArg, jobFlags, namenodeFlag, recursiveFlag } from '../flags/common.ts';
+import {
+  compressFlag,
+  inputFlag,
+  jobArg,
+  jobFlags,
+  namenodeFlag,
+  recursiveFlag,
+} from '../flags/common.ts';
 import { integerFlag, memoryFlag, nonEmptyFlag, toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -54,6 +61,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     overwrite: Flags.boolean({
       summary: 'Replace an existing output directory once the job has succeeded',
     }),
+    compress: compressFlag(),
     ...jobFlags,
     workers: integerFlag({
       min: 1,
@@ -93,6 +101,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       input: flags.input,
       recursive: flags.recursive,
       output: flags.output,
+      compress: flags.compress,
       overwrite: flags.overwrite,
       reduces: flags.reduces,
       splitBytes: flags['split-bytes'],

@@ -3,6 +3,7 @@ import { BaseCommand } from '../base-command.ts';
 import {
   clusterFlags,
   HDFS_HELP,
+  compressFlag,
   inputFlag,
   jobArg,
   jobFlags,
@@ -52,6 +53,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       helpValue: 'DIR',
       summary: 'Also download the output to this new local directory',
     }),
+    compress: compressFlag(),
     ...jobFlags,
     ...clusterFlags,
   };
@@ -64,6 +66,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       inputs: flags.input ?? [],
       recursive: flags.recursive,
       output: flags.output,
+      compress: flags.compress,
       splitBytes: flags['split-bytes'] ?? null,
       parameters: toRecord('param', flags.param),
       files: toRecord('file', flags.file),

@@ -23,6 +23,12 @@ export const recursiveFlag = Flags.boolean({
   summary: 'Also read the subdirectories of input directories, to any depth',
 });
 
+export const compressFlag = Flags.option({
+  options: ['gzip'] as const,
+  helpValue: 'gzip',
+  summary: 'Compress the part files, as part-00000.gz and so on',
+});
+
 /** The flags that configure a job, wherever it runs. */
 export const jobFlags = {
   reduces: integerFlag({

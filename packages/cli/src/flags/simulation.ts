@@ -1,6 +1,6 @@
 // The flags of `lisping sim` and `lisping replay`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, jobFlags, recursiveFlag, reportFlags } from './common.ts';
+import { compressFlag, inputFlag, jobFlags, recursiveFlag, reportFlags } from './common.ts';
 import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
@@ -81,6 +81,7 @@ export const simFlags = {
     helpValue: 'DIR',
     summary: "Write the last schedule's part files to this new directory",
   }),
+  compress: compressFlag({ helpGroup: 'OUTPUT' }),
   ...reportFlags,
 };
 

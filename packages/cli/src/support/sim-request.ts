@@ -5,6 +5,7 @@ import { assertTestFileIsNew, decodeReplayId } from '@lisping/testing';
 import type { ReplayRecord, SimRequest } from '@lisping/testing';
 import type { ReplayFlags, SimFlags } from '../flags/simulation.ts';
 import { toRecord } from '../flags/types.ts';
+import { usageError } from '../flags/usage-error.ts';
 import { shellQuote } from '../render/escape.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { validateTraceFiles } from './trace-files.ts';
@@ -15,6 +16,9 @@ export function simRequest(
   flags: Omit<SimFlags, 'json'>,
   workers: number,
 ): SimRequest {
+  if (flags.compress !== undefined && flags.output === undefined) {
+    throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
+  }
   return {
     running: RUNNING_COPY,
     job: job ?? null,
@@ -41,6 +45,7 @@ export function simRequest(
     allChecks: flags.checks,
     ...validateTraceFiles(flags),
     plan: flags.output === undefined ? null : planOutput(flags.output, null),
+    compress: flags.compress,
     variant: null,
     asTest: null,
     replay: null,

@@ -1,6 +1,7 @@
 // Submits the examples over HTTP and with the hadoop command, and compares with `lisping run`.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
@@ -165,6 +166,31 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       );
       expect(submitted, submitted.stderr).toMatchObject({ code: 0 });
       expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe('from here\tfrom HDFS\n');
+    },
+    JOB_TIMEOUT_MS,
+  );
+
+  test(
+    'reads compressed input, including an empty file, and compresses the output',
+    async () => {
+      const input = `${root}/compressed`;
+      await hdfs.create(`${input}/a.gz`, gzipSync('oak elm oak\n'));
+      await hdfs.create(`${input}/empty.gz`, new Uint8Array(0));
+      const submitted = await sandbox.lispingWithEnv(
+        environmentOf('http'),
+        'submit',
+        join(EXAMPLES, 'word-count'),
+        ...`--input ${input} --output ${input}-out --fetch compressed --reduces 1`.split(' '),
+        ...`--compress gzip --json --via http --resource-manager ${cluster.resourceManager}`.split(
+          ' ',
+        ),
+      );
+      expect(submitted).toMatchObject({ code: 0, stderr: '' });
+      expect(parseJson(submitted)).toMatchObject({
+        parts: [{ name: 'part-00000.gz', records: 2 }],
+      });
+      const part = readFileSync(sandbox.file('compressed/part-00000.gz'));
+      expect(gunzipSync(part).toString()).toBe('elm\t1\noak\t2\n');
     },
     JOB_TIMEOUT_MS,
   );

@@ -46,6 +46,8 @@ export interface StreamingOptions {
   readonly hasCompressedInput?: boolean;
   /** The result of `readHeaders`: the input files' headers in base64, by path. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** Makes Hadoop compress the parts. */
+  readonly compress?: 'gzip' | undefined;
   readonly parameters?: Readonly<Record<string, string>>;
   /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
   readonly files?: readonly string[];
@@ -128,6 +130,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
       'stream.jobconf.truncate.limit': '20000',
       'stream.stderr.reporter.prefix': REPORTER_PREFIX,
       ...LOSSLESS_PROPERTIES,
+      ...(options.compress === undefined ? {} : GZIP_PROPERTIES),
       ...inputProperties(input),
       ...pairProperties(pairs, job.sortValues),
     },
@@ -140,6 +143,11 @@ const LOSSLESS_PROPERTIES: Readonly<Record<string, string>> = {
   'mapreduce.input.linerecordreader.line.maxlength': '2147483647',
   'mapreduce.map.failures.maxpercent': '0',
   'mapreduce.reduce.failures.maxpercent': '0',
+};
+
+const GZIP_PROPERTIES: Readonly<Record<string, string>> = {
+  'mapreduce.output.fileoutputformat.compress': 'true',
+  'mapreduce.output.fileoutputformat.compress.codec': 'org.apache.hadoop.io.compress.GzipCodec',
 };
 
 function commandLine(words: readonly string[]): string {

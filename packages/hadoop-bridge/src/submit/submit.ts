@@ -81,6 +81,8 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   /** Reads the subdirectories of input directories, to any depth. Default: false. */
   readonly recursive?: boolean;
   readonly output: string;
+  /** Writes the parts as `part-00000.gz` and so on. */
+  readonly compress?: 'gzip' | undefined;
   /** Null to split at the block boundaries of the input files. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
@@ -209,7 +211,12 @@ class Submitter {
       const counters = await this.#runPasses(context, input);
       const summary = await this.#summarize(context, counters);
       this.#hasSucceeded = true;
-      const reading = { count: this.#parts, directory: fetch, stop: this.#stop.signal };
+      const reading = {
+        count: this.#parts,
+        directory: fetch,
+        stop: this.#stop.signal,
+        compress: this.#options.compress,
+      };
       return {
         job: passes.map(({ job }) => job.name).join(' + '),
         output,
@@ -454,6 +461,7 @@ class Submitter {
     const plan = planStreaming({
       ...pass,
       pass: index,
+      compress: index === this.#options.passes.length - 1 ? this.#options.compress : undefined,
       hasCompressedInput: files.some(isCompressed),
       headers,
       parameters,

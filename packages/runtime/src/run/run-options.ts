@@ -19,6 +19,8 @@ export interface RunOptions {
   readonly output?: string | undefined;
   /** Replaces an existing output directory if it holds only job output. [default: false] */
   readonly overwrite?: boolean | undefined;
+  /** Writes the parts as `part-00000.gz` and so on. It requires an output directory. */
+  readonly compress?: 'gzip' | undefined;
   /** The number of reduce tasks. [default: the job's `reduces`, or 1] */
   readonly reduces?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB] */
@@ -68,6 +70,7 @@ const OPTION_NAMES = Object.keys({
   recursive: true,
   output: true,
   overwrite: true,
+  compress: true,
   reduces: true,
   splitBytes: true,
   parameters: true,
@@ -153,7 +156,23 @@ export function validateOptions(job: unknown, options: RunOptions): void {
       'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
     );
   }
+  validateCompress(options);
   validateClusterOptions(job, options);
+}
+
+function validateCompress({ compress, output }: RunOptions): void {
+  if (compress === undefined) return;
+  if (compress !== 'gzip') {
+    throw optionError(
+      `"compress" must be "gzip", got ${String(compress)}`,
+      'Omit it for uncompressed output.',
+    );
+  }
+  if (output === undefined || output === '-') {
+    throw new LispingError('LISPING_E_USAGE', '--compress requires an output directory', {
+      hint: 'Pass `--output DIR`, or pipe the output through gzip.',
+    });
+  }
 }
 
 /** The options that apply only to the local engine, and what to do instead. */

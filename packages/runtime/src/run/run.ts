@@ -18,6 +18,7 @@ import type { RunningCopy } from '../load/bundle.ts';
 import { makeJobDirectory } from '../load/job-directory.ts';
 import { findJobFile } from '../load/job-file.ts';
 import { compileJobModule } from '../load/job-module.ts';
+import { gzipParts } from '../output/compress-parts.ts';
 import { commitOutput, discardOutput } from '../output/output-directory.ts';
 import { planOutput, type OutputPlan } from '../output/output-plan.ts';
 import { createPart, type Part } from '../output/part-file.ts';
@@ -81,6 +82,15 @@ export async function run(
     const finished = await runInWorkspace(job, options, plan, host);
     const result = { ...finished, warnings: [...ofProcess, ...finished.warnings] };
     if (options.strict) rejectWarnings(result.warnings);
+    if (options.compress !== undefined) {
+      const { signal } = options;
+      const parts = await gzipParts(plan, result.parts, signal).catch((error: unknown) => {
+        throw signal?.aborted === true
+          ? interruptedError('while compressing the output', signal)
+          : error;
+      });
+      result.parts = parts;
+    }
     if (output === STANDARD_STREAM) {
       await printParts(plan, result.parts, options.signal);
       discard();

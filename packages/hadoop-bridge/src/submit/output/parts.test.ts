@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
 import { afterAll, expect, test } from 'vitest';
 import type { Hdfs } from '../../hdfs/hdfs.ts';
@@ -20,7 +21,8 @@ function hdfsWith(names: readonly string[], broken?: string): Hdfs {
       await sleep(1);
       if (path === `/out/${broken}` && chunk === 2)
         throw new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');
-      yield Buffer.from(`line ${chunk}\n`);
+      const line = Buffer.from(`line ${chunk}\n`);
+      yield path.endsWith('.gz') ? gzipSync(line) : line;
     }
   };
   // The cast is safe: readParts calls no other method.
@@ -43,6 +45,20 @@ test('leaves no files if it is interrupted', async () => {
   setTimeout(() => interruption.abort(), 10);
   await expect(fetched).rejects.toMatchObject({ code: 'LISPING_E_INTERRUPTED' });
   expect(readdirSync(here)).toEqual([]);
+});
+
+test('counts the decompressed lines of gzip parts, and rejects plain ones in their place', async () => {
+  const names = PARTS.map((name) => `${name}.gz`);
+  const stop = new AbortController().signal;
+  const options = { ...reading, directory: null, stop, compress: 'gzip' } as const;
+  const parts = await readParts(hdfsWith(names), '/out', options);
+  expect(parts.map(({ name, records }) => [name, records])).toEqual(
+    names.map((name) => [name, 20]),
+  );
+  await expect(readParts(hdfsWith(PARTS), '/out', options)).rejects.toThrow('overrode');
+  await expect(readParts(hdfsWith(names, names[1]), '/out', options)).rejects.toMatchObject({
+    code: 'LISPING_E_HDFS_DENIED',
+  });
 });
 
 test('rejects compressed parts', async () => {

@@ -14,6 +14,8 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
 import { isLispingError, LispingError, type ErrorCode } from '@lisping/core';
 import type { FileStatus, Hdfs } from '../../hdfs/hdfs.ts';
 import { toWriteError } from '../../hdfs/transfer.ts';
@@ -36,6 +38,8 @@ const LF = 0x0a;
 export interface ReadPartsOptions {
   /** The expected number of parts. */
   readonly count: number;
+  /** The expected compression of the parts. */
+  readonly compress?: 'gzip' | undefined;
   /** The local directory to copy the parts to, or null. */
   readonly directory: string | null;
   /** Aborts the download and removes the partial copy. */
@@ -73,13 +77,13 @@ function fetchError(error: LispingError): LispingError {
 async function readAllParts(
   hdfs: Hdfs,
   output: string,
-  { count, directory, stop }: ReadPartsOptions,
+  { count, compress, directory, stop }: ReadPartsOptions,
 ): Promise<Part[]> {
   const files = (await hdfs.list(output)).filter(({ kind }) => kind === 'file');
   const parts = files.filter(({ path }) => basename(path).startsWith('part-'));
   parts.sort((a, b) => (a.path < b.path ? -1 : 1));
   assertPartCount(output, parts, count);
-  assertUncompressed(parts);
+  assertCompression(parts, compress);
   const readAll = async (copies: string | null): Promise<Part[]> =>
     await inParallel(CONCURRENCY, parts, (part, failed) =>
       readPart(hdfs, part, { directory: copies, stop: AbortSignal.any([stop, failed]) }),
@@ -100,11 +104,12 @@ function listed({ path, length }: FileStatus): Part {
   return { name: basename(path), bytes: length, records: null, sha256: null };
 }
 
-/** Lisping turns output compression off, but a cluster can force it on. */
-function assertUncompressed(parts: readonly FileStatus[]): void {
-  const compressed = parts.find(({ path }) => !/\/part-\d+$/.test(path));
-  if (compressed === undefined) return;
-  const text = `The job succeeded, but the cluster compressed its output: ${compressed.path}`;
+/** Lisping sets the output compression, but a cluster can override it. */
+function assertCompression(parts: readonly FileStatus[], compress: 'gzip' | undefined): void {
+  const expected = compress === undefined ? /\/part-\d+$/ : /\/part-\d+\.gz$/;
+  const other = parts.find(({ path }) => !expected.test(path));
+  if (other === undefined) return;
+  const text = `The job succeeded, but the cluster overrode the compression of its output: ${other.path}`;
   throw new LispingError('LISPING_E_HADOOP_JOB', text, {
     hint: 'The cluster marks mapreduce.output.fileoutputformat.compress as final. Read the output with `hdfs dfs -text`.',
   });
@@ -178,15 +183,24 @@ async function readPart(
   const hash = createHash('sha256');
   const copy = directory === null ? null : await open(join(directory, name), 'wx');
   let [bytes, records, last] = [0, 0, LF];
-  try {
+  const stored = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunksOf(hdfs, status)) {
       if (stop.aborted) throw interruptedError(status.path);
       hash.update(chunk);
       bytes += chunk.length;
+      await copy?.writeFile(chunk);
+      yield chunk;
+    }
+  };
+  const countLines = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
+    for await (const chunk of chunks) {
       records += linesIn(chunk);
       last = chunk.at(-1) ?? last;
-      await copy?.writeFile(chunk);
     }
+  };
+  try {
+    if (name.endsWith('.gz')) await pipeline(stored(), createGunzip(), countLines);
+    else await countLines(stored());
     await copy?.sync();
   } finally {
     await copy?.close();
