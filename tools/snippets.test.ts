@@ -167,19 +167,28 @@ test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {
     readFileSync(path, 'utf8'),
   );
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, ROOT);
-  const program = ts.createProgram(files, {
-    ...options,
-    composite: false,
-    declaration: false,
-    noEmit: true,
-    rewriteRelativeImportExtensions: false,
-    resolveJsonModule: true,
-    typeRoots: [],
+  // Only a file that imports a Node module may need Node's types.
+  const usesNode = (file: string): boolean => readFileSync(file, 'utf8').includes("from 'node:");
+  const problems = [false, true].flatMap((hasNodeTypes) => {
+    const program = ts.createProgram(
+      files.filter((file) => usesNode(file) === hasNodeTypes),
+      {
+        ...options,
+        composite: false,
+        declaration: false,
+        noEmit: true,
+        rewriteRelativeImportExtensions: false,
+        resolveJsonModule: true,
+        ...(hasNodeTypes
+          ? { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')] }
+          : { typeRoots: [] }),
+      },
+    );
+    return ts.getPreEmitDiagnostics(program).map((problem) => ({
+      file: problem.file?.fileName,
+      message: ts.flattenDiagnosticMessageText(problem.messageText, '\n'),
+    }));
   });
-  const problems = ts.getPreEmitDiagnostics(program).map((problem) => ({
-    file: problem.file?.fileName,
-    message: ts.flattenDiagnosticMessageText(problem.messageText, '\n'),
-  }));
   expect(problems).toEqual([]);
 });
 
