@@ -1,11 +1,13 @@
 // Tests that the job API ignores no argument.
 import { expect, test } from 'vitest';
 import { runRecords } from '../../test/support/run-records.ts';
-import * as api from '../index.ts';
+import * as core from '../index.ts';
+
+const api = { ...core };
 
 const call = (callee: (...args: never[]) => unknown, ...args: unknown[]): unknown =>
   Reflect.apply(callee, undefined, args);
-const map = (line: string, emit: api.Emit<string, unknown>): void => emit(line, 1);
+const map = (line: string, emit: core.Emit<string, unknown>): void => emit(line, 1);
 
 test.each(['text', 'int', 'json', 'sortableInt', 'sortableNumber'] as const)(
   '%s() rejects options',
@@ -28,7 +30,7 @@ test('job(), pipeline() and tuple() reject options', () => {
 });
 
 test.each(['map', 'combine', 'reduce'])('the emit of %s rejects a third argument', (phase) => {
-  const pass = (key: string, _values: unknown, emit: api.Emit<string, unknown>): void =>
+  const pass = (key: string, _values: unknown, emit: core.Emit<string, unknown>): void =>
     emit(key, 1);
   const forEach = (...args: unknown[]): void =>
     ['k'].forEach(args[phase === 'map' ? 1 : 2] as () => void);

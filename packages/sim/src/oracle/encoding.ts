@@ -58,7 +58,7 @@ export function encode(codec: Codec, item: unknown, role: 'key' | 'value'): Enco
 function withSortedProperties(item: unknown): unknown {
   if (Array.isArray(item)) return item.map(withSortedProperties);
   if (typeof item !== 'object' || item === null) return item;
-  const names = Object.keys(item).sort();
+  const names = Object.keys(item).sort((a, b) => (a < b ? -1 : 1));
   return Object.fromEntries(
     names.map((name) => [name, withSortedProperties(Reflect.get(item, name))]),
   );
