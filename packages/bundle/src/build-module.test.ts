@@ -74,9 +74,20 @@ test('rejects a native addon', async () => {
   });
   await expect(building).rejects.toMatchObject({
     code: 'LISPING_E_JOB_COMPILE',
-    message: 'Cannot bundle a native addon (.node file)',
+    message: 'Package "native" uses native code (a .node file), which cannot be bundled',
     where: { line: 1 },
   });
+});
+
+test('names a package that loads native code through a helper, unless it has a fallback', async () => {
+  const exported = await bundleAndImport({
+    'node_modules/@db/fast/index.js': `exports.open = () => require('bindings')('fast.node');`,
+    'node_modules/either/index.js': `try { module.exports = require('node-gyp-build')(__dirname); }
+      catch { module.exports = 'fallback'; }`,
+    'job.js': `import { open } from '@db/fast'; import either from 'either';
+      export default () => either === 'fallback' && open();`,
+  });
+  expect(exported).toThrow('Package "@db/fast" uses native code');
 });
 
 test('suggests installing a missing package', async () => {

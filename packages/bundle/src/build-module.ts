@@ -12,6 +12,7 @@ import {
   importMetaPlugin,
 } from './import-meta-plugin.ts';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
+import { describeNativeCode, NATIVE_CODE_HINT, nativeLoaderPlugin } from './native-code.ts';
 import { asImport, requirePlugin } from './require-plugin.ts';
 
 /** The specifiers by which a job imports Lisping. */
@@ -85,6 +86,7 @@ async function runEsbuild({
       plugins: [
         lispingImportsPlugin(lisping),
         requirePlugin(),
+        nativeLoaderPlugin(),
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
     });
@@ -148,10 +150,9 @@ function compileError(directory: string, failure: unknown): unknown {
           column: location.column + 1,
         };
   if (text.startsWith('No loader is configured for ".node" files')) {
-    return new LispingError('LISPING_E_JOB_COMPILE', 'Cannot bundle a native addon (.node file)', {
-      where,
-      hint: 'Use a package that is pure JavaScript or WebAssembly.',
-    });
+    // The importer comes first, since the file itself is often in a package for one platform.
+    const message = describeNativeCode(where?.file ?? '', text);
+    return new LispingError('LISPING_E_JOB_COMPILE', message, { where, hint: NATIVE_CODE_HINT });
   }
   if (text.startsWith('No loader is configured for')) {
     return new LispingError('LISPING_E_JOB_COMPILE', text + more, {

@@ -114,3 +114,12 @@ test.each([
   });
   expect(sandbox.listFiles()).toEqual(['job.ts']);
 });
+
+test('a package that requires native code by a computed path is named', async () => {
+  sandbox = createSandbox({
+    'node_modules/images/index.js': `const path = '@images/' + process.platform + '.node'; require(path);`,
+    'job.ts': jobFile(`source: ['x'], map() {},`, `import 'images';`),
+  });
+  const result = await sandbox.lisping('run', 'job.ts', '--output', 'out');
+  expect(result.stderr).toContain('Package "images" uses native code');
+});

@@ -154,7 +154,7 @@ function denySignal(): never {
 function explainSandbox(error: LispingError): LispingError {
   const { code, message, where, record } = error;
   const hint =
-    'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Import a data file into the job, or pass it with --input or --param.';
+    'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Ship a data file with --file NAME=PATH, and read it at context.file(NAME).';
   const causes: (NodeJS.ErrnoException & { resource?: unknown })[] = causesOf(error);
   for (const cause of causes) {
     const { resource, path } = cause;

@@ -1,4 +1,5 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
+import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
 import { isJob, isLispingError, isPipeline, LispingError, type AnyJob } from '@lisping/core';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
@@ -22,6 +23,12 @@ export async function evaluateJobFile(
     const where = locator.find(error);
     if (isLispingError(error)) throw error.with({ where });
     const reason = error instanceof Error ? error.message : String(error);
+    if (/(Dynamic require of|Cannot find module) ["'][^"']*\.node["']/.test(reason)) {
+      throw new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
+        where,
+        hint: NATIVE_CODE_HINT,
+      });
+    }
     const missing = missingExport(reason, running);
     if (missing !== null)
       throw new LispingError('LISPING_E_JOB_COMPILE', missing, {

@@ -121,7 +121,7 @@ function symptomError(
 }
 
 const LOCAL_FILE_HINT =
-  'Cluster nodes cannot read files on this machine. Import the data into the job (for example from a .txt file), or pass it with --param.';
+  'Cluster nodes cannot read files on this machine. Ship the file with --file NAME=PATH, and read it at context.file(NAME).';
 
 const ENVIRONMENT_HINT =
   'The job file loads on this machine but not on the cluster, where your environment variables are not set. Pass those values with --param.';
