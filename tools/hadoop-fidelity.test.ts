@@ -54,6 +54,13 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 2,
   },
   {
+    title: 'compressed input: splittable CSV with a header',
+    job: 'dirty-csv',
+    files: { 'a.gz': gzipSync('x,y\n1,2\n3,4\n'), 'b.gz': gzipSync('y,x\n5,6') },
+    splitBytes: 4,
+    reduces: 0,
+  },
+  {
     title: 'compressed input: whole files with and without a final LF',
     job: 'whole-files',
     files: {
