@@ -170,6 +170,20 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 5,
   },
   {
+    title: 'windows-1252, with a byte that it does not define',
+    job: 'encoded',
+    files: { a: Buffer.from('M\xfcller\r\n\x80 5\n\x81\n', 'latin1') },
+    splitBytes: 6,
+    reduces: 0,
+  },
+  {
+    title: 'UTF-16 with the byte of an LF inside a character',
+    job: 'utf-16',
+    files: { a: Buffer.from('\ufeff上\r\né😀\n', 'utf16le') },
+    splitBytes: 6,
+    reduces: 0,
+  },
+  {
     title: 'a tiny combine buffer',
     job: 'longest',
     files: { a: 'aaa bb\nc\n\naaa bc\n'.repeat(40) },

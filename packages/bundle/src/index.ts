@@ -2,5 +2,6 @@
 export { buildModule, sourcesOf } from './build-module.ts';
 export type { BuiltModule } from './build-cache.ts';
 export type { ModuleOptions } from './build-module.ts';
+export { encodingWarnings } from './invalid-sources.ts';
 export { buildPortableBundle } from './portable-bundle.ts';
 export type { PortableBundle, PortableBundleOptions } from './portable-bundle.ts';

@@ -4,7 +4,9 @@
 import { createHash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Warning } from '@lisping/core';
 import { buildModule } from './build-module.ts';
+import { encodingWarnings } from './invalid-sources.ts';
 import {
   decodeSourceName,
   INLINE_MAP_PREFIX,
@@ -28,6 +30,8 @@ export interface PortableBundle {
   readonly code: Uint8Array;
   /** SHA-256 of `code`, in hex. */
   readonly hash: string;
+  /** Problems with the source files. */
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -41,7 +45,7 @@ export interface PortableBundle {
  */
 export async function buildPortableBundle(options: PortableBundleOptions): Promise<PortableBundle> {
   const directory = dirname(options.file);
-  const { outputFiles } = await buildModule({
+  const built = await buildModule({
     directory,
     lisping: () => ({ path: fileURLToPath(options.jobApi) }),
     esbuildOptions: {
@@ -53,11 +57,15 @@ export async function buildPortableBundle(options: PortableBundleOptions): Promi
       legalComments: 'none',
     },
   });
-  const [map, script] = outputFiles;
+  const [map, script] = built.outputFiles;
   if (map === undefined || script === undefined) throw new Error('esbuild produced no output');
   const inlineMap = Buffer.from(toPortableMap(map.text, directory)).toString('base64');
   const code = Buffer.from(`${script.text}${INLINE_MAP_PREFIX}${inlineMap}\n`);
-  return { code, hash: createHash('sha256').update(code).digest('hex') };
+  return {
+    code,
+    hash: createHash('sha256').update(code).digest('hex'),
+    warnings: encodingWarnings(built, directory),
+  };
 }
 
 /** The directory that contains Lisping's packages. */

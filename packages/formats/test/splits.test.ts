@@ -24,13 +24,17 @@ const piece = fc
     fc.string({ maxLength: 5 }),
   )
   .map((text) => Buffer.from(text));
+/** Random bytes can start like a binary file or UTF-16, which text formats refuse. */
+const hasBinarySignature = ([first]: Uint8Array): boolean =>
+  [0, 0x1f, 0x78, 0xfe, 0xff].includes(first ?? -1);
 const broken = fc.uint8Array({ maxLength: 3 }).map((raw) => Buffer.from(raw));
 const file = fc
   .array(fc.oneof({ weight: 5, arbitrary: piece }, { weight: 1, arbitrary: broken }), {
     maxLength: 30,
     size: 'max',
   })
-  .map((pieces) => new Uint8Array(Buffer.concat(pieces)));
+  .map((pieces) => new Uint8Array(Buffer.concat(pieces)))
+  .filter((input) => !hasBinarySignature(input));
 const cuts = fc.record({
   splitBytes: fc.integer({ min: 1, max: 40 }),
   chunkBytes: fc.integer({ min: 1, max: 40 }),

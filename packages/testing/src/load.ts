@@ -14,6 +14,7 @@ import {
 } from '@lisping/core';
 import {
   loadJob,
+  type LoadedJob,
   localFiles,
   localSideFile,
   readWhole,
@@ -29,6 +30,8 @@ import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
 export interface LoadedSimulation {
   readonly jobs: readonly AnyJob[];
   readonly jobHash: string | null;
+  /** Problems with the source files of a user's job. */
+  readonly warnings?: LoadedJob['warnings'];
   readonly inputs: readonly InputBytes[];
   readonly splitBytes: number;
   /** The number of reduces that was requested, or `null` to use each job's own. */
@@ -160,6 +163,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   return {
     jobs,
     jobHash: hash.slice(0, 16),
+    warnings: loaded.warnings,
     inputs,
     splitBytes: request.splitBytes ?? BLOCK_BYTES_DEFAULT,
     reduces: request.reduces,

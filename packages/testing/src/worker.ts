@@ -271,6 +271,7 @@ function replyOf(
     parameters: isComplete ? request.parameters : {},
     isEmpty: isComplete && model === null && hasInput && output.records === 0,
   });
+  warnings.unshift(...(loaded.warnings ?? []));
   if (request.strict && total.verdict === 'passed') rejectWarnings(warnings);
   const parts = plan === null ? [] : writeParts(plan, total, request.compress);
   return {

@@ -128,6 +128,19 @@ describe('lisping run', () => {
     expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 1 });
   });
 
+  it('warns about invalid UTF-8 in the input and in an imported file', async () => {
+    sandbox = createSandbox({
+      'job.ts': `import names from './names.txt';\n${jobFile('map(line, emit) { emit(line, names); },')}`,
+      'names.txt': Buffer.from('Müller', 'latin1'),
+      'in.txt': Buffer.from('a\nö\nä\n', 'latin1'),
+    });
+    const json = await run('job.ts', '--input', 'in.txt');
+    expect(json['warnings']).toMatchObject([
+      { count: 1, message: 'Invalid UTF-8 in names.txt at byte 1 was replaced by U+FFFD' },
+      { count: 2, message: 'Invalid UTF-8 in in.txt at byte 2 was replaced by U+FFFD' },
+    ]);
+  });
+
   it("feeds each pass of a pipeline the previous pass's output", async () => {
     const passes = `const count = job({ name: 'count',
         map(line: string, emit) { for (const word of line.split(' ')) emit(word, 1); },

@@ -19,6 +19,10 @@ export const WARNINGS = {
     summary: 'The job read an environment variable that was not passed',
     hint: 'Pass it with `--env NAME=VALUE`.',
   },
+  LISPING_W_IMPORT_ENCODING: {
+    summary: 'The job file, or a file that it imports, is not UTF-8',
+    hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
+  },
   LISPING_W_LOCALE: {
     summary: 'The job ran in another locale than on a cluster',
     hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",

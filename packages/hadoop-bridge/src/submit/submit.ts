@@ -203,6 +203,7 @@ class Submitter {
     if (fetch !== null) await checkFetchDirectory(fetch);
     const route = await findRoute({ ...this.#options, environment });
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
+    for (const warning of this.#options.bundle.warnings) this.#warnings.set(warning.code, warning);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     const context = this.#createContext(route);
     try {

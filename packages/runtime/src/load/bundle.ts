@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { buildModule, sourcesOf, type BuiltModule } from '@lisping/bundle';
-import { isLispingError, LispingError } from '@lisping/core';
+import { buildModule, encodingWarnings, sourcesOf, type BuiltModule } from '@lisping/bundle';
+import { isLispingError, LispingError, type Warning } from '@lisping/core';
 import { displayPath } from './display-path.ts';
 
 /** The file URLs of the running Lisping installation, by import specifier. */
@@ -20,6 +20,8 @@ export interface Bundle {
   readonly sourceMap: string;
   /** A SHA-256 of the contents of all bundled source files, independent of their paths. */
   readonly hash: string;
+  /** Problems with the source files. */
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -31,7 +33,13 @@ export async function bundleJob(file: string, running: RunningCopy): Promise<Bun
   const result = await build(file, running);
   const [map, code] = result.outputFiles;
   if (map === undefined || code === undefined) throw new Error('esbuild produced no output');
-  return { file, code: code.text, sourceMap: map.text, hash: hashOfSources(result) };
+  return {
+    file,
+    code: code.text,
+    sourceMap: map.text,
+    hash: hashOfSources(result),
+    warnings: encodingWarnings(result, process.cwd()),
+  };
 }
 
 async function build(file: string, running: RunningCopy): Promise<BuiltModule> {

@@ -9,7 +9,7 @@ import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import { findJobFile } from './job-file.ts';
 
 /** A job file that `compileJobModule` has compiled, as plain data. */
-export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap'> {
+export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap' | 'warnings'> {
   /** The module whose default export evaluates the job file. */
   readonly url: string;
   /** The unchanged bundle. */
@@ -27,7 +27,7 @@ export async function compileJobModule(
   running: RunningCopy,
   directory: string,
 ): Promise<JobModule> {
-  const [{ file, code, sourceMap }, lexer] = await Promise.all([
+  const [{ file, code, sourceMap, warnings }, lexer] = await Promise.all([
     bundleJob(findJobFile(path), running),
     loadLexer(),
   ]);
@@ -36,7 +36,7 @@ export async function compileJobModule(
     return pathToFileURL(join(directory, name)).href;
   };
   const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async '));
-  return { file, sourceMap, running, url, bundleUrl: write('bundle.mjs', code) };
+  return { file, sourceMap, warnings, running, url, bundleUrl: write('bundle.mjs', code) };
 }
 
 /** Returns a module whose default export evaluates `code`. Top-level `await` makes it invalid. */

@@ -11,7 +11,7 @@ import { findJobFile } from './job-file.ts';
 import { toSynchronousFactory, type JobModule } from './job-module.ts';
 import { createSourceLocator, type SourceLocator } from './source-locator.ts';
 
-export interface LoadedJob {
+export interface LoadedJob extends Pick<Bundle, 'warnings'> {
   /** The absolute path of the job file. */
   readonly file: string;
   /** The job, or the jobs of a pipeline in order. */
@@ -36,12 +36,12 @@ export interface LoadedJob {
  */
 export async function loadJob(path: string, running: RunningCopy): Promise<LoadedJob> {
   const bundle = await bundleJob(findJobFile(path), running);
-  const { file, hash } = bundle;
+  const { file, hash, warnings } = bundle;
   const { exported, locator } = await importBundle(bundle, running);
   const reload = async (): Promise<readonly AnyJob[]> =>
     jobsOf((await importBundle(bundle, running)).exported, file);
   const isolate = (): ReturnType<LoadedJob['isolate']> => importIsolated(bundle, running);
-  return { file, jobs: jobsOf(exported, file), locator, hash, reload, isolate };
+  return { file, jobs: jobsOf(exported, file), locator, hash, warnings, reload, isolate };
 }
 
 async function importIsolated(

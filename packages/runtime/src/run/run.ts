@@ -17,7 +17,7 @@ import type { RemoteInput } from '../input/remote-input.ts';
 import type { RunningCopy } from '../load/bundle.ts';
 import { makeJobDirectory } from '../load/job-directory.ts';
 import { findJobFile } from '../load/job-file.ts';
-import { compileJobModule } from '../load/job-module.ts';
+import { compileJobModule, type JobModule } from '../load/job-module.ts';
 import { gzipParts } from '../output/compress-parts.ts';
 import { commitOutput, discardOutput } from '../output/output-directory.ts';
 import { planOutput, type OutputPlan } from '../output/output-plan.ts';
@@ -135,7 +135,7 @@ async function runInWorkspace(
     };
   const [onProgress, onNotice] = [guarded(options.onProgress), guarded(options.onNotice)];
   const inputs = new RunInputs(host && (() => host.connect(onNotice)), ended.signal);
-  const pool = createPool(job, options, inputs, host, ended.signal);
+  const { pool, module } = createPool(job, options, inputs, host, ended.signal);
   const onAbort = (): void => {
     const record = pool.started.map((worker) => worker.currentRecord()).find((at) => at !== null);
     fail(interruptedError(record === undefined ? position : `${position}, at ${record}`, signal));
@@ -172,7 +172,8 @@ async function runInWorkspace(
       sideFiles: options.files ?? {},
       capturesResults: options.output === undefined,
     });
-    return await Promise.race([failed, finished]);
+    const result = await Promise.race([failed, finished]);
+    return { ...result, warnings: [...((await module)?.warnings ?? []), ...result.warnings] };
   } finally {
     signal?.removeEventListener('abort', onAbort);
     clearInterval(stallTimer);
@@ -189,9 +190,9 @@ function createPool(
   inputs: RunInputs,
   host: RunHost | undefined,
   ended: AbortSignal,
-): Pool {
+): { pool: Pool; module?: Promise<JobModule> } {
   if (typeof job !== 'string') {
-    return new Pool(1, () => inCallingThread(isPipeline(job) ? job.jobs : [job]));
+    return { pool: new Pool(1, () => inCallingThread(isPipeline(job) ? job.jobs : [job])) };
   }
   assert(host !== undefined, 'a job file is run with a host');
   const directory = makeJobDirectory();
@@ -201,7 +202,10 @@ function createPool(
   const { output, jobOutput } = options;
   const printTo = jobOutput ?? (output === STANDARD_STREAM ? process.stderr : process.stdout);
   const environment = jobEnvironment(options.env, process.env);
-  return new Pool(workerCount(options), () => startThread(module, inputs, printTo, environment));
+  return {
+    pool: new Pool(workerCount(options), () => startThread(module, inputs, printTo, environment)),
+    module,
+  };
 }
 
 function workerCount(options: RunOptions): number {

@@ -126,7 +126,8 @@ const files = fc.array(
     fc
       .array(characters, { maxLength: 40 })
       .map((parts) => new TextEncoder().encode(parts.join(''))),
-    fc.uint8Array({ maxLength: 60 }),
+    // The space keeps the bytes from starting like a binary file, which text formats refuse.
+    fc.uint8Array({ maxLength: 60 }).map((bytes) => Uint8Array.of(0x20, ...bytes)),
   ),
   { maxLength: 3 },
 );
