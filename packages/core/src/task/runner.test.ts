@@ -19,13 +19,13 @@ import { segmentSource } from './segment/segment.ts';
 import { MemoryScratchFile, type ScratchFile } from './spill/scratch-file.ts';
 import type { StoredSegment } from './spill/stored-segment.ts';
 
-/** A split with one chunk per record. */
+/** A split with one chunk per record, at the same offsets as in `runRecords`. */
 function inputOf(records: readonly string[]): MapInput {
   let at = 0;
   return {
     open: (record) => ({
       write(chunk) {
-        record(decodeUtf8(chunk), at);
+        record(decodeUtf8(chunk), (at - 1) * 10);
         return true;
       },
       end() {},
@@ -213,7 +213,7 @@ test('a map-only task writes before its input ends', () => {
     write: () => void writtenAt.push(offset),
     onRecord: (at) => void (offset = at),
   });
-  expect(writtenAt[0]).toBeLessThan(30);
+  expect(writtenAt[0]).toBeLessThan(290); // the offset of the 30th record
 });
 
 describe("Hadoop's order of values", () => {
