@@ -46,7 +46,7 @@ export function createMalformedHandler(skips: boolean, context: FormatContext): 
     context.warn('LISPING_W_MALFORMED_RECORD', () => {
       const { text } = record;
       const sample = text.length > SAMPLE_LENGTH ? `${text.slice(0, SAMPLE_LENGTH)}…` : text;
-      return { message: `${message}. Skipped: ${sample.replace(/\p{Cc}/gu, ' ')}` };
+      return { message: `${message}. Skipped: \`${sample.replace(/\p{Cc}/gu, ' ')}\`` };
     });
   };
 }

@@ -36,7 +36,9 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     expect(records.map(({ k }) => k)).toEqual(['a', 'c', 'g', 'i']);
     expect(offsets).toEqual(['a,1', 'c,3', '"g"', 'i,9'].map((row) => text.indexOf(row)));
     expect(skipped).toBe(5);
-    expect(warnings[0]).toMatch(/^LISPING_W_MALFORMED_RECORD: .* f at byte 10: .*Skipped: b"x,2$/);
+    expect(warnings[0]).toMatch(
+      /^LISPING_W_MALFORMED_RECORD: .* f at byte 10: .*Skipped: `b"x,2`$/,
+    );
   });
 
   test('loses only one line to a quote that is never closed', () => {
@@ -109,7 +111,7 @@ describe('jsonLines', () => {
     expect(read(jsonLines({ malformed: 'skip' }), '1\n{"a":\n\nnull\n]')).toMatchObject({
       records: [1, null],
       skipped: 2,
-      warnings: { 0: 'LISPING_W_MALFORMED_RECORD: Invalid JSON in f at byte 2. Skipped: {"a":' },
+      warnings: { 0: 'LISPING_W_MALFORMED_RECORD: Invalid JSON in f at byte 2. Skipped: `{"a":`' },
     });
   });
 
