@@ -1,6 +1,7 @@
 // Bundles a job file with esbuild. Callers choose the entry point and how `lisping` resolves.
 // All other settings are fixed, so that a job behaves the same on every host.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
 import type { BuildFailure, BuildOptions, OnResolveResult, Plugin } from 'esbuild';
@@ -86,6 +87,7 @@ async function runEsbuild({
       plugins: [
         lispingImportsPlugin(lisping),
         requirePlugin(),
+        ...(localJobFile === undefined ? [ENCODING_TABLES_PLUGIN] : []),
         nativeLoaderPlugin(),
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
@@ -115,6 +117,35 @@ export function sourcesOf({ metafile }: BuiltModule): string[] {
     .map((source) => (existsSync(source) ? source : stripImportSuffix(source)));
   return [...new Set(files)];
 }
+
+/**
+ * Loads the tables that the text formats import as an ES module. esbuild names the wrapper of a
+ * CommonJS module after its relative path, which would make the bundle depend on the job's directory.
+ */
+const ENCODING_TABLES_PLUGIN: Plugin = {
+  name: 'encoding-tables',
+  setup(build) {
+    // A job that uses iconv-lite itself loads the tables with `require`, which gets no suffix.
+    const suffix = '?esm';
+    build.onResolve(
+      { filter: /^iconv-lite\/encodings\/sbcs-data-generated\.js$/ },
+      ({ path, importer, kind }) =>
+        kind === 'import-statement'
+          ? { path: createRequire(importer).resolve(path), suffix }
+          : undefined,
+    );
+    build.onLoad({ filter: /sbcs-data-generated\.js$/ }, (module) =>
+      module.suffix === suffix
+        ? {
+            contents: readFileSync(module.path, 'utf8').replace(
+              'module.exports =',
+              'export default',
+            ),
+          }
+        : undefined,
+    );
+  },
+};
 
 function lispingImportsPlugin(lisping: ModuleOptions['lisping']): Plugin {
   return {
