@@ -89,6 +89,7 @@ async function runEsbuild({
         requirePlugin(),
         ...(localJobFile === undefined ? [ENCODING_TABLES_PLUGIN] : []),
         nativeLoaderPlugin(),
+        encodingTablesPlugin(),
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
     });
@@ -96,6 +97,32 @@ async function runEsbuild({
   } catch (failure) {
     throw compileError(directory, failure);
   }
+}
+
+/**
+ * Loads the one CommonJS module that Lisping's formats import as an ES module. esbuild names a
+ * CommonJS wrapper by its relative path, which would make a bundle depend on the job's directory.
+ */
+function encodingTablesPlugin(): Plugin {
+  const ESM = '?esm';
+  return {
+    name: 'encoding-tables',
+    setup(build) {
+      // Only imports: iconv-lite itself requires the same file, if a job uses that package.
+      build.onResolve(
+        { filter: /^iconv-lite\/encodings\/sbcs-data-generated\.js$/ },
+        ({ path, kind, importer }) =>
+          kind === 'import-statement'
+            ? { path: createRequire(importer).resolve(path), suffix: ESM, sideEffects: false }
+            : undefined,
+      );
+      build.onLoad({ filter: /sbcs-data-generated\.js$/ }, ({ path, suffix }) =>
+        suffix === ESM
+          ? { contents: readFileSync(path, 'utf8').replace('module.exports =', 'export default') }
+          : undefined,
+      );
+    },
+  };
 }
 
 /**
