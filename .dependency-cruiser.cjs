@@ -15,7 +15,7 @@ const built = (name) => `^packages/${name}/dist/index\\.`;
 const core = built('core');
 const sim = built('sim');
 const formats = built('formats');
-const bundle = '^packages/bundle/dist/(index|source-map)\\.';
+const bundle = '^packages/bundle/dist/(index|environment|native-code|source-map)\\.';
 const builtin =
   '^(node:)?(assert|buffer|child_process|crypto|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -79,6 +79,7 @@ module.exports = {
       core,
       built('wire'),
       formats,
+      '^packages/bundle/dist/default-locale\\.',
       builtin,
       npm('seedrandom'),
       npm('fast-check'),
@@ -124,6 +125,7 @@ module.exports = {
       'testing',
       'Testing composes the simulator, the job loader and reports.',
       core,
+      bundle,
       sim,
       built('runtime'),
       built('report'),

@@ -16,7 +16,7 @@ export default defineConfig({
   resolve: {
     alias: [
       { find: /^@lisping\/([\w-]+)$/, replacement: source('$1/src/index') },
-      { find: /^@lisping\/bundle\/source-map$/, replacement: source('bundle/src/source-map') },
+      { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
       { find: /^lisping$/, replacement: source('cli/src/index') },
       { find: /^lisping\/job$/, replacement: source('cli/src/job') },

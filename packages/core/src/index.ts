@@ -50,15 +50,14 @@ export {
   type WarningCode,
   WARNINGS,
 } from './errors/warnings.ts';
-export {
-  enterEnvironment,
-  hasStandardLocale,
-  jobEnvironment,
-  type JobEnvironment,
-  type ReportReads,
-} from './task/environment.ts';
 export { createWarning, jobWarnings, rejectWarnings } from './task/job-warnings.ts';
-export { type Counters, splitWarnings, sumCounters, warningCodeOf } from './task/counters.ts';
+export {
+  type Counters,
+  CounterSet,
+  splitWarnings,
+  sumCounters,
+  warningCodeOf,
+} from './task/counters.ts';
 export { partName, passName, reducesOf, rejectInputsWithSource } from './task/passes.ts';
 export {
   type BoundedHost,

@@ -2,15 +2,13 @@
 // hashes in the replay id.
 import { existsSync, readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import {
   BLOCK_BYTES_DEFAULT,
   isLispingError,
   LispingError,
   rejectInputsWithSource,
   type AnyJob,
-  enterEnvironment,
-  jobEnvironment,
-  type ReportReads,
 } from '@lisping/core';
 import {
   loadJob,

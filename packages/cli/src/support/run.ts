@@ -1,5 +1,5 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
-import { jobEnvironment } from '@lisping/core';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import type { RunOptions, RunProgress } from '@lisping/runtime';
 import { run } from '../api/run.ts';
 import { usageError } from '../flags/usage-error.ts';

@@ -1,6 +1,7 @@
 // Runs a simulation in a worker thread for `lisping sim` and `lisping replay`. Prints the header
 // and the progress, and turns the reply or an interruption into an outcome.
-import { isLispingError, LispingError, jobEnvironment } from '@lisping/core';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { isLispingError, LispingError } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
 import { discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';

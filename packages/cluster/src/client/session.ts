@@ -1,14 +1,8 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
-import {
-  assert,
-  checkJobLimits,
-  isLispingError,
-  LispingError,
-  sumCounters,
-  jobEnvironment,
-} from '@lisping/core';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';

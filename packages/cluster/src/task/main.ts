@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
+import { enterEnvironment, jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
   causesOf,
@@ -15,9 +16,6 @@ import {
   shortenError,
   type AnyJob,
   type RecordRef,
-  enterEnvironment,
-  jobEnvironment,
-  type JobEnvironment,
 } from '@lisping/core';
 import {
   evaluateJobFile,

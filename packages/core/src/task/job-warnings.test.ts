@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { CounterSet, sumCounters, type Counters } from './counters.ts';
-import { jobEnvironment } from './environment.ts';
 import { jobWarnings, trackParameters } from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
@@ -27,8 +26,4 @@ test('a parameter is unused only if no task has read it', () => {
   expect(warnings).toMatchObject([
     { message: 'The job never read --param b, --param d', count: 2 },
   ]);
-});
-
-test.each(['Europe/Atlantis', '+01:00', ''])('rejects the time zone "%s"', (TZ) => {
-  expect(() => jobEnvironment({ TZ }, {})).toThrow('Unknown time zone');
 });

@@ -4,6 +4,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
+import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import {
   internalError,
   isJob,
@@ -15,8 +16,6 @@ import {
   type AnyJob,
   type ErrorCode,
   type RecordRef,
-  enterEnvironment,
-  type ReportReads,
 } from '@lisping/core';
 import { taskEnvironment } from './environment.ts';
 import { startHeartbeat } from './heartbeat.ts';

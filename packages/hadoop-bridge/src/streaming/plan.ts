@@ -1,12 +1,7 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
-import {
-  assert,
-  COMBINE_BYTES,
-  type AnyJob,
-  jobEnvironment,
-  type JobEnvironment,
-} from '@lisping/core';
+import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { assert, COMBINE_BYTES, type AnyJob } from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 

@@ -1,6 +1,7 @@
 // Submits the passes of a job in sequence and reads the output. It chooses the route and runs all
 // preflight checks before it writes anything.
 import type { PortableBundle } from '@lisping/bundle';
+import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
 import {
   BLOCK_BYTES_DEFAULT,
   isLispingError,
@@ -11,11 +12,9 @@ import {
   type Counters,
   type InputFile,
   createWarning,
-  jobEnvironment,
   jobWarnings,
   rejectWarnings,
   WARNINGS,
-  type JobEnvironment,
   type Warning,
   type WarningCode,
 } from '@lisping/core';

@@ -1,5 +1,6 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
-import { job, jobEnvironment, splitWarnings } from '@lisping/core';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { job, splitWarnings } from '@lisping/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
 import { prepareJob } from '../support/children.ts';

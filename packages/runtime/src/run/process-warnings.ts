@@ -1,5 +1,6 @@
 // Warns about the settings that local tasks inherit from the calling process and cannot change.
-import { createWarning, hasStandardLocale, jobEnvironment, type Warning } from '@lisping/core';
+import { hasStandardLocale, jobEnvironment } from '@lisping/bundle/environment';
+import { createWarning, type Warning } from '@lisping/core';
 import type { RunOptions } from './run-options.ts';
 
 /** Compares the process's time zone and locale with those that a cluster would use. */

@@ -3,6 +3,7 @@
 import { createReadStream, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
   isPipeline,
@@ -10,7 +11,6 @@ import {
   type Job,
   type Pipeline,
   type Result,
-  jobEnvironment,
   rejectWarnings,
 } from '@lisping/core';
 import type { RemoteInput } from '../input/remote-input.ts';

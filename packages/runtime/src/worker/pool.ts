@@ -2,7 +2,8 @@
 import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
-import type { AnyJob, JobEnvironment } from '@lisping/core';
+import type { JobEnvironment } from '@lisping/bundle/environment';
+import type { AnyJob } from '@lisping/core';
 import { serveInput } from '../input/input-server.ts';
 import { localFiles } from '../input/local-files.ts';
 import type { RemoteFiles } from '../input/remote-input.ts';

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import type { MessagePort } from 'node:worker_threads';
-import { assert, enterEnvironment, type JobEnvironment } from '@lisping/core';
+import { enterEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { assert } from '@lisping/core';
 import { createInputClient } from '../input/input-client.ts';
 import type { InputPort } from '../input/input-port.ts';
 import { localFiles } from '../input/local-files.ts';

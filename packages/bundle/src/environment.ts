@@ -1,9 +1,8 @@
 // Gives tasks the same environment variables, time zone and locale on every host, and notices when
-// a job reads a variable that only the user's machine has. Only hosts call this module, before
-// they load a job. The record engine and the protocol do not.
-/* oxlint-disable no-restricted-globals -- it configures Date and Intl, and never reads the clock */
-import { LispingError } from '../errors/lisping-error.ts';
-import { CounterSet, type Counters } from './counters.ts';
+// a job reads a variable that only the user's machine has. It ships with the job, so it must
+// not import esbuild.
+import { CounterSet, LispingError, type Counters } from '@lisping/core';
+import { replaceDefaultLocale } from './default-locale.ts';
 
 type Variables = Record<string, string | undefined>;
 type Locate = (error: Error) => { readonly file: string; readonly line: number } | undefined;
@@ -60,7 +59,7 @@ function canonicalZone(timeZone: string): string {
  * The time zone changes only on a main thread.
  */
 export function enterEnvironment(host: { env: Variables }, job: JobEnvironment): ReportReads {
-  if (!hasStandardLocale(host.env)) pinLocale();
+  if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
   const unpassed = new Set<string | symbol>(job.unpassed);
   const reads = new Map<string | symbol, Error>();
   const onRead = (name: string | symbol): void => {
@@ -97,31 +96,4 @@ export function enterEnvironment(host: { env: Variables }, job: JobEnvironment):
 export function hasStandardLocale(variables: Readonly<Variables>): boolean {
   const name = variables['LC_ALL'] ?? variables['LC_MESSAGES'] ?? variables['LANG'] ?? 'C';
   return /^(C|POSIX|en_US)(\.|$)/.test(name);
-}
-
-/** A process cannot change its default locale, so replace the default in every function that has one. */
-function pinLocale(): void {
-  const pin = (owner: object, name: string, at: number): void => {
-    const original: unknown = Reflect.get(owner, name);
-    if (typeof original !== 'function') return;
-    const withLocale = (args: unknown[]): unknown[] => {
-      const given = args[at];
-      if (given === undefined || given === 'default' || (Array.isArray(given) && !given.length))
-        args[at] = LOCALE;
-      return args;
-    };
-    const pinned = new Proxy(original, {
-      apply: (target, self, args): unknown => Reflect.apply(target, self, withLocale(args)),
-      construct: (target, args, type) =>
-        Reflect.construct(target, withLocale(args), type) as object,
-    });
-    Reflect.set(owner, name, pinned);
-  };
-  pin(String.prototype, 'localeCompare', 1);
-  for (const { prototype } of [String, Number, BigInt, Date]) {
-    for (const name of Object.getOwnPropertyNames(prototype))
-      if (name.startsWith('toLocale')) pin(prototype, name, 0);
-  }
-  for (const name of Object.getOwnPropertyNames(Intl))
-    if (/^[A-Z]/.test(name) && name !== 'Locale') pin(Intl, name, 0);
 }

@@ -1,0 +1,32 @@
+// A process cannot change its default locale, so this module replaces the default in every built-in
+// function that takes a locale.
+
+/** Makes `locale()` the default locale, and returns a function that restores the previous one. */
+export function replaceDefaultLocale(locale: () => string): () => void {
+  const undo: (() => void)[] = [];
+  const replace = (owner: object, name: string, at: number): void => {
+    const original: unknown = Reflect.get(owner, name);
+    if (typeof original !== 'function') return;
+    const withLocale = (args: unknown[]): unknown[] => {
+      const given = args[at];
+      if (given === undefined || given === 'default' || (Array.isArray(given) && !given.length))
+        args[at] = locale();
+      return args;
+    };
+    const replaced = new Proxy(original, {
+      apply: (target, self, args): unknown => Reflect.apply(target, self, withLocale(args)),
+      construct: (target, args, type) =>
+        Reflect.construct(target, withLocale(args), type) as object,
+    });
+    Reflect.set(owner, name, replaced);
+    undo.push(() => Reflect.set(owner, name, original));
+  };
+  replace(String.prototype, 'localeCompare', 1);
+  for (const { prototype } of [String, Number, BigInt, Date]) {
+    for (const name of Object.getOwnPropertyNames(prototype))
+      if (name.startsWith('toLocale')) replace(prototype, name, 0);
+  }
+  for (const name of Object.getOwnPropertyNames(Intl))
+    if (/^[A-Z]/.test(name) && name !== 'Locale') replace(Intl, name, 0);
+  return () => undo.forEach((restore) => restore());
+}
