@@ -14,7 +14,7 @@ export interface MalformedOption {
 }
 
 /** A record that cannot be parsed. */
-export interface MalformedRecord {
+interface MalformedRecord {
   /** Says what is wrong, and where. */
   readonly message: string;
   readonly record: { readonly input: string; readonly offset: number; readonly text: string };

@@ -80,9 +80,10 @@ function workspaceSources(edited: ReadonlyMap<string, string>): Plugin {
   return {
     name: 'mutant',
     setup(bundler) {
-      bundler.onResolve({ filter: /^@lisping\// }, ({ path }) => ({
-        path: join(packagesDirectory, path.slice('@lisping/'.length), 'src/index.ts'),
-      }));
+      bundler.onResolve({ filter: /^@lisping\// }, ({ path }) => {
+        const [, name = '', entry = 'index'] = path.split('/');
+        return { path: join(packagesDirectory, name, 'src', `${entry}.ts`) };
+      });
       bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const contents = edited.get(path);
         return contents === undefined ? null : { contents, loader: 'ts' };
