@@ -99,6 +99,22 @@ test('pairs reach the next pass unchanged, without a warning', () => {
   );
 });
 
+test('a first key keeps its U+FEFF in the next pass', () => {
+  const seen: unknown[] = [];
+  const reader = job({ input: keyValue(), map: ([key]) => void seen.push(key) });
+  for (const key of ['\uFEFFk', Buffer.from('\uFEFFk')]) {
+    const [first, second] = pipeline([
+      emitting([
+        [key, 1],
+        [key, 2],
+      ]),
+      reader,
+    ]).jobs;
+    run(second!, run(first!).part);
+  }
+  expect(seen).toEqual(['\uFEFFk', '\uFEFFk', '\uFEFFk', '\uFEFFk']);
+});
+
 test('--reduces applies to the passes that do not set their own', () => {
   const passes = [job({ map() {}, reduce() {} }), job({ map() {}, reduce() {}, reduces: 1 })];
   expect(passes.map((pass) => reducesOf(pass, 3, true))).toEqual([3, 1]);

@@ -57,6 +57,8 @@ export interface InputFormat<R> {
   readonly name: string;
   /** If false, each file is read from its start by a single map task. */
   readonly splittable: boolean;
+  /** The character encoding that the format reads, unless that is UTF-8. */
+  readonly encoding?: string;
   /**
    * For splittable files with a header: returns its length in bytes, or null if it does not end in
    * `head`, the first bytes of the file. Parsers receive it as `context.header`.

@@ -20,7 +20,7 @@ export interface Pipeline {
  * `bytes()`, tabs, line breaks and backslashes in a key or value arrive unchanged.
  *
  * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, or if any job but the
- * first has a `source`.
+ * first has a `source` or an `encoding` other than UTF-8.
  * @example
  * export default pipeline([countWords, sortByCount]);
  */
@@ -40,6 +40,14 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
       'LISPING_E_JOB_SHAPE',
       `Job "${later.name}" has a source but is not the first job of its pipeline`,
       { hint: 'Remove its `source`. Later jobs read the output of the previous job.' },
+    );
+  }
+  for (const { name, input } of jobs.slice(1)) {
+    if (input?.encoding === undefined) continue;
+    throw new LispingError(
+      'LISPING_E_JOB_SHAPE',
+      `Job "${name}" reads ${input.encoding} but is not the first job of its pipeline`,
+      { hint: 'Remove its `encoding`. The output of the previous job is UTF-8.' },
     );
   }
   return Object.freeze({ [PIPELINE]: true, jobs: connect(jobs) } as const);

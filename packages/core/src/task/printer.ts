@@ -19,6 +19,7 @@ import type { TaskConfig } from './config.ts';
 const TAB = 0x09;
 const LF = 0x0a;
 const BACKSLASH = 0x5c;
+const BOM = '\uFEFF';
 const SAMPLE_LENGTH = 80; // the characters of a key or value that a warning shows
 
 const BREAKS_LINE: Uint8Array = new Uint8Array(256);
@@ -58,7 +59,7 @@ export function createPrinter(
     }));
   const putDefault = job.escapesBackslash ? putReversible(encode) : putReadable(encode, warn);
   const put = job.output === null ? putDefault : putWith(job.output, encode);
-  return (out, key, value) => {
+  const print: Printer = (out, key, value) => {
     let role: Role = 'key';
     try {
       if (key === undefined) throw missingKeyError();
@@ -74,6 +75,22 @@ export function createPrinter(
     out.writeByte(LF);
     onResult?.(key, value);
   };
+  return job.escapesBackslash ? keepingBom(print) : print;
+}
+
+/** The next pass drops a byte order mark, so a part whose first key starts with one gets another. */
+function keepingBom(print: Printer): Printer {
+  let isFirst = true;
+  return (out, key, value) => {
+    if (isFirst && startsWithBom(key)) writeUtf8(out, BOM);
+    isFirst = false;
+    print(out, key, value);
+  };
+}
+
+function startsWithBom(key: unknown): boolean {
+  if (typeof key === 'string') return key.startsWith(BOM);
+  return key instanceof Uint8Array && key[0] === 0xef && key[1] === 0xbb && key[2] === 0xbf;
 }
 
 function printWith(

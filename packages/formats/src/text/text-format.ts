@@ -16,7 +16,8 @@ export function textFormat<R>(
   needsUtf8 = false,
 ): InputFormat<R> {
   const encoding = findEncoding(format.name, options?.encoding);
-  return withHeadCheck(decoded(format, encoding, needsUtf8), encoding);
+  const checked = withHeadCheck(decoded(format, encoding, needsUtf8), encoding);
+  return encoding.kind === 'utf-8' ? checked : { ...checked, encoding: encoding.name };
 }
 
 function decoded<R>(

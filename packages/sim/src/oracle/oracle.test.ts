@@ -65,6 +65,12 @@ test('escapes backslashes between the passes of a pipeline', () => {
   ]);
 });
 
+test('protects a leading U+FEFF between the passes of a pipeline', () => {
+  const first = job({ map: (line: string, emit) => emit(`\uFEFF${line}`) });
+  const [part] = partsOf(pipeline([first, wordCount]).jobs[0]!, 'a\nb', { reduces: 0 });
+  expect(part).toBe('\uFEFF\uFEFFa\n\uFEFFb\n');
+});
+
 test('counts words and sorts them by bytes', () => {
   expect(partsOf(wordCount, 'b a\na Z\n')).toEqual(['Z\t1\na\t2\nb\t1\n']);
 });

@@ -10,8 +10,11 @@ export function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: b
     const part = job.output.openOutput();
     return byteString((isFirst ? part.header : '') + part.format(key, value));
   }
-  if (value === undefined) return `${formatField(job, key, 'key', /[\n\r]/g)}\n`;
-  return `${formatField(job, key, 'key', /[\n\r\t]/g)}\t${formatField(job, value, 'value', /[\n\r]/g)}\n`;
+  const field = formatField(job, key, 'key', value === undefined ? /[\n\r]/g : /[\n\r\t]/g);
+  // The next pass drops one byte order mark from the start of the part.
+  const start = isFirst && job.escapesBackslash ? field.replace(/^\xef\xbb\xbf/, '$&$&') : field;
+  if (value === undefined) return `${start}\n`;
+  return `${start}\t${formatField(job, value, 'value', /[\n\r]/g)}\n`;
 }
 
 function formatField(
