@@ -1,8 +1,10 @@
-// Finds the integers in JSON text that a JavaScript number cannot hold exactly.
+// Finds the integers in JSON text that a JavaScript number cannot hold exactly, and the numbers
+// that it cannot hold at all.
 
 /** The number of digits in 2^53. Every shorter integer is safe. */
 const DIGITS_MIN = 16;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const BIG_EXPONENT = /\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
 const QUOTE = 0x22;
 const POINT = 0x2e;
 
@@ -20,11 +22,27 @@ export function mayHaveBigInteger(json: string): boolean {
   return false;
 }
 
-/** Replaces each integer literal beyond ±(2^53 - 1) in `json`, which must be valid JSON. */
+/**
+ * Replaces each integer beyond ±(2^53 - 1) in `json`, which must be valid JSON. A fraction of zeros
+ * is dropped.
+ */
 export function replaceBigIntegers(json: string, replace: (literal: string) => string): string {
-  return json.replace(STRING_OR_NUMBER, (token) =>
-    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? replace(token) : token,
-  );
+  return json.replace(STRING_OR_NUMBER, (token) => {
+    const integer = /^(-?\d+)(?:\.0+)?$/.exec(token)?.[1];
+    return integer === undefined || Number.isSafeInteger(Number(integer))
+      ? token
+      : replace(integer);
+  });
+}
+
+/** A fast filter: false means that only a number with a big integer part can overflow in `json`. */
+export function mayHaveBigExponent(json: string): boolean {
+  return BIG_EXPONENT.test(json);
+}
+
+/** Returns the first number in `json`, which must be valid JSON, that parses as ±Infinity. */
+export function findInfinity(json: string): string | undefined {
+  return json.match(STRING_OR_NUMBER)?.find((token) => Math.abs(Number(token)) === Infinity);
 }
 
 function isDigit(code: number): boolean {

@@ -4,7 +4,12 @@ import { createMalformedHandler, type MalformedOption, skipsMalformed } from '..
 import { assertChoice, assertFormatOptions } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
-import { mayHaveBigInteger, replaceBigIntegers } from './big-integers.ts';
+import {
+  findInfinity,
+  mayHaveBigExponent,
+  mayHaveBigInteger,
+  replaceBigIntegers,
+} from './big-integers.ts';
 import { lineFormat } from './line-format.ts';
 
 /** The options of `jsonLines()`. */
@@ -18,7 +23,8 @@ export interface JsonLinesOptions extends TextOptions, MalformedOption {
 
 /**
  * Reads JSON Lines (NDJSON): each line is parsed as one record, and blank lines are skipped. By
- * default, invalid JSON or an integer that could be rounded fails the task with `LISPING_E_RECORD`.
+ * default, invalid JSON, an integer that could be rounded, or a number that would become Infinity
+ * fails the task with `LISPING_E_RECORD`.
  *
  * @typeParam T - The type of the records. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
@@ -44,18 +50,28 @@ export function jsonLines<T = unknown>(options: JsonLinesOptions = {}): InputFor
           onMalformed({ message, record: { input, offset, text }, hint, cause });
           return;
         }
-        if (mayHaveBigInteger(text)) {
+        if (mayHaveBigInteger(text) || mayHaveBigExponent(text)) {
           const exact = replaceBigIntegers(text, (literal) => {
             if (bigints === 'fail') throw bigIntegerError(literal, input, offset, text);
             return `"${literal}"`;
           });
           if (exact !== text) value = JSON.parse(exact);
+          const infinite = findInfinity(exact);
+          if (infinite !== undefined) throw infinityError(infinite, input, offset, text);
         }
         emit(value as T, offset);
       },
     };
   });
   return textFormat(format, options);
+}
+
+function infinityError(literal: string, input: string, offset: number, text: string): Error {
+  const message = `The number ${literal} in ${input} at byte ${offset} is too large, and would become Infinity`;
+  return new LispingError('LISPING_E_RECORD', message, {
+    record: { input, offset, text },
+    hint: 'Write it as a JSON string, or read the file with lines() and parse it in map().',
+  });
 }
 
 function bigIntegerError(literal: string, input: string, offset: number, text: string): Error {
