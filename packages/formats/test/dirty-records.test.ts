@@ -106,6 +106,15 @@ test('csv warns when a tab-separated record spans lines, unless the job expects 
   expect(read(csv(), text.replaceAll('\t', ',')).warnings).toEqual([]);
 });
 
+test('csv warns when relaxQuotes merges rows, unless the job expects line breaks', () => {
+  const text = '"19 rack,2\ncable,3\n12" rack,4\n';
+  expect(read(csv({ relaxQuotes: true }), text).warnings).toEqual([
+    'LISPING_W_MULTILINE_RECORD: A quote makes the record in f at byte 0 span several lines',
+  ]);
+  expect(read(csv({ relaxQuotes: true, quotedNewlines: true }), text).warnings).toEqual([]);
+  expect(read(csv({ relaxQuotes: true }), '19" rack,2\n12" rack,4\n').warnings).toEqual([]);
+});
+
 describe('jsonLines', () => {
   test('skips invalid JSON on request', () => {
     expect(read(jsonLines({ malformed: 'skip' }), '1\n{"a":\n\nnull\n]')).toMatchObject({
@@ -115,7 +124,7 @@ describe('jsonLines', () => {
     });
   });
 
-  test.each(['9007199254740993', '{"a":[-1436278513418522631]}'])(
+  test.each(['9007199254740993', '9007199254740993.0', '{"a":[-1436278513418522631]}'])(
     'refuses to round %s, even when skipping',
     (line) => {
       expect(() => read(jsonLines({ malformed: 'skip' }), `1\n${line}`)).toThrow(
@@ -123,6 +132,22 @@ describe('jsonLines', () => {
       );
     },
   );
+
+  test.each(['1e400', '{"a":[0,-1.5E+309]}', `${'9'.repeat(400)}.5`])(
+    'refuses a number that would become Infinity (%#)',
+    (line) => {
+      expect(() => read(jsonLines({ malformed: 'skip', bigints: 'string' }), line)).toThrow(
+        /^The number \S+ in f at byte 0 is too large/,
+      );
+    },
+  );
+
+  test('drops a fraction of zeros from a big integer, and reads other forms as doubles', () => {
+    const line = '[-9007199254740993.00,42.0,9.007199254740993e15,1e308,"1e400"]';
+    expect(read(jsonLines({ bigints: 'string' }), line).records).toEqual([
+      ['-9007199254740993', 42, 2 ** 53, 1e308, '1e400'],
+    ]);
+  });
 
   test('leaves strings, fractions and safe integers alone', () => {
     const line = String.raw`["x 12345678901234567890","\" 12345678901234567890",0.12345678901234567890,12345678901234567890e2,9007199254740991]`;

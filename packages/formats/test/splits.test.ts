@@ -25,8 +25,8 @@ const piece = fc
   )
   .map((text) => Buffer.from(text));
 /** Random bytes can start like a binary file or UTF-16, which text formats refuse. */
-const hasBinarySignature = ([first]: Uint8Array): boolean =>
-  [0, 0x1f, 0x78, 0xfe, 0xff].includes(first ?? -1);
+const hasBinarySignature = ([first, second]: Uint8Array): boolean =>
+  second === 0 || [0, 0x1f, 0x78, 0xfe, 0xff].includes(first ?? -1);
 const broken = fc.uint8Array({ maxLength: 3 }).map((raw) => Buffer.from(raw));
 const file = fc
   .array(fc.oneof({ weight: 5, arbitrary: piece }, { weight: 1, arbitrary: broken }), {

@@ -1,6 +1,6 @@
 // Tests the encodings of the text formats, and their refusal of files that are not text.
 import { deflateSync, gzipSync } from 'node:zlib';
-import { decodeUtf8, type FormatContext, type InputFormat } from '@lisping/core';
+import { decodeUtf8, type FormatContext, type InputFormat, job, pipeline } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import { bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -47,6 +47,8 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['tar', raw(`${'a\r\nb\n'.padEnd(257, '\0')}ustar\0`)],
     ['UTF-16LE', utf16('\uFEFFa\r\n')],
     ['UTF-16BE', utf16('no byte order mark').swap16()],
+    ['UTF-16LE', utf16('id\nada\nben\n')],
+    ['UTF-16BE', utf16('id\r\nada\r\n').swap16()],
     ['UTF-32', raw('\xff\xfe\0\0a\0\0\0')],
   ])('refuses %s', (name, file) => {
     for (const format of [lines(), jsonLines(), keyValue(), csv({ quote: false }), lineBlocks()]) {
@@ -87,6 +89,20 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
   });
 });
 
+test('the hint for an invalid byte names the encoding that is already set', () => {
+  const hints: unknown[] = [];
+  const context: FormatContext = {
+    decode: decodeUtf8,
+    count() {},
+    warn: (_code, describeWarning) => void hints.push(describeWarning().hint),
+  };
+  const split = { file: 'f', fileSize: 2, start: 0, length: 2 };
+  const parser = csv({ encoding: 'windows-1252' }).open(split, () => {}, context);
+  parser.write(raw('\x81\n'));
+  parser.end();
+  expect(hints).toEqual([expect.stringContaining('is not windows-1252')]);
+});
+
 test('the formats that read whole files refuse binary files, in any chunk size', () => {
   for (const format of [csv(), wholeFiles()] as InputFormat<unknown>[]) {
     expect(() => recordsOf(format, gzipSync('a'), 1e6, 1)).toThrow('it is gzip data');
@@ -115,6 +131,16 @@ test('UTF-16 keeps characters that contain the byte of a line ending, or span ch
     records: ['a\uFFFD'],
     warnings: ['Invalid UTF-16LE in f at byte 2 was replaced by U+FFFD'],
   });
+});
+
+test('only the first job of a pipeline can have an encoding other than UTF-8', () => {
+  const reading = (encoding: string) => job({ input: keyValue({ encoding }), map() {} });
+  expect(pipeline([reading('latin1'), reading('utf8')]).jobs).toHaveLength(2);
+  for (const encoding of ['latin1', 'UTF-16LE']) {
+    expect(() => pipeline([reading('utf8'), reading(encoding)])).toThrow(
+      `reads ${encoding} but is not the first job`,
+    );
+  }
 });
 
 test.each(['shift_jis', 'utf-16', 'constructor', ''])('rejects the encoding "%s"', (encoding) => {

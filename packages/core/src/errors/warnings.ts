@@ -32,7 +32,7 @@ export const WARNINGS = {
     hint: "Check that the count is plausible. Remove `malformed: 'skip'` to stop at the first one.",
   },
   LISPING_W_MULTILINE_RECORD: {
-    summary: 'A record of a tab-separated file spans lines',
+    summary: 'A CSV record spans lines, so a stray quote may have merged rows',
     hint: 'If quotes are part of the data, set `quote: false`. If fields do contain line breaks, set `quotedNewlines: true`.',
   },
   LISPING_W_NO_COUNTERS: {

@@ -124,7 +124,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     comment,
     columns,
     // Most tab-separated files have no quoting, so a stray quote would merge their lines.
-    warnsOfNewlines: delimiter === '\t' && options.quotedNewlines === undefined,
+    warnsOfNewlines: (delimiter === '\t' || relaxQuotes) && options.quotedNewlines === undefined,
     skipsMalformed: skipsMalformed('csv', options),
   };
 }

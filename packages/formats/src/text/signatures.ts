@@ -62,8 +62,8 @@ const BINARY: readonly Signature[] = [
 const ENCODINGS: readonly (readonly [pattern: RegExp, encoding: string])[] = [
   [/^\xef\xbb\xbf/, 'utf-8'],
   [/^\xff\xfe\0\0|^\0\0\xfe\xff/, 'utf-32'],
-  [/^\xff\xfe|^([\t -~]\0){8}/, 'utf-16le'],
-  [/^\xfe\xff|^(\0[\t -~]){8}/, 'utf-16be'],
+  [/^\xff\xfe|^([\t\n\r -~]\0){8}/, 'utf-16le'],
+  [/^\xfe\xff|^(\0[\t\n\r -~]){8}/, 'utf-16be'],
 ];
 
 /**

@@ -121,14 +121,19 @@ const characters = fc.constantFrom(
   '𝒳',
   '\0',
 );
+/** Text formats refuse a file that starts with eight ASCII characters in UTF-16. */
+const mayBeUtf16 = (bytes: Uint8Array): boolean =>
+  bytes.subarray(0, 16).filter((byte) => byte === 0).length >= 8;
 const files = fc.array(
-  fc.oneof(
-    fc
-      .array(characters, { maxLength: 40 })
-      .map((parts) => new TextEncoder().encode(parts.join(''))),
-    // The space keeps the bytes from starting like a binary file, which text formats refuse.
-    fc.uint8Array({ maxLength: 60 }).map((bytes) => Uint8Array.of(0x20, ...bytes)),
-  ),
+  fc
+    .oneof(
+      fc
+        .array(characters, { maxLength: 40 })
+        .map((parts) => new TextEncoder().encode(parts.join(''))),
+      // The space keeps the bytes from starting like a binary file, which text formats refuse.
+      fc.uint8Array({ maxLength: 60 }).map((bytes) => Uint8Array.of(0x20, ...bytes)),
+    )
+    .filter((bytes) => !mayBeUtf16(bytes)),
   { maxLength: 3 },
 );
 
