@@ -167,8 +167,9 @@ test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {
     readFileSync(path, 'utf8'),
   );
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, ROOT);
-  // Only a file that imports a Node module may need Node's types.
-  const usesNode = (file: string): boolean => readFileSync(file, 'utf8').includes("from 'node:");
+  // Only a file that uses a Node module or `process` may need Node's types.
+  const usesNode = (file: string): boolean =>
+    /from 'node:|\bprocess\./.test(readFileSync(file, 'utf8'));
   const problems = [false, true].flatMap((hasNodeTypes) => {
     const program = ts.createProgram(
       files.filter((file) => usesNode(file) === hasNodeTypes),

@@ -1,8 +1,8 @@
 // "Did you mean" suggestions for mistyped names.
 
 /**
- * Returns the known name closest to `name` by edit distance, or else the only one that starts with
- * `name`. Returns undefined if there is no plausible match.
+ * Returns the only known name that starts with `name`, or else the one closest to it by edit
+ * distance. Returns undefined if there is no plausible match.
  *
  * @example
  * nearestName('reducer', ['map', 'reduce']); // 'reduce'
@@ -19,7 +19,7 @@ export function nearestName(name: string, known: readonly string[]): string | un
       bestDistance = distance;
     }
   }
-  return best ?? uniqueCompletion(name, known);
+  return uniqueCompletion(name, known) ?? best;
 }
 
 /**

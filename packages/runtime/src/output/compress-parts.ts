@@ -23,7 +23,7 @@ export async function gzipParts(
   const lanes = Array.from({ length: CONCURRENCY }, async () => {
     for (const [index, part] of queue) compressed[index] = await gzipPart(plan, part, signal);
   });
-  await Promise.allSettled(lanes);
+  await Promise.allSettled(lanes); // so that no lane still writes when the first error is thrown
   await Promise.all(lanes);
   return compressed;
 }

@@ -23,6 +23,12 @@ const jsonKey = fc.oneof(
   fc.jsonValue({ maxDepth: 1 }),
 );
 
+/** A replacer for `JSON.stringify`. Keys are equal whatever the order of their properties. */
+const sortProperties = (_name: string, value: unknown): unknown =>
+  typeof value !== 'object' || value === null || Array.isArray(value)
+    ? value
+    : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+
 const KINDS: readonly [string, Codec<unknown>, fc.Arbitrary<unknown>][] = [
   ['json', json(), jsonKey],
   ['int', int(), fc.integer({ min: -3, max: 30 })],
@@ -46,7 +52,10 @@ test.each(KINDS)('gives the same output as reduce alone with %s keys', (_name, k
     fc.property(fc.array(fc.array(arbitrary, { maxLength: 20 }), { maxLength: 3 }), (inputs) => {
       const expected = new Map<string, number>();
       for (const record of inputs.flat()) {
-        const name = JSON.stringify([record instanceof Uint8Array ? [...record] : record]);
+        const name = JSON.stringify(
+          [record instanceof Uint8Array ? [...record] : record],
+          sortProperties,
+        );
         expected.set(name, (expected.get(name) ?? 0) + 1);
       }
       const { parts } = runRecords(plain, inputs, { reduces: 3 });
