@@ -31,7 +31,7 @@ export { type Encoder, encodeUtf8 } from './bytes/utf8-encode.ts';
 export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';
 export { describeThrown } from './errors/describe.ts';
-export { type ErrorCode, type ErrorEntry, ERRORS } from './errors/codes.ts';
+export { type ErrorCode, type ErrorEntry, ERRORS, isInfrastructureError } from './errors/codes.ts';
 export { internalError } from './errors/internal-error.ts';
 export {
   type ErrorReport,

@@ -5,7 +5,7 @@ import type { ClusterSnapshot } from '@lisping/report';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { serveStatus } from '../../src/support/status/web.ts';
-import { findChromium } from '../support/chromium.ts';
+import { findChromium, newStrictPage } from '../support/chromium.ts';
 import { busyCluster } from '../support/cluster-view.ts';
 
 const HOSTILE = `<img src=x onerror="document.title = 1">\\"\n${'x'.repeat(200)}`;
@@ -64,19 +64,8 @@ describe.skipIf(executablePath === undefined)('the page', () => {
 
   /** The test fails if the page throws, violates its security policy or requests another server. */
   async function open(url: string): Promise<Page> {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+    const page = await newStrictPage(browser, url, 'net::ERR');
     page.setDefaultTimeout(0);
-    const unexpected: string[] = [];
-    page.on('console', (log) => log.text().includes('net::ERR') || unexpected.push(log.text()));
-    page.on('pageerror', (error) => unexpected.push(error.message));
-    page.on(
-      'request',
-      (request) => request.url().startsWith(url) || unexpected.push(request.url()),
-    );
-    onTestFinished(async () => {
-      await page.close();
-      expect(unexpected).toEqual([]);
-    });
     await page.goto(url);
     await page.waitForSelector('main');
     return page;

@@ -3,8 +3,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { findChromium } from '../support/chromium.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { findChromium, newStrictPage } from '../support/chromium.ts';
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
 
@@ -58,22 +58,9 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
 
   /** Opens a report. The test fails if the page logs, throws or requests anything. */
   const open = async (name: string, hash = ''): Promise<Page> => {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     const url = pathToFileURL(sandbox.file(name)).href;
-    const unexpected: string[] = [];
-    page.on('console', (message) => {
-      // The test's own pixel reads cause this performance hint.
-      if (!message.text().includes('willReadFrequently')) unexpected.push(message.text());
-    });
-    page.on('pageerror', (error) => unexpected.push(error.message));
-    page.on(
-      'request',
-      (request) => request.url().startsWith(url) || unexpected.push(request.url()),
-    );
-    onTestFinished(async () => {
-      await page.close();
-      expect(unexpected).toEqual([]);
-    });
+    // The test's own pixel reads cause this performance hint.
+    const page = await newStrictPage(browser, url, 'willReadFrequently');
     await page.goto(`${url}${hash}`);
     await painted(page);
     return page;

@@ -1,6 +1,8 @@
-// Locates the system's Chromium for the browser tests. Playwright never downloads its own.
+// Opens pages in the system's Chromium for the browser tests. Playwright never downloads its own.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { expect, onTestFinished } from 'vitest';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
@@ -12,4 +14,25 @@ export function findChromium(): string | undefined {
     .split(delimiter)
     .flatMap((directory) => NAMES.map((name) => join(directory, name)))
     .find((path) => existsSync(path));
+}
+
+/**
+ * Creates a page for the current test. The test fails if the page throws, requests anything outside
+ * `url`, or logs a message that does not contain `allowedLog`.
+ */
+export async function newStrictPage(
+  browser: Browser,
+  url: string,
+  allowedLog: string,
+): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  const unexpected: string[] = [];
+  page.on('console', (log) => log.text().includes(allowedLog) || unexpected.push(log.text()));
+  page.on('pageerror', (error) => unexpected.push(error.message));
+  page.on('request', (request) => request.url().startsWith(url) || unexpected.push(request.url()));
+  onTestFinished(async () => {
+    await page.close();
+    expect(unexpected).toEqual([]);
+  });
+  return page;
 }

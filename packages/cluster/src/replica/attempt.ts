@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import {
   assert,
   attemptName,
-  ERRORS,
+  isInfrastructureError,
   internalError,
   isLispingError,
   LispingError,
@@ -61,8 +61,6 @@ export interface AttemptHost extends SegmentSources {
 const FIRST_TRACED_ATTEMPT = 2;
 /** A task's sort buffers may take this part of its heap limit. They lie outside the heap. */
 const BUFFER_SHARE = 1 / 4;
-/** The exit code of disk and network failures, which are unrelated to the current record. */
-const EXIT_ENVIRONMENT = 4;
 
 /** Each method resolves to the effect's result, or to null if the workspace has been removed. */
 export class Attempt {
@@ -277,7 +275,7 @@ function failed(error: TaskError): EffectResult {
   const { record: _record, ...withoutRecord } = error;
   return {
     kind: 'failed',
-    error: ERRORS[error.code].exit === EXIT_ENVIRONMENT ? withoutRecord : error,
+    error: isInfrastructureError(error.code) ? withoutRecord : error,
   };
 }
 

@@ -503,3 +503,8 @@ export const ERRORS = {
 
 /** A key of {@link ERRORS}. */
 export type ErrorCode = keyof typeof ERRORS;
+
+/** Returns whether `code` is a failure of a disk, the network or Hadoop, rather than of the job. */
+export function isInfrastructureError(code: ErrorCode): boolean {
+  return ERRORS[code].exit === 4;
+}

@@ -1,6 +1,6 @@
 // The options of `run()`, and their validation.
 import { totalmem } from 'node:os';
-import { isJob, isPipeline, LispingError, requireInteger, suggestName } from '@lisping/core';
+import { assertKnownOptions, isJob, isPipeline, LispingError, requireInteger } from '@lisping/core';
 import type { RunProgress } from './engine.ts';
 
 /** The options of `run()`. */
@@ -98,10 +98,7 @@ export function validateOptions(job: unknown, options: RunOptions): void {
       hint: 'Pass the result of job() or pipeline(), or the path of a job file, as the first argument.',
     });
   }
-  for (const name of Object.keys(options)) {
-    if (OPTION_NAMES.includes(name)) continue;
-    throw optionError(`"${name}" does not exist`, suggestName(name, OPTION_NAMES));
-  }
+  assertKnownOptions('run', options, { code: 'LISPING_E_USAGE', names: OPTION_NAMES });
   for (const name of ['onProgress', 'onNotice'] as const) {
     if (options[name] === undefined || typeof options[name] === 'function') continue;
     throw optionError(`"${name}" must be a function`, 'Pass a callback, or omit the option.');

@@ -1,11 +1,8 @@
 // Retries failed tasks. Hadoop gives a task four attempts by default, and so does the local engine,
 // so that a job that depends on retries, or breaks on them, behaves the same on both.
-import { ERRORS, isLispingError, LispingError } from '@lisping/core';
+import { ERRORS, isInfrastructureError, isLispingError, LispingError } from '@lisping/core';
 
 const ATTEMPTS_MAX = 4;
-
-/** The exit code of disk, network and HDFS failures. */
-const EXIT_ENVIRONMENT = 4;
 
 /** Called when an attempt has failed and the task will be retried. */
 type OnRetry = (task: string, attempt: number, error: LispingError) => void;
@@ -25,9 +22,8 @@ export async function withRetries<T>(
       return await attempt(number);
     } catch (error) {
       if (!isLispingError(error)) throw error;
-      const { exit } = ERRORS[error.code];
-      if (exit !== 1) throw exit === EXIT_ENVIRONMENT ? withoutRecord(error) : error;
-      if (!canRetry()) throw error;
+      if (isInfrastructureError(error.code)) throw withoutRecord(error);
+      if (ERRORS[error.code].exit !== 1 || !canRetry()) throw error;
       if (number === ATTEMPTS_MAX - 1) throw retriesExhaustedError(task, error);
       onRetry(task, number, error);
     }

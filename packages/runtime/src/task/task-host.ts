@@ -1,6 +1,6 @@
 // Runs tasks on the current thread, one at a time, with retries and a new job instance per attempt.
 import {
-  ERRORS,
+  isInfrastructureError,
   isLispingError,
   pendingWorkError,
   type AnyJob,
@@ -16,8 +16,6 @@ import type { JobOutline, OnTaskEvent, Pass, TaskRequest, TaskResult } from './m
 import { callFinal } from './result-capture.ts';
 import { withRetries } from './retry.ts';
 
-/** The exit code of disk, network and HDFS failures, for which a source location is misleading. */
-const EXIT_ENVIRONMENT = 4;
 const READ_EVENT_INTERVAL_MS = 50;
 
 type AttemptRequest = Exclude<TaskRequest, { kind: 'final' }>;
@@ -164,7 +162,7 @@ export class TaskHost {
   }
 
   #located(error: unknown): unknown {
-    const isUserError = isLispingError(error) && ERRORS[error.code].exit !== EXIT_ENVIRONMENT;
+    const isUserError = isLispingError(error) && !isInfrastructureError(error.code);
     return isUserError ? error.with({ where: this.#factory.locator.find(error) }) : error;
   }
 }
