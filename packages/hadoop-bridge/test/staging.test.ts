@@ -1,68 +1,32 @@
-// On a fast link, staged files are padded to one block so that HDFS closes them without delay.
-// These tests check their contents and the fallback. `npm run bench:submit` measures the time
-// saved.
-import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../tools/hadoop/src/index.ts';
-import { withFixture, type Fixture } from './support/fixture.ts';
-import type { FileStatus } from '../src/hdfs/hdfs.ts';
+// Tests the upload of a job's files against a real HDFS.
+import { expect, test } from 'vitest';
+import { hadoopCluster, skipReason } from '../../../tools/hadoop/src/index.ts';
+import { withFixture } from './support/fixture.ts';
 import { webHdfs } from '../src/hdfs/webhdfs.ts';
-import { paddedLength } from '../src/submit/http/block-padding.ts';
-import { openStaging, resourceOf, upload, type Staging } from '../src/submit/http/staging.ts';
+import { openStaging, resourceOf, upload } from '../src/submit/http/staging.ts';
 
-const SHORT = { name: 'job.xml', bytes: Buffer.from('<configuration/>\n') };
-const LONG = { name: 'lisping-job.mjs', bytes: Buffer.alloc(3_000_000, 'job();\n') };
+const FILES = [
+  { name: 'empty', bytes: Buffer.alloc(0) },
+  { name: 'long', bytes: Buffer.alloc(3_000_000, 'job();\n') },
+  { name: 'short', bytes: Buffer.from('no line break') },
+];
 
-describe.skipIf(skipReason() !== null)('staged files', () => {
-  let cluster: HadoopCluster;
-  beforeAll(async () => {
-    cluster = await hadoopCluster();
-  }, STARTING_MS);
-
-  /** Uploads both files and returns what HDFS then contains. */
-  async function uploaded(
-    isFastLink: boolean,
-    { open, dir, oracle }: Fixture,
-  ): Promise<{ staging: Staging; files: FileStatus[]; texts: string[] }> {
-    const hdfs = await open();
-    const opened = await openStaging({ hdfs, directory: `${dir}/job`, fileSystem: 'hdfs://' });
-    const staging = { ...opened, isFastLink };
-    await upload(staging, [SHORT, LONG]);
-    const files = await hdfs.list(staging.directory);
-    const texts = await Promise.all(files.map(async ({ path }) => String(await oracle.read(path))));
-    return { staging, files, texts };
-  }
-
-  test('are padded with spaces to one full block on a fast link', async () => {
-    await withFixture(cluster, webHdfs, async (fixture) => {
-      const { staging, files, texts } = await uploaded(true, fixture);
-      for (const [index, shipped] of [SHORT, LONG].entries()) {
-        const { size, timestamp } = resourceOf(staging, shipped);
-        expect(size).toBe(paddedLength(shipped.bytes.length));
-        expect(files[index]).toMatchObject({
+test.skipIf(skipReason() !== null)(
+  'staged files keep their bytes, and have the declared size and time',
+  async () => {
+    await withFixture(await hadoopCluster(), webHdfs, async ({ open, dir, oracle }) => {
+      const hdfs = await open();
+      const staging = await openStaging({ hdfs, directory: `${dir}/job`, fileSystem: 'hdfs://' });
+      await upload(staging, FILES);
+      for (const file of FILES) {
+        const path = `${staging.directory}/${file.name}`;
+        const { size, timestamp } = resourceOf(staging, file);
+        expect(await hdfs.status(path)).toMatchObject({
           length: size,
-          blockSize: size,
           modificationTimeMs: timestamp,
         });
-        expect(texts[index]!.trimEnd()).toBe(String(shipped.bytes).trimEnd());
+        expect(file.bytes.equals(await oracle.read(path))).toBe(true);
       }
     });
-  });
-
-  test('are not padded on a slow link', async () => {
-    await withFixture(cluster, webHdfs, async (fixture) => {
-      const { texts } = await uploaded(false, fixture);
-      expect(texts).toEqual([SHORT, LONG].map(({ bytes }) => String(bytes)));
-    });
-  });
-
-  test('are not padded if the cluster rejects the block size', async () => {
-    await withFixture(cluster, webHdfs, async (fixture) => {
-      const refusal = { kind: 'exception', exception: 'HadoopIllegalArgumentException' } as const;
-      const refused = { side: 'dataNode', op: 'CREATE', fault: refusal } as const;
-      fixture.proxy.plan(refused, refused);
-      const { texts } = await uploaded(true, fixture);
-      expect(texts).toEqual([SHORT, LONG].map(({ bytes }) => String(bytes)));
-    });
-  });
-});
+  },
+);

@@ -44,7 +44,7 @@ export function buildJobProperties(options: PropertiesOptions): Properties {
     ...cacheProperties('files', files),
     ...cacheProperties('archives', archives),
     ...job.properties,
-    // Lift the size limit: the file holds every planned split, and may be padded.
+    // Lift the size limit: the file holds every planned split.
     'mapreduce.job.split.metainfo.maxsize': '-1',
   };
 }
