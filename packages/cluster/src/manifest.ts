@@ -22,10 +22,15 @@ export interface ManifestFile {
   readonly source: FileSource;
 }
 
+export interface SideFile extends ManifestFile {
+  /** The suffix of the original file name, such as `.json`. */
+  readonly suffix: string;
+}
+
 export interface Manifest {
   readonly files: readonly ManifestFile[];
   /** The side files, whose `path` is their name. Absent if there are none. */
-  readonly sideFiles?: readonly ManifestFile[];
+  readonly sideFiles?: readonly SideFile[];
   readonly isSplittable: boolean;
   /** The job has a `source` instead of files. It gets one empty split. */
   readonly hasSource: boolean;
@@ -35,26 +40,24 @@ export interface Manifest {
   readonly nameNode?: string;
 }
 
-const Files = v.array(
-  v.object({
-    path: v.string(),
-    size: Count,
-    blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
-    source: v.variant('kind', [
-      v.object({ kind: v.literal('blob'), sha256: Sha256 }),
-      v.object({
-        kind: v.literal('part'),
-        job: jobIdSchema,
-        name: PartName,
-      }),
-      v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
-    ]),
-  }),
-);
+const File = v.object({
+  path: v.string(),
+  size: Count,
+  blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
+  source: v.variant('kind', [
+    v.object({ kind: v.literal('blob'), sha256: Sha256 }),
+    v.object({
+      kind: v.literal('part'),
+      job: jobIdSchema,
+      name: PartName,
+    }),
+    v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
+  ]),
+});
 
 const ManifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
-  files: Files,
-  sideFiles: v.exactOptional(Files),
+  files: v.array(File),
+  sideFiles: v.exactOptional(v.array(v.object({ ...File.entries, suffix: v.string() }))),
   isSplittable: v.boolean(),
   hasSource: v.boolean(),
   capturesResults: v.boolean(),

@@ -118,4 +118,4 @@ export {
 } from './input/plan-splits.ts';
 
 export * from './protocol/index.ts';
-export { checkSideFileName, sideFileError } from './input/side-files.ts';
+export { checkSideFileName, sideFileError, sideFileSuffix } from './input/side-files.ts';

@@ -25,7 +25,7 @@ test.skipIf(skipReason() !== null)(
           length: size,
           modificationTimeMs: timestamp,
         });
-        expect(file.bytes.equals(await oracle.read(path))).toBe(true);
+        expect((await oracle.read(path))?.equals(file.bytes)).toBe(true);
       }
     });
   },

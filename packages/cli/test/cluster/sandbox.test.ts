@@ -20,7 +20,7 @@ export default pipeline([
   job({
     map: (line, emit) => emit('key', 1),
     reduce() {},
-    reduceCleanup: (emit, context) => emit(size(context, 'full'), size(context, 'empty')),
+    reduceCleanup: (emit, context) => emit(size(context, 'full'), \`\${size(context, 'empty')} \${context.file('empty').slice(-4)}\`),
   }),
 ]);`,
   'probe.ts': `import { spawnSync } from 'node:child_process';
@@ -212,8 +212,8 @@ test('an endless loop times out and names the record', async () => {
   });
 });
 
-test('the tasks of every pass can read the side files', async () => {
+test('the tasks of every pass can read the side files, which keep their suffix', async () => {
   const files = ['--file=full=in.txt', '--file=empty=empty.txt'];
   const args = ['side.ts', '--input=in.txt', '--output=-', ...files, ...cluster.flags];
-  expect(await sandbox.lisping('run', ...args)).toMatchObject({ code: 0, stdout: '19\t0\n' });
+  expect(await sandbox.lisping('run', ...args)).toMatchObject({ code: 0, stdout: '19\t0 .txt\n' });
 });

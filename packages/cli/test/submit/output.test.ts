@@ -138,34 +138,43 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   );
 
   test(
-    'ships a local side file and one in HDFS through the distributed cache',
+    'passes side files and variables to the tasks, and splits a CSV file with a header',
     async () => {
       writeFileSync(sandbox.file('local.txt'), 'from here');
       writeFileSync(
         sandbox.file('side.mjs'),
         `import { readFileSync } from 'node:fs';
-        import { job } from 'lisping';
-        const read = (context, name) => readFileSync(context.file(name), 'utf8');
+        import { extname } from 'node:path';
+        import { csv, job, sum } from 'lisping';
+        const read = (path) => extname(path) + ' ' + readFileSync(path, 'utf8');
         export default job({
-          source: ['x'],
-          map: (line, emit, context) => emit(read(context, 'local'), 1),
-          reduce: (key, values, emit, context) => emit(key, read(context, 'remote')),
+          input: csv({ header: true, quotedNewlines: false }),
+          map: (row, emit, context) => emit(read(context.file('local')), Number(row.n)),
+          reduce(key, values, emit, context) {
+            emit(key, [read(context.file('remote')), process.env.REGION, sum(values)].join());
+          },
         });`,
       );
-      await hdfs.create(`${root}/remote.txt`, Buffer.from('from HDFS'));
+      await hdfs.create(`${root}/remote.json`, Buffer.from('from HDFS'));
+      await hdfs.create(`${root}/rows.csv`, Buffer.from('name,n\noak,1\nelm,20\nash,300\n'));
       const submitted = await sandbox.lispingWithEnv(
         environmentOf('http'),
         'submit',
         'side.mjs',
+        `--input=${root}/rows.csv`,
+        '--split-bytes=15',
         '--file=local=local.txt',
-        `--file=remote=hdfs://${root}/remote.txt`,
+        `--file=remote=hdfs://${root}/remote.json`,
+        '--env=REGION=north',
         `--output=${root}/side-out`,
         '--fetch=side-fetched',
         '--via=http',
         `--resource-manager=${cluster.resourceManager}`,
       );
       expect(submitted, submitted.stderr).toMatchObject({ code: 0 });
-      expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe('from here\tfrom HDFS\n');
+      expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe(
+        '.txt from here\t.json from HDFS,north,321\n',
+      );
     },
     JOB_TIMEOUT_MS,
   );

@@ -2,11 +2,18 @@
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { assert, checkJobLimits, isLispingError, LispingError, sumCounters } from '@lisping/core';
+import {
+  assert,
+  checkJobLimits,
+  isLispingError,
+  LispingError,
+  sideFileSuffix,
+  sumCounters,
+} from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
-import { encodeManifest, type FileSource, type ManifestFile } from '../manifest.ts';
+import { encodeManifest, type FileSource, type ManifestFile, type SideFile } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { sha256Of } from '../transport/primary-api.ts';
 import { requestCancel } from './cancel.ts';
@@ -55,7 +62,7 @@ class Session implements ClusterSession {
   /** The ids of all passes. They are known once the input has been hashed. */
   #ids: readonly JobId[] = [];
   /** They are uploaded with the first pass, and every pass names them. */
-  #sideFiles: readonly ManifestFile[] = [];
+  #sideFiles: readonly SideFile[] = [];
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
@@ -178,8 +185,9 @@ class Session implements ClusterSession {
     const { files, sideFiles } = request;
     const all = [...files, ...sideFiles.values()];
     const sources = await uploadInput(context, { ...request, files: all }, dryRun);
-    this.#sideFiles = [...sideFiles].map(([name, { size }], index) => ({
+    this.#sideFiles = [...sideFiles].map(([name, { path, size }], index) => ({
       path: name,
+      suffix: sideFileSuffix(path),
       size,
       source: sources[files.length + index]!,
     }));

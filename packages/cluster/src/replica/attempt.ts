@@ -11,6 +11,7 @@ import {
   isLispingError,
   LispingError,
   partName,
+  sideFileSuffix,
   type AttemptId,
   type EffectResult,
   type Fetch,
@@ -177,8 +178,9 @@ export class Attempt {
   ): Promise<Record<string, string>> {
     const paths = new Map<string, string>();
     for (const file of sideFiles) {
-      // The name comes from a client, so it must not become part of a path.
-      const path = join(this.workspace.scratch, `side-file-${paths.size}`);
+      // The manifest comes from a client, so only a sanitized suffix becomes part of the path.
+      const name = `side-file-${paths.size}${sideFileSuffix(file.suffix)}`;
+      const path = join(this.workspace.scratch, name);
       const input = await this.#host.files.open(file, nameNode, signal);
       await writeFile(path, input.read(0, file.size), { signal }).finally(input.close);
       paths.set(file.path, path);

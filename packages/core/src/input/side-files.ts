@@ -18,3 +18,11 @@ export function sideFileError(name: string, path: string, problem: string): Lisp
     hint: `Pass one readable file with \`--file ${name}=PATH\`. Write a path in HDFS as hdfs:///PATH.`,
   });
 }
+
+/**
+ * Returns the suffix of a file name, such as `.csv.gz`, or '' if it has none. Hosts that copy a side
+ * file keep this suffix, because a job may choose a parser by it. It is safe to use in a file name.
+ */
+export function sideFileSuffix(path: string): string {
+  return /(\.\w{1,16}){1,3}$/.exec(path)?.[0] ?? '';
+}

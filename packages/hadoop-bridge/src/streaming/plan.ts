@@ -8,11 +8,6 @@ import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from
 /** The file name of the bundle in a task's working directory. */
 export const PROGRAM_NAME = 'lisping-job.mjs';
 
-/** The name of a side file in a task's working directory. The prefix avoids Hadoop's own files. */
-export function sideFileLink(name: string): string {
-  return `lisping-file-${name}`;
-}
-
 /** The settings that are appended to the bundle for the mapper and reducer to read. */
 export interface ChildSettings {
   readonly version: 1;
@@ -24,8 +19,8 @@ export interface ChildSettings {
   readonly headers: Readonly<Record<string, string>>;
   readonly pairs: PartitionMode;
   readonly parameters: Readonly<Record<string, string>>;
-  /** The names of the side files. */
-  readonly files?: readonly string[];
+  /** For each side file's name, its file name in the task's working directory. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   /** The heartbeat stops when one record has taken this long. */
   readonly stuckAfterMs: number;
@@ -44,8 +39,8 @@ export interface StreamingOptions {
   /** Makes Hadoop compress the parts. */
   readonly compress?: 'gzip' | undefined;
   readonly parameters?: Readonly<Record<string, string>>;
-  /** The names of the side files, which the submitter ships as {@link sideFileLink}. */
-  readonly files?: readonly string[];
+  /** See {@link ChildSettings.files}. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly environment?: JobEnvironment;
   /** The command that starts Node, as arguments without double quotes. Default: `['node']`. */
   readonly node?: Readonly<Record<'map' | 'reduce', readonly string[]>>;

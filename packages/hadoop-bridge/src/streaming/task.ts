@@ -12,7 +12,7 @@ import {
 import { createDecoder, encodeNative } from '@lisping/formats';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import { runMapChild, type ChildResult } from './map-child.ts';
-import { sideFileLink, type ChildSettings } from './plan.ts';
+import type { ChildSettings } from './plan.ts';
 import { runReduceChild } from './reduce-child.ts';
 import { reportCounters } from './reporter.ts';
 import { readStream, type ByteStream } from './standard-input.ts';
@@ -48,7 +48,7 @@ export function runTask(options: Task): ChildResult {
     reduces: settings.reduces,
     parameters: settings.parameters,
     files: Object.fromEntries(
-      (settings.files ?? []).map((name) => [name, resolve(sideFileLink(name))]),
+      Object.entries(settings.files ?? {}).map(([name, link]) => [name, resolve(link)]),
     ),
     decode: createDecoder(),
     encode: encodeNative,

@@ -1,13 +1,14 @@
 // Prepares side files for Hadoop's distributed cache. A local file is uploaded with the job, and a
 // file in HDFS is referenced where it is.
 import { readFile } from 'node:fs/promises';
-import { checkSideFileName, isLispingError, sideFileError } from '@lisping/core';
+import { checkSideFileName, isLispingError, sideFileError, sideFileSuffix } from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
-import { sideFileLink } from '../streaming/plan.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
 import type { ShippedArchive, ShippedFile } from './streaming-job.ts';
 
 export interface SideFiles {
+  /** For each name, the file name in a task's working directory. */
+  readonly linkNames: Readonly<Record<string, string>>;
   readonly files: readonly ShippedFile[];
   readonly links: readonly ShippedArchive[];
 }
@@ -24,8 +25,11 @@ export async function prepareSideFiles(
 ): Promise<SideFiles> {
   const files: ShippedFile[] = [];
   const links: ShippedArchive[] = [];
-  for (const [name, given] of Object.entries(paths)) {
+  const linkNames: Record<string, string> = {};
+  for (const [index, [name, given]] of Object.entries(paths).entries()) {
     checkSideFileName(name);
+    const link = `lisping-file-${index}${sideFileSuffix(given)}`;
+    linkNames[name] = link;
     const refuse = (problem: string): never => {
       throw sideFileError(name, given, problem);
     };
@@ -33,7 +37,7 @@ export async function prepareSideFiles(
       const bytes = await readFile(given).catch(({ code }: NodeJS.ErrnoException) =>
         refuse(code === 'ENOENT' ? 'does not exist on this machine' : `cannot be read (${code})`),
       );
-      files.push({ name: sideFileLink(name), bytes });
+      files.push({ name: link, bytes });
       continue;
     }
     const path = toClusterPath(given, home);
@@ -44,7 +48,7 @@ export async function prepareSideFiles(
       throw error;
     });
     if (kind !== 'file') refuse('is not a regular file');
-    links.push({ name: sideFileLink(name), path });
+    links.push({ name: link, path });
   }
-  return { files, links };
+  return { linkNames, files, links };
 }

@@ -189,7 +189,7 @@ class Submitter {
   #ownsOutput = false;
   /** The number of parts that the last pass writes. */
   #parts = 0;
-  #sideFiles: SideFiles = { files: [], links: [] };
+  #sideFiles: SideFiles = { linkNames: {}, files: [], links: [] };
 
   constructor(options: SubmitOptions) {
     this.#options = options;
@@ -465,7 +465,7 @@ class Submitter {
       hasCompressedInput: files.some(isCompressed),
       headers,
       parameters,
-      files: Object.keys(this.#options.files ?? {}),
+      files: this.#sideFiles.linkNames,
       environment: this.#taskEnvironment,
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
     });
