@@ -1,6 +1,6 @@
 // `lisping run` over a real HDFS produces the same parts as over a local copy that is split at the
 // block boundaries, and the same parts as `lisping submit`.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -329,4 +329,20 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
       other.remove();
     },
   );
+
+  test('copies a side file from HDFS, and keeps its suffix', async () => {
+    await hdfs.create(`${root}/table.json`, Buffer.from('[1]'));
+    writeFileSync(
+      sandbox.file('side.ts'),
+      jobFile(
+        `source: ['x'], map(line, emit, context) {
+          emit(extname(context.file('table')), readFileSync(context.file('table'), 'utf8'));
+        },`,
+        `import { readFileSync } from 'node:fs'; import { extname } from 'node:path';`,
+      ),
+    );
+    const file = `--file=table=${web}${root}/table.json`;
+    const ran = await sandbox.lisping('run', 'side.ts', file, '--output=-');
+    expect(ran).toMatchObject({ code: 0, stdout: '.json\t[1]\n' });
+  });
 });

@@ -7,6 +7,7 @@ import {
   checkSideFileName,
   LispingError,
   sideFileError,
+  sideFileSuffix,
   splitPathList,
   type InputFile,
   type WalkOptions,
@@ -102,7 +103,10 @@ export class RunInputs implements RemoteFiles {
   ): Promise<ResolvedFile[]> {
     const stored: ResolvedFile[] = [];
     for (const { remoteId, ...file } of files) {
-      const storedAt = join(plan.workspace, `${prefix}-${stored.length}`);
+      const storedAt = join(
+        plan.workspace,
+        `${prefix}-${stored.length}${sideFileSuffix(file.path)}`,
+      );
       if (file.storedAt !== undefined) {
         const size = await this.#copy(readStdin(this.#signal), storedAt, plan);
         stored.push({ ...file, size, storedAt });
