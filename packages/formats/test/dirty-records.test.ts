@@ -63,7 +63,11 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
 
   test('supports relaxColumnCount', () => {
     const format = csv({ columns: ['a', 'b'], relaxColumnCount: true, quotedNewlines });
-    expect(read(format, '1\n2,3,4\n').records).toStrictEqual([{ a: '1' }, { a: '2', b: '3' }]);
+    const { records, warnings } = read(format, '1\n2,3,4\n');
+    expect(records).toStrictEqual([{ a: '1' }, { a: '2', b: '3' }]);
+    expect(warnings).toEqual([
+      'LISPING_W_SURPLUS_FIELDS: Expected 2 columns, got 3 in f at byte 2. The surplus fields were dropped',
+    ]);
   });
 
   test('skips comment lines, also before the header', () => {

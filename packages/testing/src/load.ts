@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import {
   BLOCK_BYTES_DEFAULT,
+  createWarning,
   isLispingError,
   LispingError,
   rejectInputsWithSource,
@@ -148,7 +149,13 @@ function loadReference(request: SimRequest): Loaded {
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running);
   const { hash, reload } = loaded;
-  const isolated = loaded.jobs.some(keepsTaskState) ? await loaded.isolate() : null;
+  const needsIsolation = loaded.jobs.some(keepsTaskState);
+  const isolated = needsIsolation ? await loaded.isolate() : null;
+  const warnings = [...loaded.warnings];
+  if (needsIsolation && isolated === null) {
+    const message = `${path} or one of its imports uses top-level await, so simulated tasks share module-level variables. In a real run, each task has its own`;
+    warnings.push(createWarning('LISPING_W_SHARED_STATE', message));
+  }
   const { jobs: passes, locator: places } = isolated ?? loaded;
   // Other jobs share one instance, which is faster and lets `findLeakedState` detect their state.
   const loadAnew = async (): Promise<readonly AnyJob[]> =>
@@ -161,7 +168,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   return {
     jobs,
     jobHash: hash.slice(0, 16),
-    warnings: loaded.warnings,
+    warnings,
     inputs,
     splitBytes: request.splitBytes ?? BLOCK_BYTES_DEFAULT,
     reduces: request.reduces,

@@ -266,9 +266,10 @@ function replyOf(
   const totals = loaded.reportReads(sumCounters(results.map(({ counters }) => counters)), (read) =>
     loaded.places?.find(read),
   );
-  // Only a complete run shows that a parameter is unused.
+  // Only a complete run shows that a parameter or side file is unused.
   const { warnings } = jobWarnings(totals, {
     parameters: isComplete ? request.parameters : {},
+    files: isComplete ? request.files : {},
     isEmpty: isComplete && model === null && hasInput && output.records === 0,
   });
   warnings.unshift(...(loaded.warnings ?? []));

@@ -30,6 +30,9 @@ const sandbox = createSandbox({
       map: (line, emit, context) => emit(read(context), 1),
       reduce: (key, values, emit, context) => emit(key, read(context)),
     });`,
+  'awaits.mjs': `import { job } from 'lisping';
+    const one = await Promise.resolve(1);
+    export default job({ source: ['x'], mapSetup() {}, map: (line, emit) => emit(line, one) });`,
   'throws.mjs': `import { job } from 'lisping';
     export default job({
       map() {},
@@ -88,4 +91,14 @@ test.each([
 ])('rejects --file %s', async (file, message) => {
   const result = await sandbox.lisping('run', 'side.mjs', '--file', file, '--output=-');
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+test.each([
+  ['run', ['LISPING_W_UNUSED_FILE']],
+  ['sim', ['LISPING_W_SHARED_STATE', 'LISPING_W_UNUSED_FILE']],
+])('%s of a job with top-level await and an unused --file warns of %j', async (command, codes) => {
+  const args = ['awaits.mjs', '--file=table=side.mjs', `--output=awaits-${command}`, '--json'];
+  expect(parseJson(await sandbox.lisping(command, ...args))).toMatchObject({
+    warnings: codes.map((code) => ({ code })),
+  });
 });

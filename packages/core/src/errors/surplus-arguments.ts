@@ -37,3 +37,11 @@ export function surplusEmitError(surplus: unknown, name = 'emit'): LispingError 
     },
   );
 }
+
+/** The error for an extra argument to a method of `context`, such as `status(text)`. */
+export function surplusContextError(signature: string, surplus: unknown): LispingError {
+  const message = `context.${signature} got an extra argument: ${describeValue(surplus)}`;
+  return new LispingError('LISPING_E_JOB_SHAPE', message, {
+    hint: 'Remove the argument. Wrap a method that is a callback, as in `names.map((name) => context.file(name))`, because map() and forEach() also pass the index and the array.',
+  });
+}

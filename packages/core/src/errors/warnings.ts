@@ -47,9 +47,21 @@ export const WARNINGS = {
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
+  LISPING_W_SHARED_STATE: {
+    summary: 'Simulated tasks share module-level variables',
+    hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
+  },
+  LISPING_W_SURPLUS_FIELDS: {
+    summary: 'CSV fields beyond the last column were dropped',
+    hint: 'Check for an unquoted delimiter in a field. To keep all fields, name more `columns`, or read rows as arrays with csv() without `header` and `columns`.',
+  },
   LISPING_W_TIME_ZONE: {
     summary: 'The job ran in another time zone than on a cluster',
     hint: 'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.',
+  },
+  LISPING_W_UNUSED_FILE: {
+    summary: 'The job never asked for a side file',
+    hint: 'Check its name against the calls of context.file(), or remove the --file.',
   },
   LISPING_W_UNUSED_PARAMETER: {
     summary: 'The job never read a parameter',

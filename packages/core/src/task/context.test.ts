@@ -138,3 +138,16 @@ describe('counter', () => {
     ).toThrow(expect.objectContaining({ code: 'LISPING_E_COUNTER' }));
   });
 });
+
+test.each([
+  ['counter', ['a', 1]],
+  ['status', ['a']],
+  ['random', []],
+  ['file', ['a']],
+  ['parameter', ['a', 'b']],
+] as const)('%s rejects an extra argument', (method, args) => {
+  const calling = using((context) => Reflect.apply(context[method], context, [...args, 7]));
+  expect(() => runMap(calling, ['a'])).toThrow(
+    new RegExp(`^context.${method}.* got an extra argument: 7`),
+  );
+});

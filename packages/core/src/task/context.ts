@@ -1,11 +1,12 @@
 // Implements the `context` argument of a job's functions.
 import { describeValue } from '../errors/describe.ts';
 import { LispingError } from '../errors/lisping-error.ts';
+import { surplusContextError } from '../errors/surplus-arguments.ts';
 import type { Context, InputPosition, MapContext } from '../job/context.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { CounterSet } from './counters.ts';
 import { createRandom } from './random.ts';
-import { trackParameters } from './job-warnings.ts';
+import { trackReads } from './job-warnings.ts';
 import type { TaskConfig } from './config.ts';
 
 /** Seeds `context.random()` along with the job and task, so that all hosts draw the same numbers. */
@@ -32,34 +33,43 @@ function commonContext(
   counters: CounterSet,
   failures: FailureTracker,
 ): Omit<Context, 'attempt'> {
-  const { job, task, parameters, onStatus } = config;
-  const markRead = trackParameters(parameters, counters);
+  const { job, task, parameters, files = {}, onStatus } = config;
+  const markParameterRead = trackReads('param', parameters, counters);
+  const markFileRead = trackReads('file', files, counters);
+  const rejectSurplus = (signature: string, surplus: unknown): void => {
+    if (surplus !== undefined) throw failures.record(surplusContextError(signature, surplus));
+  };
   let draw: (() => number) | null = null; // created lazily, since most jobs never use it
   return {
     task,
-    counter(name, n = 1) {
+    counter(name, n = 1, surplus?: unknown) {
+      rejectSurplus('counter(name, n)', surplus);
       if (counters.isClosed) throw failures.lateCall(kind, 'context.counter');
       const problem = counterProblem(name, n);
       if (problem !== null) throw failures.record(new LispingError('LISPING_E_COUNTER', problem));
       counters.add(name, n);
     },
-    status(text) {
+    status(text, surplus?: unknown) {
+      rejectSurplus('status(text)', surplus);
       onStatus?.(String(text));
     },
-    random() {
+    random(surplus?: unknown) {
+      rejectSurplus('random()', surplus);
       draw ??= createRandom(SEED, job.name, kind, task);
       return draw();
     },
-    file(name) {
-      const { files = {} } = config;
+    file(name, surplus?: unknown) {
+      rejectSurplus('file(name)', surplus);
+      markFileRead(name);
       if (Object.hasOwn(files, name)) return files[name]!;
       const hint = `Pass it with \`--file ${name}=PATH\`.`;
       throw failures.record(
         new LispingError('LISPING_E_SIDE_FILE', `Missing side file "${name}"`, { hint }),
       );
     },
-    parameter(name, fallback) {
-      markRead(name);
+    parameter(name, fallback, surplus?: unknown) {
+      rejectSurplus('parameter(name, fallback)', surplus);
+      markParameterRead(name);
       const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
       if (value !== undefined) return value;
       const hint = `Pass it with \`--param ${name}=VALUE\`.`;

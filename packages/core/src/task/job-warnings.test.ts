@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { CounterSet, sumCounters, type Counters } from './counters.ts';
-import { jobWarnings, trackParameters } from './job-warnings.ts';
+import { jobWarnings, trackReads } from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
 
 function task(reads: readonly string[], messages: readonly string[]): Counters {
   const counters = new CounterSet();
-  reads.forEach(trackParameters(parameters, counters));
+  reads.forEach(trackReads('param', parameters, counters));
   for (const message of messages) counters.warn('LISPING_W_LOCALE', () => ({ message }));
   counters.add('own', 1);
   return counters.snapshot();
@@ -26,4 +26,14 @@ test('a parameter is unused only if no task has read it', () => {
   expect(warnings).toMatchObject([
     { message: 'The job never read --param b, --param d', count: 2 },
   ]);
+});
+
+test('a side file is tracked apart from a parameter of the same name', () => {
+  const files = { a: 'a.txt', b: 'b.txt' };
+  const counters = new CounterSet();
+  trackReads('param', { a: '' }, counters)('a');
+  trackReads('file', files, counters)('b');
+  const found = jobWarnings(counters.snapshot(), { parameters: { a: '' }, files, isEmpty: false });
+  expect(found.counters).toEqual({});
+  expect(found.warnings).toMatchObject([{ message: 'The job never read --file a' }]);
 });

@@ -3,34 +3,53 @@ import { LispingError } from '../errors/lisping-error.ts';
 import { WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
-type Parameters = Readonly<Record<string, string>>;
+/** Parameters or side files, by name. */
+type Named = Readonly<Record<string, string>>;
 
-/** Followed by a hexadecimal mask over the sorted names, so a task needs only one counter. */
-const PARAMETERS_READ = 'lisping.parameters_read.';
-/** The mask of this many parameters fits the name of a Hadoop counter. */
+/**
+ * The flags whose names a job is expected to read. `prefix` is followed by a hexadecimal mask over
+ * the sorted names, so a task needs only one counter for each flag.
+ */
+const TRACKED = {
+  param: { prefix: 'lisping.parameters_read.', code: 'LISPING_W_UNUSED_PARAMETER' },
+  file: { prefix: 'lisping.files_read.', code: 'LISPING_W_UNUSED_FILE' },
+} as const;
+type TrackedFlag = keyof typeof TRACKED;
+/** The mask of this many names fits the name of a Hadoop counter. */
 const MAX_TRACKED = 128;
 
-function trackedNames(parameters: Parameters): string[] {
-  return Object.keys(parameters)
+function trackedNames(given: Named): string[] {
+  return Object.keys(given)
     .sort((a, b) => (a < b ? -1 : 1))
     .slice(0, MAX_TRACKED);
 }
 
-/** Returns a function that records in `counters` that a task has read a parameter. */
-export function trackParameters(
-  parameters: Parameters,
-  counters: CounterSet,
-): (name: string) => void {
-  const unread = new Map(trackedNames(parameters).map((name, bit) => [name, bit]));
+/** Returns a function that records in `counters` that a task has read one of the `given` names. */
+export function trackReads(flag: TrackedFlag, given: Named, counters: CounterSet): (name: string) => void {
+  const { prefix } = TRACKED[flag];
+  const unread = new Map(trackedNames(given).map((name, bit) => [name, bit]));
   let mask = 0n;
   return (name) => {
     const bit = unread.get(name);
     if (bit === undefined) return;
     unread.delete(name);
-    counters.delete(PARAMETERS_READ + mask.toString(16));
+    counters.delete(prefix + mask.toString(16));
     mask |= 1n << BigInt(bit);
-    counters.add(PARAMETERS_READ + mask.toString(16), 1);
+    counters.add(prefix + mask.toString(16), 1);
   };
+}
+
+/** Returns one warning for all the `given` names that no task has read, or none. */
+function unusedWarnings(flag: TrackedFlag, given: Named, counters: Counters): Warning[] {
+  const { prefix, code } = TRACKED[flag];
+  let mask = 0n;
+  for (const name of Object.keys(counters)) {
+    if (name.startsWith(prefix)) mask |= BigInt(`0x${/[0-9a-f]+$/.exec(name)?.[0] ?? 0}`);
+  }
+  const unused = trackedNames(given).filter((_, bit) => ((mask >> BigInt(bit)) & 1n) === 0n);
+  if (unused.length === 0) return [];
+  const message = `The job never read ${unused.map((name) => `--${flag} ${name}`).join(', ')}`;
+  return [{ ...createWarning(code, message), count: unused.length }];
 }
 
 /** Creates a warning that occurred once. */
@@ -45,27 +64,17 @@ export function createWarning(code: WarningCode, message: string, hint?: string)
  */
 export function jobWarnings(
   totals: Counters,
-  { parameters, isEmpty }: { readonly parameters: Parameters; readonly isEmpty: boolean },
+  { parameters, files = {}, isEmpty }: { readonly parameters: Named; readonly files?: Named | undefined; readonly isEmpty: boolean },
 ): { counters: Counters; warnings: Warning[] } {
   const split = splitWarnings(totals);
-  let mask = 0n;
-  const counters = Object.entries(split.counters).filter(([name]) => {
-    if (!name.startsWith(PARAMETERS_READ)) return true;
-    mask |= BigInt(`0x${/[\da-f]+$/.exec(name)?.[0] ?? 0}`);
-    return false;
-  });
+  const counters = Object.entries(split.counters).filter(
+    ([name]) => !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
+  );
   // Each task repeats this warning, and the number of tasks means nothing to the user.
   const warnings = split.warnings.map((warning) =>
     warning.code === 'LISPING_W_ENVIRONMENT' ? { ...warning, count: 1 } : warning,
   );
-  const unused = trackedNames(parameters).filter((_, bit) => ((mask >> BigInt(bit)) & 1n) === 0n);
-  if (unused.length > 0) {
-    const message = `The job never read ${unused.map((name) => `--param ${name}`).join(', ')}`;
-    warnings.push({
-      ...createWarning('LISPING_W_UNUSED_PARAMETER', message),
-      count: unused.length,
-    });
-  }
+  warnings.push(...unusedWarnings('param', parameters, totals), ...unusedWarnings('file', files, totals));
   if (isEmpty) warnings.push(emptyOutputWarning(totals));
   return { counters: Object.fromEntries(counters), warnings };
 }

@@ -3,7 +3,6 @@ import { type FormatContext, isValidUtf8, type OpenSplit, type RecordParser } fr
 import { reportInvalidText } from '../text/invalid-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem, type CsvRow } from './parser.ts';
-import { createMalformedHandler } from '../malformed.ts';
 import { createRecordBuilder, type EmitRecord } from './record.ts';
 import { ByteWindow } from './byte-window.ts';
 
@@ -20,8 +19,7 @@ export function openCsvFile(
   context: FormatContext,
 ): RecordParser {
   const window = new ByteWindow(0);
-  const onMalformed = createMalformedHandler(options.skipsMalformed, context);
-  const records = createRecordBuilder(options, split.file, emit, onMalformed);
+  const records = createRecordBuilder(options, split.file, emit, context);
   const comment = options.comment === null ? null : Buffer.from(options.comment);
   let base = 0; // the offset at which the parser started
   let fed = 0; // the offset up to which it has been fed

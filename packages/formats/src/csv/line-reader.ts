@@ -1,7 +1,6 @@
 // Reads splittable CSV, which has one record per line. A split's lines are fed to a single parser,
 // and a record that does not end with its line is malformed.
 import { encodeUtf8, type FormatContext } from '@lisping/core';
-import { createMalformedHandler } from '../malformed.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem, type CsvRow } from './parser.ts';
 import { createRecordBuilder, type EmitRecord } from './record.ts';
@@ -30,8 +29,7 @@ export function readCsvLines(
   emit: EmitRecord,
   context: FormatContext,
 ): LineReader {
-  const onMalformed = createMalformedHandler(options.skipsMalformed, context);
-  const records = createRecordBuilder(options, file, emit, onMalformed);
+  const records = createRecordBuilder(options, file, emit, context);
   const pending: FedLine[] = []; // the parser looks ahead, so rows lag behind lines
   let fed = 0;
   const onRow = ({ fields, end }: CsvRow): void => {

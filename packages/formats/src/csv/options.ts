@@ -20,7 +20,7 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly relaxQuotes?: boolean;
   /**
    * Accepts rows with fewer or more fields than there are named columns. Missing columns are
-   * absent from the record, and surplus fields are dropped. [default: false]
+   * absent from the record, and surplus fields are dropped with a warning. [default: false]
    */
   readonly relaxColumnCount?: boolean;
   /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */

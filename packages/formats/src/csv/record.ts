@@ -1,6 +1,6 @@
 // Converts the fields of a CSV row to the record that `map` receives.
-import { LispingError } from '@lisping/core';
-import type { OnMalformed } from '../malformed.ts';
+import { type FormatContext, LispingError } from '@lisping/core';
+import { createMalformedHandler } from '../malformed.ts';
 import { findDuplicate, type CheckedCsvOptions } from './options.ts';
 
 /** An array of fields, or an object keyed by column name. */
@@ -22,11 +22,14 @@ const QUOTE_HINT =
 
 /** Creates the builder for one split. A malformed header is never skipped. */
 export function createRecordBuilder(
-  { header, columns, delimiter, relaxColumnCount }: CheckedCsvOptions,
+  { header, columns, delimiter, relaxColumnCount, skipsMalformed }: CheckedCsvOptions,
   input: string,
   emit: EmitRecord,
-  onMalformed: OnMalformed,
+  context: FormatContext,
 ): RecordBuilder {
+  const onMalformed = createMalformedHandler(skipsMalformed, context);
+  const describeMismatch = (expected: number, actual: number, offset: number): string =>
+    `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual} in ${input} at byte ${offset}`;
   let names = columns;
   const readHeader = (fields: string[], offset: number): void => {
     const duplicate = findDuplicate(fields);
@@ -43,12 +46,17 @@ export function createRecordBuilder(
         if (header) readHeader(fields, offset);
         else emit(fields, offset);
       } else if (fields.length === names.length || relaxColumnCount) {
+        if (fields.length > names.length) {
+          const { length } = names;
+          context.warn('LISPING_W_SURPLUS_FIELDS', () => ({
+            message: `${describeMismatch(length, fields.length, offset)}. The surplus fields were dropped`,
+          }));
+        }
         const present = fields.length < names.length ? names.slice(0, fields.length) : names;
         emit(Object.fromEntries(present.map((name, i) => [name, fields[i]!])), offset);
       } else {
-        const expected = names.length === 1 ? '1 column' : `${names.length} columns`;
         onMalformed({
-          message: `Expected ${expected}, got ${fields.length} in ${input} at byte ${offset}`,
+          message: describeMismatch(names.length, fields.length, offset),
           record: { input, offset, text: fields.join(delimiter) },
           hint: 'Check `delimiter`, or set `relaxColumnCount: true` to accept rows of any length.',
         });

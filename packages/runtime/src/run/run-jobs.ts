@@ -102,6 +102,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
     parts: results.at(-1)?.parts ?? [],
     ...jobWarnings(sumCounters(results.map((result) => result.counters)), {
       parameters: run.parameters,
+      files: run.sideFiles,
       isEmpty: results.at(-1)?.parts.every((part) => part.records === 0) ?? true,
     }),
   };
