@@ -42,6 +42,9 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['SequenceFile', raw('SEQ\x06\x19org.apache.hadoop.io.Text')],
     ['gzip', gzipSync('oak\n')],
     ['zlib', deflateSync('oak\n')],
+    ['zlib', deflateSync('oak\n', { level: 1 })],
+    ['zlib', deflateSync('oak\n', { level: 4 })],
+    ['snappy', raw('\0\0\0\x04\0\0\0\x06\x04\x0coak\n')],
     ['bzip2', raw('BZh91AY&SY')],
     ['ZIP', raw('PK\x03\x04\n\0')],
     ['tar', raw(`${'a\r\nb\n'.padEnd(257, '\0')}ustar\0`)],
@@ -65,6 +68,11 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
         expect(read(lines(), raw(text.join('\n')), host).records).toEqual(text);
       }
     },
+  );
+
+  test.each(['x\x01é\x04nested', 'x^2 ≥ 0', '\0\0\0\x05\0\0\0\x06\x04text'])(
+    'reads %j, which only starts like compressed data',
+    (line) => expect(read(lines(), Buffer.from(line), host).records).toEqual([line]),
   );
 
   test('refuses a UTF-8 byte order mark in another encoding', () => {

@@ -6,7 +6,7 @@ import type { Encoding } from './encodings.ts';
 /** The number of bytes that the signatures cover. */
 export const HEAD_BYTES = 512;
 
-type Signature = readonly [pattern: RegExp, description: string, hint: string];
+type Signature = readonly [pattern: Pick<RegExp, 'test'>, description: string, hint: string];
 
 const rename = (suffix: string, command: string): string =>
   `Compression is detected by the file name. Give the file the suffix ${suffix}. If it has a compression suffix already, or comes from stdin, decompress it with \`${command}\`.`;
@@ -20,7 +20,7 @@ const EXCLUDE = 'Choose an input pattern that matches only the text files.';
 /**
  * The patterns match the head decoded as Latin-1. A magic number that is also a word counts only
  * with the binary data that follows it. That excludes 0x01 to 0x03, which are Hive's delimiters.
- * No pattern tells CR from LF, since Hadoop Streaming does not.
+ * No regular expression tells CR from LF, since Hadoop Streaming does not.
  */
 const BINARY: readonly Signature[] = [
   [/^PAR[1E]\x15/, 'a Parquet file', convert('DuckDB or Spark')],
@@ -36,6 +36,9 @@ const BINARY: readonly Signature[] = [
   ],
   [/^\x1f\x8b\x08/, 'gzip data', rename('.gz', 'gzip -dc')],
   [/^x[\x9c\xda][^]*[\0\x04-\x08]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
+  // The headers of levels 0 to 5 also start ordinary text, so they need more evidence.
+  [/^x[\x01^](?=[^]*[\x80-\xff])[^]*[\0\x10-\x19]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
+  [{ test: isHadoopSnappy }, "snappy data in Hadoop's framing", rename('.snappy', 'hadoop fs -text')],
   [/^BZh[1-9](1AY&SY|\x17rE8P\x90)/, 'bzip2 data', rename('.bz2', 'bzip2 -dc')],
   [/^\x28\xb5\x2f\xfd/, 'zstd data', rename('.zst', 'zstd -dc')],
   [/^\xfd7zXZ\0/, 'xz data', decompress('xz -d')],
@@ -57,6 +60,24 @@ const BINARY: readonly Signature[] = [
   [/^\xff\xd8\xff/, 'a JPEG image', EXCLUDE],
   [/^\x7fELF/, 'an executable', EXCLUDE],
 ];
+
+/** The most that Hadoop puts in one chunk, with its default buffer of 256 KiB. */
+const SNAPPY_CHUNK_BYTES = 218_422;
+
+/**
+ * Hadoop's framing has no magic number, but starts with three lengths that must agree: that of the
+ * block, that of its first chunk when compressed, and that of the chunk's data, as a varint.
+ */
+function isHadoopSnappy(head: string): boolean {
+  const varint = /^\0[^]{7}([\x80-\xff]{0,3}[\x01-\x7f])/.exec(head)?.[1];
+  if (varint === undefined) return false;
+  const data = Buffer.from(varint, 'latin1').reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+  const bytes = Buffer.from(head, 'latin1');
+  const [block, compressed] = [bytes.readUInt32BE(0), bytes.readUInt32BE(4)];
+  const compressedMax = 32 + data + data / 6; // Snappy's worst case
+  const isFirstChunk = data === block || (data === SNAPPY_CHUNK_BYTES && block > data);
+  return isFirstChunk && compressed > varint.length && compressed <= compressedMax;
+}
 
 /** Byte order marks, and ASCII characters in UTF-16 without one. The first match counts. */
 const ENCODINGS: readonly (readonly [pattern: RegExp, encoding: string])[] = [
