@@ -86,7 +86,8 @@ async function print(
   stderr: Output,
 ): Promise<void> {
   if (json) {
-    const object = { version: lispingVersion(), ...outcome.json };
+    const defaults = outcome.exit === 0 ? {} : { warnings: [] };
+    const object = { version: lispingVersion(), ...defaults, ...outcome.json };
     return await write(process.stdout, `${JSON.stringify(object, null, indent)}\n`);
   }
   await write(process.stdout, outcome.text);

@@ -198,7 +198,7 @@ function passesOf({ replay }: SimRequest, jobs: readonly AnyJob[]): readonly Any
 /** Reads the inputs. Paths from `--input` need expanding; those in a replay id are already files. */
 function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
   const embedded = replay?.record.inputs.some(({ content }) => content !== undefined) ?? false;
-  if (inputs.length > 0 && embedded && replay?.anyway === false) {
+  if (inputs.length > 0 && embedded && !replay?.anyway) {
     throw new LispingError(
       'LISPING_E_USAGE',
       'The replay id already contains its minimized input',

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   isLispingError,
   LispingError,
@@ -329,6 +330,7 @@ function regressionOf(
     pass: inPipeline ? (request.replay?.record.pass ?? results.length - 1) : null,
     inputs,
     files: last.files ?? {},
+    env: jobEnvironment(request.env, {}).passed,
     options: { replicas, slots, reduces, splitBytes, parameters, memo },
     knobs,
     seed,

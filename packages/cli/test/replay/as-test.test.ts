@@ -58,9 +58,13 @@ function replayOf(shrunk: unknown): string {
   return String(shrunk.replay);
 }
 
+/** Loads, and emits, only with the variables of `ENV`. */
 const FIRST = jobFile(`
-  map(line, emit) { for (const word of line.split(' ')) emit('all', word); },
+  name: process.env.JOB_NAME.trim(),
+  map(line, emit) { if (new Date(0).getHours() === 9) for (const word of line.split(' ')) emit('all', word); },
   reduce(key, values, emit) { for (const value of values) return emit(key, value); },`);
+
+const ENV = ['--env=JOB_NAME=first', '--env=TZ=Asia/Tokyo'];
 
 const LEAST = jobFile(`
   map(line, emit) { for (const word of line.split(' ')) emit('all', word); },
@@ -69,7 +73,11 @@ const LEAST = jobFile(`
 test('the test for a bug in a job fails until the job is fixed', { timeout: 120_000 }, async () => {
   sandbox = createSandbox({ 'in.txt': 'c a\nb d\n'.repeat(50), 'jobs/first.ts': FIRST });
   symlinkSync(MODULES, sandbox.file('node_modules'));
-  const id = await shrunkReplay('jobs/first.ts', '--input', 'in.txt', '--replicas', '4');
+  const id = await shrunkReplay('jobs/first.ts', '--input', 'in.txt', '--replicas', '4', ...ENV);
+  expect(parseJson(await sandbox.lisping('replay', id, '--input=in.txt', '--json'))).toMatchObject({
+    warnings: [],
+    error: { message: 'The replay id already contains its minimized input' },
+  });
   const file = 'test/regressions/first.test.ts';
   const replayed = await sandbox.lisping('replay', id, '--as-test', file);
   expect(replayed.stdout).toContain(` Wrote  ${file}\n`);
