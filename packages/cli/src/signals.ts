@@ -1,6 +1,6 @@
 // Watches for the events that stop a command early: signals, and write errors on stdout.
 import { isatty } from 'node:tty';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 
 /** `interrupt` is SIGINT, SIGTERM or a failed write to stdout. `hangup` is a closed terminal. */
 export type StopReason = 'interrupt' | 'hangup';
@@ -52,7 +52,7 @@ export function watchSignals(onStop: (reason: StopReason) => void): SignalState 
 
 /** Classifies a write error on stdout. Returns null for EPIPE, which is normal under `| head`. */
 export function toStdoutError(error: Error): LispingError | null {
-  const code = 'code' in error ? String(error.code) : 'unknown error';
+  const code = errorCode(error);
   if (code === 'EPIPE') return null;
   const hint = 'Redirect stdout to a writable file on a disk with free space, then try again.';
   return code === 'ENOSPC' || code === 'EDQUOT'

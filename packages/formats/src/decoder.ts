@@ -1,5 +1,5 @@
 // UTF-8 decoding and encoding backed by Node's Buffer: faster than core's, with equal results.
-import { LispingError, type Decoder, type Encoder } from '@lisping/core';
+import { errorCode, LispingError, type Decoder, type Encoder } from '@lisping/core';
 
 /** The methods behind Buffer's `toString` and `write`. Unlike those, they accept any Uint8Array. */
 interface NativeUtf8 {
@@ -36,7 +36,7 @@ export function createDecoder(): Decoder {
 
 /** V8 limits strings to about 512 MiB. */
 function isTooLong(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_STRING_TOO_LONG';
+  return errorCode(error) === 'ERR_STRING_TOO_LONG';
 }
 
 function tooLong(length: number, cause: unknown): LispingError {

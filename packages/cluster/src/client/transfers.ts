@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { LispingError, type JobId } from '@lisping/core';
-import { createPart, localFiles, resultsFileName } from '@lisping/runtime';
+import { createPart, localFiles, PROGRESS_EVERY_MS, resultsFileName } from '@lisping/runtime';
 import type { EngineContext, PassRequest, ResolvedFile, RunProgress } from '@lisping/runtime';
 import type { FileSource } from '../manifest.ts';
 import {
@@ -17,7 +17,6 @@ import type { Connection } from './connection.ts';
 /** Hides the latency of a request, and of the sync that ends it, when files are small. */
 const CONCURRENT_FILES = 4;
 const CHUNK_BYTES = 1024 * 1024;
-const PROGRESS_EVERY_MS = 50;
 
 export interface TransferContext extends EngineContext {
   readonly connection: Connection;

@@ -9,8 +9,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import type { LispingError } from '@lisping/core';
-import { errorCode } from '../transport/errors.ts';
+import { errorCode, type LispingError } from '@lisping/core';
 
 const BLOCK_BYTES = 256 * 1024;
 const CHECKSUM_BYTES = 4;

@@ -4,9 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { utimesSync } from 'node:fs';
 import { rename, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { syncDirectory } from '../transport/data-directory.ts';
-import { errorCode } from '../transport/errors.ts';
 import { withChecksums } from './checksums.ts';
 
 /** Uploads leave this much space, or 5% of a small disk, because a full journal stops the primary. */

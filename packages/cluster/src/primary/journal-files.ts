@@ -7,10 +7,9 @@
 import { constants, readdirSync } from 'node:fs';
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { epoch as asEpoch, unreachable } from '@lisping/core';
+import { epoch as asEpoch, errorCode, unreachable } from '@lisping/core';
 import type { Effect, EffectResult, Epoch, JournalEntry } from '@lisping/core';
 import { syncDirectory } from '../transport/data-directory.ts';
-import { errorCode } from '../transport/errors.ts';
 import { sha256Of } from '../transport/primary-api.ts';
 
 export type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { assert, createPrimary, LispingError, timingForLease } from '@lisping/core';
+import { assert, createPrimary, errorCode, LispingError, timingForLease } from '@lisping/core';
 import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
 import { withWriteErrors } from '@lisping/runtime';
 import * as v from 'valibot';
@@ -11,7 +11,6 @@ import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, syncDirectory } from '../transport/data-directory.ts';
 import type { DataDirectory } from '../transport/data-directory.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
-import { errorCode } from '../transport/errors.ts';
 import { acceptLinks, type LinkServer } from '../transport/links.ts';
 import type { Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';

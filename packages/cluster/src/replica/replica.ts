@@ -5,16 +5,7 @@
 //   attempts/      the workspaces of running attempts, which do not
 import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  createReplica,
-  DEFAULT_TIMING,
-  incarnation,
-  LispingError,
-  type AttemptId,
-  type EffectResult,
-  type LocalMapOutput,
-  type Replica,
-} from '@lisping/core';
+import { createReplica, DEFAULT_TIMING, errorCode, incarnation, LispingError, type AttemptId, type EffectResult, type LocalMapOutput, type Replica } from '@lisping/core';
 import { writeError } from '@lisping/runtime';
 import { nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
@@ -22,7 +13,6 @@ import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
-import { errorCode } from '../transport/errors.ts';
 import { HttpClient } from '../transport/http.ts';
 import { connectToPrimary, type Link } from '../transport/links.ts';
 import type { Logger } from '../transport/log.ts';

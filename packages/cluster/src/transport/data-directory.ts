@@ -9,10 +9,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { open, rename, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
-import { errorCode } from './errors.ts';
 import { parseJson } from './http.ts';
 
 const LOCK = /^lock-(\d+)-[0-9a-f]{8}$/;

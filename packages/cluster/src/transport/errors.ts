@@ -1,10 +1,6 @@
 // Classifies the errors of Node's file system and network calls.
-import { describeThrown, isLispingError, LispingError } from '@lisping/core';
+import { errorCode, isLispingError, LispingError } from '@lisping/core';
 
-/** Returns the code of a system error, such as `ENOENT`, or else a description of `error`. */
-export function errorCode(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : describeThrown(error);
-}
 
 /** The TLS alerts with which OpenSSL versions reject a different pre-shared key. */
 const WRONG_KEY = /alert (illegal parameter|decrypt error)/;
@@ -18,7 +14,7 @@ const CERTIFICATE = /CERT|UNABLE_TO_VERIFY/;
 export function connectionError(endpoint: string, cause: unknown): LispingError {
   if (isLispingError(cause)) return cause;
   const text = cause instanceof Error ? cause.message : String(cause);
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : text;
+  const code = errorCode(cause);
   if (WRONG_KEY.test(text) || CERTIFICATE.test(code)) {
     const message = `The server at ${endpoint} does not have the same secret`;
     return new LispingError('LISPING_E_CLUSTER_SECRET', message, { cause });

@@ -1,9 +1,8 @@
 // The cluster's shared secret: its file, and the TLS pre-shared key that is derived from it.
 import { createSecretKey, hkdfSync, randomBytes, type KeyObject } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { withWriteErrors } from '@lisping/runtime';
-import { errorCode } from './errors.ts';
 
 /** Anyone who records a handshake can test guesses offline, so a password is not enough. */
 const SECRET_LENGTH_MIN = 32;

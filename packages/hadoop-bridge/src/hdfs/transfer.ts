@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { lstat, open, link, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { errorCode, hasErrorCode, LispingError } from '@lisping/core';
 import { statusOrNull } from './exists.ts';
 import type { FileStatus, Hdfs } from './hdfs.ts';
 import { childOf } from './hdfs-path.ts';
@@ -61,7 +61,7 @@ async function* readLocalFile(
       yield chunk;
     }
   } catch (cause) {
-    if (stop?.aborted === true || !(cause instanceof Error && 'code' in cause)) throw cause;
+    if (stop?.aborted === true || !hasErrorCode(cause)) throw cause;
     const message = `Cannot read ${local} (${String(cause.code)})`;
     throw new LispingError('LISPING_E_FILE', message, { cause });
   }
@@ -103,8 +103,7 @@ async function publishExclusively(temporary: string, to: string): Promise<void> 
   try {
     await link(temporary, to);
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
-    if (!['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'].includes(String(error.code))) throw error;
+    if (!['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'].includes(errorCode(error))) throw error;
     if (await exists(to)) throw existsError(to);
     await rename(temporary, to);
   }
@@ -173,13 +172,13 @@ function specialFileError(local: string, path: string): LispingError {
 }
 
 function localFailure(error: unknown, to: string): unknown {
-  const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
+  const isThere = errorCode(error) === 'EEXIST';
   return isThere ? existsError(to) : toWriteError(error, to);
 }
 
 /** Converts a Node file system error into a LispingError. Returns any other error unchanged. */
 export function toWriteError(error: unknown, to: string): unknown {
-  if (!(error instanceof Error) || error instanceof LispingError || !('code' in error))
+  if (error instanceof LispingError || !hasErrorCode(error))
     return error;
   const code = error.code === 'ENOSPC' ? 'LISPING_E_DISK_FULL' : 'LISPING_E_OUTPUT_WRITE';
   return new LispingError(code, `Cannot write ${to} (${String(error.code)})`, {

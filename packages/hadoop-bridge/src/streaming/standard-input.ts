@@ -1,6 +1,7 @@
 // Reads standard input synchronously. The child reads only when it needs more, so the pipe applies
 // backpressure to Hadoop.
 import { readSync } from 'node:fs';
+import { errorCode } from '@lisping/core';
 
 const CHUNK_BYTES = 256 * 1024;
 const WAIT_MS = 2;
@@ -46,7 +47,3 @@ export function pause(): void {
   Atomics.wait(sleeper, 0, 0, WAIT_MS);
 }
 
-/** Node's error code, such as EAGAIN. */
-export function errorCode(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
-}

@@ -1,7 +1,8 @@
 // Buffered, blocking standard output. `writeSync` waits for the reader, so a child is never more
 // than one pipe and one buffer ahead of Hadoop.
 import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
-import { errorCode, pause } from './standard-input.ts';
+import { errorCode } from '@lisping/core';
+import { pause } from './standard-input.ts';
 
 const BUFFER_BYTES = 64 * 1024;
 

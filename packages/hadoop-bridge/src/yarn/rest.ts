@@ -1,7 +1,7 @@
 // Sends JSON requests to YARN's web servers and the history server, without retries.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
 
@@ -124,5 +124,5 @@ function reasonOf(error: unknown): string {
   if (error.name === 'TimeoutError' || error.name === 'AbortError') {
     return `no response within ${RESPONSE_TIMEOUT_MS / 1000} s`;
   }
-  return 'code' in error ? String(error.code) : error.message;
+  return errorCode(error);
 }

@@ -1,5 +1,6 @@
 // Runs seeded random operations with injected faults, and compares each reported result with what
 // HDFS really contains. An operation may fail, but it must never report a wrong result.
+import { errorCode } from '@lisping/core';
 import type { Hdfs } from '../../src/hdfs/hdfs.ts';
 import type { Fault, PlannedFault, Side } from './fault.ts';
 import { collect, pseudorandomBytes, type Fixture } from './fixture.ts';
@@ -114,7 +115,7 @@ async function attempt(lane: Lane, action: () => Promise<unknown>): Promise<bool
     return true;
   } catch (error) {
     lane.stats.failed++;
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    const code = errorCode(error);
     if (typeof code !== 'string' || !code.startsWith('LISPING_E_')) {
       lane.stats.corruptions.push(`not a LispingError: ${String(error)}`);
     }

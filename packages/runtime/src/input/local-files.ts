@@ -1,16 +1,7 @@
 // The `InputPort` for local files.
 import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  fallbackResponse,
-  isLispingError,
-  LispingError,
-  splitPathList,
-  walkInputs,
-  type WalkResponse,
-  type InputEntry,
-  type WalkRequest,
-} from '@lisping/core';
+import { errorCode, fallbackResponse, isLispingError, LispingError, splitPathList, walkInputs, type WalkResponse, type InputEntry, type WalkRequest } from '@lisping/core';
 import { isUrl, type InputPort, type OpenInput } from './input-port.ts';
 
 /** Resolves and reads local files. URLs are rejected with `LISPING_E_USAGE`. */
@@ -77,7 +68,7 @@ export function withReadErrors<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+    const code = errorCode(error);
     if (code === 'ENOENT' || code === 'ENOTDIR') {
       throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`, {
         cause: error,

@@ -11,7 +11,7 @@ import {
   rmSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { recoverSwap, type OutputPlan } from './output-plan.ts';
 import { withWriteErrors } from './write-errors.ts';
 
@@ -85,7 +85,7 @@ function syncParent(path: string): void {
   try {
     syncDirectory(path);
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    const code = errorCode(error);
     if (!['EACCES', 'EPERM', 'EINVAL'].includes(code)) throw error;
   }
 }

@@ -2,6 +2,7 @@
 // run can tell the leftovers of a crash from files that are in use.
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
+import { errorCode } from '@lisping/core';
 
 export function isAlive(pid: number): boolean {
   if (!Number.isSafeInteger(pid) || pid <= 0) return true;
@@ -10,7 +11,7 @@ export function isAlive(pid: number): boolean {
     return true;
   } catch (error) {
     // EPERM means that the process exists but belongs to another user.
-    return !(error instanceof Error && 'code' in error && error.code === 'ESRCH');
+    return errorCode(error) !== 'ESRCH';
   }
 }
 

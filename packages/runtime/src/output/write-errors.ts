@@ -1,5 +1,5 @@
 // Converts file system errors from writing into Lisping errors.
-import { isLispingError, LispingError } from '@lisping/core';
+import { hasErrorCode, isLispingError, LispingError } from '@lisping/core';
 
 const DISK_FULL = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 /** The path itself is unusable, which is a usage error rather than a disk failure. */
@@ -17,7 +17,7 @@ export function withWriteErrors<T>(path: string, action: () => T): T {
 /** Converts a system error as {@link withWriteErrors} does. Returns any other error unchanged. */
 export function writeError(path: string, error: unknown): unknown {
   if (isLispingError(error)) return error;
-  if (!(error instanceof Error && 'code' in error)) return error;
+  if (!hasErrorCode(error)) return error;
   const code = String(error.code);
   if (DISK_FULL.has(code)) {
     return new LispingError('LISPING_E_DISK_FULL', `No space left to write ${path}`, {

@@ -6,6 +6,9 @@ import type { Part } from '../output/part-file.ts';
 import type { JobOutline, Pass } from '../task/messages.ts';
 import type { RunInputs } from './run-inputs.ts';
 
+/** The minimum interval between two progress reports within a task. */
+export const PROGRESS_EVERY_MS = 50;
+
 /** The progress of the current phase of a job. */
 export interface RunProgress {
   /** The job's name. In a pipeline, that of the job that is running. */

@@ -4,15 +4,7 @@ import { createReadStream, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import {
-  assert,
-  isPipeline,
-  LispingError,
-  type Job,
-  type Pipeline,
-  type Result,
-  rejectWarnings,
-} from '@lisping/core';
+import { assert, errorCode, isPipeline, LispingError, type Job, type Pipeline, type Result, rejectWarnings } from '@lisping/core';
 import type { RemoteInput } from '../input/remote-input.ts';
 import type { RunningCopy } from '../load/bundle.ts';
 import { makeJobDirectory } from '../load/job-directory.ts';
@@ -237,7 +229,7 @@ async function printParts(
   for (const { name } of parts) {
     for await (const chunk of createReadStream(join(plan.parts, name), { highWaterMark: MIB })) {
       const error = await writeToStdout(chunk as Buffer, signal); // the stream has no encoding
-      if (error !== null && 'code' in error && error.code === 'EPIPE') return;
+      if (errorCode(error) === 'EPIPE') return;
       withWriteErrors('stdout', () => {
         if (error !== null) throw error;
       });

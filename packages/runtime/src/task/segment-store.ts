@@ -6,13 +6,7 @@
 // The index is written last, so a map's output is complete if its index is.
 import { closeSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  LispingError,
-  type Checksum,
-  type ScratchFile,
-  type SegmentInfo,
-  type StoredSegment,
-} from '@lisping/core';
+import { errorCode, LispingError, type Checksum, type ScratchFile, type SegmentInfo, type StoredSegment } from '@lisping/core';
 import { createFileWriter, writeFully, type FileWriter } from '../output/file-writer.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
 import type { SegmentEntry } from './messages.ts';
@@ -118,7 +112,7 @@ function readAt(path: string, buffer: NodeJS.ArrayBufferView, position: number):
     fd = openSync(path, 'r');
     return readSync(fd, buffer, 0, buffer.byteLength, position);
   } catch (cause) {
-    throw unreadableError(cause instanceof Error && 'code' in cause ? cause.code : cause, cause);
+    throw unreadableError(errorCode(cause), cause);
   } finally {
     if (fd !== undefined) closeSync(fd);
   }

@@ -2,7 +2,7 @@
 // and terminate an infinite loop. Every path that the worker may create is known in advance (see
 // `OutputPlan` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
-import { LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
+import { errorCode, LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
 import { deserializeError } from './deserialize-error.ts';
 import { removeJobDirectories } from '../load/job-directory.ts';
 
@@ -98,7 +98,7 @@ function deserializeWithStack({
 }
 
 function workerError(error: Error): LispingError {
-  const outOfMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+  const outOfMemory = errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY';
   return outOfMemory
     ? new LispingError('LISPING_E_TASK_DIED', 'The job ran out of memory', {
         hint: 'Hold less data in map() and reduce(), or raise the heap limit with NODE_OPTIONS=--max-old-space-size=MB.',

@@ -3,6 +3,7 @@
  * hanging the simulator. The timeout can only abort a task; it never changes a completed result.
  */
 import vm from 'node:vm';
+import { errorCode } from '@lisping/core';
 
 export class WatchdogTimeout extends Error {
   override readonly name: string = 'WatchdogTimeout';
@@ -37,10 +38,5 @@ export function runWithWatchdog<T>(task: () => T, milliseconds: number): T {
 }
 
 function isTimeout(error: unknown): boolean {
-  return (
-    typeof error === 'object' &&
-    error !== null &&
-    'code' in error &&
-    error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
-  );
+  return errorCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 }

@@ -1,6 +1,7 @@
 // A file that is written under a temporary name and renamed when complete. Writes are synchronous,
 // so a slow disk or pipe slows the simulation down instead of filling memory.
 import { closeSync, openSync, renameSync, rmSync, statSync, writeSync } from 'node:fs';
+import { errorCode } from '@lisping/core';
 import { withFileErrors } from './file-errors.ts';
 
 export interface AtomicFile {
@@ -64,7 +65,7 @@ function writeAll(fd: number, bytes: Uint8Array): void {
     try {
       done += writeSync(fd, bytes, done);
     } catch (error) {
-      if (!(error instanceof Error && 'code' in error && error.code === 'EAGAIN')) throw error;
+      if (errorCode(error) !== 'EAGAIN') throw error;
       Atomics.wait(clock, 0, 0, RETRY_MS);
     }
   }

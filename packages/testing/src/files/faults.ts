@@ -1,7 +1,6 @@
 // Reads the JSON of `--faults FILE`. The simulator validates the entries.
 import { readFileSync } from 'node:fs';
-import { LispingError } from '@lisping/core';
-import { errorCode } from './file-errors.ts';
+import { errorCode, LispingError } from '@lisping/core';
 
 /** Returns the parsed JSON, ignoring a byte order mark. @throws LISPING_E_FAULTS_FILE */
 export function readFaultsFile(path: string): unknown {

@@ -1,10 +1,6 @@
 // Converts file system errors to Lisping errors.
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 
-/** Returns the system error code, such as `ENOENT`. */
-export function errorCode(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
-}
 
 /**
  * Runs a write. `file` describes its target in the error, such as `the trace out.json`.

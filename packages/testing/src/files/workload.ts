@@ -1,10 +1,9 @@
 // Reads `--workload FILE`. The simulator parses its content.
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { parseWorkload, type ModelWorkload } from '@lisping/sim';
 import { contentHash } from './content-hash.ts';
-import { errorCode } from './file-errors.ts';
 
 export interface WorkloadFile {
   readonly model: ModelWorkload;

@@ -5,8 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { isLispingError, LispingError } from '@lisping/core';
-import { errorCode } from '../files/file-errors.ts';
+import { errorCode, isLispingError, LispingError } from '@lisping/core';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';

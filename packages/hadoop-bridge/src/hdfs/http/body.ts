@@ -1,6 +1,7 @@
 // Reads the body of a response, as chunks or as text. A body that stalls or ends before its
 // Content-Length is an error, never a short result.
-import { codeOf, type HttpResponse } from './exchange.ts';
+import { errorCode } from '@lisping/core';
+import type { HttpResponse } from './exchange.ts';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 
 /** A response whose body has been read completely. */
@@ -45,7 +46,7 @@ function idleTimeoutError(from: string, ms: number): HdfsFailure {
 
 function truncatedError(error: Error, from: string): HdfsFailure {
   if (error instanceof HdfsFailure) return error;
-  const message = `The response from ${from} was truncated (${codeOf(error)})`;
+  const message = `The response from ${from} was truncated (${errorCode(error)})`;
   const details = { retryAction: 'retry', indeterminate: true, cause: error } as const;
   return new HdfsFailure('LISPING_E_HDFS_INTERRUPTED', message, details);
 }

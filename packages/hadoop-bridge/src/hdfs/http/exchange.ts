@@ -1,6 +1,7 @@
 // Applies timeouts to one HTTP request and classifies its errors, until the response headers
 // arrive.
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { errorCode } from '@lisping/core';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 import type { RetryConfig } from '../options.ts';
 
@@ -73,7 +74,7 @@ function timeoutError(to: string, what: string, ms: number, indeterminate: boole
 
 function connectionError(error: Error, to: string, connected: boolean): HdfsFailure {
   if (error instanceof HdfsFailure) return error;
-  const code = codeOf(error);
+  const code = errorCode(error);
   if (code.startsWith('HPE_')) return invalidResponse(to, `not HTTP (${code})`);
   if (/CERT|SELF_SIGNED|UNABLE_TO_|ERR_TLS|ERR_SSL|EPROTO/.test(code)) return tlsError(error, to);
   const message = connected
@@ -91,7 +92,3 @@ function tlsError(error: Error, to: string): HdfsFailure {
   });
 }
 
-/** Node's error code, such as ECONNREFUSED, or the message if there is no code. */
-export function codeOf(error: Error): string {
-  return 'code' in error ? String(error.code) : error.message;
-}

@@ -1,0 +1,13 @@
+// Reads the `code` that Node sets on its errors.
+import { describeThrown } from './describe.ts';
+
+/** Whether `error` has a code. It avoids `instanceof`, which fails for errors of another realm. */
+export function hasErrorCode(error: unknown): error is { readonly code: unknown } {
+  return typeof error === 'object' && error !== null && 'code' in error;
+}
+
+/** Returns the code of an error, such as `ENOENT`, or else its message. */
+export function errorCode(error: unknown): string {
+  if (hasErrorCode(error)) return String(error.code);
+  return error instanceof Error ? error.message : describeThrown(error);
+}
