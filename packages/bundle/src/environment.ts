@@ -20,6 +20,8 @@ export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 
 const LOCALE = 'en-US';
 const MAX_NAMES_LISTED = 5;
+/** The stack's line for the code that read a variable. It follows the message, `onRead` and the trap. */
+const READER_STACK_LINE = 3;
 
 /**
  * Combines the variables that the user passed with those of the user's machine.
@@ -65,8 +67,9 @@ export function enterEnvironment(host: { env: Variables }, job: JobEnvironment):
   const onRead = (name: string | symbol): void => {
     if (!unpassed.has(name) || reads.has(name)) return;
     const error = new Error();
-    // The frames are this function, the trap and the reader. Node reads variables for itself too.
-    if (!/[ (]node:/.test(error.stack?.split('\n')[3] ?? '')) reads.set(name, error);
+    const reader = error.stack?.split('\n')[READER_STACK_LINE] ?? '';
+    const isReadByNode = /[ (]node:/.test(reader);
+    if (!isReadByNode) reads.set(name, error);
   };
   host.env = new Proxy(Object.assign(host.env, job.passed), {
     get: (variables, name) => (onRead(name), Reflect.get(variables, name) as unknown),

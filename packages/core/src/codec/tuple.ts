@@ -96,7 +96,8 @@ function encodeElement(
   const wire = wireOf(codec);
   scratch.length = 0;
   try {
-    // As a key, equal JSON objects encode alike. As a value, bytes may contain separators.
+    // JSON is written as a key, so that equal objects have equal bytes. Anything else is written as
+    // a value, which may contain separators.
     wire.write(scratch, value, wire.name === 'json' ? 'key' : 'value');
   } catch (cause) {
     if (!(cause instanceof InvalidValueError) || cause.code !== 'LISPING_E_VALUE') throw cause;
@@ -106,7 +107,9 @@ function encodeElement(
     );
   }
   const { bytes, length } = scratch;
-  return wire.missing === 'marked' ? unescapeBytes(bytes, 0, length) : bytes.subarray(0, length);
+  // The codecs that mark a missing value with \N are those that write backslash escapes.
+  const isEscaped = wire.missing === 'marked';
+  return isEscaped ? unescapeBytes(bytes, 0, length) : bytes.subarray(0, length);
 }
 
 function malformedError(): InvalidValueError {

@@ -134,9 +134,9 @@ function describeEscape(item: string | Uint8Array, role: Role, where: string): s
 function putReversible(encode: Encoder | undefined): Put {
   const put = putReadable(encode);
   return (out, item, escapes, role) => {
-    const isText = typeof item !== 'object' || item instanceof Uint8Array;
+    const needsJson = typeof item === 'object' && !(item instanceof Uint8Array);
     const reversible = escapes === BREAKS_KEY ? ESCAPES : REVERSIBLE_LINE;
-    put(out, isText ? item : json().encode(item), reversible, role);
+    put(out, needsJson ? json().encode(item) : item, reversible, role);
   };
 }
 

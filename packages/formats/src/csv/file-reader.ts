@@ -30,8 +30,10 @@ export function openCsvFile(
     const end = base + row.end;
     begin = end;
     if (isBlank(fields, window, offset)) return;
-    const hasReplacement = fields.some((field) => field.includes('\uFFFD'));
-    if (hasReplacement && !isValidUtf8(window.between(offset, end), 0, end - offset)) {
+    // The parser decodes invalid bytes as U+FFFD. Valid input can contain that character too, so
+    // check the bytes of a record that has one.
+    const mayBeInvalid = fields.some((field) => field.includes('\uFFFD'));
+    if (mayBeInvalid && !isValidUtf8(window.between(offset, end), 0, end - offset)) {
       reportInvalidText(context, 'lines', split.file, offset);
     }
     if (options.warnsOfNewlines && fields.some((field) => /[\r\n]/.test(field))) {

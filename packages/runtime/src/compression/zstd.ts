@@ -5,19 +5,22 @@ import type { ByteQueue, Reading } from './decoder.ts';
 import { Xxh64 } from './xxh64.ts';
 
 const MAGIC = 0xfd2fb528;
-const SKIPPABLE_MAGIC = 0x184d2a5; // without its last four bits
+/** A skippable frame holds metadata. Its magic number is this prefix and any four bits. */
+const SKIPPABLE_MAGIC_PREFIX = 0x184d2a5;
+/** The type of a block that stores one byte, to be repeated as often as the block's size says. */
 const RLE_BLOCK = 1;
 const BLOCK_BYTES_MAX = 128 * 1024;
 /** The default limit of the zstd command. */
 const WINDOW_BYTES_MAX = 128 * 1024 * 1024;
 
+/** Decodes or skips one frame, and skips any padding after it. */
 export function* decodeZstdFrame(
   input: ByteQueue,
   write: (bytes: Uint8Array) => void,
 ): Reading<void> {
   const magic = yield* input.take(4);
   if (magic.readUInt32LE() === MAGIC) yield* decodeDataFrame(input, magic, write);
-  else if (magic.readUInt32LE() >>> 4 === SKIPPABLE_MAGIC) {
+  else if (magic.readUInt32LE() >>> 4 === SKIPPABLE_MAGIC_PREFIX) {
     for (let left = (yield* input.take(4)).readUInt32LE(); left > 0; left -= BLOCK_BYTES_MAX) {
       yield* input.take(Math.min(left, BLOCK_BYTES_MAX));
     }
@@ -38,15 +41,18 @@ function* decodeDataFrame(
     if (hasChecksum) hash.update(bytes);
     write(bytes);
   });
-  let pending = [magic, header];
-  for (let isLast = false; !isLast; pending = []) {
+  let frameStart = [magic, header]; // passed to fzstd along with the first block
+  for (let isLast = false; !isLast; frameStart = []) {
     const blockHeader = yield* input.take(3);
+    // From the lowest bit: the last-block flag (1 bit), the type (2 bits) and the size (21 bits).
     const fields = blockHeader.readUIntLE(0, 3);
     isLast = (fields & 1) === 1;
-    if (fields >> 3 > BLOCK_BYTES_MAX) throw new Error('invalid zstd data');
-    const block = yield* input.take(((fields >> 1) & 3) === RLE_BLOCK ? 1 : fields >> 3);
+    const blockType = (fields >> 1) & 3;
+    const blockSize = fields >> 3;
+    if (blockSize > BLOCK_BYTES_MAX) throw new Error('invalid zstd data');
+    const block = yield* input.take(blockType === RLE_BLOCK ? 1 : blockSize);
     const checksum = yield* input.take(isLast && hasChecksum ? 4 : 0);
-    decoder.push(new Uint8Array(Buffer.concat([...pending, blockHeader, block, checksum])), isLast);
+    decoder.push(new Uint8Array(Buffer.concat([...frameStart, blockHeader, block, checksum])), isLast);
     if (checksum.length > 0 && checksum.readUInt32LE() !== Number(hash.digest() & 0xffffffffn)) {
       throw new Error('incorrect checksum');
     }
@@ -54,21 +60,27 @@ function* decodeDataFrame(
   if (contentSize !== null && size !== contentSize) throw new Error('incorrect length');
 }
 
+/**
+ * Reads a frame header (section 3.1.1.1): a byte of flags, then the window descriptor, dictionary id
+ * and content size. The flags give the length of each of these fields, which may be zero.
+ */
 function* readHeader(
   input: ByteQueue,
 ): Reading<{ header: Buffer; contentSize: number | null; hasChecksum: boolean }> {
-  const [flags = 0, descriptor = 0] = yield* input.peek(2);
-  const isSingleSegment = (flags & 0x20) !== 0;
+  const [flags = 0, windowDescriptor = 0] = yield* input.peek(2);
+  const isSingleSegment = (flags & 0x20) !== 0; // the content size replaces the window descriptor
   const dictionaryAt = isSingleSegment ? 1 : 2;
-  const sizeAt = dictionaryAt + ((1 << (flags & 3)) >> 1);
-  const sizeBytes = flags >> 6 === 0 ? Number(isSingleSegment) : 1 << (flags >> 6);
+  const dictionaryBytes = [0, 1, 2, 4][flags & 3]!;
+  const sizeAt = dictionaryAt + dictionaryBytes;
+  const sizeBytes = [isSingleSegment ? 1 : 0, 2, 4, 8][flags >> 6]!;
   const header = yield* input.take(sizeAt + sizeBytes);
   if (header.subarray(dictionaryAt, sizeAt).some((byte) => byte !== 0)) {
     throw new Error('it was compressed with a dictionary');
   }
   const stored = header.subarray(sizeAt).reduceRight((sum, byte) => sum * 256 + byte, 0);
-  const size = sizeBytes === 2 ? stored + 256 : stored;
-  const window = isSingleSegment ? size : 2 ** (7 + (descriptor >> 3)) * (8 + (descriptor & 7));
+  const size = sizeBytes === 2 ? stored + 256 : stored; // the two-byte form starts at 256
+  const [exponent, mantissa] = [windowDescriptor >> 3, windowDescriptor & 7];
+  const window = isSingleSegment ? size : 2 ** (10 + exponent) * (1 + mantissa / 8);
   if (window > WINDOW_BYTES_MAX) {
     throw new Error('its window exceeds 128 MiB, as with `zstd --long=28` and above');
   }
