@@ -24,7 +24,7 @@ interface MalformedRecord {
 }
 
 /** Throws `LISPING_E_RECORD`, or returns if the record is to be skipped. */
-export type OnMalformed = (malformed: MalformedRecord) => void;
+type OnMalformed = (malformed: MalformedRecord) => void;
 
 /** @throws `LISPING_E_FORMAT` if the option is invalid. */
 export function skipsMalformed(format: string, { malformed = 'fail' }: MalformedOption): boolean {

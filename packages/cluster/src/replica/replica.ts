@@ -5,7 +5,17 @@
 //   attempts/      the workspaces of running attempts, which do not
 import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createReplica, DEFAULT_TIMING, errorCode, incarnation, LispingError, type AttemptId, type EffectResult, type LocalMapOutput, type Replica } from '@lisping/core';
+import {
+  createReplica,
+  DEFAULT_TIMING,
+  errorCode,
+  incarnation,
+  LispingError,
+  type AttemptId,
+  type EffectResult,
+  type LocalMapOutput,
+  type Replica,
+} from '@lisping/core';
 import { writeError } from '@lisping/runtime';
 import { nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';

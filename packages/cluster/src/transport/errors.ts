@@ -1,7 +1,6 @@
 // Classifies the errors of Node's file system and network calls.
 import { errorCode, isLispingError, LispingError } from '@lisping/core';
 
-
 /** The TLS alerts with which OpenSSL versions reject a different pre-shared key. */
 const WRONG_KEY = /alert (illegal parameter|decrypt error)/;
 /** A server that answers with a certificate has not proved that it knows the secret. */

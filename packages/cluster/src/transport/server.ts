@@ -5,7 +5,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server as HttpsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { errorCode, internalError, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+import {
+  errorCode,
+  internalError,
+  isLispingError,
+  LispingError,
+  type ErrorCode,
+} from '@lisping/core';
 import * as v from 'valibot';
 import { formatEndpoint, parseEndpoint } from './address.ts';
 import { IDLE_TIMEOUT_MS, readJson } from './http.ts';

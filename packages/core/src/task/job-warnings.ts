@@ -25,7 +25,11 @@ function trackedNames(given: Named): string[] {
 }
 
 /** Returns a function that records in `counters` that a task has read one of the `given` names. */
-export function trackReads(flag: TrackedFlag, given: Named, counters: CounterSet): (name: string) => void {
+export function trackReads(
+  flag: TrackedFlag,
+  given: Named,
+  counters: CounterSet,
+): (name: string) => void {
   const { prefix } = TRACKED[flag];
   const unread = new Map(trackedNames(given).map((name, bit) => [name, bit]));
   let mask = 0n;
@@ -64,7 +68,11 @@ export function createWarning(code: WarningCode, message: string, hint?: string)
  */
 export function jobWarnings(
   totals: Counters,
-  { parameters, files = {}, isEmpty }: { readonly parameters: Named; readonly files?: Named | undefined; readonly isEmpty: boolean },
+  {
+    parameters,
+    files = {},
+    isEmpty,
+  }: { readonly parameters: Named; readonly files?: Named | undefined; readonly isEmpty: boolean },
 ): { counters: Counters; warnings: Warning[] } {
   const split = splitWarnings(totals);
   const counters = Object.entries(split.counters).filter(
@@ -74,7 +82,10 @@ export function jobWarnings(
   const warnings = split.warnings.map((warning) =>
     warning.code === 'LISPING_W_ENVIRONMENT' ? { ...warning, count: 1 } : warning,
   );
-  warnings.push(...unusedWarnings('param', parameters, totals), ...unusedWarnings('file', files, totals));
+  warnings.push(
+    ...unusedWarnings('param', parameters, totals),
+    ...unusedWarnings('file', files, totals),
+  );
   if (isEmpty) warnings.push(emptyOutputWarning(totals));
   return { counters: Object.fromEntries(counters), warnings };
 }

@@ -38,7 +38,11 @@ const BINARY: readonly Signature[] = [
   [/^x[\x9c\xda][^]*[\0\x04-\x08]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
   // The headers of levels 0 to 5 also start ordinary text, so they need more evidence.
   [/^x[\x01^](?=[^]*[\x80-\xff])[^]*[\0\x10-\x19]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
-  [{ test: isHadoopSnappy }, "snappy data in Hadoop's framing", rename('.snappy', 'hadoop fs -text')],
+  [
+    { test: isHadoopSnappy },
+    "snappy data in Hadoop's framing",
+    rename('.snappy', 'hadoop fs -text'),
+  ],
   [/^BZh[1-9](1AY&SY|\x17rE8P\x90)/, 'bzip2 data', rename('.bz2', 'bzip2 -dc')],
   [/^\x28\xb5\x2f\xfd/, 'zstd data', rename('.zst', 'zstd -dc')],
   [/^\xfd7zXZ\0/, 'xz data', decompress('xz -d')],
@@ -71,7 +75,10 @@ const SNAPPY_CHUNK_BYTES = 218_422;
 function isHadoopSnappy(head: string): boolean {
   const varint = /^\0[^]{7}([\x80-\xff]{0,3}[\x01-\x7f])/.exec(head)?.[1];
   if (varint === undefined) return false;
-  const data = Buffer.from(varint, 'latin1').reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+  const data = Buffer.from(varint, 'latin1').reduceRight(
+    (sum, byte) => sum * 128 + (byte & 0x7f),
+    0,
+  );
   const bytes = Buffer.from(head, 'latin1');
   const [block, compressed] = [bytes.readUInt32BE(0), bytes.readUInt32BE(4)];
   const compressedMax = 32 + data + data / 6; // Snappy's worst case

@@ -178,8 +178,7 @@ function localFailure(error: unknown, to: string): unknown {
 
 /** Converts a Node file system error into a LispingError. Returns any other error unchanged. */
 export function toWriteError(error: unknown, to: string): unknown {
-  if (error instanceof LispingError || !hasErrorCode(error))
-    return error;
+  if (error instanceof LispingError || !hasErrorCode(error)) return error;
   const code = error.code === 'ENOSPC' ? 'LISPING_E_DISK_FULL' : 'LISPING_E_OUTPUT_WRITE';
   return new LispingError(code, `Cannot write ${to} (${String(error.code)})`, {
     cause: error,

@@ -46,4 +46,3 @@ const sleeper = new Int32Array(new SharedArrayBuffer(4));
 export function pause(): void {
   Atomics.wait(sleeper, 0, 0, WAIT_MS);
 }
-

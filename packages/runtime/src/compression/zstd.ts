@@ -52,7 +52,10 @@ function* decodeDataFrame(
     if (blockSize > BLOCK_BYTES_MAX) throw new Error('invalid zstd data');
     const block = yield* input.take(blockType === RLE_BLOCK ? 1 : blockSize);
     const checksum = yield* input.take(isLast && hasChecksum ? 4 : 0);
-    decoder.push(new Uint8Array(Buffer.concat([...frameStart, blockHeader, block, checksum])), isLast);
+    decoder.push(
+      new Uint8Array(Buffer.concat([...frameStart, blockHeader, block, checksum])),
+      isLast,
+    );
     if (checksum.length > 0 && checksum.readUInt32LE() !== Number(hash.digest() & 0xffffffffn)) {
       throw new Error('incorrect checksum');
     }

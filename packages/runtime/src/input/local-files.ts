@@ -1,7 +1,17 @@
 // The `InputPort` for local files.
 import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { errorCode, fallbackResponse, isLispingError, LispingError, splitPathList, walkInputs, type WalkResponse, type InputEntry, type WalkRequest } from '@lisping/core';
+import {
+  errorCode,
+  fallbackResponse,
+  isLispingError,
+  LispingError,
+  splitPathList,
+  walkInputs,
+  type WalkResponse,
+  type InputEntry,
+  type WalkRequest,
+} from '@lisping/core';
 import { isUrl, type InputPort, type OpenInput } from './input-port.ts';
 
 /** Resolves and reads local files. URLs are rejected with `LISPING_E_USAGE`. */

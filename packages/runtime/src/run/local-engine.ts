@@ -5,7 +5,12 @@ import { planSplits, sumCounters } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import type { JobOutline, MapRequest, Pass, TaskRequest, TaskResult } from '../task/messages.ts';
 import type { Pool } from '../worker/pool.ts';
-import { PROGRESS_EVERY_MS, type EngineContext, type PassRequest, type PassResult } from './engine.ts';
+import {
+  PROGRESS_EVERY_MS,
+  type EngineContext,
+  type PassRequest,
+  type PassResult,
+} from './engine.ts';
 
 interface LocalOptions extends EngineContext, Pick<Pass, 'valueOrder'> {
   readonly pool: Pool;
@@ -60,7 +65,6 @@ function splitsOf({ files, splitBytes, job }: PassRequest): MapRequest['input'][
   const splits = planSplits(files, splitBytes, job.isSplittable);
   return splits.map((split) => ({ file: files[split.file]!, split }));
 }
-
 
 async function runPhase(
   { pool, job, pass, onProgress, onNotice }: PhaseOptions,

@@ -4,7 +4,16 @@ import { createReadStream, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { assert, errorCode, isPipeline, LispingError, type Job, type Pipeline, type Result, rejectWarnings } from '@lisping/core';
+import {
+  assert,
+  errorCode,
+  isPipeline,
+  LispingError,
+  type Job,
+  type Pipeline,
+  type Result,
+  rejectWarnings,
+} from '@lisping/core';
 import type { RemoteInput } from '../input/remote-input.ts';
 import type { RunningCopy } from '../load/bundle.ts';
 import { makeJobDirectory } from '../load/job-directory.ts';

@@ -6,7 +6,14 @@
 // The index is written last, so a map's output is complete if its index is.
 import { closeSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCode, LispingError, type Checksum, type ScratchFile, type SegmentInfo, type StoredSegment } from '@lisping/core';
+import {
+  errorCode,
+  LispingError,
+  type Checksum,
+  type ScratchFile,
+  type SegmentInfo,
+  type StoredSegment,
+} from '@lisping/core';
 import { createFileWriter, writeFully, type FileWriter } from '../output/file-writer.ts';
 import { withWriteErrors } from '../output/write-errors.ts';
 import type { SegmentEntry } from './messages.ts';

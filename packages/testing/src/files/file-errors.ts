@@ -1,7 +1,6 @@
 // Converts file system errors to Lisping errors.
 import { errorCode, LispingError } from '@lisping/core';
 
-
 /**
  * Runs a write. `file` describes its target in the error, such as `the trace out.json`.
  *

@@ -91,4 +91,3 @@ function tlsError(error: Error, to: string): HdfsFailure {
     cause: error,
   });
 }
-
