@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { RUNS_LONG } from './tools/hadoop/src/runs-long.ts';
 import { skippedTestsReporter } from './tools/long-tests.ts';
+import { SlowestFirst } from './tools/slowest-first.ts';
 
 const source = (path: string): string =>
   fileURLToPath(new URL(`packages/${path}.ts`, import.meta.url));
@@ -35,6 +36,7 @@ export default defineConfig({
     testTimeout: 300_000,
     // Hadoop tests mostly wait, and vitest would use only one worker on two cores.
     maxWorkers: Math.max(2, availableParallelism() - 1),
+    sequence: { sequencer: SlowestFirst },
     tags: [{ name: 'long', description: 'skipped by `npm cit`', skip: !RUNS_LONG }],
     // Isolation would reload the simulator for every test file.
     isolate: false,

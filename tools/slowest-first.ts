@@ -1,0 +1,32 @@
+// Starts the slowest test files first, so that the workers finish together. Vitest learns durations
+// only from its cache, which CI does not have.
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** Parts of paths, in starting order. The second needs no Hadoop, so it runs while that starts. */
+const SLOWEST = [
+  'test/submit/failures',
+  'tools/snippets',
+  'test/submit/',
+  'test/run/hdfs-input',
+  'test/cluster/',
+  'tools/hadoop',
+  'test/hdfs/',
+  'test/doctor/',
+  'test/replay/',
+  'cli/test/sim/',
+  'tools/matrix',
+  'search/exhaustive/',
+  'checkers/marks',
+  'cli/test/',
+];
+
+function rank({ moduleId }: TestSpecification): number {
+  const index = SLOWEST.findIndex((part) => moduleId.includes(part));
+  return index === -1 ? SLOWEST.length : index;
+}
+
+export class SlowestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
