@@ -124,8 +124,9 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   test.each(vias)(
     'a map-only job gives the same parts as submit --via %s',
     async (via) => {
-      await put(`both-${via}/b`, lines(60, '\r\n'));
-      await put(`both-${via}/a`, lines(50, '\n'));
+      // Two blocks each, because every split costs a container.
+      await put(`both-${via}/b`, lines(28, '\r\n'));
+      await put(`both-${via}/a`, lines(26, '\n'));
       await hdfs.create(`${root}/both-${via}/one block`, Buffer.from(lines(90, '\n')));
       const blockSize = BLOCK_BYTES;
       await hdfs.create(`${root}/both-${via}/c.gz`, gzipSync(lines(700, '\r')), { blockSize });

@@ -15,7 +15,7 @@ import {
   createFixture,
   applicationState,
 } from '../support/failures/fixture.ts';
-import { WORD_COUNT } from '../support/jobs.ts';
+import { jobFile } from '../support/jobs.ts';
 import { createSandbox } from '../support/lisping.ts';
 
 const JOB_TIMEOUT_MS = 240_000;
@@ -31,7 +31,8 @@ describe.skipIf(!isEnabled || skipReason() !== null)('on a real cluster', () => 
   }, STARTING_MS);
 
   test('supports mapreduce.application.framework.path', { timeout: JOB_TIMEOUT_MS }, async () => {
-    const sandbox = createSandbox({ 'job.ts': WORD_COUNT, 'nodes/README': 'jars\n' });
+    const job = jobFile('map(line, emit) { emit(line, 1); },');
+    const sandbox = createSandbox({ 'job.ts': job, 'nodes/README': 'jars\n' });
     const fixture = await createFixture(cluster, `lisping-${process.pid}-framework`);
     try {
       const classpath = execFileSync(cluster.command, ['classpath'], { encoding: 'utf8' });

@@ -1,6 +1,7 @@
 // Ctrl-C during `lisping submit` asks whether to kill the job. script(1) provides the
 // pseudo-terminal.
 import { spawn, type ChildProcess } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
   hadoopCluster,
@@ -21,9 +22,15 @@ import { BIN, createSandbox } from '../support/lisping.ts';
 const JOB_TIMEOUT_MS = 240_000;
 const CTRL_C = '\u0003';
 const ENTER = '\r';
-const SLOW = jobFile(
-  `map(line, emit) { const until = Date.now() + 20_000; while (Date.now() < until); emit(line, 1); }, reduce() {},`,
-);
+/** A job that waits for as long as `file` exists. */
+const heldBy = (file: string): string =>
+  jobFile(
+    `map(line, emit) {
+      while (existsSync(${JSON.stringify(file)})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+      emit(line, 1);
+    },`,
+    `import { existsSync } from 'node:fs';`,
+  );
 // Each job takes about 30 seconds, so these run only in CI or on request.
 const isEnabled = process.env['CI'] === 'true' || process.env['LISPING_FAILURES'] !== undefined;
 
@@ -35,13 +42,14 @@ describe.skipIf(!isEnabled || skipReason() !== null)('Ctrl-C on a terminal', () 
   }, STARTING_MS);
 
   test('answering no leaves the job running', { timeout: JOB_TIMEOUT_MS }, async () => {
-    await withTerminal('no', async (fixture, terminal) => {
+    await withTerminal('no', async (fixture, terminal, release) => {
       const application = await terminal.waitFor(/YARN accepted (application_\w+)/);
       terminal.type(CTRL_C);
       await terminal.waitFor(/(Kill application_\w+\? \[Y\/n\])/);
       terminal.type(`n${ENTER}`);
       expect(await terminal.result).toBe(130);
       expect(terminal.text()).toContain(`Interrupted and left ${application} running`);
+      release();
       await waitForState(fixture, application, 'FINISHED');
       const names = (await fixture.hdfs.list(fixture.output)).map(({ path }) => path);
       expect(names).toContain(`${fixture.output}/_SUCCESS`);
@@ -61,9 +69,10 @@ describe.skipIf(!isEnabled || skipReason() !== null)('Ctrl-C on a terminal', () 
   });
 
   test('closing the terminal leaves the job running', { timeout: JOB_TIMEOUT_MS }, async () => {
-    await withTerminal('gone', async (fixture, terminal) => {
+    await withTerminal('gone', async (fixture, terminal, release) => {
       const application = await terminal.waitFor(/YARN accepted (application_\w+)/);
       terminal.hangUp();
+      release();
       await waitForState(fixture, application, 'FINISHED');
       expect(await applicationState(fixture, application)).toMatchObject({
         finalStatus: 'SUCCEEDED',
@@ -73,10 +82,11 @@ describe.skipIf(!isEnabled || skipReason() !== null)('Ctrl-C on a terminal', () 
 
   async function withTerminal(
     name: string,
-    body: (fixture: Fixture, terminal: Terminal) => Promise<void>,
+    body: (fixture: Fixture, terminal: Terminal, release: () => void) => Promise<void>,
   ): Promise<void> {
     const fixture = await createFixture(cluster, `lisping-${process.pid}-${name}`);
-    const sandbox = createSandbox({ 'slow.ts': SLOW });
+    const sandbox = createSandbox({ hold: '' });
+    writeFileSync(sandbox.file('slow.ts'), heldBy(sandbox.file('hold')));
     const words = ['submit', 'slow.ts', '--input', fixture.input, '--output', fixture.output];
     const site = ['--via', 'http', '--resource-manager', cluster.resourceManager];
     const command = [process.execPath, BIN, ...words, ...site].join(' ');
@@ -85,7 +95,7 @@ describe.skipIf(!isEnabled || skipReason() !== null)('Ctrl-C on a terminal', () 
       env: { ...process.env, HADOOP_USER_NAME: fixture.user, NO_COLOR: '1', TERM: 'dumb' },
     });
     try {
-      await body(fixture, terminalOf(child));
+      await body(fixture, terminalOf(child), () => rmSync(sandbox.file('hold')));
     } finally {
       child.kill();
       await fixture.cleanup();

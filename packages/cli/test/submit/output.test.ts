@@ -1,4 +1,5 @@
-// Submits the examples over HTTP and with the hadoop command, and compares with `lisping run`.
+// Submits jobs over HTTP and with the hadoop command, and compares with `lisping run`. Each job takes
+// at least 30 seconds, so extend one of them rather than adding another.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -14,15 +15,6 @@ import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
 const EXAMPLES = join(import.meta.dirname, '../../../../examples');
 const JOB_TIMEOUT_MS = 300_000;
-
-/** The example, the number of reduces, and the split size. */
-const JOBS: readonly [string, number, number][] = [
-  ['word-count', 3, 1000],
-  ['inverted-index', 2, 400],
-  ['transit-connections', 2, 1 << 20],
-];
-// Each job takes about 30 seconds, so outside CI run only the first example.
-const jobs = process.env['CI'] === 'true' ? JOBS : JOBS.slice(0, 1);
 
 describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   let cluster: HadoopCluster;
@@ -45,14 +37,6 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
     sandbox.remove();
   });
 
-  async function upload(example: string, via: string): Promise<string> {
-    const input = join(EXAMPLES, example, 'input');
-    for (const name of readdirSync(input)) {
-      await hdfs.create(`${root}/${example}-${via}/${name}`, readFileSync(join(input, name)));
-    }
-    return `${root}/${example}-${via}`;
-  }
-
   /** Returns the environment for a submission method. `http` must work without Java. */
   function environmentOf(via: string): Record<string, string> {
     const [home] = cluster.command.split('/bin/');
@@ -61,44 +45,56 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       : { HADOOP_HOME: home ?? '', HADOOP_CONF_DIR: cluster.conf, HADOOP_USER_NAME: user };
   }
 
-  describe.each(['http', 'cli'])('via %s', (via) => {
-    test.each(jobs)(
-      '%s',
-      async (example, reduces, splitBytes) => {
-        const input = await upload(example, via);
-        const job = join(EXAMPLES, example);
-        const [local, fetched] = [`${example}-${via}`, `${example}-${via}-fetched`];
-        const common = `--reduces ${reduces} --split-bytes ${splitBytes} --json`.split(' ');
-        const here = ['--input', join(job, 'input'), '--output', local];
-        const ran = parseJson(await sandbox.lisping('run', job, ...here, ...common));
-        const there = ['--input', input, '--output', `${input}-out`, '--fetch', fetched];
-        const site = ['--via', via, '--resource-manager', cluster.resourceManager];
-        const submitted = await sandbox.lispingWithEnv(
-          environmentOf(via),
-          'submit',
-          job,
-          ...there,
-          ...site,
-          ...common,
-        );
-        expect(submitted).toMatchObject({ code: 0, stderr: '' });
-        const { parts, counters, output, ...others } = parseJson(submitted);
-        expect({ parts, counters }).toEqual({ parts: ran['parts'], counters: ran['counters'] });
-        expect(others['job']).toBe(ran['job']);
-        expect(output).toBe(`${input}-out`);
-        expect(readdirSync(sandbox.file(fetched))).toEqual(readdirSync(sandbox.file(local)));
-        for (const name of readdirSync(sandbox.file(fetched))) {
-          const bytes = readFileSync(sandbox.file(`${fetched}/${name}`));
-          expect(bytes.equals(readFileSync(sandbox.file(`${local}/${name}`)))).toBe(true);
-        }
-      },
-      JOB_TIMEOUT_MS,
+  /** Checks that a job has the same result on the cluster as under `lisping run`. */
+  async function expectSameResult(
+    via: string,
+    example: string,
+    inputs: readonly string[],
+    ...flags: readonly string[]
+  ): Promise<void> {
+    const [local, fetched, output] = [example, `${example}-fetched`, `${root}/${example}-out`];
+    const job = (origin: string): string[] => [
+      join(EXAMPLES, example),
+      ...inputs.map((path) => `--input=${origin}${root}/${path}`),
+      '--reduces=2',
+      '--json',
+      ...flags,
+    ];
+    const web = cluster.nameNode.replace('http:', 'webhdfs:');
+    const ran = await sandbox.lisping('run', ...job(web), '--output', local);
+    expect(ran.code, ran.stdout).toBe(0);
+    const there = ['--output', output, '--fetch', fetched];
+    const site = ['--via', via, '--resource-manager', cluster.resourceManager];
+    const submitted = await sandbox.lispingWithEnv(
+      environmentOf(via),
+      'submit',
+      ...job(''),
+      ...there,
+      ...site,
     );
-  });
+    expect(submitted.code, submitted.stdout).toBe(0);
+    const [expected, actual] = [parseJson(ran), parseJson(submitted)];
+    for (const field of ['job', 'parts', 'counters'])
+      expect(actual[field]).toEqual(expected[field]);
+    expect(actual).toMatchObject({ via, output });
+    expect(sandbox.readDirectory(fetched)).toEqual(sandbox.readDirectory(local));
+  }
+
+  test(
+    'runs a pipeline over HTTP',
+    async () => {
+      const input = join(EXAMPLES, 'transit-connections/input');
+      for (const name of readdirSync(input)) {
+        await hdfs.create(`${root}/stops/${name}`, readFileSync(join(input, name)));
+      }
+      await expectSameResult('http', 'transit-connections', ['stops']);
+    },
+    JOB_TIMEOUT_MS,
+  );
 
   // Only the hadoop command expands paths itself. Over HTTP, Lisping writes the splits.
   test(
-    'reads nested input as `lisping run` does',
+    'reads nested input through the hadoop command',
     async () => {
       const files = {
         'table/day=1/part': 'oak\n',
@@ -110,29 +106,10 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       for (const [name, text] of Object.entries(files)) {
         await hdfs.create(`${root}/nested/${name}`, Buffer.from(text));
       }
-      const job = join(EXAMPLES, 'word-count');
-      const inputs = (origin: string): string[] => [
-        ...['table', 'logs/**/*.log'].map((path) => `--input=${origin}${root}/nested/${path}`),
-        '--recursive',
-        '--reduces=1',
-      ];
-      const web = cluster.nameNode.replace('http:', 'webhdfs:');
-      const ran = await sandbox.lisping('run', job, ...inputs(web), '--output', 'nested');
-      expect(ran.code, ran.stderr).toBe(0);
-      const submitted = await sandbox.lispingWithEnv(
-        environmentOf('cli'),
-        'submit',
-        job,
-        ...inputs(''),
-        `--output=${root}/nested-out`,
-        '--fetch=nested-fetched',
-        '--via=cli',
-        `--resource-manager=${cluster.resourceManager}`,
-      );
-      expect(submitted.code, submitted.stderr).toBe(0);
-      for (const output of ['nested', 'nested-fetched']) {
-        expect(readFileSync(sandbox.file(`${output}/part-00000`), 'utf8')).toBe('elm\t1\noak\t2\n');
-      }
+      const inputs = ['nested/table', 'nested/logs/**/*.log'];
+      await expectSameResult('cli', 'word-count', inputs, '--recursive');
+      const text = Object.values(sandbox.readDirectory('word-count-fetched')).join('');
+      expect(text.trim().split('\n').toSorted()).toEqual(['elm\t1', 'oak\t2']);
     },
     JOB_TIMEOUT_MS,
   );

@@ -1,5 +1,6 @@
 // If YARN's REST API rejects submissions, `lisping submit` falls back to the local hadoop command.
-// Errors and Ctrl-C must behave as they do over HTTP.
+// Errors and Ctrl-C must behave as they do over HTTP. Every job here gets there by that fallback, and
+// has to override hostile site defaults.
 import type { ChildProcess } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -36,7 +37,7 @@ const FILES = {
   emit(line, 1);
 }`,
   'slow.ts': jobFile(
-    `map(line, emit) { const until = Date.now() + 60_000; while (Date.now() < until); emit(line, 1); }, reduce() {},`,
+    `map() { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000); },`,
   ),
 };
 
@@ -46,23 +47,6 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
   beforeAll(async () => {
     cluster = await hadoopCluster();
   }, STARTING_MS);
-
-  test(
-    'falls back automatically if HTTP submission is forbidden',
-    { timeout: JOB_TIMEOUT_MS },
-    async () => {
-      await withFixture('good', async (fixture, submit) => {
-        const result = await submit.configured(HOSTILE_DEFAULTS, 'good.ts').result;
-        expect(result).toMatchObject({ code: 0 });
-        expect(parseJson(result)).toMatchObject({
-          via: 'cli',
-          parts: [{ name: 'part-00000', records: 2 }],
-        });
-        const names = (await fixture.hdfs.list(fixture.output)).map(({ path }) => path);
-        expect(names).toContain(`${fixture.output}/_SUCCESS`);
-      });
-    },
-  );
 
   test(
     'does not fall back to a command that targets another cluster',
@@ -91,7 +75,7 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
   );
 
   test(
-    'reports a failed task with its location and record',
+    'falls back automatically, and reports a failed task with its location and record',
     { timeout: JOB_TIMEOUT_MS },
     async () => {
       await withFixture('bad', async (fixture, submit) => {
@@ -174,6 +158,7 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
         });
         const names = (await fixture.hdfs.list(fixture.output)).map(({ path }) => path);
         expect(names).toContain(`${fixture.output}/_SUCCESS`);
+        expect(names).toContain(`${fixture.output}/part-00000`);
       });
     },
   );
@@ -213,7 +198,7 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
     const [home = ''] = cluster.command.split('/bin/');
     const environment = {
       HADOOP_HOME: home,
-      HADOOP_CONF_DIR: cluster.conf,
+      HADOOP_CONF_DIR: configurationWith(cluster.conf, sandbox, HOSTILE_DEFAULTS),
       HADOOP_USER_NAME: fixture.user,
     };
     try {
