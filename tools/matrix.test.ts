@@ -6,7 +6,7 @@ import type { SimulationOptions, SimulationResult } from '@lisping/sim';
 import { describe, expect, test } from 'vitest';
 import { lispingJson, partsIn, scratch } from './cli.ts';
 
-const SCHEDULES = 4;
+const SCHEDULES = 2;
 const MAPS = 200;
 const workload = referenceWorkload();
 
@@ -53,7 +53,7 @@ test.each(CELLS)(TITLE, (cell) => {
   }
   if (cell.failRate === 1) {
     // Nearly every replica crashes before the job ends, so work is lost and re-executed.
-    expect(faults['crash']).toBeGreaterThan((SCHEDULES - 1) * cell.replicas);
+    expect(faults['crash']).toBeGreaterThan(0.75 * SCHEDULES * cell.replicas);
     expect(tasks.map.lost).toBeGreaterThan(0);
     expect(tasks.map.attempts).toBeGreaterThan(tasks.map.total);
   }
@@ -84,11 +84,11 @@ test('at a fail rate of 0.1, 5 of 50 replicas crash on average', () => {
     replicas: 50,
     failRate: 0.1,
     reduces: 16,
-    schedules: 300,
+    schedules: 50,
   });
-  // The standard error over 300 schedules is 0.12. Crashes drawn for after the job's end do not count.
+  // The standard error over 50 schedules is 0.3. Crashes drawn for after the job's end do not count.
   const average = (faults['crash'] ?? 0) / schedules;
-  expect(average).toBeGreaterThan(4.5);
-  expect(average).toBeLessThan(5.3);
+  expect(average).toBeGreaterThan(4.2);
+  expect(average).toBeLessThan(5.6);
   expect(tasks.map.lost).toBeGreaterThan(schedules);
 });

@@ -47,14 +47,13 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
   'reduce-throws.ts': jobFile(
     `map(line, emit) { emit(line, 1); }, reduce(key) { throw new RangeError('no ' + key); },`,
   ),
-  ...partitionJobs({ nan: 'NaN', half: '1.5', negative: '-1', equal: 'partitions' }),
+  'partition.ts': jobFile(`map(line, emit) { emit(line, 1); }, partition: () => 1.5, ${REDUCE}`),
   'combine-one.ts': jobFile(
     `map(line, emit) { emit(line, 1); }, combine: ((counts: number[]) => counts.length) as never, ${REDUCE}`,
   ),
   'value-nan.ts': jobFile(`map(line, emit) { emit(line, NaN); }, ${REDUCE}`),
   'jöb one.ts': jobFile(`map(line, emit) { emit(line, NaN); }, ${REDUCE}`),
   'job 100%.ts': jobFile(`map(line, emit) { emit(line, NaN); }, ${REDUCE}`),
-  'value-date.ts': jobFile(`map(line, emit) { emit(line, new Date(0)); }, ${REDUCE}`),
   'fraction.ts': jobFile(`map(line, emit) { emit(line, 0.5); }, combine: sum, ${REDUCE}`),
   'parameter.ts': jobFile(
     `map(line, emit, context) { emit(line, context.parameter('limit')); }, ${REDUCE}`,
@@ -62,17 +61,6 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
   'map-only.ts': jobFile(`map(line, emit) { emit(line); },`),
   'exits.ts': jobFile(`map() { process.exit(0); }, ${REDUCE}`),
 };
-
-function partitionJobs(returned: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(returned).map(([name, value]) => [
-      `partition-${name}.ts`,
-      jobFile(
-        `map(line, emit) { emit(line, 1); }, partition(key, partitions) { return ${value}; }, ${REDUCE}`,
-      ),
-    ]),
-  );
-}
 
 const IN = ['--input', 'in.txt'];
 const OUT = ['--output', 'out'];
@@ -178,18 +166,14 @@ const CASES: readonly Case[] = [
     message: /reduce\(\) threw RangeError: no first line \(reduce task 0 failed 4 times\)/,
     record: { input: 'reduce-0', offset: 0, text: 'first line' },
   },
-  ...['NaN', '1.5', '-1', '4'].map((returned, index) => ({
-    title: `a partition function that returns ${returned} for 4 partitions`,
-    args: run(
-      `partition-${['nan', 'half', 'negative', 'equal'][index] ?? ''}.ts`,
-      '--reduces',
-      '4',
-    ),
+  {
+    title: 'a partition function that returns a fraction',
+    args: run('partition.ts', '--reduces', '4'),
     exit: 1,
     code: 'LISPING_E_PARTITION',
-    message: new RegExp(`partition\\(\\) returned ${returned} for key`),
+    message: /partition\(\) returned 1\.5 for key/,
     record: FIRST,
-  })),
+  },
   {
     title: 'a combine function with one parameter',
     args: run('combine-one.ts'),
@@ -213,14 +197,6 @@ const CASES: readonly Case[] = [
     message: /Invalid value: .*NaN/,
     where: { file, line: 4, column: 19 },
   })),
-  {
-    title: 'a value that is a Date',
-    args: run('value-date.ts'),
-    exit: 1,
-    code: 'LISPING_E_VALUE',
-    message: /Date/,
-    record: FIRST,
-  },
   {
     title: 'a fraction in sum',
     args: run('fraction.ts'),

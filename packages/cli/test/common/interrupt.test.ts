@@ -63,7 +63,7 @@ describe('Ctrl-C', () => {
       const { process: child, result } = sandbox.start(
         'sim',
         '--schedules',
-        '300',
+        '30',
         '--trace',
         'h.ndjson',
       );

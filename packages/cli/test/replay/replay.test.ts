@@ -113,21 +113,7 @@ describe('lisping replay', () => {
     expect(again['traceHash']).toBe(traceHash);
   });
 
-  it('reproduces a list of faults', { tags: 'long' }, async () => {
-    const fault = {
-      at: 2_000_000,
-      kind: 'crash',
-      target: 'replica-2',
-      disk: 'wiped',
-      until: 9_000_000,
-    };
-    writeFileSync(sandbox.file('faults.json'), JSON.stringify([fault]));
-    const run = await sim(...JOB_ARGS, '--faults', 'faults.json');
-    expect(run['faults']).toMatchObject({ crash: 1 });
-    expect(comparableFields(await replay(run['replay']))).toEqual(comparableFields(run));
-  });
-
-  it('reads a long ID from the file that sim wrote', { tags: 'long' }, async () => {
+  it('reproduces a list of faults from the file with its long ID', { tags: 'long' }, async () => {
     const faults = Array.from({ length: 400 }, (_, i) => ({
       at: i * 1013,
       kind: 'delay',

@@ -30,12 +30,13 @@ describe('lisping sim --exhaustive', () => {
     expect(result.code).toBe(0);
   });
 
-  it('reports the counts per variant as JSON', { tags: 'long' }, async () => {
+  // tools/snippets.test.ts runs `--max-faults 1`, as part of the guide.
+  it('reports the counts per variant as JSON', async () => {
     const json = parseJson(
-      await sandbox.lisping('sim', '--exhaustive', '--max-faults', '1', '--json'),
+      await sandbox.lisping('sim', '--exhaustive', '--max-faults', '0', '--json'),
     );
-    expect(json).toMatchObject({ exhaustive: true, verdict: 'passed', maxFaults: 1 });
-    expect(json['schedules']).toBeGreaterThan(2000);
+    expect(json).toMatchObject({ exhaustive: true, verdict: 'passed', maxFaults: 0 });
+    expect(json['schedules']).toBe(exhaustiveVariants().length);
     expect(json['variants']).toMatchObject(
       exhaustiveVariants().map(({ name: variant }) => ({ variant })),
     );

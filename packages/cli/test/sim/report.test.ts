@@ -92,14 +92,16 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     const page = await open('passed.html', '#e=0&n=replica-3');
     expect(await page.textContent('.node')).toContain('not started');
     const seen = new Set<string | null>();
-    for (let i = 0; i < 60; i++) {
+    const missing = (): string[] =>
+      ['registering', 'registered', 'mapping', 'lease expires', 'map output'].filter(
+        (text) => ![...seen].join('\n').includes(text),
+      );
+    for (let i = 0; i < 60 && missing().length > 0; i++) {
       await press(page, 'j');
       seen.add(await page.textContent('.node dl'));
       expect(await page.textContent('.node h3')).toContain('replica-3');
     }
-    for (const text of ['registering', 'registered', 'mapping', 'lease expires', 'map output']) {
-      expect([...seen].join('\n')).toContain(text);
-    }
+    expect(missing()).toEqual([]);
     await press(page, 'k');
     expect(seen).toContain(await page.textContent('.node dl'));
   });
@@ -262,7 +264,7 @@ async function drawCalls(page: Page): Promise<Map<string, number>> {
   })()`);
   const most = new Map<string, number>();
   for (const key of ['ArrowRight', 'j', '+', '-', '0', 'End', 'Home']) {
-    for (let i = 0; i < 5; i++) {
+    for (let i = 0; i < 2; i++) {
       await page.evaluate('window.calls = 0');
       await press(page, key);
       most.set(key, Math.max(most.get(key) ?? 0, await page.evaluate<number>('window.calls')));

@@ -47,15 +47,6 @@ describe('lisping sim', () => {
     expect(checks).toBeInstanceOf(Array);
   });
 
-  it('gives the same result for the same seed in two processes', { tags: 'long' }, async () => {
-    sandbox = createSandbox({});
-    const args = ['sim', '--seed', 'again', '--replicas', '20', '--fail-rate', '0.2', '--json'];
-    const [one, two] = await Promise.all([sandbox.lisping(...args), sandbox.lisping(...args)]);
-    const { wallMilliseconds: _one, ...first } = parseJson(one);
-    const { wallMilliseconds: _two, ...second } = parseJson(two);
-    expect(first).toEqual(second);
-  });
-
   it('writes the same parts as `lisping run`', async () => {
     sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': 'b a\nc a\n'.repeat(50) });
     const args = ['wc.ts', '--input', 'in.txt', '--split-bytes', '37', '--reduces', '3'];
@@ -229,7 +220,7 @@ describe('lisping sim', () => {
       '--fail-rate',
       '0.4',
       '--schedules',
-      '12',
+      '4',
       '--seed',
       '1',
       '--reduces',

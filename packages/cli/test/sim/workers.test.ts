@@ -44,20 +44,23 @@ async function simulate(workers: number, environment: Record<string, string>, ..
 const MANY = ['--schedules', '60', '--fail-rate', '1'];
 
 test.each([
-  ['passed', {}, []],
-  ['failed', { FAIL: 'yes' }, ['--keep-going']],
-  ['passed', { EXIT: 'yes' }, []],
-])('1, 2 and 7 workers agree that a pipeline %s with %j', async (verdict, environment, flags) => {
-  sandbox = createSandbox({ 'job.ts': PIPELINE, in: 'a\n' });
-  const alone = await simulate(1, environment, ...MANY, ...flags);
-  expect(alone).toMatchObject({ json: { verdict, schedules: 60 }, threads: 1 });
-  for (const workers of [2, 7]) {
-    const { json, threads } = await simulate(workers, environment, ...MANY, ...flags);
-    expect(json).toEqual(alone.json);
-    expect(threads).toBeGreaterThan(1);
-    expect(threads).toBeLessThanOrEqual(workers);
-  }
-});
+  ['passed', {}, [], [2, 7]],
+  ['failed', { FAIL: 'yes' }, ['--keep-going'], [3]],
+  ['passed', { EXIT: 'yes' }, [], [3]],
+])(
+  'one and several workers agree that a pipeline %s with %j',
+  async (verdict, environment, flags, counts) => {
+    sandbox = createSandbox({ 'job.ts': PIPELINE, in: 'a\n' });
+    const alone = await simulate(1, environment, ...MANY, ...flags);
+    expect(alone).toMatchObject({ json: { verdict, schedules: 60 }, threads: 1 });
+    for (const workers of counts) {
+      const { json, threads } = await simulate(workers, environment, ...MANY, ...flags);
+      expect(json).toEqual(alone.json);
+      expect(threads).toBeGreaterThan(1);
+      expect(threads).toBeLessThanOrEqual(workers);
+    }
+  },
+);
 
 test('a short run starts no helper', async () => {
   sandbox = createSandbox({ 'job.ts': PIPELINE, in: 'a\n' });

@@ -1,11 +1,11 @@
 // Runs the conformance suite on both HDFS clients, against a real HDFS behind the fault proxy. The
-// npm package's known failures are listed, and must keep failing.
+// npm package's known failures are listed, and must keep failing under `npm run soak:webhdfs`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
 import { NPM_WEBHDFS_FAILURES } from '../support/conformance/npm-webhdfs-failures.ts';
-import { CONFORMANCE_CASES } from '../support/conformance/index.ts';
+import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from '../support/conformance/index.ts';
 import { withFixture, type Opener } from '../support/fixture.ts';
 import { npmWebHdfs } from '../../src/hdfs/npm-webhdfs.ts';
 import { webHdfs } from '../../src/hdfs/webhdfs.ts';
@@ -29,6 +29,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   describe.each(CLIENTS)('$name', ({ opener, expectedFailures }) => {
     for (const { name, run } of CONFORMANCE_CASES) {
       const isExpectedFailure = expectedFailures.includes(name);
+      if (isExpectedFailure && !REPEATS_ALL_CASES) continue; // Many of them wait for the timeout.
       test(isExpectedFailure ? `expected failure: ${name}` : name, async () => {
         if (!isExpectedFailure) return await withFixture(cluster, opener, run);
         const trial = withFixture(

@@ -8,7 +8,7 @@ import {
   STARTING_MS,
 } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster, HadoopGateway } from '../../../../tools/hadoop/src/index.ts';
-import { CONFORMANCE_CASES } from '../support/conformance/index.ts';
+import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from '../support/conformance/index.ts';
 import { collect, withFixture, type Fixture } from '../support/fixture.ts';
 import { webHdfs } from '../../src/hdfs/webhdfs.ts';
 
@@ -32,9 +32,9 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
   }, STARTING_MS);
   afterAll(async () => await gateway.stop());
 
-  // The full suite takes two minutes. Outside CI, run only the cases that differ on a gateway.
+  // By default, run only the cases that differ on a gateway.
   const isSelected = (name: string): boolean =>
-    process.env['CI'] === 'true' || /rename|upload|append|without a length/.test(name);
+    REPEATS_ALL_CASES || /rename|upload|append|without a length/.test(name);
   for (const { name, run } of CONFORMANCE_CASES.filter((conformanceCase) =>
     isSelected(conformanceCase.name),
   )) {

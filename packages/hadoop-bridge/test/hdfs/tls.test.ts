@@ -7,7 +7,7 @@ import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
 import { selfSigned } from '../support/certificate.ts';
 import type { Certificate } from '../support/fault-proxy.ts';
-import { CONFORMANCE_CASES } from '../support/conformance/index.ts';
+import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from '../support/conformance/index.ts';
 import { collect, withFixture, pseudorandomBytes } from '../support/fixture.ts';
 import { DEFAULT_RETRY_CONFIG } from '../../src/hdfs/options.ts';
 import { applyHostMap, parseServer } from '../../src/hdfs/http/server.ts';
@@ -28,11 +28,10 @@ describe.skipIf(skipReason() !== null)('over TLS', () => {
     [cluster, { server: certificate, ca }] = await Promise.all([hadoopCluster(), selfSigned()]);
   }, STARTING_MS);
 
-  // The full suite takes two minutes. Outside CI, run only the cases that interrupt a transfer.
+  // By default, run only the cases that interrupt a transfer.
   const run = CONFORMANCE_CASES.filter(
     ({ name }) =>
-      !PLAIN_HTTP_CASES.includes(name) &&
-      (process.env['CI'] === 'true' || /body|upload/.test(name)),
+      !PLAIN_HTTP_CASES.includes(name) && (REPEATS_ALL_CASES || /body|upload/.test(name)),
   );
   for (const { name, run: conformanceCase } of run) {
     test(name, async () => {

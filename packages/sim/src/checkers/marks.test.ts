@@ -20,6 +20,7 @@ const wordCount = job({
 test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () => {
   const lines = Array.from({ length: 40 }, (_, i) => `a word ${i % 7} and ${i % 5} others`);
   const counts = noMarks();
+  const missing = (): string[] => MARKS.filter((mark) => counts[mark] === 0);
   const replicas = 4;
   simulate({
     job: wordCount,
@@ -37,6 +38,7 @@ test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () =>
     parameters: {},
     memo: true,
     observe: () => [new Marks(counts)],
+    onSchedule: () => missing().length > 0,
   });
-  expect(MARKS.filter((mark) => counts[mark] === 0)).toEqual([]);
+  expect(missing()).toEqual([]);
 });

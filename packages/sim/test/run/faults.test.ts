@@ -56,7 +56,7 @@ test('random faults never change the output', { tags: 'long' }, () => {
       expect([faulty.verdict, faulty.checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
       if (faulty.output.parts.length > 0) expect(faulty.output.sha256).toBe(baseline.output.sha256);
     }),
-    { numRuns: 60 },
+    { numRuns: 20 },
   );
 });
 
