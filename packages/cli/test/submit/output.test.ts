@@ -142,6 +142,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
         '--split-bytes=15',
         '--file=local=local.txt',
         `--file=remote=hdfs://${root}/remote.json`,
+        '--file=spare=local.txt',
         '--env=REGION=north',
         `--output=${root}/side-out`,
         '--fetch=side-fetched',
@@ -149,6 +150,8 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
         `--resource-manager=${cluster.resourceManager}`,
       );
       expect(submitted, submitted.stderr).toMatchObject({ code: 0 });
+      expect(submitted.stdout.match(/LISPING_W_\w+/g)).toEqual(['LISPING_W_UNUSED_FILE']);
+      expect(submitted.stdout).toContain('spare');
       expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe(
         '.txt from here\t.json from HDFS,north,321\n',
       );

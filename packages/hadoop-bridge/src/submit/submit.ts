@@ -258,6 +258,7 @@ class Submitter {
     const lastPhase = this.#options.passes.at(-1)?.reduces === 0 ? 'map' : 'reduce';
     const found = jobWarnings(sumCounters(passes), {
       parameters: isCounted ? parameters : {},
+      files: isCounted ? this.#sideFiles.linkNames : {},
       isEmpty: isCounted && !passes.at(-1)?.[`lisping.${lastPhase}_output_records`],
     });
     const logs = this.#applications.map(

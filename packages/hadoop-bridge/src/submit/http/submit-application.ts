@@ -1,7 +1,7 @@
 // Submits an application to YARN. A lost response does not mean that the submission failed: the job
 // could be running unobserved, writing to an output directory that Lisping would then release.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError, type LispingError } from '@lisping/core';
+import { errorCode, isLispingError, type LispingError } from '@lisping/core';
 import { fetchStatus, type TrackedApplication } from './poll.ts';
 
 /** After a lost response, how long to wait for the application to show up in YARN. */
@@ -30,8 +30,7 @@ export async function submitApplication(
   } catch (error) {
     if (!isLispingError(error)) throw error;
     const { cause } = error;
-    const wasNotSent =
-      cause instanceof Error && 'code' in cause && NOT_SENT_CODES.includes(cause.code);
+    const wasNotSent = NOT_SENT_CODES.includes(errorCode(cause));
     return wasNotSent || !(await hasArrived(tracked)) ? error : null;
   }
 }
