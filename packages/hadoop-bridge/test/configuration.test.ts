@@ -1,7 +1,8 @@
 // Reading HADOOP_CONF_DIR by Hadoop's rules, and finding the web servers behind an hdfs:// URI.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createHdfsResolver } from '../src/hdfs/resolve.ts';
 import { toClusterPath } from '../src/submit/hdfs-location.ts';
@@ -94,6 +95,41 @@ describe('localConfiguration', () => {
       <property name="short" value="d&quot;"/><property><name>empty</name><value/></property>`;
     write('core-site.xml', {}, more);
     expect(read()).toEqual({ spaced: 'a<b &&amp; <c>&amp;', short: 'd"' });
+  });
+
+  describe('with xi:include', () => {
+    const include = (href: string, inside = ''): string =>
+      `<xi:include xmlns:xi="http://www.w3.org/2001/XInclude" href="${href}">${inside}</xi:include>`;
+    const property = (name: string, value: string): string =>
+      `<property name="${name}" value="${value}"/>`;
+
+    test('reads nested files in document order, by relative path or URL', () => {
+      mkdirSync(join(directory, 'sub dir'));
+      const url = pathToFileURL(join(directory, 'sub dir/url.xml')).href;
+      const more = include('sub dir/one.xml') + property('c', 'core') + include(url);
+      write('core-site.xml', { a: 'core', b: 'core' }, more);
+      write('sub dir/one.xml', { b: 'one', c: 'one' }, include('two.xml') + include('top.xml'));
+      write('sub dir/two.xml', { d: 'two' });
+      write('top.xml', { e: 'top' });
+      write('sub dir/url.xml', { f: 'url' }, include('top.xml')); // twice, but not a cycle
+      expect(read()).toEqual({ a: 'core', b: 'one', c: 'core', d: 'two', e: 'top', f: 'url' });
+    });
+
+    test('uses the fallback only if the file is missing', () => {
+      const fallback = (name: string): string =>
+        `<xi:fallback>${property(name, 'fallback')}</xi:fallback>`;
+      const more = include('one.xml', fallback('a')) + include('no.xml', fallback('b'));
+      write('core-site.xml', {}, more + include('no.xml', '<xi:fallback/>'));
+      write('one.xml', { a: 'one' });
+      expect(read()).toEqual({ a: 'one', b: 'fallback' });
+    });
+
+    test('rejects a missing file and a cycle', () => {
+      write('core-site.xml', {}, include('one.xml'));
+      expect(() => read()).toThrow(/^Cannot read "one.xml", which .*core-site.xml includes/);
+      write('one.xml', {}, include('./core-site.xml'));
+      expect(() => read()).toThrow(/^Circular xi:include: .*one.xml includes .*core-site.xml$/);
+    });
   });
 
   test('names a file that cannot be parsed', () => {

@@ -1,11 +1,9 @@
 // Reads the configuration in HADOOP_CONF_DIR by Hadoop's rules: later files override earlier ones
 // except for final properties, ${...} is expanded, and deprecated names map to current ones.
-import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { LispingError } from '@lisping/core';
 import type { Configuration } from './configuration.ts';
-import { parseSiteXml, type Property } from './site-xml.ts';
+import { readSiteXml } from './site-xml.ts';
 import { localUser } from './user.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -23,14 +21,14 @@ const DEPRECATED_NAMES = new Map([
 /**
  * Returns null if HADOOP_CONF_DIR is not set. As in Hadoop, a missing file counts as empty.
  *
- * @throws LISPING_E_CONFIG if a file cannot be parsed.
+ * @throws LISPING_E_CONFIG if a file cannot be parsed, or includes one that cannot be read.
  */
 export function localConfiguration(environment: Environment): Configuration | null {
   const directory = environment['HADOOP_CONF_DIR'];
   if (directory === undefined || directory === '') return null;
   const raw = new Map<string, string>();
   const isFinal = new Set<string>();
-  for (const property of FILES.flatMap((name) => readSiteFile(join(directory, name)))) {
+  for (const property of FILES.flatMap((name) => readSiteXml(join(directory, name)) ?? [])) {
     const name = DEPRECATED_NAMES.get(property.name) ?? property.name;
     if (isFinal.has(name)) continue;
     raw.set(name, property.value);
@@ -74,22 +72,4 @@ function lookUpVariable(
   if (name === 'user.name') return localUser(environment);
   if (name === 'user.home') return homedir();
   return raw.get(DEPRECATED_NAMES.get(name) ?? name);
-}
-
-function readSiteFile(file: string): Property[] {
-  let xml: string;
-  try {
-    xml = readFileSync(file, 'utf8');
-  } catch {
-    return [];
-  }
-  try {
-    return parseSiteXml(xml);
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new LispingError('LISPING_E_CONFIG', `Cannot parse ${file}: ${reason}`, {
-      hint: 'Fix the XML, or point HADOOP_CONF_DIR at another directory.',
-      cause,
-    });
-  }
 }

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
+import { listOf } from './list-of.ts';
 import { request, errorText, parseResponse, type RestResponse, type Service } from './rest.ts';
 
 /** Completed and total task counts. */
@@ -125,10 +126,10 @@ const COUNTERS = v.object({
   jobCounters: v.object({
     // A failed job has no counter groups.
     counterGroup: v.optional(
-      v.array(
+      listOf(
         v.object({
           counterGroupName: v.string(),
-          counter: v.array(
+          counter: listOf(
             v.object({
               name: v.string(),
               totalCounterValue: v.number(),

@@ -3,6 +3,7 @@ import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
 import type { ContainerRef } from './container-log.ts';
+import { listOf } from './list-of.ts';
 import {
   request,
   errorText,
@@ -155,7 +156,7 @@ function responseError({ name, url }: Service, response: RestResponse, what: str
 }
 
 const CONFIGURATION = v.object({
-  properties: v.array(v.object({ key: v.string(), value: v.string() })),
+  properties: listOf(v.object({ key: v.string(), value: v.string() })),
 });
 
 const NEW_APPLICATION = v.object({
@@ -174,7 +175,7 @@ const APPLICATION = v.object({
 
 const MASTERS = v.object({
   appAttempts: v.object({
-    appAttempt: v.array(
+    appAttempt: listOf(
       v.object({
         nodeHttpAddress: v.optional(v.string(), ''),
         containerId: v.optional(v.string(), ''),
@@ -195,7 +196,7 @@ const QUEUE: v.GenericSchema<unknown, QueueInfo> = v.object({
   queueName: v.optional(v.string()),
   queuePath: v.optional(v.string()),
   state: v.optional(v.string()),
-  queues: v.nullish(v.object({ queue: v.array(v.lazy(() => QUEUE)) })),
+  queues: v.nullish(v.object({ queue: listOf(v.lazy(() => QUEUE)) })),
 });
 
 const SCHEDULER = v.object({ scheduler: v.object({ schedulerInfo: QUEUE }) });

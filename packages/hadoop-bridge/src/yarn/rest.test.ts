@@ -4,13 +4,27 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fetchLog } from './container-log.ts';
-import { endedJob, historyServerAt, fetchProgress, runningJob } from './mapreduce-job.ts';
+import {
+  endedJob,
+  fetchCounters,
+  historyServerAt,
+  fetchProgress,
+  runningJob,
+} from './mapreduce-job.ts';
 import { createResourceManager } from './resource-manager.ts';
 import { waitForContainerExit } from './running-container.ts';
 import { fetchAttempts, fetchTasks } from './task-attempts.ts';
 
 const ATTEMPT = { id: 'attempt_1_1_m_0_0', state: 'FAILED' };
+const COUNTER = { name: 'n', totalCounterValue: 3, mapCounterValue: 1, reduceCounterValue: 2 };
 const RESPONSES: Readonly<Record<string, unknown>> = {
+  '/ws/v1/history/mapreduce/jobs/job_3_5/tasks': { tasks: { task: { id: 't_0', type: 'MAP' } } },
+  '/ws/v1/history/mapreduce/jobs/job_3_5/tasks/t_0/attempts': {
+    taskAttempts: { taskAttempt: ATTEMPT },
+  },
+  '/ws/v1/history/mapreduce/jobs/job_3_5/counters': {
+    jobCounters: { counterGroup: { counterGroupName: 'g', counter: COUNTER } },
+  },
   '/ws/v1/history/mapreduce/jobs/job_1_1/tasks': {
     tasks: { task: [{ id: 'task_1_1_m_0', type: 'MAP' }] },
   },
@@ -58,6 +72,13 @@ test('sends the user name to the history server and the NodeManagers', async () 
   const container = { node: new URL(here).host, container: 'c' };
   expect(await fetchLog(container, 'stderr', source.service)).toEqual(['why']);
   await waitForContainerExit(container, source.service);
+});
+
+test('reads a list of one that Hadoop 3.5 writes as a bare object', async () => {
+  const source = endedJob(historyServerAt(here, 'ann & co'));
+  expect(await fetchTasks(source, 'job_3_5')).toMatchObject([{ id: 't_0' }]);
+  expect(await fetchAttempts(source, 'job_3_5', 't_0')).toMatchObject([ATTEMPT]);
+  expect(await fetchCounters(source, 'job_3_5')).toMatchObject([{ group: 'g', total: 3 }]);
 });
 
 test('reaches the application master through a standby ResourceManager', async () => {

@@ -1,6 +1,7 @@
 // Fetches the tasks and task attempts of a finished job from the history server.
 import * as v from 'valibot';
 import type { JobSource } from './mapreduce-job.ts';
+import { listOf } from './list-of.ts';
 import { request, parseResponse } from './rest.ts';
 
 export interface Task {
@@ -65,7 +66,7 @@ const TASKS = v.object({
   tasks: v.nullish(
     v.object({
       task: v.optional(
-        v.array(
+        listOf(
           v.object({
             id: v.string(),
             type: v.string(),
@@ -82,7 +83,7 @@ const ATTEMPTS = v.object({
   taskAttempts: v.nullish(
     v.object({
       taskAttempt: v.optional(
-        v.array(
+        listOf(
           v.object({
             id: v.string(),
             state: v.string(),
