@@ -108,7 +108,7 @@ module.exports = {
       formats,
       bundle,
       builtin,
-      npm('fast-xml-parser', 'valibot', 'webhdfs'),
+      npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs'),
     ),
     only(
       'cluster',

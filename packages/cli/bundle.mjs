@@ -9,7 +9,7 @@ const CLI = fileURLToPath(new URL('.', import.meta.url));
 const OUTPUT = join(CLI, 'dist/bundle');
 const distOf = (name) => dirname(fileURLToPath(import.meta.resolve(name)));
 
-/** The modules that are loaded by URL: by the executable, by oclif, by jobs, and as threads. */
+/** The modules that are loaded by URL: by the executable, by oclif, by jobs, and as threads or processes. */
 const ENTRIES = {
   main: join(CLI, 'dist/main.js'),
   commands: join(CLI, 'dist/commands/index.js'),
@@ -17,6 +17,7 @@ const ENTRIES = {
   index: join(CLI, 'dist/index.js'),
   job: join(CLI, 'dist/job.js'),
   'run-worker': join(distOf('@lisping/runtime'), 'worker/run-worker.js'),
+  'gssapi-process': join(distOf('@lisping/hadoop-bridge'), 'security/gssapi-process.js'),
   'sim-worker': join(distOf('@lisping/testing'), 'worker.js'),
   'sim-helper': join(distOf('@lisping/testing'), 'pool/helper.js'),
   'exhaustive-worker': join(distOf('@lisping/testing'), 'exhaustive/worker.js'),
@@ -66,7 +67,7 @@ const { outputFiles, metafile } = await build({
   entryPoints: ENTRIES,
   outdir: OUTPUT,
   // esbuild has a native binary. The others are optional, and are loaded only on demand.
-  external: ['esbuild', 'webhdfs', 'typescript', 'pnpapi'],
+  external: ['esbuild', 'koffi', 'webhdfs', 'typescript', 'pnpapi'],
   // For CommonJS dependencies such as oclif.
   banner: {
     js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",

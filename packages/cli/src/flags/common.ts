@@ -108,7 +108,7 @@ export const reportFlags = {
 };
 
 /** Help paragraphs for the commands that take HDFS paths. */
-export const HDFS_HELP = `Relative HDFS paths start at /user/NAME, where NAME is $HADOOP_USER_NAME or your local user name.
+export const HDFS_HELP = `Relative HDFS paths start at /user/NAME, where NAME is your Kerberos user, or else $HADOOP_USER_NAME or your local user name.
 
 Set LISPING_HDFS_HOSTS=NAME=ADDRESS,... if the DataNodes' host names do not resolve from this machine. Set LISPING_HDFS_TOKEN to use a delegation token.`;
 

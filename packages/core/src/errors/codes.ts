@@ -360,7 +360,12 @@ export const ERRORS = {
   LISPING_E_HDFS_DENIED: {
     exit: 4,
     title: 'Permission denied by HDFS',
-    hint: 'Check the user (HADOOP_USER_NAME), the delegation token, and the permissions of the path and its parents.',
+    hint: 'Check the user (your Kerberos ticket, or HADOOP_USER_NAME), the delegation token, and the permissions of the path and its parents.',
+  },
+  LISPING_E_KERBEROS: {
+    exit: 4,
+    title: 'Kerberos authentication failed',
+    hint: 'Check your ticket with `klist`, and get a new one with `kinit`. For details, set KRB5_TRACE=/dev/stderr.',
   },
   LISPING_E_HDFS_QUOTA: {
     exit: 4,

@@ -7,7 +7,7 @@ import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import { childOf, homeOf } from '../hdfs/hdfs-path.ts';
-import type { HdfsOptions, RetryConfig } from '../hdfs/options.ts';
+import type { RetryConfig } from '../hdfs/options.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
 import { readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
@@ -40,8 +40,6 @@ export interface DoctorOptions extends Omit<RouteOptions, 'environment'> {
   readonly shipNode: boolean;
   /** Run a one-task job. Only that proves that the cluster nodes can run Lisping tasks. */
   readonly trial: boolean;
-  /** Further options of the HDFS client. */
-  readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
   /** Called when each check finishes. */
   readonly onCheck: (check: Check) => void;
   /** Receives the progress of the trial job. */
@@ -176,7 +174,8 @@ class Doctor {
 
   /** If no NameNode is known, reports the HDFS checks as skipped and returns null. */
   #resolvePaths(route: HttpRoute | CommandRoute | null): DoctorPaths | null {
-    const { user, nameNodes: given, hdfs: settings = {} } = this.#options;
+    const { nameNodes: given, hdfs: settings = {} } = this.#options;
+    const { user } = route ?? this.#options;
     const known = given.length > 0 ? given : nameNodeUrls(this.#local, null);
     const nameNodes = route?.nameNodes ?? known;
     if (nameNodes.length === 0) {

@@ -21,6 +21,8 @@ interface ResolverOptions {
   /** The value of `--namenode`: one URL, or a comma-separated list for an HA nameservice. */
   readonly nameNode: string | undefined;
   readonly environment: Environment;
+  /** The user in whose home directory relative paths start. Default: from the environment. */
+  readonly homeUser?: string;
 }
 
 /**
@@ -39,13 +41,15 @@ interface ResolverOptions {
 export function createHdfsResolver({
   nameNode,
   environment,
+  homeUser,
 }: ResolverOptions): (given: string) => ResolvedHdfsPath {
   const { user, nameNodes: explicit, ...how } = hdfsEnvironment(environment, nameNode);
   const configuration = explicit.length > 0 ? null : localConfiguration(environment);
   const assertSingleCluster = singleClusterGuard(explicit);
   return (given) => {
     const [, scheme, authority = '', uriPath = '/'] = HDFS_URI.exec(given) ?? [];
-    const path = scheme === undefined ? resolveInHome(given, how.doAs ?? user) : uriPath;
+    const path =
+      scheme === undefined ? resolveInHome(given, how.doAs ?? homeUser ?? user) : uriPath;
     const at = (nameNodes: readonly string[]): ResolvedHdfsPath => {
       return { path, options: { ...how, nameNodes, user } };
     };

@@ -5,7 +5,10 @@ import { mayShareFileSystem, nameNodeUrls, resourceManagerUrl } from '../conf/ad
 import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
 import { redactUrl } from '../conf/redact-url.ts';
+import type { HdfsOptions } from '../hdfs/options.ts';
 import { unknownNameNode } from '../hdfs/resolve.ts';
+import { principalAt } from '../security/authenticate.ts';
+import { resolveUser } from '../security/resolve-user.ts';
 import {
   fetchConfiguration,
   createResourceManager,
@@ -26,7 +29,10 @@ export interface RouteOptions {
   readonly resourceManager: string | null;
   /** NameNode web URLs. Empty to read them from the cluster's configuration. */
   readonly nameNodes: readonly string[];
+  /** The user for simple authentication. */
   readonly user: string;
+  /** Further options of the HDFS client. */
+  readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
   /** Hadoop properties for this job. They override the cluster's configuration. */
   readonly properties: Properties;
   readonly environment: NodeJS.ProcessEnv;
@@ -39,6 +45,8 @@ interface RouteBase {
   readonly configuration: Configuration;
   readonly cluster: ClusterConfig;
   readonly nameNodes: readonly string[];
+  /** The user that the job runs as. Kerberos overrides the one in the options. */
+  readonly user: string;
   /** Set if the NameNode seems to belong to a different cluster. */
   readonly warning: string | null;
 }
@@ -88,6 +96,7 @@ export function canFallBackToCommand(
   { resourceManager }: Pick<RouteOptions, 'resourceManager'>,
   error: LispingError,
 ): boolean {
+  if (error.code === 'LISPING_E_KERBEROS') return false; // the command needs the same ticket
   return resourceManager === null || error.code !== 'LISPING_E_NETWORK';
 }
 
@@ -104,7 +113,7 @@ async function httpRoute(
     resourceManager.newApplication(),
     configurationOfNameNode(options),
   ]);
-  const known = routeBase(options, remote ?? local, url, reason);
+  const known = await routeBase(options, remote ?? local, url, reason);
   const warning = mismatchWarning(remote ?? local, ofNameNode, options);
   return { ...known, warning, via: 'http', resourceManager, application };
 }
@@ -125,7 +134,8 @@ async function commandRoute(
   const remote = url === null ? null : await configurationAt(url, options.user);
   if (options.resourceManager !== null) assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
-  return { ...routeBase(options, remote ?? local, url, reason), warning, via: 'cli', command };
+  const known = await routeBase(options, remote ?? local, url, reason);
+  return { ...known, warning, via: 'cli', command };
 }
 
 /** Otherwise the preflight would check one cluster and the job would run on another. */
@@ -176,17 +186,21 @@ async function configurationAt(url: string, user: string): Promise<Configuration
   }
 }
 
-function routeBase(
-  { nameNodes: given, properties }: RouteOptions,
+async function routeBase(
+  { nameNodes: given, properties, user, hdfs }: RouteOptions,
   ofCluster: Configuration | null,
   url: string | null,
   reason: string,
-): Omit<RouteBase, 'warning'> {
+): Promise<Omit<RouteBase, 'warning'>> {
   const configuration = new Map([...(ofCluster ?? []), ...Object.entries(properties)]);
   const nameNodes = given.length > 0 ? given : nameNodeUrls(configuration, null);
   if (nameNodes.length === 0) throw unknownNameNode();
+  const hasKerberos =
+    configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
+    principalAt(url ?? '') !== null;
   return {
     reason,
+    user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
     configuration,
     cluster: readClusterConfig(configuration, url ?? nameNodes[0]!),
     nameNodes,

@@ -277,12 +277,12 @@ class Submitter {
   }
 
   #createContext(route: Route): SubmitContext {
-    const { user, hdfs: clientOptions = {}, inputs, output: requested, onEvent } = this.#options;
+    const { hdfs: clientOptions = {}, inputs, output: requested, onEvent } = this.#options;
     // After one concurrent request has failed the submission, others may still be retrying.
     const onWait = (text: string): void => {
       if (!this.#isOver) onEvent({ kind: 'note', text });
     };
-    const { nameNodes, cluster, configuration } = route;
+    const { user, nameNodes, cluster, configuration } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
     const output = toClusterPath(requested, home);
     const memoryMax = route.via === 'http' ? route.application.memoryMax : Number.POSITIVE_INFINITY;
@@ -297,7 +297,8 @@ class Submitter {
   }
 
   async #check({ route, hdfs, inputs, output }: SubmitContext): Promise<PassInput> {
-    const { passes, queue, user, recursive = false } = this.#options;
+    const { passes, queue, recursive = false } = this.#options;
+    const { user } = route;
     const reduces = Math.max(...passes.map((pass) => pass.reduces));
     const staging = `${route.cluster.staging}/${user}`;
     const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes: route.nameNodes, user });
@@ -329,9 +330,9 @@ class Submitter {
   }
 
   async #runPasses(context: SubmitContext, firstInput: PassInput): Promise<Counters[]> {
-    const { hdfs, output, work } = context;
-    const { passes, user, shipNode: isShipped } = this.#options;
-    const archives = isShipped ? [await shipNode(hdfs, user, this.#stop.signal)] : [];
+    const { route, hdfs, output, work } = context;
+    const { passes, shipNode: isShipped } = this.#options;
+    const archives = isShipped ? [await shipNode(hdfs, route.user, this.#stop.signal)] : [];
     const counters: Counters[] = [];
     try {
       await this.#claim(context);
@@ -385,13 +386,13 @@ class Submitter {
     { route, hdfs }: SubmitContext,
     { index, job, input }: { index: number; job: StreamingJob; input: PassInput },
   ): Promise<Counters> {
-    const { onEvent, passes, user } = this.#options;
+    const { onEvent, passes } = this.#options;
     onEvent({ kind: 'pass', job: job.name, index, total: passes.length });
     const unit = route.via === 'cli' ? 'percent' : 'tasks';
     const options: PassOptions = {
       job,
       hdfs,
-      user,
+      user: route.user,
       files: input.files,
       inputs: input.paths,
       events: {
@@ -441,7 +442,7 @@ class Submitter {
       if (!isOfJob || application === undefined) throw error;
       throw await diagnoseFailure({
         application,
-        historyServer: historyServerAt(route.cluster.historyServer, this.#options.user),
+        historyServer: historyServerAt(route.cluster.historyServer, route.user),
         resourceManager: route.via === 'http' ? route.resourceManager : null,
         original: error,
       });

@@ -1,9 +1,10 @@
 // Sends JSON requests to YARN's web servers and the history server, without retries.
-import http, { type IncomingMessage } from 'node:http';
+import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, isLispingError, LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
+import { sendAuthenticated } from '../security/authenticate.ts';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
 
@@ -46,8 +47,9 @@ async function requestOnce({ name, url, user }: Service, call: RestCall): Promis
   const address = new URL(url + call.path);
   address.searchParams.set('user.name', user);
   try {
-    return await exchange(address, call);
+    return await sendAuthenticated(address, (headers) => exchange(address, call, headers));
   } catch (error) {
+    if (isLispingError(error)) throw error;
     const reason = reasonOf(error);
     if (reason.startsWith('HPE_')) {
       const message = `The server at ${redactUrl(url)} does not speak HTTP (${reason})`;
@@ -68,12 +70,14 @@ async function requestOnce({ name, url, user }: Service, call: RestCall): Promis
 async function exchange(
   url: URL,
   { method = 'GET', body, accept = 'application/json' }: RestCall,
-): Promise<RestResponse> {
+  credentials: Readonly<Record<string, string>>,
+): Promise<RestResponse & { readonly headers: IncomingHttpHeaders }> {
   const { request: send } = url.protocol === 'https:' ? https : http;
   const text = body === undefined ? '' : JSON.stringify(body);
   const outgoing = send(url, {
     method,
     headers: {
+      ...credentials,
       Accept: accept,
       'X-XSRF-HEADER': 'lisping', // required by clusters with CSRF protection
       ...(body === undefined ? {} : { 'Content-Type': 'application/json' }),
@@ -90,6 +94,7 @@ async function exchange(
   for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk); // no encoding was set
   return {
     status: response.statusCode ?? 0,
+    headers: response.headers,
     text: Buffer.concat(chunks).toString('utf8'),
     location: response.headers.location ?? null,
   };

@@ -6,6 +6,7 @@ import {
   createHdfsResolver,
   putFile,
   removePath,
+  resolveUser,
   webHdfs,
   type Hdfs,
 } from '@lisping/hadoop-bridge';
@@ -34,8 +35,9 @@ interface OperationResult {
 }
 
 export function ls(paths: readonly string[], flags: HdfsFlags, io: CommandIO): Promise<Outcome> {
-  return withHdfs('ls', flags, io, async (resolve, signal) => {
-    const targets = paths.length === 0 ? [''] : await expandGlobs(paths, resolve);
+  const given = paths.length === 0 ? [''] : paths;
+  return withHdfs('ls', given, flags, io, async (resolve, signal) => {
+    const targets = paths.length === 0 ? given : await expandGlobs(paths, resolve);
     const { results, error } = await forEachPath(targets, signal, (target) => {
       const { hdfs, path } = resolve(target);
       return hdfs.list(path);
@@ -51,7 +53,7 @@ export function put(
   flags: TransferFlags,
   io: CommandIO,
 ): Promise<Outcome> {
-  return withHdfs('put', flags, io, async (resolve, signal) => {
+  return withHdfs('put', [target], flags, io, async (resolve, signal) => {
     const { hdfs, path } = resolve(target);
     if (needsDirectory(sources, target)) await requireHdfsDirectory(hdfs, path);
     const { results: files, error } = await forEachPath(sources, signal, (source) =>
@@ -67,7 +69,7 @@ export function get(
   flags: TransferFlags,
   io: CommandIO,
 ): Promise<Outcome> {
-  return withHdfs('get', flags, io, async (resolve, signal) => {
+  return withHdfs('get', paths, flags, io, async (resolve, signal) => {
     const matches = await expandGlobs(paths, resolve);
     const { sources, hasDirectory } = await expandDirectories(matches, resolve);
     if (needsDirectory(sources, target) || hasDirectory) await requireLocalDirectory(target);
@@ -80,7 +82,7 @@ export function get(
 }
 
 export function cat(paths: readonly string[], flags: HdfsFlags, io: CommandIO): Promise<Outcome> {
-  return withHdfs('cat', flags, io, async (resolve, signal) => {
+  return withHdfs('cat', paths, flags, io, async (resolve, signal) => {
     if (io.json) {
       const hint = 'Omit --json, or download the file with `lisping hdfs get`.';
       throw usageError('"lisping hdfs cat" does not support --json', hint);
@@ -104,7 +106,7 @@ export function rm(
   flags: HdfsFlags & { readonly recursive: boolean },
   io: CommandIO,
 ): Promise<Outcome> {
-  return withHdfs('rm', flags, io, async (resolve, signal) => {
+  return withHdfs('rm', paths, flags, io, async (resolve, signal) => {
     const targets = await expandGlobs(paths, resolve);
     const { results: deleted, error } = await forEachPath(targets, signal, (target) => {
       const { hdfs, path } = resolve(target);
@@ -115,7 +117,7 @@ export function rm(
 }
 
 export function mkdir(paths: readonly string[], flags: HdfsFlags, io: CommandIO): Promise<Outcome> {
-  return withHdfs('mkdir', flags, io, async (resolve, signal) => {
+  return withHdfs('mkdir', paths, flags, io, async (resolve, signal) => {
     const { results: created, error } = await forEachPath(paths, signal, async (target) => {
       const { hdfs, path } = resolve(target);
       await hdfs.mkdirs(path);
@@ -125,14 +127,21 @@ export function mkdir(paths: readonly string[], flags: HdfsFlags, io: CommandIO)
   });
 }
 
-/** Runs an operation with one client per cluster, and aborts it on Ctrl-C. */
+/** Runs an operation on the HDFS `paths` with one client per cluster, and aborts it on Ctrl-C. */
 async function withHdfs(
   action: string,
+  paths: readonly string[],
   { namenode }: HdfsFlags,
   io: CommandIO,
   operation: (resolve: Resolve, signal: AbortSignal) => Promise<OperationResult>,
 ): Promise<Outcome> {
-  const locate = createHdfsResolver({ nameNode: namenode, environment: process.env });
+  const resolverOptions = { nameNode: namenode, environment: process.env };
+  let locate = createHdfsResolver(resolverOptions);
+  // Only the cluster knows the name of a Kerberos user, and so where relative paths start.
+  if (paths.some((path) => !/^(\/|\w+:\/\/)/.test(path))) {
+    const user = await resolveUser({ ...locate('/').options, onWait: io.progress.note });
+    locate = createHdfsResolver({ ...resolverOptions, homeUser: user });
+  }
   const clients = new Map<string, Hdfs>();
   const resolve: Resolve = (pathOrUri) => {
     const { options, path } = locate(pathOrUri);

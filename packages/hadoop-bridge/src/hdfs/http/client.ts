@@ -1,14 +1,15 @@
 // The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode,
 // and turns every error response into an HdfsFailure.
+import { sendAuthenticated } from '../../security/authenticate.ts';
 import { excerpt, parseJson, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
-import { HdfsFailure, invalidResponse } from '../failure.ts';
+import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
 import { DEFAULT_RETRY_CONFIG, type HdfsOptions, type RetryConfig } from '../options.ts';
 import { remoteFailure } from './remote-exception.ts';
 import { parseRedirect, type DataLocation } from './redirect.ts';
-import { parseServer, type Server } from './server.ts';
+import { parseServer, urlOf, type Server } from './server.ts';
 import { openTransport, type Call, type Transport } from './transport.ts';
 
 /** One operation of the WebHDFS REST API. */
@@ -40,12 +41,14 @@ export function createClient(options: HdfsOptions): Client {
   const nameNodes = createNameNodes([first, ...others], retry, onWait);
   const transport = openTransport(retry, options.tls ?? {});
   const auth = authParameters(options);
-  const send = async (nameNode: Server, operation: Operation): Promise<HttpResponse> =>
-    await transport.call({
-      method: operation.method,
-      server: nameNode,
-      target: requestTarget(nameNode, operation, auth),
-    });
+  const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
+    const target = requestTarget(server, operation, auth);
+    return await sendAuthenticated(
+      urlOf(server, target),
+      (credentials) => transport.call({ method: operation.method, server, target, credentials }),
+      ({ body }) => body.destroy(),
+    );
+  };
   return {
     transport,
     nameNodes,
@@ -116,24 +119,15 @@ export async function readFailure(
   const text = await readText(response, idleTimeoutMs);
   const remote = remoteFailure(parseJson(text), description, status);
   if (remote !== null) return remote;
-  if (status === 401) return unauthenticatedError(response, description);
+  if (status === 401) {
+    return permanentFailure(
+      'LISPING_E_HDFS_DENIED',
+      `${description}: ${from} requires authentication`,
+    );
+  }
   if (status < 500)
     return invalidResponse(from, `HTTP ${status} for ${description}: ${excerpt(text)}`);
   const page = excerpt(text.replaceAll(/<(style|title)[^]*?<\/\1>|<[^>]*>/g, ' '));
   const message = `${description}: HTTP ${status} from ${from}: ${page}`;
   return new HdfsFailure('LISPING_E_HDFS', message, { retryAction: 'retry', indeterminate: true });
-}
-
-function unauthenticatedError({ headers, from }: HttpResponse, description: string): HdfsFailure {
-  const wantsKerberos = headers['www-authenticate']?.includes('Negotiate') === true;
-  return new HdfsFailure(
-    'LISPING_E_HDFS_DENIED',
-    `${description}: ${from} requires authentication`,
-    {
-      retryAction: 'fail',
-      hint: wantsKerberos
-        ? 'The cluster requires Kerberos, which Lisping does not support. Get a delegation token (op=GETDELEGATIONTOKEN) and set LISPING_HDFS_TOKEN to it.'
-        : undefined,
-    },
-  );
 }

@@ -53,6 +53,10 @@ export function parseListing(reply: TextResponse, path: string): FileStatus[] {
   return FileStatus.map((status) => fileStatusOf(path, status));
 }
 
+export function parsePath(reply: TextResponse): string {
+  return validate(v.object({ Path: v.string() }), reply).Path;
+}
+
 export function parseBoolean(reply: TextResponse): boolean {
   return validate(BooleanResponse, reply).boolean;
 }

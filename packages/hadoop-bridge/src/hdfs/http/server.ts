@@ -51,6 +51,11 @@ export function authorityOf({ host, port }: Server): string {
   return `${host}:${port}`;
 }
 
+/** The URL of a request. `target` is the encoded path and query. */
+export function urlOf(server: Server, target: string): URL {
+  return new URL(`${server.protocol}//${authorityOf(server)}${target}`);
+}
+
 /** Splits a Location header into the server and the unmodified path and query. Null if invalid. */
 export function parseLocation(location: string): { server: Server; target: string } | null {
   const parts = /^(https?:)\/\/(\[[^\]]+\]|[^/?#:]+)(?::(\d+))?([/?][^#]*)?$/i.exec(location);

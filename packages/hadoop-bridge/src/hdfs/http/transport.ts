@@ -15,6 +15,8 @@ export interface Call {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   readonly server: Server;
   readonly target: string;
+  /** The headers that authenticate the request. */
+  readonly credentials?: Readonly<Record<string, string>>;
 }
 
 export interface Transport {
@@ -35,7 +37,10 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
     'http:': new http.Agent(SOCKETS),
     'https:': new https.Agent({ ...SOCKETS, ...tls }),
   };
-  const begin = ({ method, server, target }: Call, more: Record<string, string>): ClientRequest =>
+  const begin = (
+    { method, server, target, credentials }: Call,
+    more: Record<string, string>,
+  ): ClientRequest =>
     (server.protocol === 'https:' ? https : http).request({
       agent: agents[server.protocol],
       method,
@@ -44,7 +49,7 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
       ...(server.ownName === undefined ? {} : acceptEitherName(server.ownName, server.host)),
       path: target,
       // Clusters with CSRF protection require this header. Its value does not matter.
-      headers: { 'X-XSRF-HEADER': 'lisping', ...more },
+      headers: { 'X-XSRF-HEADER': 'lisping', ...credentials, ...more },
     });
   return {
     call: async (call) => {

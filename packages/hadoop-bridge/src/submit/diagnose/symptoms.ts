@@ -204,7 +204,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HDFS_DENIED',
       cause: "The job's user lacks permission to read or write a path",
-      hint: 'Jobs run as HADOOP_USER_NAME, or else as your local user. Check the permissions with `lisping hdfs ls`.',
+      hint: 'Jobs run as your Kerberos user, or else as HADOOP_USER_NAME or your local user. Check the permissions with `lisping hdfs ls`.',
     },
   ],
   [
