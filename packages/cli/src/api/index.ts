@@ -1,7 +1,10 @@
 // The public functions that run a job from a program, with their options, results and errors.
 export { ERRORS, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+export type { SubmitResult } from '@lisping/hadoop-bridge';
 export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/runtime';
 export { run } from './run.ts';
+export { submit } from './submit.ts';
+export type { SubmitOptions, SubmitProgress } from './submit-options.ts';
 export {
   referenceWorkload,
   simulate,

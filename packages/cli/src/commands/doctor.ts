@@ -1,7 +1,13 @@
 // `lisping doctor`: checks that a Hadoop cluster can run a job.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { clusterFlags, inputFlag, JOB_DESCRIPTION, recursiveFlag } from '../flags/common.ts';
+import {
+  clusterFlags,
+  inputFlag,
+  JOB_DESCRIPTION,
+  recursiveFlag,
+  toClusterOptions,
+} from '../flags/common.ts';
 import { nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -44,7 +50,7 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
     const { clusterOptions } = await import('../support/cluster.ts');
     const { runDoctor } = await import('../support/doctor.ts');
     const options = {
-      ...clusterOptions(flags),
+      ...clusterOptions(toClusterOptions(flags)),
       inputs: flags.input ?? [],
       recursive: flags.recursive,
       output: flags.output ?? null,

@@ -8,6 +8,7 @@ import {
   jobArg,
   jobFlags,
   recursiveFlag,
+  toClusterOptions,
 } from '../flags/common.ts';
 import { nonEmptyFlag, toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -60,21 +61,21 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(SubmitCommand);
-    const { clusterOptions, prepareJob } = await import('../support/cluster.ts');
     const { submitJob } = await import('../support/submit.ts');
     const options = {
-      inputs: flags.input ?? [],
+      input: flags.input,
       recursive: flags.recursive,
       output: flags.output,
       compress: flags.compress,
-      splitBytes: flags['split-bytes'] ?? null,
+      reduces: flags.reduces,
+      splitBytes: flags['split-bytes'],
       parameters: toRecord('param', flags.param),
       files: toRecord('file', flags.file),
       env: toRecord('env', flags.env),
       strict: flags.strict,
-      fetch: flags.fetch ?? null,
-      ...clusterOptions(flags),
+      fetch: flags.fetch,
+      ...toClusterOptions(flags),
     };
-    return await submitJob(await prepareJob(args.job, flags.reduces), options, io);
+    return await submitJob(args.job, options, io);
   }
 }

@@ -1,6 +1,7 @@
 // Flags, arguments and help text that several commands share.
 import { MAX_PARTS } from '@lisping/core';
 import { Flags, type Interfaces } from '@oclif/core';
+import type { ClusterOptions } from '../api/submit-options.ts';
 import {
   integerFlag,
   nameValueFlag,
@@ -9,6 +10,7 @@ import {
   serverUrlFlag,
   sizeFlag,
   stringArg,
+  toRecord,
 } from './types.ts';
 
 export const JOB_DESCRIPTION = 'Job file (.ts, .mts, .js or .mjs), or a directory with a job.ts';
@@ -89,7 +91,18 @@ export const clusterFlags = {
   }),
 };
 
-export type ClusterFlags = Interfaces.InferredFlags<typeof clusterFlags>;
+export function toClusterOptions(
+  flags: Omit<Interfaces.InferredFlags<typeof clusterFlags>, 'json'>,
+): ClusterOptions {
+  return {
+    resourceManager: flags['resource-manager'],
+    nameNode: flags.namenode,
+    via: flags.via,
+    queue: flags.queue,
+    properties: toRecord('property', flags.property),
+    shipNode: flags['ship-node'],
+  };
+}
 
 /** The flags that control what `sim` and `replay` report about a schedule. */
 export const reportFlags = {

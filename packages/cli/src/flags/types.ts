@@ -1,5 +1,6 @@
 // Typed oclif flags and arguments. A parser's error names the flag, the value and what is allowed.
 import { Args, Flags } from '@oclif/core';
+import { parseServerUrl } from './server-url.ts';
 import { parseSize } from './size.ts';
 import { InvalidFlagValue, usageError } from './usage-error.ts';
 
@@ -58,7 +59,7 @@ export const probabilityFlag = Flags.custom<number>({
 /** The base URL of an HTTP server. A trailing slash is removed. */
 export const serverUrlFlag = Flags.custom<string>({
   helpValue: 'URL',
-  parse: parser('http://HOST:PORT', (input) => /^(https?:\/\/[^/?#\s]+)\/?$/.exec(input)?.[1]),
+  parse: parser('http://HOST:PORT', parseServerUrl),
 });
 
 type NameValue = {

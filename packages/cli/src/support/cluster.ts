@@ -1,4 +1,4 @@
-// The steps that `lisping submit` and `lisping doctor` share: resolving the cluster's settings,
+// The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and showing a submission's progress.
 import { LispingError, reducesOf } from '@lisping/core';
 import {
@@ -9,20 +9,20 @@ import {
   type SubmitEvent,
 } from '@lisping/hadoop-bridge';
 import { loadJob } from '@lisping/runtime';
-import type { ClusterFlags } from '../flags/common.ts';
-import { toRecord } from '../flags/types.ts';
+import type { ClusterOptions, SubmitOptions } from '../api/submit-options.ts';
+import { parseServerUrl } from '../flags/server-url.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { Progress } from '../render/progress.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
 
 /**
- * Combines the cluster flags with the environment. Credentials come only from the environment,
+ * Combines the cluster options with the environment. Credentials come only from the environment,
  * because other users of the machine can read a command line.
  *
  * @throws LISPING_E_CONFIG if HADOOP_PROXY_USER is set.
  */
-export function clusterOptions(flags: Omit<ClusterFlags, 'json'>) {
-  const { nameNodes, user, ...hdfs } = hdfsEnvironment(process.env, flags.namenode);
+export function clusterOptions(options: ClusterOptions) {
+  const { nameNodes, user, ...hdfs } = hdfsEnvironment(process.env, options.nameNode);
   // HDFS would act as the proxy user and YARN would not, so the job could not read its own files.
   if (hdfs.doAs !== undefined) {
     const message = `Cannot submit as a proxy user (HADOOP_PROXY_USER is "${hdfs.doAs}")`;
@@ -34,15 +34,15 @@ export function clusterOptions(flags: Omit<ClusterFlags, 'json'>) {
     nameNodes,
     user,
     hdfs,
-    resourceManager: flags['resource-manager'] ?? null,
-    via: flags.via ?? null,
-    queue: flags.queue ?? null,
-    properties: toRecord('property', flags.property),
-    shipNode: flags['ship-node'],
+    resourceManager: parseServerUrl(options.resourceManager ?? '') ?? null,
+    via: options.via ?? null,
+    queue: options.queue ?? null,
+    properties: options.properties ?? {},
+    shipNode: options.shipNode ?? false,
   };
 }
 
-export interface PreparedJob {
+interface PreparedJob {
   /** The resolved path of the job file. */
   readonly file: string;
   readonly passes: readonly Pass[];
@@ -69,25 +69,50 @@ export async function prepareJob(path: string, reduces?: number): Promise<Prepar
   return { file, passes, bundle };
 }
 
-export function showSubmitEvent(event: SubmitEvent, progress: Progress): void {
-  switch (event.kind) {
-    case 'route':
-      return progress.note(`Submitting via ${event.via}: ${event.reason}`);
-    case 'pass':
-      if (event.total > 1) progress.note(`Pass ${event.index + 1} of ${event.total}: ${event.job}`);
-      return;
-    case 'submitted':
-      return;
-    case 'accepted':
-      return progress.note(`YARN accepted ${event.application}`);
-    case 'tasks':
-      return progress.update({
-        label: event.of === 'map' ? 'Map' : 'Reduce',
-        done: event.done,
-        total: event.total,
-        unit: event.unit === 'percent' ? 'percent' : 'count',
-      });
-    case 'note':
-      return progress.note(event.text);
-  }
+type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;
+
+/** Returns a listener that passes the events of one submission to the callbacks of `submit()`. */
+export function reportSubmitEvents({
+  onProgress,
+  onNotice,
+}: Callbacks): (event: SubmitEvent) => void {
+  let [job, application] = ['', ''];
+  return (event) => {
+    switch (event.kind) {
+      case 'route':
+        return onNotice?.(`Submitting via ${event.via}: ${event.reason}`);
+      case 'pass':
+        job = event.job;
+        if (event.total > 1) onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${job}`);
+        return;
+      case 'submitted':
+        return;
+      case 'accepted':
+        application = event.application;
+        return onNotice?.(`YARN accepted ${application}`);
+      case 'tasks': {
+        const { of: phase, done, total } = event;
+        const tasks = event.unit === 'tasks' ? { done, total } : UNKNOWN;
+        const fraction = total === 0 ? 1 : done / total;
+        return onProgress?.({ job, application, phase, tasks, bytes: UNKNOWN, fraction });
+      }
+      case 'note':
+        return onNotice?.(event.text);
+    }
+  };
+}
+
+const UNKNOWN = Object.freeze({ done: 0, total: 0 });
+
+/** Returns the callbacks that show a submission on the terminal. */
+export function showSubmission(progress: Progress): Callbacks {
+  return {
+    onNotice: progress.note,
+    onProgress({ phase, tasks, fraction }) {
+      const label = phase === 'map' ? 'Map' : 'Reduce';
+      if (tasks.total > 0) progress.update({ label, ...tasks });
+      else
+        progress.update({ label, done: Math.round(100 * fraction), total: 100, unit: 'percent' });
+    },
+  };
 }

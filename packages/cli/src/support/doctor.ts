@@ -6,7 +6,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';
 import { formatDoctorCheck, formatDoctorSummary } from '../render/doctor.ts';
 import { formatBytes, plural } from '../render/numbers.ts';
-import { prepareJob, showSubmitEvent } from './cluster.ts';
+import { prepareJob, reportSubmitEvents, showSubmission } from './cluster.ts';
 
 const MIN_NODE = { major: 20, minor: 20 };
 
@@ -23,11 +23,12 @@ export async function runDoctor(
   };
   onCheck(checkNodeVersion());
   onCheck(await checkJob(jobPath));
+  const report = reportSubmitEvents(showSubmission(io.progress));
   const doctor = checkCluster({
     ...options,
     onCheck,
     // The submission method has its own check.
-    onEvent: (event) => event.kind !== 'route' && showSubmitEvent(event, io.progress),
+    onEvent: (event) => event.kind !== 'route' && report(event),
   });
   io.onInterrupt(async () => {
     await doctor.stop();

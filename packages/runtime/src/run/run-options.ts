@@ -99,34 +99,14 @@ export function validateOptions(job: unknown, options: RunOptions): void {
     });
   }
   assertKnownOptions('run', options, { code: 'LISPING_E_USAGE', names: OPTION_NAMES });
-  for (const name of ['onProgress', 'onNotice'] as const) {
-    if (options[name] === undefined || typeof options[name] === 'function') continue;
-    throw optionError(`"${name}" must be a function`, 'Pass a callback, or omit the option.');
-  }
-  if (options.recursive !== undefined && typeof options.recursive !== 'boolean') {
-    throw optionError('"recursive" must be a boolean', 'Pass true, or omit the option.');
-  }
-  if (options.signal !== undefined && !(options.signal instanceof AbortSignal)) {
-    throw optionError(
-      '"signal" must be an AbortSignal',
-      'Pass the `signal` of an AbortController.',
-    );
-  }
-  const { output, reduces, splitBytes, valueOrder, workers, maxMemory } = options;
+  validateSharedOptions('run', options);
+  const { output, valueOrder, workers, maxMemory } = options;
   if (output !== undefined && (typeof output !== 'string' || output === '')) {
     throw optionError(
       '"output" must be the path of a directory',
       "Pass a path, as in `{ output: 'out' }`, or omit it to iterate over the results.",
     );
   }
-  if (options.files !== undefined && !isRecordOfStrings(options.files)) {
-    throw optionError(
-      '"files" must map names to paths',
-      "Pass `{ files: { names: 'names.json' } }`.",
-    );
-  }
-  if (reduces !== undefined) requireInteger('The run() option "reduces"', reduces, 0);
-  if (splitBytes !== undefined) requireInteger('The run() option "splitBytes"', splitBytes, 1);
   if (workers !== undefined) requireInteger('The run() option "workers"', workers, 1);
   if (maxMemory !== undefined && !(Number.isFinite(maxMemory) && maxMemory >= 1)) {
     throw optionError(
@@ -157,14 +137,41 @@ export function validateOptions(job: unknown, options: RunOptions): void {
   validateClusterOptions(job, options);
 }
 
-function validateCompress({ compress, output }: RunOptions): void {
-  if (compress === undefined) return;
-  if (compress !== 'gzip') {
-    throw optionError(
+type SharedOptions = Pick<
+  RunOptions,
+  'recursive' | 'compress' | 'reduces' | 'splitBytes' | 'files' | 'signal'
+> & { readonly onProgress?: unknown; readonly onNotice?: unknown };
+
+/** Checks the options that `run()` and `submit()` have in common. */
+export function validateSharedOptions(owner: 'run' | 'submit', options: SharedOptions): void {
+  const { compress, reduces, splitBytes } = options;
+  const invalid = (problem: string, hint: string): LispingError =>
+    optionError(problem, hint, owner);
+  for (const name of ['onProgress', 'onNotice'] as const) {
+    if (options[name] === undefined || typeof options[name] === 'function') continue;
+    throw invalid(`"${name}" must be a function`, 'Pass a callback, or omit the option.');
+  }
+  if (options.recursive !== undefined && typeof options.recursive !== 'boolean') {
+    throw invalid('"recursive" must be a boolean', 'Pass true, or omit the option.');
+  }
+  if (options.signal !== undefined && !(options.signal instanceof AbortSignal)) {
+    throw invalid('"signal" must be an AbortSignal', 'Pass the `signal` of an AbortController.');
+  }
+  if (options.files !== undefined && !isRecordOfStrings(options.files)) {
+    throw invalid('"files" must map names to paths', "Pass `{ files: { names: 'names.json' } }`.");
+  }
+  if (reduces !== undefined) requireInteger(`The ${owner}() option "reduces"`, reduces, 0);
+  if (splitBytes !== undefined) requireInteger(`The ${owner}() option "splitBytes"`, splitBytes, 1);
+  if (compress !== undefined && compress !== 'gzip') {
+    throw invalid(
       `"compress" must be "gzip", got ${String(compress)}`,
       'Omit it for uncompressed output.',
     );
   }
+}
+
+function validateCompress({ compress, output }: RunOptions): void {
+  if (compress === undefined) return;
   if (output === undefined || output === '-') {
     throw new LispingError('LISPING_E_USAGE', '--compress requires an output directory', {
       hint: 'Pass `--output DIR`, or pipe the output through gzip.',
@@ -210,7 +217,8 @@ function validateClusterOptions(job: unknown, options: RunOptions): void {
   }
 }
 
-function isRecordOfStrings(value: unknown): boolean {
+/** Returns whether `value` is a plain object whose values are all strings. */
+export function isRecordOfStrings(value: unknown): boolean {
   return (
     Object.prototype.toString.call(value) === '[object Object]' &&
     Object.values(value as object).every((item) => typeof item === 'string')
@@ -221,6 +229,6 @@ function flagOf(option: keyof RunOptions): string {
   return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-function optionError(problem: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', `The run() option ${problem}`, { hint });
+function optionError(problem: string, hint: string, owner = 'run'): LispingError {
+  return new LispingError('LISPING_E_USAGE', `The ${owner}() option ${problem}`, { hint });
 }

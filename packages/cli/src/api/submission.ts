@@ -1,0 +1,152 @@
+// One call of `submit()` or `lisping submit`: prepares the job, follows it to its end, and kills it
+// when the signal aborts.
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLispingError, LispingError } from '@lisping/core';
+import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
+import { validateInputs } from '@lisping/runtime';
+import { clusterOptions, prepareJob, reportSubmitEvents } from '../support/cluster.ts';
+import { validateOptions, type SubmitOptions } from './submit-options.ts';
+
+/** How long an abort waits for cleanup if YARN has not received the job yet. */
+const CLEANUP_TIMEOUT_MS = 10_000;
+/** How long it waits after a kill. The ApplicationMaster writes the job history before it exits. */
+const KILL_TIMEOUT_MS = 60_000;
+const BEFORE_ACCEPTED = 'before YARN accepted the job';
+const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
+
+export class JobSubmission {
+  /** The latest application that was sent to YARN. It may be running even if YARN never replied. */
+  application: string | null = null;
+  hasMorePasses = false;
+  readonly #job: string;
+  readonly #options: SubmitOptions;
+  /** Aborts when the caller's signal does, or a callback throws. */
+  readonly #stop = new AbortController();
+  #callbackFailure: { readonly error: unknown } | null = null;
+  #submission: Submission | null = null;
+  #isOver = false;
+
+  constructor(job: string, options: SubmitOptions) {
+    validateOptions(job, options);
+    this.#job = job;
+    this.#options = options;
+  }
+
+  /** Whether an application is running, or may be. */
+  isRunning(): boolean {
+    return this.#submission?.state() === 'running';
+  }
+
+  /** Call it once. See the public `submit`. */
+  async run(): Promise<SubmitResult> {
+    const { signal } = this.#options;
+    if (signal?.aborted === true) throw this.#interrupted(BEFORE_ACCEPTED);
+    const stop = (): void => this.#stop.abort();
+    const stopped = once(this.#stop.signal, 'abort').then(() => null);
+    signal?.addEventListener('abort', stop);
+    try {
+      const result = await Promise.race([stopped, this.#submit()]);
+      if (result !== null) return result;
+      const interruption = await this.#kill();
+      throw this.#callbackFailure === null ? interruption : this.#callbackFailure.error;
+    } finally {
+      this.#isOver = true;
+      signal?.removeEventListener('abort', stop);
+    }
+  }
+
+  async #submit(): Promise<SubmitResult> {
+    const options = this.#options;
+    const cluster = clusterOptions(options);
+    const { file, passes, bundle } = await prepareJob(this.#job, options.reduces);
+    const inputs = [options.input ?? []].flat();
+    validateInputs(passes[0]?.job, inputs, 'submit');
+    this.#stop.signal.throwIfAborted();
+    const report = reportSubmitEvents(options);
+    this.#submission = submit({
+      ...cluster,
+      passes,
+      bundle,
+      inputs,
+      recursive: options.recursive ?? false,
+      output: options.output,
+      compress: options.compress,
+      splitBytes: options.splitBytes ?? null,
+      parameters: options.parameters ?? {},
+      files: options.files ?? {},
+      env: options.env ?? {},
+      strict: options.strict ?? false,
+      fetch: options.fetch ?? null,
+      onEvent: (event) => {
+        if (event.kind === 'pass') this.hasMorePasses = event.index < event.total - 1;
+        if ('application' in event) this.application = event.application;
+        if (this.#isOver || this.#callbackFailure !== null) return;
+        try {
+          report(event);
+        } catch (error) {
+          this.#callbackFailure = { error };
+          this.#stop.abort();
+        }
+      },
+    });
+    try {
+      return await this.#submission.result;
+    } catch (error) {
+      throw isLispingError(error) ? relocate(error, file) : error;
+    }
+  }
+
+  /** Kills the job and waits for the cleanup. Returns an error that says what became of the job. */
+  async #kill(): Promise<LispingError> {
+    const submission = this.#submission;
+    if (submission === null) return this.#interrupted(BEFORE_ACCEPTED);
+    try {
+      await submission.kill();
+    } catch (error) {
+      if (!isLispingError(error)) throw error;
+      return this.#killFailed(error.message);
+    }
+    const timeoutMs = this.application === null ? CLEANUP_TIMEOUT_MS : KILL_TIMEOUT_MS;
+    const timeout = sleep(timeoutMs, null, { ref: false });
+    const isCleanedUp =
+      (await Promise.race([Promise.allSettled([submission.result]), timeout])) !== null;
+    switch (submission.state()) {
+      case 'running':
+        return this.#killFailed('YARN did not confirm the kill');
+      case 'succeeded': {
+        const hint = 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
+        return this.#interrupted(`after ${this.application} had succeeded`, hint);
+      }
+      case 'pending':
+      case 'ended': {
+        if (this.application === null) {
+          return this.#interrupted(BEFORE_ACCEPTED, isCleanedUp ? undefined : CLEANUP_FAILED);
+        }
+        const hint = isCleanedUp ? 'Its partial output was deleted.' : CLEANUP_FAILED;
+        return this.#interrupted(`and killed ${this.application}`, hint);
+      }
+    }
+  }
+
+  #killFailed(reason: string): LispingError {
+    const hint = `Kill it with \`yarn application -kill ${this.application}\`.`;
+    return this.#interrupted(`but ${this.application} may still be running: ${reason}`, hint);
+  }
+
+  #interrupted(detail: string, hint?: string): LispingError {
+    const cause: unknown = this.#options.signal?.reason;
+    return new LispingError('LISPING_E_INTERRUPTED', `Interrupted ${detail}`, { hint, cause });
+  }
+}
+
+/** Rebases an error's source location from the job file's directory onto the working directory. */
+function relocate(error: LispingError, jobFile: string): LispingError {
+  const { code, message, hint, where, record, cause } = error;
+  if (where === undefined) return error;
+  const file = relative('', join(dirname(jobFile), where.file));
+  if (!existsSync(file)) return error;
+  return new LispingError(code, message, { hint, where: { ...where, file }, record, cause });
+}

@@ -1,0 +1,31 @@
+// The public `submit()`, which submission.ts implements.
+import type { SubmitResult } from '@lisping/hadoop-bridge';
+import type { SubmitOptions } from './submit-options.ts';
+
+/**
+ * Runs a job or a pipeline on a Hadoop cluster as `lisping submit` does, and resolves to what
+ * `--json` reports: the parts, counters, warnings and YARN applications. Like the command, it takes
+ * the cluster's configuration and the credentials from the environment.
+ *
+ * The job keeps running if the process exits. To stop it, abort `signal` and wait for the promise,
+ * which rejects once the application is killed and its files are removed. An exception in a callback
+ * stops the job in the same way, and becomes the reason of the rejection.
+ *
+ * @param job - The path of a job file, or of a directory with a `job.ts`. A job object cannot be sent
+ * to a cluster.
+ * @throws A `LispingError` for invalid options, a problem with HDFS or YARN, a failed job, or an
+ * aborted `signal` (`LISPING_E_INTERRUPTED`, whose message says what became of the application).
+ * @example
+ * const { parts, applications } = await submit('word-count.ts', {
+ *   input: 'books',
+ *   output: 'counts',
+ *   resourceManager: 'http://rm:8088',
+ *   signal: AbortSignal.timeout(3_600_000),
+ *   onProgress: ({ phase, fraction }) => console.log(phase, fraction),
+ * });
+ */
+export async function submit(job: string, options: SubmitOptions): Promise<SubmitResult> {
+  // Imported on demand, because every job file that imports `lisping` loads this module.
+  const { JobSubmission } = await import('./submission.ts');
+  return await new JobSubmission(job, options).run();
+}
