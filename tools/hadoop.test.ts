@@ -60,7 +60,7 @@ describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('a cluste
           .stdout.match(/http:\S+/g)
           ?.slice(0, 2),
       ).toEqual([cluster.nameNode, cluster.resourceManager]);
-      process.kill(cluster.daemons.NodeManager.pid, 'SIGKILL');
+      process.kill(cluster.daemons['NodeManager']!.pid, 'SIGKILL');
       expect(hadoop(['status'])).toMatchObject({ exit: 1 });
       expect(hadoop(['down'])).toMatchObject({ exit: 0, stdout: 'Stopped\n' });
       expect(Object.values(cluster.daemons).filter(isAlive)).toEqual([]);

@@ -1,15 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the five daemons, the hadoop command and Hadoop Streaming need, and nothing else. Maven resolves it; see library.ts. -->
+<!-- What the five daemons, the hadoop command and Hadoop Streaming need, and nothing else. library.ts runs Maven on it, and sets the versions. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>lisping</groupId>
   <artifactId>hadoop-for-tests</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-
-  <properties>
-    <hadoop.version>3.4.2</hadoop.version>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -61,7 +57,7 @@
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-streaming</artifactId>
-      <version>${hadoop.version}</version>
+      <version>${streaming.version}</version>
     </dependency>
     <!-- The gateway that one test starts beside the cluster. Its json-simple brings JUnit along. -->
     <dependency>

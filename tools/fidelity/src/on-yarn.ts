@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
 import fc from 'fast-check';
-import { startCluster, stopCluster, type HadoopCluster } from '../../hadoop/dist/cluster.js';
+import { startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
+import type { HadoopCluster } from '../../hadoop/dist/index.js';
 import {
   filesIn,
   loadCase,

@@ -1,240 +1,221 @@
-// Starts and stops this checkout's test cluster. Each process is recorded in a state file as it
-// starts, so that `down` can find it even if `up` was killed.
+// Starts and stops this checkout's test clusters. A secure one and one without security can run
+// side by side.
 import { execFile } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
+import { adminOf, type Admin } from './admin.ts';
 import {
   environmentOf,
+  fileSystemOf,
   writeConfiguration,
   writeHadoopCommand,
   type Installation,
   type Ports,
 } from './configuration.ts';
-import {
-  DAEMONS,
-  javaCommand,
-  pendingStartupStep,
-  type Addresses,
-  type DaemonName,
-} from './daemons.ts';
+import { bringUp, daemonCommands } from './daemons.ts';
+import { createRealm, logIn, USERS } from './kerberos.ts';
 import { hadoopLibrary, javaHome, missingPrerequisite } from './library.ts';
 import { withLock } from './lock.ts';
-import { stateDirectory } from './paths.ts';
+import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
+import { secureIoSource, stateDirectory } from './paths.ts';
 import { freePorts } from './ports.ts';
-import {
-  isAlive,
-  processesWorkingIn,
-  startDetached,
-  stopAll,
-  type ProcessRef,
-} from './processes.ts';
+import { isAlive, processesWorkingIn, startDetached, stopAll } from './processes.ts';
+import { readState, writeState, type HadoopCluster } from './state.ts';
 
-const READY_WITHIN_MS = 120_000;
-const POLL_MS = 200;
-
-/** A running cluster. Addresses are `http://host:port`. */
-export interface HadoopCluster extends Addresses {
-  /** `hdfs://host:port` */
-  readonly fileSystem: string;
-  /** The HDFS superuser, whose home directory exists. */
-  readonly user: string;
-  /** The path of a `hadoop` command configured for this cluster. */
-  readonly command: string;
-  /** The configuration directory, for HADOOP_CONF_DIR. */
-  readonly conf: string;
-  /** Directory of the daemons' logs. */
-  readonly logs: string;
-  /** Directory of the jars. */
-  readonly library: string;
-  readonly daemons: Readonly<Record<DaemonName, ProcessRef>>;
-}
-
-/** A cluster that is still starting, so some daemons may be missing. */
-interface PartialCluster extends Omit<HadoopCluster, 'daemons'> {
-  readonly daemons: Readonly<Partial<Record<DaemonName, ProcessRef>>>;
-}
-
-/** The contents of the state file. */
-interface ClusterState extends PartialCluster {
-  readonly ready: boolean;
-}
+const READY_WITHIN_MS = 280_000;
+const POLL_MS = 400;
 
 /** Returns the cluster if all its daemons are running, otherwise null. */
-export function runningCluster(): HadoopCluster | null {
-  const state = readState();
-  if (state === null) return null;
-  const { ready, ...cluster } = state;
-  if (!ready || !isComplete(cluster)) return null;
-  return Object.values(cluster.daemons).every(isAlive) ? cluster : null;
+export function runningCluster(secure = false): HadoopCluster | null {
+  const state = readState(secure);
+  if (state === null || !state.ready) return null;
+  return Object.values(state.cluster.daemons).every(isAlive) ? state.cluster : null;
 }
 
 /**
- * Starts the cluster unless it is already running, and cleans up if that fails. `onStart` is called
- * once this process holds the lock and begins to start it.
+ * Starts the cluster unless it is already running, and cleans up if that fails. Throws if it is
+ * running with other options. `onStart` is called once this process holds the lock and begins to
+ * start it.
  */
 export function startCluster(
+  given: Partial<ClusterOptions> = {},
   onStart: () => void = () => undefined,
 ): Promise<{ cluster: HadoopCluster; started: boolean }> {
-  return exclusively(async () => {
-    const running = runningCluster();
-    if (running !== null) return { cluster: running, started: false };
+  const options = { ...DEFAULT_OPTIONS, ...given };
+  return exclusively(options.secure, async () => {
+    const running = runningCluster(options.secure);
+    if (running !== null) {
+      if (isDeepStrictEqual(running.options, options)) return { cluster: running, started: false };
+      throw new Error(
+        `A cluster with other options is running: ${JSON.stringify(running.options)}. Stop it with \`npm run -s hadoop -- down\``,
+      );
+    }
     onStart();
-    await clear();
+    await clear(options.secure);
     try {
-      return { cluster: await start(), started: true };
+      return { cluster: await start(options), started: true };
     } catch (error) {
-      await clear();
+      await clear(options.secure);
       throw error;
     }
   });
 }
 
 /** Stops any daemons and removes their data. Returns false if there was no cluster. */
-export function stopCluster(): Promise<boolean> {
-  return exclusively(clear);
+export function stopCluster(secure = false): Promise<boolean> {
+  return exclusively(secure, () => clear(secure));
 }
 
 /** Serializes starts and stops across processes. */
-function exclusively<T>(action: () => Promise<T>): Promise<T> {
-  return withLock(`lisping-hadoop ${stateDirectory}`, action);
+function exclusively<T>(secure: boolean, action: () => Promise<T>): Promise<T> {
+  return withLock(`lisping-hadoop ${stateDirectory(secure)}`, action);
 }
 
 /**
  * Like `stopCluster`, but without taking the lock. For a process that is interrupted while holding
  * it.
  */
-export async function clear(): Promise<boolean> {
-  if (!existsSync(stateDirectory)) return false;
-  await stopAll(Object.values(readState()?.daemons ?? {}));
-  // With the NodeManager stopped, kill leftover containers and gateways. Spare processes in the
+export async function clear(secure: boolean): Promise<boolean> {
+  const directory = stateDirectory(secure);
+  if (!existsSync(directory)) return false;
+  await stopAll(Object.values(readState(secure)?.cluster.daemons ?? {}));
+  // With the NodeManagers stopped, kill leftover containers and gateways. Spare processes in the
   // other directories: they may be a user's shell or log viewer.
-  const ours = readdirSync(stateDirectory).filter((name) => /^(data$|httpfs-)/.test(name));
-  await stopAll(processesWorkingIn(ours.map((name) => join(stateDirectory, name))));
-  rmSync(stateDirectory, { recursive: true, force: true });
+  const ours = readdirSync(directory).filter((name) => /^(data$|httpfs-)/.test(name));
+  await stopAll(processesWorkingIn(ours.map((name) => join(directory, name))));
+  rmSync(directory, { recursive: true, force: true });
   return true;
 }
 
-async function start(): Promise<HadoopCluster> {
-  const installation = await install();
-  await formatNameNode(installation);
-  let state = describe(installation);
-  for (const [name, className] of Object.entries(DAEMONS)) {
-    const daemon = startDetached(javaCommand(installation, className), {
-      cwd: installation.logs,
-      env: environmentOf(installation),
-      log: logOf(installation.logs, name),
-    });
-    state = { ...state, daemons: { ...state.daemons, [name]: daemon } };
-    writeState(state);
+async function start(options: ClusterOptions): Promise<HadoopCluster> {
+  const installation = await install(options);
+  const { logs, data, realm } = installation;
+  const where = { cwd: logs, env: environmentOf(installation) };
+  const run = ([program, ...args]: readonly string[]): Promise<unknown> =>
+    promisify(execFile)(program!, args, { ...where, maxBuffer: 16 * 1024 * 1024 });
+  let cluster = describe(installation);
+  const launch = (name: string, command: readonly string[]): void => {
+    const daemon = startDetached(command, { ...where, log: logOf(logs, name) });
+    cluster = { ...cluster, daemons: { ...cluster.daemons, [name]: daemon } };
+    writeState({ cluster, ready: false });
+  };
+  if (realm !== undefined) {
+    launch('KDC', ['krb5kdc', '-n']);
+    const { javaHome: java, library, conf } = installation;
+    const javac = [`${java}/bin/javac`, '-proc:none', '-cp', `${library}/*`];
+    await run([...javac, '-d', conf, secureIoSource]);
   }
-  await untilReady(state);
-  await makeDirectories(state);
-  writeState({ ...state, ready: true });
-  const cluster = runningCluster();
-  if (cluster === null) throw new Error('A daemon exited right after the cluster became ready');
+  const commands = daemonCommands(installation);
+  await run([...commands.get('NameNode')!, '-format', '-nonInteractive']);
+  if (options.ha) cpSync(join(data, 'NameNode'), join(data, 'NameNode2'), { recursive: true });
+  for (const [name, command] of commands) launch(name, command);
+  const admin = await adminOf(cluster);
+  await untilReady(cluster, admin);
+  await makeDirectories(cluster, admin);
+  if (realm !== undefined) cluster = { ...cluster, env: await logIn(realm, USERS[0]) };
+  writeState({ cluster, ready: true });
   return cluster;
 }
 
-async function install(): Promise<Installation> {
+async function install(options: ClusterOptions): Promise<Installation> {
   const java = javaHome();
-  if (java === null) throw new Error(missingPrerequisite() ?? 'Java is not installed');
-  const library = await hadoopLibrary();
+  const missing = missingPrerequisite(options);
+  if (java === null || missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
+  const library = await hadoopLibrary(options.version);
   const inState = (name: string): string => {
-    const path = join(stateDirectory, name);
-    mkdirSync(path, { recursive: true });
+    const path = join(stateDirectory(options.secure), name);
+    mkdirSync(path, { recursive: true, mode: options.secure ? 0o700 : 0o777 });
     return path;
   };
+  const ports = await choosePorts(options);
   const installation = {
     conf: inState('conf'),
     logs: inState('logs'),
     data: inState('data'),
     library,
     javaHome: java,
-    ports: await choosePorts(),
+    // Service principals are named after a host, not an address.
+    host: options.secure ? 'localhost' : '127.0.0.1',
+    ports,
+    options,
+    ...(options.secure && { realm: await createRealm(inState('kerberos'), ports.kdc) }),
   };
   writeConfiguration(installation);
   writeHadoopCommand(join(inState('bin'), 'hadoop'), installation);
   return installation;
 }
 
-async function choosePorts(): Promise<Ports> {
-  const free = await freePorts(12);
-  const next = (): number => free.pop()!; // there is one port for each name below
+async function choosePorts({ ha, nodes }: ClusterOptions): Promise<Ports> {
+  const free = await freePorts(2 * 7 + nodes + 5);
+  const next = (): number => free.pop()!; // there are enough for the names below
   return {
-    nameNode: next(),
-    nameNodeHttp: next(),
+    masters: Array.from({ length: ha ? 2 : 1 }, () => ({
+      nameNode: next(),
+      nameNodeHttp: next(),
+      resourceManager: next(),
+      resourceManagerHttp: next(),
+      scheduler: next(),
+      tracker: next(),
+      admin: next(),
+    })),
+    nodeManagersHttp: Array.from({ length: nodes }, next),
     dataNodeHttp: next(),
-    resourceManager: next(),
-    resourceManagerHttp: next(),
-    scheduler: next(),
-    tracker: next(),
-    admin: next(),
-    nodeManagerHttp: next(),
     history: next(),
     historyHttp: next(),
     historyAdmin: next(),
+    kdc: next(),
   };
 }
 
-async function formatNameNode(installation: Installation): Promise<void> {
-  const [java, ...args] = javaCommand(installation, DAEMONS.NameNode, '-format', '-nonInteractive');
-  await promisify(execFile)(java!, args, {
-    cwd: installation.logs,
-    env: environmentOf(installation),
-    maxBuffer: 16 * 1024 * 1024,
-  });
-}
-
-function describe({ conf, logs, library, ports }: Installation): ClusterState {
-  const at = (port: number): string => `http://127.0.0.1:${port}`;
+function describe(installation: Installation): HadoopCluster {
+  const { conf, logs, library, host, ports, options, realm } = installation;
+  const at = (port: number): string => `http://${host}:${port}`;
+  const nameNodes = ports.masters.map(({ nameNodeHttp }) => at(nameNodeHttp));
+  const resourceManagers = ports.masters.map(({ resourceManagerHttp }) => at(resourceManagerHttp));
   return {
-    ready: false,
-    nameNode: at(ports.nameNodeHttp),
-    resourceManager: at(ports.resourceManagerHttp),
+    nameNode: nameNodes[0]!,
+    resourceManager: resourceManagers[0]!,
     historyServer: at(ports.historyHttp),
     dataNode: at(ports.dataNodeHttp),
-    nodeManager: at(ports.nodeManagerHttp),
-    fileSystem: `hdfs://127.0.0.1:${ports.nameNode}`,
-    user: userInfo().username,
-    command: join(stateDirectory, 'bin', 'hadoop'),
+    nameNodes,
+    resourceManagers,
+    nodeManagers: ports.nodeManagersHttp.map(at),
+    fileSystem: fileSystemOf(installation),
+    user: options.secure ? USERS[0] : userInfo().username,
+    command: join(stateDirectory(options.secure), 'bin', 'hadoop'),
     conf,
     logs,
     library,
+    options,
     daemons: {},
+    ...(realm && { kerberos: realm }),
   };
 }
 
-async function untilReady(state: ClusterState): Promise<void> {
+function untilReady(cluster: HadoopCluster, admin: Admin): Promise<void> {
   const deadline = performance.now() + READY_WITHIN_MS;
-  for (;;) {
-    for (const [name, daemon] of Object.entries(state.daemons)) {
-      if (!isAlive(daemon)) throw new Error(`The ${name} exited:\n${lastLines(state.logs, name)}`);
+  return bringUp(cluster, admin, async ({ what, url, pattern }) => {
+    for (;;) {
+      for (const [name, daemon] of Object.entries(cluster.daemons)) {
+        if (isAlive(daemon)) continue;
+        const lines = readFileSync(logOf(cluster.logs, name), 'utf8').split('\n');
+        throw new Error(`The ${name} exited:\n${lines.slice(-30).join('\n')}`);
+      }
+      const text = await admin.request(url).catch(() => null);
+      if (text !== null && pattern.test(text)) return;
+      if (performance.now() > deadline) throw new Error(`Timed out waiting for ${what}`);
+      await sleep(POLL_MS);
     }
-    const awaited = await pendingStartupStep(state);
-    if (awaited === null) return;
-    if (performance.now() > deadline) throw new Error(`Timed out waiting for ${awaited}`);
-    await sleep(POLL_MS);
-  }
+  });
 }
 
-/** Creates the usual directories: a shared /tmp, the staging root and a home directory. */
-async function makeDirectories({ nameNode, user }: ClusterState): Promise<void> {
-  const put = async (path: string, operation: string): Promise<void> => {
-    const url = `${nameNode}/webhdfs/v1${path}?user.name=${user}&op=${operation}`;
-    const response = await fetch(url, { method: 'PUT' });
-    if (!response.ok) throw new Error(`${operation} ${path}: ${await response.text()}`);
-  };
+/** Creates the usual directories: a shared /tmp, the staging root and the home directories. */
+async function makeDirectories(cluster: HadoopCluster, admin: Admin): Promise<void> {
+  const put = (path: string, operation: string): Promise<string> =>
+    admin.request(`${cluster.nameNode}/webhdfs/v1${path}?op=${operation}`, 'PUT');
   for (const path of ['/tmp', '/tmp/hadoop-yarn', '/tmp/hadoop-yarn/staging']) {
     await put(path, 'MKDIRS');
     await put(path, 'SETPERMISSION&permission=1777');
@@ -242,34 +223,12 @@ async function makeDirectories({ nameNode, user }: ClusterState): Promise<void> 
   // The history server created this as private, but every user's application master writes below
   // it.
   await put('/tmp/hadoop-yarn/staging/history', 'SETPERMISSION&permission=755');
-  await put(`/user/${user}`, 'MKDIRS');
-}
-
-function isComplete(cluster: PartialCluster): cluster is HadoopCluster {
-  return Object.keys(DAEMONS).every((name) => name in cluster.daemons);
-}
-
-const stateFile = join(stateDirectory, 'cluster.json');
-
-function readState(): ClusterState | null {
-  try {
-    // Only `writeState` creates this file, and it does so atomically.
-    return JSON.parse(readFileSync(stateFile, 'utf8')) as ClusterState;
-  } catch {
-    return null;
+  for (const user of cluster.options.secure ? USERS : [cluster.user]) {
+    await put(`/user/${user}`, 'MKDIRS');
+    await put(`/user/${user}`, `SETOWNER&owner=${user}`);
   }
-}
-
-function writeState(state: ClusterState): void {
-  writeFileSync(`${stateFile}.new`, JSON.stringify(state, null, 2));
-  renameSync(`${stateFile}.new`, stateFile);
 }
 
 function logOf(logs: string, name: string): string {
   return join(logs, `${name}.log`);
-}
-
-function lastLines(logs: string, name: string): string {
-  if (!readdirSync(logs).includes(`${name}.log`)) return '';
-  return readFileSync(logOf(logs, name), 'utf8').split('\n').slice(-30).join('\n');
 }

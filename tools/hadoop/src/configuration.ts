@@ -1,24 +1,34 @@
-// Writes the test cluster's configuration: one machine, small memory limits and no security.
+// Writes a test cluster's configuration: one machine, and small memory limits.
+import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { REALM, realmEnvironment, type Realm } from './kerberos.ts';
+import type { ClusterOptions } from './options.ts';
 
-const HOST = '127.0.0.1';
+const NAMESERVICE = 'lisping';
 
-/** The ports that must be known before the daemons start. */
-export interface Ports {
+/** The ports of one NameNode and one ResourceManager. */
+interface MasterPorts {
   readonly nameNode: number;
   readonly nameNodeHttp: number;
-  readonly dataNodeHttp: number;
   readonly resourceManager: number;
   readonly resourceManagerHttp: number;
   readonly scheduler: number;
   readonly tracker: number;
   readonly admin: number;
-  readonly nodeManagerHttp: number;
+}
+
+/** The ports that must be known before the daemons start. */
+export interface Ports {
+  /** Two with high availability, otherwise one. */
+  readonly masters: readonly MasterPorts[];
+  readonly nodeManagersHttp: readonly number[];
+  readonly dataNodeHttp: number;
   readonly history: number;
   readonly historyHttp: number;
   readonly historyAdmin: number;
+  readonly kdc: number;
 }
 
 export interface Installation {
@@ -29,27 +39,59 @@ export interface Installation {
   /** The jars. */
   readonly library: string;
   readonly javaHome: string;
+  readonly host: string;
   readonly ports: Ports;
+  readonly options: ClusterOptions;
+  /** Only a secure cluster has one. */
+  readonly realm?: Realm;
 }
 
-/** Java 17 blocks the reflection that Hadoop uses unless these packages are opened. */
-export const JAVA_FLAGS: readonly string[] = [
-  ...['java.lang', 'java.util', 'java.io'].map(
-    (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
-  ),
-  '-XX:+UseSerialGC',
-  '-XX:TieredStopAtLevel=1', // the JVMs are too short-lived for the optimizing compiler to pay off
-];
+/** The flags of every JVM: daemons, application masters, tasks and the `hadoop` command. */
+export function javaFlags(realm?: Realm): string[] {
+  return [
+    // Java 17 blocks the reflection that Hadoop uses unless these packages are opened.
+    ...['java.lang', 'java.util', 'java.io'].map(
+      (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
+    ),
+    '-XX:+IgnoreUnrecognizedVMOptions', // Java 8 has no --add-opens
+    '-XX:+UseSerialGC',
+    '-XX:TieredStopAtLevel=1', // the JVMs are too short-lived for the optimizing compiler to pay off
+    '-Djava.net.preferIPv4Stack=true',
+    ...(realm === undefined ? [] : [`-Djava.security.krb5.conf=${realm.config}`]),
+  ];
+}
+
+/** Names the daemons of one kind: `NodeManager`, `NodeManager2`, and so on. */
+export function daemonName(kind: string, index: number): string {
+  return index === 0 ? kind : `${kind}${index + 1}`;
+}
+
+/** The id of a NameNode or ResourceManager with high availability. */
+export function haId(index: number): string {
+  return `m${index + 1}`;
+}
+
+export function fileSystemOf({ host, ports, options }: Installation): string {
+  return `hdfs://${options.ha ? NAMESERVICE : `${host}:${ports.masters[0]?.nameNode}`}`;
+}
 
 type Properties = Readonly<Record<string, string | number | boolean>>;
 
+/** Properties to add or replace, by file name. */
+type Overlay = Readonly<Record<string, Properties>>;
+
 /** Writes all files of the configuration directory. */
 export function writeConfiguration(installation: Installation): void {
-  const { conf } = installation;
+  const { conf, realm, options } = installation;
   // The daemons exit at startup if these directories are not on the class path.
   for (const name of ['hdfs', 'datanode', 'secondary', 'journal', 'static']) {
     mkdirSync(join(conf, 'webapps', name), { recursive: true });
   }
+  const overlays: readonly Overlay[] = [
+    realm === undefined ? {} : security(realm),
+    options.ha ? highAvailability(installation) : {},
+    options.nodes > 1 ? SEVERAL_NODES : {},
+  ];
   const files: Readonly<Record<string, Properties>> = {
     'core-site.xml': core(installation),
     'hdfs-site.xml': hdfs(installation),
@@ -58,7 +100,8 @@ export function writeConfiguration(installation: Installation): void {
     'capacity-scheduler.xml': QUEUES,
   };
   for (const [name, properties] of Object.entries(files)) {
-    writeFileSync(join(conf, name), xml(properties));
+    const changes = overlays.flatMap((overlay) => Object.entries(overlay[name] ?? {}));
+    writeFileSync(join(conf, name), xml({ ...properties, ...Object.fromEntries(changes) }));
   }
   writeFileSync(join(conf, 'log4j.properties'), LOG4J);
 }
@@ -68,16 +111,24 @@ export function environmentOf({
   conf,
   library,
   javaHome,
-}: Pick<Installation, 'conf' | 'library' | 'javaHome'>): NodeJS.ProcessEnv {
-  return { ...process.env, JAVA_HOME: javaHome, HADOOP_CONF_DIR: conf, HADOOP_HOME: library };
+  realm,
+}: Pick<Installation, 'conf' | 'library' | 'javaHome' | 'realm'>): NodeJS.ProcessEnv {
+  const inherited = realm === undefined ? process.env : realmEnvironment(realm);
+  return { ...inherited, JAVA_HOME: javaHome, HADOOP_CONF_DIR: conf, HADOOP_HOME: library };
 }
 
 /**
  * Writes a minimal `hadoop` script that supports `jar`, `fs`, `version`, `classpath` and class
  * names.
  */
-export function writeHadoopCommand(file: string, { conf, library, javaHome }: Installation): void {
-  const java = [`"${javaHome}/bin/java"`, ...JAVA_FLAGS, '-cp', `"${conf}:${library}/*"`].join(' ');
+export function writeHadoopCommand(file: string, installation: Installation): void {
+  const { conf, library, javaHome, realm } = installation;
+  const java = [
+    `"${javaHome}/bin/java"`,
+    ...javaFlags(realm),
+    '-cp',
+    `"${conf}:${library}/*"`,
+  ].join(' ');
   const script = `#!/bin/sh
 # The hadoop command of this cluster.
 command=$1
@@ -94,11 +145,11 @@ esac
   chmodSync(file, 0o755);
 }
 
-function core({ data, ports }: Installation): Properties {
+function core(installation: Installation): Properties {
   const { username } = userInfo();
   return {
-    'fs.defaultFS': `hdfs://${HOST}:${ports.nameNode}`,
-    'hadoop.tmp.dir': data,
+    'fs.defaultFS': fileSystemOf(installation),
+    'hadoop.tmp.dir': installation.data,
     'hadoop.http.filter.initializers': 'org.apache.hadoop.security.AuthenticationFilterInitializer', // enables ?user.name=
     'hadoop.http.authentication.type': 'simple',
     'hadoop.http.authentication.simple.anonymous.allowed': true,
@@ -109,35 +160,56 @@ function core({ data, ports }: Installation): Properties {
   };
 }
 
-function hdfs({ ports }: Installation): Properties {
+/** The addresses of each master. With high availability, their keys end in `scope` and its id. */
+function masterAddresses(
+  { host, ports, options }: Installation,
+  scope: string,
+  keys: Readonly<Record<string, keyof MasterPorts>>,
+): Properties {
+  return Object.fromEntries(
+    ports.masters.flatMap((master, index) =>
+      Object.entries(keys).map(([key, port]) => [
+        options.ha ? `${key}${scope}.${haId(index)}` : key,
+        `${host}:${master[port]}`,
+      ]),
+    ),
+  );
+}
+
+function hdfs(installation: Installation): Properties {
+  const { host, ports } = installation;
   return {
     'dfs.replication': 1,
-    'dfs.namenode.rpc-address': `${HOST}:${ports.nameNode}`,
-    'dfs.namenode.http-address': `${HOST}:${ports.nameNodeHttp}`,
+    ...masterAddresses(installation, `.${NAMESERVICE}`, {
+      'dfs.namenode.rpc-address': 'nameNode',
+      'dfs.namenode.http-address': 'nameNodeHttp',
+    }),
     'dfs.namenode.safemode.extension': 0,
     'dfs.namenode.fs-limits.min-block-size': 512,
     'dfs.namenode.datanode.registration.ip-hostname-check': false,
-    'dfs.datanode.hostname': HOST,
-    'dfs.datanode.address': `${HOST}:0`,
-    'dfs.datanode.ipc.address': `${HOST}:0`,
-    'dfs.datanode.http.address': `${HOST}:${ports.dataNodeHttp}`,
+    'dfs.datanode.hostname': host,
+    'dfs.datanode.address': `${host}:0`,
+    'dfs.datanode.ipc.address': `${host}:0`,
+    'dfs.datanode.http.address': `${host}:${ports.dataNodeHttp}`,
   };
 }
 
-function yarn({ conf, library, logs, ports }: Installation): Properties {
+function yarn(installation: Installation): Properties {
+  const { conf, library, logs, host } = installation;
   return {
-    'yarn.resourcemanager.hostname': HOST,
-    'yarn.resourcemanager.address': `${HOST}:${ports.resourceManager}`,
-    'yarn.resourcemanager.scheduler.address': `${HOST}:${ports.scheduler}`,
-    'yarn.resourcemanager.resource-tracker.address': `${HOST}:${ports.tracker}`,
-    'yarn.resourcemanager.admin.address': `${HOST}:${ports.admin}`,
-    'yarn.resourcemanager.webapp.address': `${HOST}:${ports.resourceManagerHttp}`,
+    'yarn.resourcemanager.hostname': host,
+    ...masterAddresses(installation, '', {
+      'yarn.resourcemanager.address': 'resourceManager',
+      'yarn.resourcemanager.scheduler.address': 'scheduler',
+      'yarn.resourcemanager.resource-tracker.address': 'tracker',
+      'yarn.resourcemanager.admin.address': 'admin',
+      'yarn.resourcemanager.webapp.address': 'resourceManagerHttp',
+    }),
     'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100,
     'yarn.scheduler.minimum-allocation-mb': 128,
-    'yarn.nodemanager.hostname': HOST,
-    'yarn.nodemanager.address': `${HOST}:0`,
-    'yarn.nodemanager.localizer.address': `${HOST}:0`,
-    'yarn.nodemanager.webapp.address': `${HOST}:${ports.nodeManagerHttp}`,
+    'yarn.nodemanager.hostname': host,
+    'yarn.nodemanager.address': `${host}:0`,
+    'yarn.nodemanager.localizer.address': `${host}:0`,
     'yarn.nodemanager.log-dirs': join(logs, 'containers'),
     'yarn.nodemanager.resource.memory-mb': 4096,
     'yarn.nodemanager.resource.memory.enforced': false, // selects polling, which kills containers over their limit
@@ -151,15 +223,15 @@ function yarn({ conf, library, logs, ports }: Installation): Properties {
   };
 }
 
-function mapreduce({ library, ports }: Installation): Properties {
-  const flags = JAVA_FLAGS.join(' ');
+function mapreduce({ library, host, ports, realm }: Installation): Properties {
+  const flags = javaFlags(realm).join(' ');
   return {
     'mapreduce.framework.name': 'yarn',
     'mapreduce.application.classpath': `${library}/*`,
     'mapreduce.shuffle.port': 0,
-    'mapreduce.jobhistory.address': `${HOST}:${ports.history}`,
-    'mapreduce.jobhistory.webapp.address': `${HOST}:${ports.historyHttp}`,
-    'mapreduce.jobhistory.admin.address': `${HOST}:${ports.historyAdmin}`,
+    'mapreduce.jobhistory.address': `${host}:${ports.history}`,
+    'mapreduce.jobhistory.webapp.address': `${host}:${ports.historyHttp}`,
+    'mapreduce.jobhistory.admin.address': `${host}:${ports.historyAdmin}`,
     'yarn.app.mapreduce.am.staging-dir': '/tmp/hadoop-yarn/staging',
     'yarn.app.mapreduce.am.resource.mb': 512,
     'yarn.app.mapreduce.am.command-opts': `-Xmx300m ${flags}`,
@@ -171,6 +243,86 @@ function mapreduce({ library, ports }: Installation): Properties {
     'mapreduce.task.io.sort.mb': 32,
   };
 }
+
+function security({ keytab, directory }: Realm): Overlay {
+  const secret = join(directory, 'cookie-secret');
+  writeFileSync(secret, randomBytes(16).toString('hex'));
+  // Some daemons replace _HOST with the machine's name, for which there is no principal.
+  const principal = (service: string, host = 'localhost'): string => `${service}/${host}@${REALM}`;
+  return {
+    'core-site.xml': {
+      'hadoop.security.authentication': 'kerberos',
+      'hadoop.security.auth_to_local':
+        'RULE:[2:$1](nn|dn)s/.*/hdfs/ RULE:[2:$1](rm|nm)s/.*/yarn/ RULE:[2:$1](jhs)s/.*/mapred/ DEFAULT',
+      // The users need no accounts on this machine.
+      'hadoop.user.group.static.mapping.overrides':
+        'dr.who=;ann=;bob=;hdfs=supergroup;yarn=supergroup;mapred=supergroup',
+      'hadoop.http.authentication.type': 'kerberos',
+      'hadoop.http.authentication.simple.anonymous.allowed': false,
+      'hadoop.http.authentication.kerberos.principal': principal('HTTP'),
+      'hadoop.http.authentication.kerberos.keytab': keytab,
+      'hadoop.http.authentication.signature.secret.file': secret,
+    },
+    'hdfs-site.xml': {
+      'dfs.block.access.token.enable': true,
+      'dfs.namenode.kerberos.principal': principal('nn', '_HOST'),
+      'dfs.namenode.keytab.file': keytab,
+      'dfs.datanode.kerberos.principal': principal('dn'),
+      'dfs.datanode.keytab.file': keytab,
+      'dfs.web.authentication.kerberos.principal': principal('HTTP'),
+      'dfs.web.authentication.kerberos.keytab': keytab,
+      'dfs.data.transfer.protection': 'authentication',
+      'ignore.secure.ports.for.testing': true, // or the DataNode demands TLS or privileged ports
+    },
+    'yarn-site.xml': {
+      'yarn.resourcemanager.principal': principal('rm', '_HOST'),
+      'yarn.resourcemanager.keytab': keytab,
+      'yarn.nodemanager.principal': principal('nm'),
+      'yarn.nodemanager.keytab': keytab,
+    },
+    'mapred-site.xml': {
+      'mapreduce.jobhistory.principal': principal('jhs'),
+      'mapreduce.jobhistory.keytab': keytab,
+    },
+  };
+}
+
+/** Failover is manual and the shared state is in local directories, so there is no ZooKeeper. */
+function highAvailability({ data, host, ports }: Installation): Overlay {
+  const ids = ports.masters.map((_, index) => haId(index));
+  return {
+    'hdfs-site.xml': {
+      'dfs.nameservices': NAMESERVICE,
+      [`dfs.ha.namenodes.${NAMESERVICE}`]: ids.join(','),
+      'dfs.namenode.shared.edits.dir': `file://${join(data, 'edits')}`,
+      'dfs.ha.fencing.methods': 'shell(true)',
+      [`dfs.client.failover.proxy.provider.${NAMESERVICE}`]:
+        'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
+      'dfs.client.failover.max.attempts': 300,
+      'dfs.client.failover.sleep.max.millis': 1000,
+    },
+    'yarn-site.xml': {
+      'yarn.resourcemanager.ha.enabled': true,
+      'yarn.resourcemanager.ha.rm-ids': ids.join(','),
+      ...Object.fromEntries(ids.map((id) => [`yarn.resourcemanager.hostname.${id}`, host])),
+      'yarn.resourcemanager.cluster-id': NAMESERVICE,
+      'yarn.resourcemanager.ha.automatic-failover.enabled': false,
+      'yarn.resourcemanager.recovery.enabled': true, // applications survive a failover
+      'yarn.resourcemanager.fs.state-store.uri': `file://${join(data, 'applications')}`,
+      'yarn.resourcemanager.work-preserving-recovery.scheduling-wait-ms': 2000,
+      'yarn.client.failover-sleep-base-ms': 500,
+      'yarn.client.failover-sleep-max-ms': 1000,
+    },
+  };
+}
+
+/** Small nodes make a job spread over them, and a dead one is noticed sooner than in 10 minutes. */
+const SEVERAL_NODES: Overlay = {
+  'yarn-site.xml': {
+    'yarn.nodemanager.resource.memory-mb': 2048,
+    'yarn.nm.liveness-monitor.expiry-interval-ms': 30_000,
+  },
+};
 
 /** The queue `stopped` exists so that tests can submit to a stopped queue. */
 const QUEUES: Properties = {

@@ -1,10 +1,10 @@
-// The main classes of the five Hadoop daemons, and the cluster's readiness check.
-import { JAVA_FLAGS, type Installation } from './configuration.ts';
+// The command lines of a cluster's daemons, and its readiness check.
+import { join } from 'node:path';
+import type { Admin } from './admin.ts';
+import { daemonName, haId, javaFlags, type Installation } from './configuration.ts';
+import type { HadoopCluster } from './state.ts';
 
-export type DaemonName =
-  'NameNode' | 'DataNode' | 'ResourceManager' | 'NodeManager' | 'JobHistoryServer';
-
-export const DAEMONS: Readonly<Record<DaemonName, string>> = {
+const CLASSES = {
   NameNode: 'org.apache.hadoop.hdfs.server.namenode.NameNode',
   DataNode: 'org.apache.hadoop.hdfs.server.datanode.DataNode',
   ResourceManager: 'org.apache.hadoop.yarn.server.resourcemanager.ResourceManager',
@@ -12,57 +12,75 @@ export const DAEMONS: Readonly<Record<DaemonName, string>> = {
   JobHistoryServer: 'org.apache.hadoop.mapreduce.v2.hs.JobHistoryServer',
 };
 
-/** The command line that runs one of Hadoop's classes in the foreground. */
-export function javaCommand(
-  { conf, library, logs, javaHome }: Installation,
-  className: string,
-  ...args: readonly string[]
-): string[] {
-  return [
-    `${javaHome}/bin/java`,
-    '-Xmx512m',
-    ...JAVA_FLAGS,
-    '-Djava.net.preferIPv4Stack=true',
-    `-Dhadoop.log.dir=${logs}`,
-    `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
-    '-cp',
-    `${conf}:${library}/*`,
-    className,
-    ...args,
-  ];
-}
-
-/** The daemons' web URLs. */
-export interface Addresses {
-  readonly nameNode: string;
-  readonly resourceManager: string;
-  readonly historyServer: string;
-  readonly dataNode: string;
-  readonly nodeManager: string;
-}
-
-/** Describes what the cluster is still waiting for, or returns null if it is ready for jobs. */
-export async function pendingStartupStep(addresses: Addresses): Promise<string | null> {
-  const { nameNode, resourceManager, historyServer } = addresses;
-  const state = await textAt(`${nameNode}/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState`);
-  if (state === null) return 'the NameNode to respond';
-  if (!/"NumLiveDataNodes" : 1\b/.test(state)) return 'the DataNode to register';
-  const info = await textAt(`${nameNode}/jmx?qry=Hadoop:service=NameNode,name=NameNodeInfo`);
-  if (info === null || !/"Safemode" : ""/.test(info)) return 'the NameNode to leave safe mode';
-  const metrics = await textAt(`${resourceManager}/ws/v1/cluster/metrics`);
-  if (metrics === null) return 'the ResourceManager to respond';
-  if (!/"activeNodes":1\b/.test(metrics)) return 'the NodeManager to register';
-  const history = await textAt(`${historyServer}/ws/v1/history/info`);
-  return history === null ? 'the JobHistoryServer to respond' : null;
-}
-
-/** Returns null if the request fails or the status is not 2xx. */
-async function textAt(url: string): Promise<string | null> {
-  try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(5000) });
-    const text = await response.text();
-    return response.ok ? text : null;
-  } catch {
-    return null;
+/** The command line of each Hadoop daemon, by name. They run in the foreground. */
+export function daemonCommands(installation: Installation): Map<string, string[]> {
+  const { conf, library, logs, data, javaHome, host, ports, options, realm } = installation;
+  const commands = new Map<string, string[]>();
+  // Daemons of one kind share the configuration files, so what differs is on the command line.
+  const add = (kind: keyof typeof CLASSES, index = 0, settings: readonly string[] = []): void => {
+    commands.set(daemonName(kind, index), [
+      `${javaHome}/bin/java`,
+      '-Xmx512m',
+      ...javaFlags(realm),
+      `-Dhadoop.log.dir=${logs}`,
+      `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
+      '-cp',
+      `${conf}:${library}/*`,
+      CLASSES[kind],
+      ...settings.map((setting) => `-D${setting}`),
+    ]);
+  };
+  for (const index of ports.masters.keys()) {
+    const id = (key: string): string[] => (options.ha ? [`${key}=${haId(index)}`] : []);
+    add('NameNode', index, [
+      `dfs.namenode.name.dir=file://${join(data, daemonName('NameNode', index))}`,
+      ...id('dfs.ha.namenode.id'),
+    ]);
+    add('ResourceManager', index, id('yarn.resourcemanager.ha.id'));
   }
+  add('DataNode');
+  for (const [index, port] of ports.nodeManagersHttp.entries()) {
+    add('NodeManager', index, [
+      `yarn.nodemanager.webapp.address=${host}:${port}`,
+      `yarn.nodemanager.local-dirs=${join(data, daemonName('NodeManager', index))}`,
+    ]);
+  }
+  add('JobHistoryServer');
+  return commands;
+}
+
+/** Something to wait for: the answer at `url` must match `pattern`. */
+interface Condition {
+  readonly what: string;
+  readonly url: string;
+  readonly pattern: RegExp;
+}
+
+/** Takes the cluster from started daemons to ready for jobs. `until` waits for a condition. */
+export async function bringUp(
+  cluster: HadoopCluster,
+  admin: Admin,
+  until: (condition: Condition) => Promise<void>,
+): Promise<void> {
+  const { nameNodes, resourceManagers, historyServer, options } = cluster;
+  const wait = (what: string, url: string, pattern = /^/): Promise<void> =>
+    until({ what, url, pattern });
+  for (const nameNode of nameNodes) {
+    const bean = `${nameNode}/jmx?qry=Hadoop:service=NameNode,name=`;
+    await wait('the DataNode to register', `${bean}FSNamesystemState`, /"NumLiveDataNodes" : 1\b/);
+    await wait('the NameNode to leave safe mode', `${bean}NameNodeInfo`, /"Safemode" : ""/);
+  }
+  for (const resourceManager of resourceManagers) {
+    await wait('the ResourceManager', `${resourceManager}/ws/v1/cluster/info`, /"STARTED"/);
+  }
+  if (options.ha) {
+    await admin.transition('NameNode', 0, 'Active');
+    await admin.transition('ResourceManager', 0, 'Active');
+  }
+  await wait(
+    'the NodeManagers to register',
+    `${cluster.resourceManager}/ws/v1/cluster/metrics`,
+    new RegExp(`"activeNodes":${options.nodes}\\b`),
+  );
+  await wait('the JobHistoryServer', `${historyServer}/ws/v1/history/info`);
 }

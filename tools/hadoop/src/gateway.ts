@@ -3,12 +3,12 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HadoopCluster } from './cluster.ts';
-import { environmentOf, JAVA_FLAGS } from './configuration.ts';
-import { hadoopLibrary, javaHome } from './library.ts';
+import { environmentOf, javaFlags } from './configuration.ts';
+import { javaHome } from './library.ts';
 import { stateDirectory } from './paths.ts';
 import { freePorts } from './ports.ts';
 import { isAlive, startDetached, stopAll } from './processes.ts';
+import type { HadoopCluster } from './state.ts';
 
 const READY_WITHIN_MS = 60_000;
 const POLL_MS = 200;
@@ -20,14 +20,13 @@ export interface HadoopGateway {
   stop(): Promise<void>;
 }
 
-export async function startGateway({ conf, user }: HadoopCluster): Promise<HadoopGateway> {
+export async function startGateway({ conf, library, user }: HadoopCluster): Promise<HadoopGateway> {
   const [port = 0] = await freePorts(1);
-  const home = join(stateDirectory, `httpfs-${port}`);
+  const home = join(stateDirectory(), `httpfs-${port}`);
   mkdirSync(join(home, 'temp'), { recursive: true });
   writeFileSync(join(home, 'httpfs-signature.secret'), 'no secret at all');
   writeFileSync(join(home, 'httpfs-site.xml'), siteOf(port, user));
   const url = `http://127.0.0.1:${port}`;
-  const library = await hadoopLibrary();
   const java = javaHome() ?? '';
   const directories = ['home', 'config', 'log', 'temp'].map(
     (name) => `-Dhttpfs.${name}.dir=${name === 'temp' ? join(home, name) : home}`,
@@ -36,7 +35,7 @@ export async function startGateway({ conf, user }: HadoopCluster): Promise<Hadoo
     [
       `${java}/bin/java`,
       '-Xmx256m',
-      ...JAVA_FLAGS,
+      ...javaFlags(),
       ...directories,
       `-Dhadoop.log.dir=${home}`,
       '-cp',

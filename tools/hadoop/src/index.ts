@@ -11,17 +11,31 @@
 //
 // All test files of a run share one cluster, which starts on first use. test-run.ts stops it at the
 // end, unless it was already running. Start it with `npm run hadoop -- up` to iterate faster.
+// `skipReason({ secure: true })` and `hadoopCluster({ secure: true })` do the same for a second
+// cluster with Kerberos.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runningCluster, startCluster, type HadoopCluster } from './cluster.ts';
+import { runningCluster, startCluster } from './cluster.ts';
+import { logIn, type Login, type Realm, type User } from './kerberos.ts';
 import { missingPrerequisite } from './library.ts';
 import { testRunDirectory } from './paths.ts';
 import { IS_CI, RUNS_LONG } from './runs-long.ts';
+import type { HadoopCluster } from './state.ts';
 
-export type { HadoopCluster } from './cluster.ts';
+export { failOver, killNodeManager } from './admin.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
 export { hadoopLibrary } from './library.ts';
 export { freePorts } from './ports.ts';
+export type { HadoopCluster } from './state.ts';
+
+/** A cluster with Kerberos. Its `user` is `ann`, who is logged in with `env`. */
+export interface SecureCluster extends HadoopCluster {
+  readonly env: Login;
+  readonly kerberos: Realm & {
+    /** Runs `kinit` with a new ticket cache. `lifetime` is in its format, such as `2s`. */
+    logIn(user: User, lifetime?: string): Promise<Login>;
+  };
+}
 
 /** A timeout for starting the cluster, which may include Maven's download. */
 export const STARTING_MS = 300_000;
@@ -30,29 +44,40 @@ export const STARTING_MS = 300_000;
  * Returns the reason to skip tests on a real Hadoop, or null if they should run. With `CI=true`
  * they are never skipped: a missing prerequisite throws.
  */
-export function skipReason(): string | null {
-  const missing = missingPrerequisite();
+export function skipReason({ secure = false }: { readonly secure?: boolean } = {}): string | null {
+  const missing = missingPrerequisite({ secure });
   if (missing !== null && IS_CI) throw new Error(`The tests require a real Hadoop: ${missing}`);
-  const isRequested = RUNS_LONG || runningCluster() !== null;
-  const reason = missing ?? (isRequested ? null : NOT_REQUESTED);
+  const isRequested = RUNS_LONG || runningCluster(secure) !== null;
+  const reason = missing ?? (isRequested ? null : notRequested(secure));
   if (reason !== null) leaveNote('skipped', reason);
   return reason;
 }
 
-const NOT_REQUESTED =
-  'they take minutes. To run them, set LISPING_LONG=true or run `npm run hadoop -- up` first';
+function notRequested(secure: boolean): string {
+  const up = secure ? 'up --secure' : 'up';
+  return `they take minutes. To run them, set LISPING_LONG=true or run \`npm run hadoop -- ${up}\` first`;
+}
 
 /** Returns the shared cluster, starting it if necessary. */
-export async function hadoopCluster(): Promise<HadoopCluster> {
-  const running = runningCluster();
-  if (running !== null) return running;
-  const { cluster, started } = await startCluster();
-  if (started) leaveNote('started', cluster.nameNode);
+export function hadoopCluster(): Promise<HadoopCluster>;
+export function hadoopCluster(options: { readonly secure: true }): Promise<SecureCluster>;
+export async function hadoopCluster({ secure = false } = {}): Promise<
+  HadoopCluster | SecureCluster
+> {
+  const cluster = runningCluster(secure) ?? (await startShared(secure));
+  const { kerberos } = cluster;
+  if (kerberos === undefined) return cluster;
+  return { ...cluster, kerberos: { ...kerberos, logIn: logIn.bind(null, kerberos) } };
+}
+
+async function startShared(secure: boolean): Promise<HadoopCluster> {
+  const { cluster, started } = await startCluster({ secure });
+  if (started) leaveNote(`started-${secure}`, cluster.nameNode);
   return cluster;
 }
 
 /** Leaves a note for the teardown in test-run.ts, which runs in another process. */
-function leaveNote(name: 'skipped' | 'started', text: string): void {
+function leaveNote(name: 'skipped' | `started-${boolean}`, text: string): void {
   const directory = testRunDirectory();
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, name), text);

@@ -1,66 +1,82 @@
-// `npm run hadoop -- up|down|status` manages a local Hadoop cluster, one per checkout.
-import { clear, runningCluster, startCluster, stopCluster, type HadoopCluster } from './cluster.ts';
-import { missingPrerequisite } from './library.ts';
+// `npm run hadoop -- up|down|status` manages this checkout's local Hadoop clusters.
+import { parseArgs } from 'node:util';
+import { clear, runningCluster, startCluster, stopCluster } from './cluster.ts';
+import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
+import type { HadoopCluster } from './state.ts';
 
-const USAGE = 'Usage: npm run -s hadoop -- up | down | status [--json]';
+const USAGE = `Usage: npm run -s hadoop -- up [--secure] [--ha] [--nodes N] [--version V]
+       npm run -s hadoop -- status [--secure] [--json]
+       npm run -s hadoop -- down`;
 
-async function main([command = '', ...rest]: readonly string[]): Promise<number> {
-  const json = rest.length === 1 && rest[0] === '--json';
-  if (rest.length > 0 && !(json && command === 'status')) return fail(USAGE, 2);
+const FLAG = { type: 'boolean', default: false } as const;
+
+async function main([command = '', ...args]: readonly string[]): Promise<number> {
   switch (command) {
-    case 'up':
-      return await up();
-    case 'down':
-      print((await stopCluster()) ? 'Stopped' : 'Not running');
+    case 'up': {
+      const options = {
+        secure: FLAG,
+        ha: FLAG,
+        nodes: { type: 'string', default: String(DEFAULT_OPTIONS.nodes) },
+        version: { type: 'string', default: DEFAULT_OPTIONS.version },
+      } as const;
+      const { values } = parseArgs({ args, options });
+      if (!/^[1-9]$/.test(values.nodes)) return fail('--nodes must be from 1 to 9', 2);
+      if (!/^\d+(\.\d+){2}$/.test(values.version)) return fail('--version must be like 3.5.0', 2);
+      return await up({ ...values, nodes: Number(values.nodes) });
+    }
+    case 'down': {
+      parseArgs({ args });
+      const stopped = await Promise.all([stopCluster(false), stopCluster(true)]);
+      print(stopped.includes(true) ? 'Stopped' : 'Not running');
       return 0;
-    case 'status':
-      return status(json);
+    }
+    case 'status': {
+      const { secure, json } = parseArgs({ args, options: { secure: FLAG, json: FLAG } }).values;
+      return status(runningCluster(secure) ?? runningCluster(true), json);
+    }
     default:
       return fail(USAGE, 2);
   }
 }
 
-async function up(): Promise<number> {
-  const missing = missingPrerequisite();
-  if (missing !== null) return fail(`Cannot start Hadoop: ${missing}`, 1);
+async function up(options: ClusterOptions): Promise<number> {
   let isOurs = false;
   const giveUp = async (): Promise<void> => {
-    if (isOurs) await clear();
+    if (isOurs) await clear(options.secure);
   };
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(name, () => void giveUp().finally(() => process.exit(130)));
   }
-  const { cluster, started } = await startCluster(() => void (isOurs = true));
+  const { cluster, started } = await startCluster(options, () => void (isOurs = true));
   if (!started) print('Already running');
   print(lines(cluster));
   return 0;
 }
 
-function status(json: boolean): number {
-  const cluster = runningCluster();
+function status(cluster: HadoopCluster | null, json: boolean): number {
   if (cluster === null) {
     if (json) print('null');
     return json ? 1 : fail('Not running', 1);
   }
-  print(json ? JSON.stringify(inOrder(cluster), null, 2) : lines(cluster));
+  print(json ? JSON.stringify(cluster, null, 2) : lines(cluster));
   return 0;
-}
-
-/** Puts the two most used addresses first. */
-function inOrder({ nameNode, resourceManager, ...others }: HadoopCluster): HadoopCluster {
-  return { nameNode, resourceManager, ...others };
 }
 
 /** Each line starts with its value, so that scripts can extract it with `cut`. */
 function lines(cluster: HadoopCluster): string {
-  const { nameNode, resourceManager, historyServer, fileSystem, command, logs } = cluster;
+  const { nameNodes, resourceManagers, historyServer, fileSystem, command, logs, env } = cluster;
   return [
-    `${nameNode}  NameNode`,
-    `${resourceManager}  ResourceManager`,
+    `${cluster.nameNode}  NameNode`,
+    `${cluster.resourceManager}  ResourceManager`,
     `${historyServer}  JobHistoryServer`,
     `${fileSystem}  file system`,
     `${command}  hadoop command`,
     `${logs}  logs`,
+    ...nameNodes.slice(1).map((url) => `${url}  second NameNode`),
+    ...resourceManagers.slice(1).map((url) => `${url}  second ResourceManager`),
+    ...Object.entries(env ?? {}).map(
+      ([name, value]) => `${name}=${value}  to run as ${cluster.user}`,
+    ),
   ].join('\n');
 }
 
@@ -76,5 +92,9 @@ function fail(text: string, exit: number): number {
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  process.exitCode = fail(error instanceof Error ? error.message : String(error), 1);
+  const isUsage =
+    error instanceof Error && 'code' in error && /^ERR_PARSE_ARGS/.test(String(error.code));
+  process.exitCode = isUsage
+    ? fail(USAGE, 2)
+    : fail(error instanceof Error ? error.message : String(error), 1);
 }

@@ -11,19 +11,24 @@ const checkout: string = realpathSync(fileURLToPath(new URL('../../..', import.m
 /** The Maven project that lists the jars. */
 export const pomFile: string = fileURLToPath(new URL('../pom.xml', import.meta.url));
 
-/**
- * Holds the configuration, logs, data and state file. It is outside the checkout, whose path may
- * contain spaces or commas. Set LISPING_HADOOP_NAME to run a second cluster from one checkout.
- */
-export const stateDirectory: string = join(
-  tmpdir(),
-  `lisping-hadoop-${userInfo().username}-${hashOf(checkout + (process.env['LISPING_HADOOP_NAME'] ?? ''))}`,
+/** The class that a secure cluster needs in place of Hadoop's. */
+export const secureIoSource: string = fileURLToPath(
+  new URL('../SecureIOUtils.java', import.meta.url),
 );
 
-/** The jar cache, shared by all checkouts with the same pom.xml. */
-export function cacheDirectory(): string {
+/**
+ * Holds the configuration, logs, data and state file. It is outside the checkout, whose path may
+ * contain spaces or commas. Set LISPING_HADOOP_NAME to run more clusters from one checkout.
+ */
+export function stateDirectory(secure = false): string {
+  const id = hashOf(checkout + (process.env['LISPING_HADOOP_NAME'] ?? ''));
+  return join(tmpdir(), `lisping-hadoop-${userInfo().username}-${id}${secure ? '-secure' : ''}`);
+}
+
+/** The jar cache of a Hadoop version, shared by all checkouts with the same pom.xml. */
+export function cacheDirectory(version: string): string {
   const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-  return join(cache, 'lisping', `hadoop-${hashOf(readFileSync(pomFile, 'utf8'))}`);
+  return join(cache, 'lisping', `hadoop-${version}-${hashOf(readFileSync(pomFile, 'utf8'))}`);
 }
 
 function hashOf(text: string): string {
@@ -39,5 +44,5 @@ export function markTestRun(): void {
 
 /** Where the processes of a test run leave notes for its teardown. */
 export function testRunDirectory(): string {
-  return `${stateDirectory}-tests-${process.env[TEST_RUN] ?? 'alone'}`;
+  return `${stateDirectory()}-tests-${process.env[TEST_RUN] ?? 'alone'}`;
 }

@@ -43,6 +43,11 @@ export function isAlive({ pid, startTime }: ProcessRef): boolean {
 export async function stopAll(processes: readonly ProcessRef[]): Promise<void> {
   signal(processes, 'SIGTERM');
   if (await waitForExit(processes, EXIT_TIMEOUT_MS)) return;
+  await killAll(processes);
+}
+
+/** Sends SIGKILL. Resolves when all processes have exited. */
+export async function killAll(processes: readonly ProcessRef[]): Promise<void> {
   signal(processes, 'SIGKILL');
   if (await waitForExit(processes, EXIT_TIMEOUT_MS)) return;
   const left = processes.filter(isAlive).map(({ pid }) => pid);

@@ -1,5 +1,5 @@
 // Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its
-// teardown stops a cluster that the tests started, and reports if the Hadoop tests were skipped.
+// teardown stops the clusters that the tests started, and reports if the Hadoop tests were skipped.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runningCluster, stopCluster } from './cluster.ts';
@@ -14,10 +14,13 @@ export function setup(): () => Promise<void> {
       const why = readFileSync(skipped, 'utf8');
       process.stderr.write(`\nSKIPPED the tests on a real Hadoop: ${why}\n`);
     }
-    const started = join(directory, 'started');
-    const isOurs =
-      existsSync(started) && runningCluster()?.nameNode === readFileSync(started, 'utf8');
-    if (isOurs) await stopCluster();
+    const stopIfOurs = async (secure: boolean): Promise<void> => {
+      const started = join(directory, `started-${secure}`);
+      const isOurs =
+        existsSync(started) && runningCluster(secure)?.nameNode === readFileSync(started, 'utf8');
+      if (isOurs) await stopCluster(secure);
+    };
+    await Promise.all([false, true].map(stopIfOurs));
     rmSync(directory, { recursive: true, force: true });
   };
 }
