@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createHdfsResolver } from '../src/hdfs/resolve.ts';
 import { toClusterPath } from '../src/submit/hdfs-location.ts';
-import { mayShareFileSystem, resourceManagerUrl } from '../src/conf/addresses.ts';
+import { mayShareFileSystem, resourceManagerList } from '../src/conf/addresses.ts';
 import { localConfiguration } from '../src/conf/local-configuration.ts';
 
 let directory: string;
@@ -144,11 +144,15 @@ describe('the ResourceManager URL', () => {
     [{ hostname: 'rm', 'webapp.address': '0.0.0.0:8089' }, 'http://rm:8089'],
     [{ hostname: 'rm', 'webapp.address': 'web:8089' }, 'http://web:8089'],
     [{ 'ha.rm-ids': ' rm1 , rm2', 'hostname.rm1': 'one' }, 'http://one:8088'],
+    [
+      { 'ha.rm-ids': 'a,b', 'hostname.a': 'a', 'webapp.address.b': 'b:1' },
+      'http://a:8088,http://b:1',
+    ],
   ])('with %j', (properties, expected) => {
     const all = Object.entries(properties).map(
       ([name, value]) => [`yarn.resourcemanager.${name}`, value] as const,
     );
-    expect(resourceManagerUrl(new Map(all))).toBe(expected);
+    expect(resourceManagerList(new Map(all))).toBe(expected);
   });
 });
 

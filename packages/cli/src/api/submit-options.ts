@@ -1,12 +1,15 @@
 // The options of `submit()`, and their validation.
 import { assertKnownOptions, LispingError } from '@lisping/core';
 import { isRecordOfStrings, validateSharedOptions, type RunProgress } from '@lisping/runtime';
-import { parseServerUrl } from '../flags/server-url.ts';
+import { parseServerUrls } from '../flags/server-url.ts';
 import { usageError } from '../flags/usage-error.ts';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {
-  /** The ResourceManager's web address, such as `http://HOST:8088`. [default: from `HADOOP_CONF_DIR`] */
+  /**
+   * The ResourceManager's web address, such as `http://HOST:8088`. Separate HA ResourceManagers with
+   * commas. [default: from `HADOOP_CONF_DIR`]
+   */
   readonly resourceManager?: string | undefined;
   /**
    * The NameNode's web address, such as `http://HOST:9870`. Separate HA NameNodes with commas.
@@ -122,7 +125,7 @@ export function validateOptions(job: unknown, options: SubmitOptions): void {
   expect(
     'resourceManager',
     'http://HOST:PORT',
-    (value) => isText(value) && parseServerUrl(value) !== undefined,
+    (value) => isText(value) && parseServerUrls(value) !== undefined,
   );
 }
 

@@ -7,7 +7,7 @@ import {
   nameValueFlag,
   nonEmptyFlag,
   REPEATABLE,
-  serverUrlFlag,
+  serverUrlsFlag,
   sizeFlag,
   stringArg,
   toRecord,
@@ -68,10 +68,11 @@ const CLUSTER = { helpGroup: 'CLUSTER' } as const;
 
 /** The flags that select a Hadoop cluster and the way to submit to it. */
 export const clusterFlags = {
-  'resource-manager': serverUrlFlag({
+  'resource-manager': serverUrlsFlag({
+    ...REPEATABLE,
     ...CLUSTER,
     summary:
-      'ResourceManager web address, such as http://HOST:8088 [default: from $HADOOP_CONF_DIR]',
+      'ResourceManager web address, such as http://HOST:8088; separate HA ResourceManagers with commas [default: from $HADOOP_CONF_DIR]',
   }),
   namenode: nonEmptyFlag({ ...CLUSTER, ...NAMENODE }),
   via: Flags.option({ options: ['http', 'cli'] as const })({
@@ -95,7 +96,7 @@ export function toClusterOptions(
   flags: Omit<Interfaces.InferredFlags<typeof clusterFlags>, 'json'>,
 ): ClusterOptions {
   return {
-    resourceManager: flags['resource-manager'],
+    resourceManager: flags['resource-manager']?.join(','),
     nameNode: flags.namenode,
     via: flags.via,
     queue: flags.queue,

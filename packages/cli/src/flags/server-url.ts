@@ -1,6 +1,7 @@
-// Parses the address of an HTTP server.
+// Parses the addresses of HTTP servers.
 
-/** Returns the base URL without a trailing slash, or undefined if `input` is not one. */
-export function parseServerUrl(input: string): string | undefined {
-  return /^(https?:\/\/[^/?#\s]+)\/?$/.exec(input)?.[1];
+/** Returns the comma-separated base URLs without trailing slashes, or undefined if one is invalid. */
+export function parseServerUrls(input: string): string | undefined {
+  const urls = input.split(',').map((url) => /^(https?:\/\/[^/?#\s]+)\/?$/.exec(url.trim())?.[1]);
+  return urls.includes(undefined) ? undefined : urls.join(',');
 }

@@ -1,6 +1,6 @@
 // Typed oclif flags and arguments. A parser's error names the flag, the value and what is allowed.
 import { Args, Flags } from '@oclif/core';
-import { parseServerUrl } from './server-url.ts';
+import { parseServerUrls } from './server-url.ts';
 import { parseSize } from './size.ts';
 import { InvalidFlagValue, usageError } from './usage-error.ts';
 
@@ -56,10 +56,10 @@ export const probabilityFlag = Flags.custom<number>({
   ),
 });
 
-/** The base URL of an HTTP server. A trailing slash is removed. */
-export const serverUrlFlag = Flags.custom<string>({
+/** Base URLs of HTTP servers, separated by commas. Trailing slashes are removed. */
+export const serverUrlsFlag = Flags.custom<string>({
   helpValue: 'URL',
-  parse: parser('http://HOST:PORT', parseServerUrl),
+  parse: parser('http://HOST:PORT', parseServerUrls),
 });
 
 type NameValue = {

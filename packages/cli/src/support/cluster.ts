@@ -10,7 +10,7 @@ import {
 } from '@lisping/hadoop-bridge';
 import { loadJob } from '@lisping/runtime';
 import type { ClusterOptions, SubmitOptions } from '../api/submit-options.ts';
-import { parseServerUrl } from '../flags/server-url.ts';
+import { parseServerUrls } from '../flags/server-url.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { Progress } from '../render/progress.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
@@ -34,7 +34,7 @@ export function clusterOptions(options: ClusterOptions) {
     nameNodes,
     user,
     hdfs,
-    resourceManager: parseServerUrl(options.resourceManager ?? '') ?? null,
+    resourceManager: parseServerUrls(options.resourceManager ?? '') ?? null,
     via: options.via ?? null,
     queue: options.queue ?? null,
     properties: options.properties ?? {},

@@ -2,20 +2,26 @@
 import { parseCommaList } from './comma-list.ts';
 import type { Configuration } from './configuration.ts';
 
-/** The ResourceManager's web URL (`http://host:port`), or null if it is not configured. */
-export function resourceManagerUrl(configuration: Configuration | null): string | null {
+/** The web URLs (`http://host:port`) of the configured ResourceManagers. */
+export function resourceManagerUrls(configuration: Configuration | null): string[] {
   const isSecure = configuration?.get('yarn.http.policy') === 'HTTPS_ONLY';
   const [scheme, kind, port] = isSecure
     ? ['https', 'webapp.https.address', 8090]
     : ['http', 'webapp.address', 8088];
-  const [first] = parseCommaList(configuration?.get('yarn.resourcemanager.ha.rm-ids'));
-  const suffix = first === undefined ? '' : `.${first}`;
-  const address = configuration?.get(`yarn.resourcemanager.${kind}${suffix}`);
-  const host = configuration?.get(`yarn.resourcemanager.hostname${suffix}`);
-  if (address !== undefined) {
-    return `${scheme}://${host === undefined ? address : replaceWildcardHost(address, host)}`;
-  }
-  return host === undefined ? null : `${scheme}://${host}:${port}`;
+  const ids = parseCommaList(configuration?.get('yarn.resourcemanager.ha.rm-ids'));
+  return (ids.length === 0 ? [''] : ids.map((id) => `.${id}`)).flatMap((suffix) => {
+    const address = configuration?.get(`yarn.resourcemanager.${kind}${suffix}`);
+    const host = configuration?.get(`yarn.resourcemanager.hostname${suffix}`);
+    if (address !== undefined) {
+      return `${scheme}://${host === undefined ? address : replaceWildcardHost(address, host)}`;
+    }
+    return host === undefined ? [] : `${scheme}://${host}:${port}`;
+  });
+}
+
+/** The same as a comma-separated list, or null if none is configured. */
+export function resourceManagerList(configuration: Configuration | null): string | null {
+  return resourceManagerUrls(configuration).join(',') || null;
 }
 
 /**

@@ -2,7 +2,7 @@
 // files that it creates along the way.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { nameNodeUrls, resourceManagerUrl } from '../conf/addresses.ts';
+import { nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
 import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
@@ -72,11 +72,12 @@ export function checkCluster(options: DoctorOptions): DoctorRun {
 }
 
 /** Short timeouts, because the doctor is run interactively. */
+const UNAVAILABLE_TIMEOUT_MS = 5_000;
 const DOCTOR_RETRY_CONFIG: Partial<RetryConfig> = {
   connectTimeoutMs: 5_000,
   responseTimeoutMs: 15_000,
   idleTimeoutMs: 15_000,
-  unavailableTimeoutMs: 5_000,
+  unavailableTimeoutMs: UNAVAILABLE_TIMEOUT_MS,
   maxAttempts: 2,
 };
 
@@ -85,7 +86,7 @@ class Doctor {
   readonly #environment: NodeJS.ProcessEnv;
   readonly #checks: CheckRunner;
   readonly #local: Configuration | null;
-  /** The ResourceManager's web URL. */
+  /** The ResourceManagers' web URLs, separated by commas. */
   readonly #url: string | null;
   #trial: Trial | null = null;
   #isStopped = false;
@@ -94,7 +95,7 @@ class Doctor {
     this.#options = options;
     this.#environment = options.environment ?? process.env;
     this.#local = localConfiguration(this.#environment);
-    this.#url = options.resourceManager ?? resourceManagerUrl(this.#local);
+    this.#url = options.resourceManager ?? resourceManagerList(this.#local);
     this.#checks = createCheckRunner((check) => {
       if (!this.#isStopped) options.onCheck(check);
     });
@@ -133,20 +134,26 @@ class Doctor {
         ['resource-manager', 'nodes', 'queue'],
         'Skipped: no ResourceManager is configured',
       );
-    const yarn = createResourceManager({ resourceManager: url, user });
-    const found = await check('resource-manager', [], async () => {
+    const yarn = createResourceManager({
+      resourceManager: url,
+      user,
+      failoverTimeoutMs: UNAVAILABLE_TIMEOUT_MS,
+    });
+    let usesCommand = false;
+    await check('resource-manager', [], async () => {
       try {
         return await checkResourceManager(yarn);
       } catch (error) {
         if (!hasCommand || !(error instanceof LispingError)) throw error;
         if (!canFallBackToCommand(this.#options, error)) throw error;
+        usesCommand = true;
         return {
           message: error.message,
           hint: 'Jobs will be submitted through the hadoop command instead.',
         };
       }
     });
-    if (found === 'warning') return skip(['nodes', 'queue'], 'Skipped: requires resource-manager');
+    if (usesCommand) return skip(['nodes', 'queue'], 'Skipped: requires resource-manager');
     await check('nodes', ['resource-manager'], () => checkNodes(yarn));
     await check('queue', ['resource-manager'], async () => {
       checkQueue(queue, await yarn.queues());
@@ -159,7 +166,11 @@ class Doctor {
     let route: HttpRoute | CommandRoute | null = null;
     const needs = this.#url === null ? [] : ['resource-manager'];
     await this.#checks.check('route', needs, async () => {
-      route = await findRoute({ ...this.#options, environment: this.#environment });
+      route = await findRoute({
+        ...this.#options,
+        failoverTimeoutMs: UNAVAILABLE_TIMEOUT_MS,
+        environment: this.#environment,
+      });
       return `Submitting via ${route.via} (${route.reason})`;
     });
     return route;
@@ -197,7 +208,7 @@ class Doctor {
   async #checkHdfs(hdfs: Hdfs, paths: DoctorPaths): Promise<void> {
     const { inputs, recursive, output } = this.#options;
     const { check } = this.#checks;
-    await check('namenode', [], () => checkNameNode(hdfs, paths.nameNodes));
+    await check('namenode', [], () => checkNameNode(hdfs, paths));
     await check('permissions', ['namenode'], async () => {
       await checkWritable(hdfs, paths.home);
       await checkWritable(hdfs, paths.staging);

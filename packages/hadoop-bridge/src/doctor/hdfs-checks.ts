@@ -4,13 +4,35 @@ import { isLispingError, LispingError, type InputFile } from '@lisping/core';
 import { childOf, parentOf } from '../hdfs/hdfs-path.ts';
 import { exists } from '../hdfs/exists.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
+import { webHdfs } from '../hdfs/webhdfs.ts';
+import type { Finding } from './check.ts';
+import type { DoctorPaths } from './path-checks.ts';
+import { withPeers, type Peer } from './peers.ts';
 
 const PROBE_BYTES = 64 * 1024;
 
-/** Checks that an active NameNode responds. */
-export async function checkNameNode(hdfs: Hdfs, nameNodes: readonly string[]): Promise<string> {
+/** Checks that an active NameNode responds, and reports the state of its peers. */
+export async function checkNameNode(hdfs: Hdfs, paths: DoctorPaths): Promise<Finding> {
   await hdfs.status('/');
-  return `Connected to ${nameNodes.join(', ')}`;
+  if (paths.nameNodes.length === 1) return `Connected to ${paths.nameNodes[0]}`;
+  const all = await Promise.all(paths.nameNodes.map((url) => nameNodeState(url, paths)));
+  const active = all.find(({ state }) => state === 'active');
+  const peers = all.filter((each) => each !== active);
+  return withPeers(`Connected to ${active?.url ?? 'the nameservice'}`, peers);
+}
+
+async function nameNodeState(url: string, { user, hdfs: settings }: DoctorPaths): Promise<Peer> {
+  const retry = { ...settings.retry, unavailableTimeoutMs: 0, maxAttempts: 1 };
+  const hdfs = webHdfs({ ...settings, nameNodes: [url], user, retry });
+  try {
+    await hdfs.status('/');
+    return { url, state: 'active' };
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    return { url, state: error.code === 'LISPING_E_HDFS_STANDBY' ? 'standby' : null };
+  } finally {
+    hdfs.close();
+  }
 }
 
 /** Creates and removes a directory in `directory`, or in its nearest existing ancestor. */

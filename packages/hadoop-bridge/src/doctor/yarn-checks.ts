@@ -5,11 +5,17 @@ import { redactUrl } from '../conf/redact-url.ts';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import { request, errorText, parseResponse, type Service } from '../yarn/rest.ts';
 import type { Finding } from './check.ts';
+import { withPeers, type Peer } from './peers.ts';
 
-/** Reports the ResourceManager's Hadoop version, and whether it is in standby. */
-export async function checkResourceManager({ service }: ResourceManager): Promise<string> {
-  const { url } = service;
-  const response = await request(service, { path: '/ws/v1/cluster/info' });
+const INFO_PATH = '/ws/v1/cluster/info';
+const METRICS_PATH = '/ws/v1/cluster/metrics';
+
+/** Reports the active ResourceManager, its Hadoop version, and the state of its peers. */
+export async function checkResourceManager(yarn: ResourceManager): Promise<Finding> {
+  await yarn.configuration();
+  await yarn.request({ path: METRICS_PATH }); // finds the active one, which /info would not
+  const response = await yarn.request({ path: INFO_PATH });
+  const { url } = yarn.service;
   const info = parseResponse(CLUSTER, response)?.clusterInfo;
   if (info === undefined) {
     const message =
@@ -18,16 +24,21 @@ export async function checkResourceManager({ service }: ResourceManager): Promis
       hint: "Use the ResourceManager's web port: 8088 by default, or 8090 with TLS.",
     });
   }
-  // Standby is not an error: it redirects to the active ResourceManager, and the client follows.
-  const isStandby = info.haState === 'STANDBY' ? ', standby' : '';
-  return `${redactUrl(url)}, Hadoop ${info.hadoopVersion}${isStandby}`;
+  const peers = await Promise.all(yarn.peers.map(peerState));
+  return withPeers(`${redactUrl(url)}, Hadoop ${info.hadoopVersion}`, peers);
+}
+
+async function peerState(peer: Service): Promise<Peer> {
+  const response = await request(peer, { path: INFO_PATH }).catch(() => null);
+  const state = response && parseResponse(CLUSTER, response)?.clusterInfo.haState.toLowerCase();
+  return { url: peer.url, state: state ?? null };
 }
 
 /** Reports the number of active NodeManagers and their free memory. */
-export async function checkNodes({ service }: ResourceManager): Promise<Finding> {
+export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
   const metrics = parseResponse(
     METRICS,
-    await request(service, { path: '/ws/v1/cluster/metrics' }),
+    await yarn.request({ path: METRICS_PATH }),
   )?.clusterMetrics;
   if (metrics === undefined) {
     return {

@@ -49,7 +49,7 @@ const MAPREDUCE_CLASS_PATH = `${MAPREDUCE_HOME}/mapreduce/*,${MAPREDUCE_HOME}/ma
 /** Where Hadoop distributions keep the Streaming jar. */
 const TOOLS = `${MAPREDUCE_HOME}/tools/lib/*`;
 
-/** The host of the `resourceManager` URL replaces wildcard addresses such as 0.0.0.0. */
+/** The host of the first `resourceManager` URL replaces wildcard addresses such as 0.0.0.0. */
 export function readClusterConfig(
   configuration: Configuration | null,
   resourceManager: string,
@@ -123,7 +123,7 @@ function historyServerOf(get: (name: string, fallback: string) => string, url: s
   const address = isSecure
     ? get('mapreduce.jobhistory.webapp.https.address', '0.0.0.0:19890')
     : get('mapreduce.jobhistory.webapp.address', '0.0.0.0:19888');
-  const { hostname } = new URL(url);
+  const { hostname } = new URL(parseCommaList(url)[0] ?? url);
   return `${isSecure ? 'https' : 'http'}://${replaceWildcardHost(address, hostname)}`;
 }
 

@@ -1,7 +1,8 @@
 // Chooses how to submit a job, and collects the cluster's configuration. HTTP is tried first. If
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
 import { isLispingError, LispingError } from '@lisping/core';
-import { mayShareFileSystem, nameNodeUrls, resourceManagerUrl } from '../conf/addresses.ts';
+import { mayShareFileSystem, nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
+import { parseCommaList } from '../conf/comma-list.ts';
 import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
 import { redactUrl } from '../conf/redact-url.ts';
@@ -9,6 +10,7 @@ import type { HdfsOptions } from '../hdfs/options.ts';
 import { unknownNameNode } from '../hdfs/resolve.ts';
 import { principalAt } from '../security/authenticate.ts';
 import { resolveUser } from '../security/resolve-user.ts';
+import type { YarnOptions } from '../yarn/failover.ts';
 import {
   fetchConfiguration,
   createResourceManager,
@@ -25,7 +27,7 @@ export type Via = 'http' | 'cli';
 export interface RouteOptions {
   /** Null to choose automatically. */
   readonly via: Via | null;
-  /** `http://host:port`, or null to read it from HADOOP_CONF_DIR. */
+  /** `http://host:port`, several separated by commas, or null to read them from HADOOP_CONF_DIR. */
   readonly resourceManager: string | null;
   /** NameNode web URLs. Empty to read them from the cluster's configuration. */
   readonly nameNodes: readonly string[];
@@ -36,6 +38,11 @@ export interface RouteOptions {
   /** Hadoop properties for this job. They override the cluster's configuration. */
   readonly properties: Properties;
   readonly environment: NodeJS.ProcessEnv;
+}
+
+/** Adds the options of the wait for a ResourceManager failover. */
+interface RouteRequest extends RouteOptions, Pick<YarnOptions, 'onWait' | 'failoverTimeoutMs'> {
+  readonly stop?: AbortSignal;
 }
 
 interface RouteBase {
@@ -64,9 +71,9 @@ export interface CommandRoute extends RouteBase {
 }
 
 /** @throws LISPING_E_CONFIG, LISPING_E_NETWORK or LISPING_E_YARN if no route works. */
-export async function findRoute(options: RouteOptions): Promise<HttpRoute | CommandRoute> {
+export async function findRoute(options: RouteRequest): Promise<HttpRoute | CommandRoute> {
   const local = localConfiguration(options.environment);
-  const url = options.resourceManager ?? resourceManagerUrl(local);
+  const url = options.resourceManager ?? resourceManagerList(local);
   const command = findHadoopCommand(options.environment);
   switch (options.via) {
     case 'http':
@@ -97,30 +104,32 @@ export function canFallBackToCommand(
   error: LispingError,
 ): boolean {
   if (error.code === 'LISPING_E_KERBEROS') return false; // the command needs the same ticket
+  if (error.code === 'LISPING_E_INTERRUPTED') return false;
   return resourceManager === null || error.code !== 'LISPING_E_NETWORK';
 }
 
 async function httpRoute(
-  options: RouteOptions,
+  options: RouteRequest,
   url: string | null,
   local: Configuration | null,
   reason: string,
 ): Promise<HttpRoute> {
   if (url === null) throw noClusterError(options);
-  const resourceManager = createResourceManager({ resourceManager: url, user: options.user });
-  const [remote, application, ofNameNode] = await Promise.all([
-    resourceManager.configuration(),
+  const resourceManager = createResourceManager({ ...options, resourceManager: url }, options.stop);
+  // In this order, because the configuration names the peers to fail over to.
+  const remote = await resourceManager.configuration();
+  const [application, ofNameNode] = await Promise.all([
     resourceManager.newApplication(),
     configurationOfNameNode(options),
   ]);
-  const known = await routeBase(options, remote ?? local, url, reason);
+  const known = await routeBase(options, remote ?? local, resourceManager.service.url, reason);
   const warning = mismatchWarning(remote ?? local, ofNameNode, options);
   return { ...known, warning, via: 'http', resourceManager, application };
 }
 
 /** Prefers the ResourceManager's configuration, if reachable, because it is more complete. */
 async function commandRoute(
-  options: RouteOptions,
+  options: RouteRequest,
   command: string | null,
   url: string | null,
   local: Configuration | null,
@@ -131,7 +140,7 @@ async function commandRoute(
       hint: 'Set HADOOP_HOME or add hadoop to PATH. Or use --via http, which needs no local Hadoop.',
     });
   }
-  const remote = url === null ? null : await configurationAt(url, options.user);
+  const remote = url === null ? null : await configurationAt(url, options);
   if (options.resourceManager !== null) assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
   const known = await routeBase(options, remote ?? local, url, reason);
@@ -177,9 +186,10 @@ function mismatchWarning(
   return `The NameNode at ${redactUrl(url)} serves ${other}, but the cluster uses ${cluster}. If these are different file systems, the job will not find its files`;
 }
 
-async function configurationAt(url: string, user: string): Promise<Configuration | null> {
+async function configurationAt(url: string, options: RouteRequest): Promise<Configuration | null> {
   try {
-    return await createResourceManager({ resourceManager: url, user }).configuration();
+    const yarn = createResourceManager({ ...options, resourceManager: url }, options.stop);
+    return await yarn.configuration();
   } catch (error) {
     if (isLispingError(error)) return null;
     throw error;
@@ -193,11 +203,14 @@ async function routeBase(
   reason: string,
 ): Promise<Omit<RouteBase, 'warning'>> {
   const configuration = new Map([...(ofCluster ?? []), ...Object.entries(properties)]);
-  const nameNodes = given.length > 0 ? given : nameNodeUrls(configuration, null);
+  const configured = nameNodeUrls(configuration, null);
+  // A member of the nameservice stands for all of them, so that the job survives a failover.
+  const areMembers = given.every((each) => configured.includes(each));
+  const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
   if (nameNodes.length === 0) throw unknownNameNode();
   const hasKerberos =
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
-    principalAt(url ?? '') !== null;
+    parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
   return {
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,

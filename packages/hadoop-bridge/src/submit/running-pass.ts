@@ -15,8 +15,6 @@ import type { Service } from '../yarn/rest.ts';
 import { waitForContainerExit } from '../yarn/running-container.ts';
 import {
   killWithRetry,
-  unknownApplicationError,
-  waitUntilAccepted,
   waitUntilEnded,
   killedError,
   rejectedError,
@@ -105,13 +103,15 @@ export function runOverHttp(
   const follow = async (submission: object): Promise<Application> => {
     isSubmitted = true; // from here on the job may be running, even if the request seems to fail
     events.onSubmitted(application.id);
-    const rejection = await submitApplication(tracked, submission);
-    ended = rejection !== null;
-    if (rejection !== null) throw rejection;
-    if (killed) await kill();
-    const first = await waitUntilAccepted(tracked);
-    ended = first === null || first.state === 'FAILED' || first.state === 'KILLED';
-    if (first === null) throw unknownApplicationError(application.id);
+    const first = await submitApplication(tracked, submission, {
+      isRecoverable: route.configuration.get('yarn.resourcemanager.recovery.enabled') === 'true',
+      isKilled: () => killed,
+      onReceived: async () => {
+        if (killed) await kill();
+      },
+    });
+    ended = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
+    if (isLispingError(first)) throw first;
     if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
     events.onAccepted(application.id);
     const last = await waitUntilEnded(tracked);

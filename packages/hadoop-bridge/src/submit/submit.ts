@@ -200,7 +200,12 @@ class Submitter {
     const { passes, output, fetch, properties, environment = process.env } = this.#options;
     assertNotReserved(properties);
     if (fetch !== null) await checkFetchDirectory(fetch);
-    const route = await findRoute({ ...this.#options, environment });
+    const route = await findRoute({
+      ...this.#options,
+      environment,
+      onWait: this.#onWait,
+      stop: this.#stop.signal,
+    });
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
     for (const warning of this.#options.bundle.warnings) this.#warnings.set(warning.code, warning);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
@@ -242,6 +247,11 @@ class Submitter {
     return this.#applications.length === 0 ? 'pending' : 'ended';
   }
 
+  /** After one concurrent request has failed the submission, others may still be retrying. */
+  readonly #onWait = (text: string): void => {
+    if (!this.#isOver) this.#options.onEvent({ kind: 'note', text });
+  };
+
   /** Also sends a note at once, because the warning may explain a failure. */
   #warn(code: WarningCode, text: string): void {
     this.#warnings.set(code, createWarning(code, text));
@@ -277,18 +287,14 @@ class Submitter {
   }
 
   #createContext(route: Route): SubmitContext {
-    const { hdfs: clientOptions = {}, inputs, output: requested, onEvent } = this.#options;
-    // After one concurrent request has failed the submission, others may still be retrying.
-    const onWait = (text: string): void => {
-      if (!this.#isOver) onEvent({ kind: 'note', text });
-    };
+    const { hdfs: clientOptions = {}, inputs, output: requested } = this.#options;
     const { user, nameNodes, cluster, configuration } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
     const output = toClusterPath(requested, home);
     const memoryMax = route.via === 'http' ? route.application.memoryMax : Number.POSITIVE_INFINITY;
     return {
       route,
-      hdfs: webHdfs({ ...clientOptions, nameNodes, user, onWait }),
+      hdfs: webHdfs({ ...clientOptions, nameNodes, user, onWait: this.#onWait }),
       inputs: toClusterPaths(inputs, home),
       output,
       work: temporaryPathIn(parentOf(output)),

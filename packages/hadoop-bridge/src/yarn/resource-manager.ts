@@ -1,8 +1,10 @@
 // A client for the parts of the ResourceManager's REST API that Lisping uses.
 import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
+import { resourceManagerUrls } from '../conf/addresses.ts';
 import { redactUrl } from '../conf/redact-url.ts';
 import type { ContainerRef } from './container-log.ts';
+import { Failover, type FailoverCall, type YarnOptions } from './failover.ts';
 import { listOf } from './list-of.ts';
 import {
   request,
@@ -12,12 +14,6 @@ import {
   type RestCall,
   type Service,
 } from './rest.ts';
-
-export interface YarnOptions {
-  /** `http://host:port` */
-  readonly resourceManager: string;
-  readonly user: string;
-}
 
 /** The status of a YARN application. */
 export interface Application {
@@ -56,8 +52,13 @@ export interface Queue {
 }
 
 export interface ResourceManager {
+  /** The ResourceManager that answered last. It changes with a failover. */
   readonly service: Service;
-  /** The ResourceManager's configuration, or null if /conf is not accessible. */
+  /** The other ResourceManagers that are known so far. */
+  readonly peers: readonly Service[];
+  /** Sends a request to the active ResourceManager. */
+  request(call: RestCall): Promise<RestResponse>;
+  /** The active one's configuration, or null if /conf is not accessible. Also learns its peers. */
   configuration(): Promise<ReadonlyMap<string, string> | null>;
   /** The leaf queues, or null if the scheduler does not report them. */
   queues(): Promise<readonly Queue[] | null>;
@@ -71,34 +72,54 @@ export interface ResourceManager {
   application(id: string): Promise<Application | null>;
   /** The containers of the application master's attempts, in order. Empty for an unknown id. */
   masters(id: string): Promise<readonly ContainerRef[]>;
-  kill(id: string): Promise<void>;
+  /** Returns whether the application has ended. Until then, a failover can undo the kill. */
+  kill(id: string): Promise<boolean>;
 }
 
 /** Fetches a Hadoop daemon's configuration from /conf. Returns null if that is not accessible. */
 export async function fetchConfiguration(
   service: Service,
 ): Promise<ReadonlyMap<string, string> | null> {
-  const conf = parseResponse(CONFIGURATION, await request(service, { path: '/conf' }));
+  return parseConfiguration(await request(service, { path: '/conf' }));
+}
+
+function parseConfiguration(response: RestResponse): ReadonlyMap<string, string> | null {
+  const conf = parseResponse(CONFIGURATION, response);
   return conf === null ? null : new Map(conf.properties.map(({ key, value }) => [key, value]));
 }
 
-export function createResourceManager({ resourceManager, user }: YarnOptions): ResourceManager {
-  const url = resourceManager.replace(/\/+$/, '');
-  const service: Service = { name: 'ResourceManager', url, user, hasStandby: true };
-  const call = (given: RestCall): Promise<RestResponse> => request(service, given);
+/** `stop` ends a wait for a failover, except in the calls that follow or kill an application. */
+export function createResourceManager(options: YarnOptions, stop?: AbortSignal): ResourceManager {
+  const failover = new Failover(options);
+  const call = (given: FailoverCall): Promise<RestResponse> => failover.request(given);
   return {
-    service,
-    configuration: () => fetchConfiguration(service),
+    get service() {
+      return failover.service;
+    },
+    get peers() {
+      return failover.peers;
+    },
+    request: call,
+    configuration: async () => {
+      const first = parseConfiguration(await call({ path: '/conf', stop }));
+      const members = resourceManagerUrls(first);
+      if (members.length < 2) return first;
+      for (const url of members) failover.learn(url);
+      // A standby answers /conf itself, and without the HDFS settings if it was never active.
+      await call({ path: '/ws/v1/cluster/metrics', stop });
+      return parseConfiguration(await call({ path: '/conf', stop }));
+    },
     queues: async () => {
-      const response = parseResponse(SCHEDULER, await call({ path: '/ws/v1/cluster/scheduler' }));
+      const path = '/ws/v1/cluster/scheduler';
+      const response = parseResponse(SCHEDULER, await call({ path, stop }));
       return response === null ? null : leavesOf(response.scheduler.schedulerInfo);
     },
     newApplication: async () => {
       const path = '/ws/v1/cluster/apps/new-application';
-      const response = await call({ method: 'POST', path });
+      const response = await call({ method: 'POST', path, stop });
       const created = parseResponse(NEW_APPLICATION, response);
       if (created === null)
-        throw responseError(service, response, 'did not allocate an application id');
+        throw responseError(failover.service, response, 'did not allocate an application id');
       const memoryMax = created['maximum-resource-capability'].memory;
       return { id: created['application-id'], memoryMax };
     },
@@ -107,9 +128,11 @@ export function createResourceManager({ resourceManager, user }: YarnOptions): R
         method: 'POST',
         path: '/ws/v1/cluster/apps',
         body,
+        isSentOnce: true,
+        stop,
       });
       if (response.status === 202) return null;
-      const error = responseError(service, response, 'rejected the application');
+      const error = responseError(failover.service, response, 'rejected the application');
       if (response.status >= 400 && response.status < 500) return error;
       throw error; // a gateway can return 5xx after it has forwarded the request
     },
@@ -118,7 +141,7 @@ export function createResourceManager({ resourceManager, user }: YarnOptions): R
       if (response.status === 404) return null;
       const found = parseResponse(APPLICATION, response);
       if (found === null)
-        throw responseError(service, response, `did not return the status of ${id}`);
+        throw responseError(failover.service, response, `did not return the status of ${id}`);
       return found.app;
     },
     masters: async (id) => {
@@ -137,8 +160,9 @@ export function createResourceManager({ resourceManager, user }: YarnOptions): R
         body: { state: 'KILLED' },
       });
       if (response.status !== 200 && response.status !== 202) {
-        throw responseError(service, response, `did not kill ${id}`);
+        throw responseError(failover.service, response, `did not kill ${id}`);
       }
+      return response.status === 200;
     },
   };
 }

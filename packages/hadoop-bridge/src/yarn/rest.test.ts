@@ -1,5 +1,4 @@
-// Every YARN request must carry `user.name`, because a cluster may reject anonymous requests, and
-// must follow the redirect of a standby ResourceManager.
+// Every YARN request must carry `user.name`, because a cluster may reject anonymous requests.
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -45,9 +44,6 @@ const server = http.createServer(({ url = '' }, response) => {
   const body = RESPONSES[pathname];
   return response.end(typeof body === 'string' ? body : JSON.stringify(body));
 });
-const standby = http.createServer(({ url = '' }, response) =>
-  response.writeHead(307, { Location: `${here}${url}` }).end(),
-);
 let here = '';
 
 async function listening(one: http.Server): Promise<string> {
@@ -59,10 +55,8 @@ async function listening(one: http.Server): Promise<string> {
 
 beforeAll(async () => void (here = await listening(server)));
 afterAll(() => {
-  for (const one of [server, standby]) {
-    one.close();
-    one.closeAllConnections();
-  }
+  server.close();
+  server.closeAllConnections();
 });
 
 test('sends the user name to the history server and the NodeManagers', async () => {
@@ -81,9 +75,8 @@ test('reads a list of one that Hadoop 3.5 writes as a bare object', async () => 
   expect(await fetchCounters(source, 'job_3_5')).toMatchObject([{ group: 'g', total: 3 }]);
 });
 
-test('reaches the application master through a standby ResourceManager', async () => {
-  const resourceManager = await listening(standby);
-  const { service } = createResourceManager({ resourceManager, user: 'ann & co' });
+test('reaches the application master through the ResourceManager', async () => {
+  const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
   const progress = await fetchProgress(runningJob(service, 'application_1_1'), 'job_1_1');
   expect(progress).toMatchObject({ maps: { done: 1, total: 2 }, reduces: { done: 0, total: 3 } });
 });

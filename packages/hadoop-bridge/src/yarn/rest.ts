@@ -16,8 +16,6 @@ export interface Service {
   readonly url: string;
   /** Sent as `user.name`, because a cluster may reject anonymous requests. */
   readonly user: string;
-  /** Follow a 307 redirect, which a standby sends to point to the active server. */
-  readonly hasStandby?: true;
 }
 
 export interface RestCall {
@@ -36,14 +34,7 @@ export interface RestResponse {
 }
 
 /** @throws LISPING_E_NETWORK if there is no HTTP response. */
-export async function request(service: Service, call: RestCall): Promise<RestResponse> {
-  const response = await requestOnce(service, call);
-  const { url, hasStandby } = service;
-  if (hasStandby !== true || response.status !== 307 || response.location === null) return response;
-  return await requestOnce({ ...service, url: new URL(response.location, url).origin }, call);
-}
-
-async function requestOnce({ name, url, user }: Service, call: RestCall): Promise<RestResponse> {
+export async function request({ name, url, user }: Service, call: RestCall): Promise<RestResponse> {
   const address = new URL(url + call.path);
   address.searchParams.set('user.name', user);
   try {
@@ -124,7 +115,7 @@ export function errorText(response: RestResponse): string {
 const REMOTE = v.object({ RemoteException: v.object({ message: v.string() }) });
 
 /** Node's error code, such as ECONNREFUSED, or a description of the timeout. */
-function reasonOf(error: unknown): string {
+export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'TimeoutError' || error.name === 'AbortError') {
     return `no response within ${RESPONSE_TIMEOUT_MS / 1000} s`;

@@ -20,14 +20,17 @@ export interface TrackedApplication {
 
 /**
  * Waits until YARN has accepted or rejected the application (FAILED or KILLED, for example because
- * of a bad queue). Returns null if YARN does not know it, as after a restart without recovery.
+ * of a bad queue). Returns null if YARN does not know it, as after a restart without recovery, or a
+ * failover before the application was saved.
  */
 export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Application | null> {
   const startedAt = performance.now();
+  const { url: receiver } = tracked.resourceManager.service;
   for (let backoffMs = 5; ; backoffMs = Math.min(2 * backoffMs, POLL_MS)) {
     const found = await fetchStatus(tracked);
     switch (found?.state) {
       case undefined: // not known yet
+        if (tracked.resourceManager.service.url !== receiver) return null;
         if (performance.now() - startedAt > UNKNOWN_TIMEOUT_MS) return null;
         break;
       case 'NEW':
@@ -92,14 +95,17 @@ export async function retryWhileUnreachable<T>(action: () => Promise<T>): Promis
     try {
       return await action();
     } catch (error) {
-      if (!isLispingError(error) || performance.now() - startedAt > UNREACHABLE_TIMEOUT_MS)
-        throw error;
+      if (!isLispingError(error) || error.code === 'LISPING_E_INTERRUPTED') throw error;
+      if (performance.now() - startedAt > UNREACHABLE_TIMEOUT_MS) throw error;
     }
     await sleep(backoffMs);
   }
 }
 
-/** Retries the kill request until YARN accepts it or `isOver`. Throws the last error on timeout. */
+/**
+ * Repeats the kill request until the application has ended or `isOver`, because a failover can lose
+ * a request that was accepted. On timeout, throws if the last request failed.
+ */
 export async function killWithRetry(
   { resourceManager, application }: TrackedApplication,
   isOver: () => boolean,
@@ -107,7 +113,8 @@ export async function killWithRetry(
   const startedAt = performance.now();
   while (!isOver()) {
     try {
-      return await resourceManager.kill(application);
+      const hasEnded = await resourceManager.kill(application);
+      if (hasEnded || performance.now() - startedAt > KILL_TIMEOUT_MS) return;
     } catch (error) {
       if (!isLispingError(error) || performance.now() - startedAt > KILL_TIMEOUT_MS) throw error;
     }

@@ -1,37 +1,59 @@
 // Submits an application to YARN. A lost response does not mean that the submission failed: the job
 // could be running unobserved, writing to an output directory that Lisping would then release.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorCode, isLispingError, type LispingError } from '@lisping/core';
-import { fetchStatus, type TrackedApplication } from './poll.ts';
+import { isLispingError, type LispingError } from '@lisping/core';
+import { mayHaveArrived } from '../../yarn/failover.ts';
+import type { Application } from '../../yarn/resource-manager.ts';
+import {
+  fetchStatus,
+  unknownApplicationError,
+  waitUntilAccepted,
+  type TrackedApplication,
+} from './poll.ts';
 
 /** After a lost response, how long to wait for the application to show up in YARN. */
 const ARRIVES_WITHIN_MS = 3000;
 const POLL_MS = 300;
+const SENDS_MAX = 3;
 
-/** These errors mean that the request was never sent. */
-const NOT_SENT_CODES: readonly unknown[] = [
-  'ECONNREFUSED',
-  'ENOTFOUND',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-];
+interface SendOptions {
+  /** Whether the ResourceManagers save applications, so that each knows all that have started. */
+  readonly isRecoverable: boolean;
+  readonly isKilled: () => boolean;
+  /** Called when YARN has received the application. */
+  readonly onReceived: () => Promise<void>;
+}
 
 /**
- * Returns null if YARN has the application, or the error if it definitely does not.
+ * Returns the status once YARN has accepted or failed the application, or the error if YARN
+ * definitely does not have it. If a failover lost the application, sends it again. That cannot run
+ * the job twice: YARN starts an application only after saving it, and ignores an id that it knows.
  *
  * @throws LISPING_E_NETWORK if the outcome is unknown, so the job may be running.
  */
 export async function submitApplication(
   tracked: TrackedApplication,
   body: object,
-): Promise<LispingError | null> {
+  { isRecoverable, isKilled, onReceived }: SendOptions,
+): Promise<Application | LispingError> {
+  for (let sends = 1; ; sends++) {
+    const { url: receiver } = tracked.resourceManager.service;
+    const error = await send(tracked, body);
+    if (error === null) await onReceived();
+    const outcome =
+      error ?? (await waitUntilAccepted(tracked)) ?? unknownApplicationError(tracked.application);
+    const isLost = isLispingError(outcome) && tracked.resourceManager.service.url !== receiver;
+    if (!isLost || !isRecoverable || isKilled() || sends === SENDS_MAX) return outcome;
+  }
+}
+
+/** Returns null if YARN has received the application. */
+async function send(tracked: TrackedApplication, body: object): Promise<LispingError | null> {
   try {
     return await tracked.resourceManager.submit(body);
   } catch (error) {
     if (!isLispingError(error)) throw error;
-    const { cause } = error;
-    const wasNotSent = NOT_SENT_CODES.includes(errorCode(cause));
-    return wasNotSent || !(await hasArrived(tracked)) ? error : null;
+    return mayHaveArrived(error) && (await hasArrived(tracked)) ? null : error;
   }
 }
 
