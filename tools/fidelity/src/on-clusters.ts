@@ -1,0 +1,192 @@
+// `npm run soak:clusters -- [--secure] [NAME...]` repeats the runs of "What was tested" in
+// docs/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
+// own, and compares the bytes and counters of a word count with those of `lisping run`.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { adminOf, killNodeManager } from '../../hadoop/dist/admin.js';
+import { clear, startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
+import type { HadoopCluster } from '../../hadoop/dist/index.js';
+import type { ClusterOptions } from '../../hadoop/dist/options.js';
+import { partsIn } from './case-runner.ts';
+
+const BIN = fileURLToPath(new URL('../../../packages/cli/bin/lisping.js', import.meta.url));
+const POLL_MS = 500;
+const JOB_WITHIN_MS = 600_000;
+
+interface Scenario {
+  readonly cluster: Partial<ClusterOptions>;
+  readonly maps: number;
+  /** Hadoop properties for the job, as NAME=VALUE. */
+  readonly properties?: readonly string[];
+  /** Runs when about half of the maps are done. */
+  readonly fault?: (cluster: HadoopCluster, application: Application) => Promise<unknown>;
+  /** Runs after the word count, and throws if something is wrong. */
+  readonly check?: (cluster: HadoopCluster, application: string) => Promise<void>;
+}
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  'dead-node': {
+    cluster: { nodes: 2 },
+    maps: 6,
+    properties: ['mapreduce.map.memory.mb=1024'], // one fits beside the master, two on the other node
+    fault: (cluster, { amHostHttpAddress }) =>
+      killNodeManager(
+        cluster,
+        cluster.nodeManagers.findIndex(
+          (url) => new URL(url).port !== amHostHttpAddress.split(':')[1],
+        ),
+      ),
+    check: mapsWereRepeated,
+  },
+};
+
+function onVersion(version: string): Scenario {
+  assert.match(
+    version,
+    /^\d+(\.\d+){2}$/,
+    `NAME is a version or one of ${Object.keys(SCENARIOS).join(', ')}`,
+  );
+  return { cluster: { version }, maps: 2, check: failureIsExplained };
+}
+
+/** The job throws on line 5 if the input has the word `poison`. */
+const JOB = `import { job, sum } from 'lisping';
+export default job({
+  name: 'words',
+  map(line, emit) {
+    if (line === 'poison') throw new Error('poisoned');
+    for (const word of line.split(' ')) emit(word, 1);
+  },
+  combine: sum,
+  reduce: (word, counts, emit) => emit(word, sum(counts)),
+});
+`;
+
+const TEXT = Array.from({ length: 20_000 }, (_, i) => `w${i % 997} é${i % 101} ${i}\n`).join('');
+
+/** The fields of the ResourceManager's report that are used here. */
+interface Application {
+  /** In percent. The maps take it from 5 to 50. */
+  readonly progress: number;
+  readonly amHostHttpAddress: string;
+}
+
+/** The fields of the `--json` output that are used here. */
+interface Printed {
+  readonly counters?: object;
+  readonly warnings?: readonly object[];
+  readonly applications?: readonly string[];
+  readonly error?: { code: string; where?: { line: number }; record?: { text: string } };
+}
+
+const scratch = mkdtempSync(join(tmpdir(), 'lisping-clusters-'));
+
+/** Runs a command as the cluster's user, with the cluster's configuration directory. */
+function lisping({ env, user, conf }: HadoopCluster, ...args: string[]): Promise<Printed> {
+  const options = {
+    cwd: scratch,
+    env: { ...process.env, ...(env ?? { HADOOP_USER_NAME: user }), HADOOP_CONF_DIR: conf },
+    timeout: JOB_WITHIN_MS,
+  };
+  return new Promise<string>((resolve, reject) => {
+    execFile(process.execPath, [BIN, ...args, '--json'], options, (error, stdout) =>
+      stdout === '' && error !== null ? reject(error) : resolve(stdout),
+    );
+  }).then((stdout) => JSON.parse(stdout) as Printed); // the documented --json output
+}
+
+/** Writes the same file here and in the home directory in HDFS. */
+async function writeInput(cluster: HadoopCluster, name: string, text: string): Promise<void> {
+  writeFileSync(join(scratch, name), text);
+  assert.equal((await lisping(cluster, 'hdfs', 'put', name, name)).error, undefined);
+}
+
+async function countWords(name: string, scenario: Scenario, cluster: HadoopCluster): Promise<void> {
+  await writeInput(cluster, 'text', TEXT);
+  const splitBytes = String(Math.ceil(Buffer.byteLength(TEXT) / scenario.maps));
+  const job = ['job.ts', '--input', 'text', '--split-bytes', splitBytes, '--reduces', '2'];
+  const [here, there] = [join(scratch, `${name}-local`), join(scratch, `${name}-fetched`)];
+  const local = await lisping(cluster, 'run', ...job, '--output', here);
+  const properties = (scenario.properties ?? []).map((each) => `--property=${each}`);
+  const submitting = lisping(
+    cluster,
+    'submit',
+    ...job,
+    ...properties,
+    '--output=counts',
+    '--fetch',
+    there,
+  );
+  if (scenario.fault !== undefined)
+    await scenario.fault(cluster, await halfway(cluster, submitting));
+  const { error, counters, warnings, applications = [] } = await submitting;
+  assert.equal(error, undefined);
+  assert.deepEqual(partsIn(there).files, partsIn(here).files);
+  assert.deepEqual({ counters, warnings }, { counters: local.counters, warnings: local.warnings });
+  await scenario.check?.(cluster, applications[0] ?? '');
+}
+
+/** Waits until about half of the maps are done. */
+async function halfway(cluster: HadoopCluster, submitting: Promise<Printed>): Promise<Application> {
+  const admin = await adminOf(cluster);
+  for (;;) {
+    const text = await admin.request(`${cluster.resourceManager}/ws/v1/cluster/apps`);
+    const { apps } = JSON.parse(text) as { apps?: { app?: Application[] } | null }; // YARN's API
+    const [application] = apps?.app ?? [];
+    if (application !== undefined && application.progress > 25 && application.progress < 50) {
+      return application;
+    }
+    const ended = await Promise.race([submitting, sleep(POLL_MS, null)]);
+    assert.equal(ended, null, `The job ended before the fault: ${JSON.stringify(ended)}`);
+  }
+}
+
+async function mapsWereRepeated(cluster: HadoopCluster, application: string): Promise<void> {
+  const job = application.replace('application', 'job');
+  const admin = await adminOf(cluster);
+  const text = await admin.request(`${cluster.historyServer}/ws/v1/history/mapreduce/jobs/${job}`);
+  assert.match(text, /"(killed|failed)MapAttempts":[1-9]/);
+}
+
+async function failureIsExplained(cluster: HadoopCluster): Promise<void> {
+  await writeInput(cluster, 'poisoned', 'fine\npoison\n');
+  const flags = ['--input=poisoned', '--output=none', '--property=mapreduce.map.maxattempts=1'];
+  const { error } = await lisping(cluster, 'submit', 'job.ts', ...flags);
+  assert.deepEqual(
+    [error?.code, error?.where?.line, error?.record?.text],
+    ['LISPING_E_MAP_THREW', 5, 'poison'],
+    JSON.stringify(error),
+  );
+}
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { secure: { type: 'boolean', default: false } },
+});
+const { secure } = values;
+process.env['LISPING_HADOOP_NAME'] = `soak ${process.pid}`;
+process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.once(signal, () => void clear(secure).finally(() => process.exit(130)));
+}
+writeFileSync(join(scratch, 'job.ts'), JOB);
+
+for (const name of positionals.length > 0 ? positionals : [...Object.keys(SCENARIOS), '3.5.0']) {
+  try {
+    const scenario = SCENARIOS[name] ?? onVersion(name);
+    const { cluster } = await startCluster({ secure, ...scenario.cluster });
+    await countWords(name, scenario, cluster);
+    process.stdout.write(`${name}: equal\n`);
+  } catch (error) {
+    process.stdout.write(`${name}: FAILED: ${String(error)}\n`);
+    process.exitCode = 1;
+  } finally {
+    await stopCluster(secure);
+  }
+}
