@@ -54,7 +54,7 @@ async function main(resourceManager: string, rounds: number): Promise<void> {
     times.hadoop.push(hadoop);
   }
   await hdfs.delete(path, { recursive: true });
-  hdfs.close();
+  await hdfs.close();
   console.log(`${process.version}, ${cpus()[0]?.model ?? 'unknown'}, ${cpus().length} cores`);
   console.log(`seconds until accepted, ${rounds} interleaved rounds: median (min, max)`);
   for (const [name, values] of Object.entries(times))

@@ -53,7 +53,7 @@ async function main(megabytes: number, rounds: number): Promise<void> {
   );
   shell.close();
   await hdfs.delete(path);
-  hdfs.close();
+  await hdfs.close();
 }
 
 /**

@@ -120,7 +120,7 @@ try {
   print(`${cases - differences} of ${cases} cases equal on YARN, seed ${seed}, ${minutes()} min`);
   process.exitCode = differences === 0 ? 0 : 1;
 } finally {
-  hdfs.close();
+  await hdfs.close();
   rmSync(scratch, { recursive: true, force: true });
   if (started) await stopCluster();
 }

@@ -24,9 +24,9 @@ export async function runDaemon(
 
 /** Gives a replica access to HDFS. The client is loaded only when a job needs it. */
 export function remoteInput(log: Logger) {
-  return async (nameNode: string | undefined) => {
+  return async (nameNode: string | undefined, credentials: string | null) => {
     const { hdfsInput } = await import('@lisping/hadoop-bridge');
     const onWait = (message: string): void => log.warn({ event: 'hdfs-retry' }, message);
-    return hdfsInput({ nameNode, environment: process.env, onWait });
+    return hdfsInput({ nameNode, environment: process.env, onWait, credentials });
   };
 }

@@ -70,7 +70,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   afterEach(async () => await proxy.close());
   afterAll(async () => {
     await hdfs.delete(root, { recursive: true });
-    hdfs.close();
+    await hdfs.close();
     sandbox.remove();
   });
 

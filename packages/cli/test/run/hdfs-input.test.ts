@@ -81,7 +81,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   }, STARTING_MS);
   afterAll(async () => {
     await hdfs.delete(root, { recursive: true });
-    hdfs.close();
+    await hdfs.close();
     sandbox.remove();
   });
 

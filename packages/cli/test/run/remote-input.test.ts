@@ -27,7 +27,9 @@ test('gives the same parts as a local file', async () => {
     locate: () => expect.unreachable(),
     reopen: () => expect.unreachable(),
     async verify() {},
-    close() {},
+    delegate: () => expect.unreachable(),
+    revoke: () => expect.unreachable(),
+    async close() {},
   };
   const host = { running: { lisping: jobApi, 'lisping/job': jobApi }, connect: async () => remote };
   const partsOf = async (input: string, output: string): Promise<unknown> => {

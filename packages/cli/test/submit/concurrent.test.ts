@@ -54,7 +54,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       ]);
     } finally {
       await hdfs.delete(root, { recursive: true });
-      hdfs.close();
+      await hdfs.close();
       sandbox.remove();
     }
   });

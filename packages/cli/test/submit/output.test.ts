@@ -33,7 +33,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   }, STARTING_MS);
   afterAll(async () => {
     for (const path of [root, home]) await hdfs.delete(path, { recursive: true });
-    hdfs.close();
+    await hdfs.close();
     sandbox.remove();
   });
 

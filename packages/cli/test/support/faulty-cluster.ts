@@ -100,7 +100,7 @@ export class FaultyCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.daemons.map((daemon) => daemon.kill()));
-    this.#client?.close();
+    await this.#client?.close();
     for (const { uplink, shuffle } of this.replicas) [uplink, shuffle].forEach((it) => it.close());
     for (const disk of this.#disks) unmount(disk);
   }

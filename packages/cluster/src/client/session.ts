@@ -1,6 +1,7 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
@@ -66,6 +67,8 @@ class Session implements ClusterSession {
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
+  /** Invalidates the credentials with which replicas read the remote input of the first pass. */
+  #revoke: (() => Promise<void>) | null = null;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -90,6 +93,7 @@ class Session implements ClusterSession {
 
   async abandon(error: unknown): Promise<unknown> {
     if (this.#state === 'unsubmitted' || this.#state === 'failed') {
+      if (this.#options.attach === undefined) await this.#revoke?.();
       await this.#close({ deletesOutput: true });
       return error;
     }
@@ -98,6 +102,7 @@ class Session implements ClusterSession {
     if (this.#state === 'running' && !connection.hasFailed) {
       const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
       const ending = await requestCancel(connection, job, signal).catch(() => null);
+      if (ending !== null) await this.#revoke?.();
       await this.#close({ deletesOutput: ending !== null });
       if (ending !== null && ending !== 'cancelled') return error;
       const { on, secretFile } = this.#options;
@@ -144,6 +149,7 @@ class Session implements ClusterSession {
     }
     const job = this.#ids[index]!;
     if (!attaches) await Promise.all([bundle, manifest].map((data) => uploadBytes(context, data)));
+    if (sources.some(({ kind }) => kind === 'url')) await this.#delegate(context, job, attaches);
 
     const { name } = request.job;
     context.onNotice(
@@ -157,6 +163,7 @@ class Session implements ClusterSession {
     else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
     const completed = await follow(context, request, job, this.#options);
     this.#state = completed.status === 'succeeded' ? 'succeeded' : 'failed';
+    await this.#revoke?.();
     const counters = sumCounters([outcomeOf(completed, context.jobFile)]);
 
     try {
@@ -174,6 +181,33 @@ class Session implements ClusterSession {
         },
       );
     }
+  }
+
+  /**
+   * Gives the replicas access to the remote input. A client that attaches takes over the job's
+   * credentials instead, because running tasks use them (ADR 40).
+   */
+  async #delegate(
+    { connection, inputs, signal }: TransferContext,
+    job: JobId,
+    attaches: boolean,
+  ): Promise<void> {
+    const { api } = connection;
+    signal.throwIfAborted();
+    const pending = attaches
+      ? connection.retry((abort) => api.getCredentials(job, abort), signal)
+      : inputs.delegate();
+    const revoke = async (): Promise<void> => {
+      const timeout = sleep(CLEANUP_TIMEOUT_MS, null, { ref: false });
+      const credentials = await Promise.race([pending.catch(() => null), timeout]);
+      if (credentials !== null) await inputs.revoke(credentials);
+    };
+    let revoked: Promise<void> | undefined;
+    // Set before waiting, because the run may be interrupted in the meantime.
+    this.#revoke = () => (revoked ??= revoke());
+    const credentials = await pending;
+    if (credentials === null || attaches) return;
+    await connection.retry((abort) => api.putCredentials(job, credentials, abort), signal);
   }
 
   /** Uploads the input and the side files, and returns the sources of the input. */

@@ -16,6 +16,7 @@ import type { Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
 import { startServer } from '../transport/server.ts';
 import { BlobStore } from './blob-store.ts';
+import { CredentialStore } from './credential-store.ts';
 import { JournalFiles } from './journal-files.ts';
 import { logEntry } from './log-entries.ts';
 import { OutputStore } from './output-store.ts';
@@ -38,7 +39,7 @@ export interface PrimaryOptions {
   readonly retentionMs: number;
 }
 
-const FOLDERS = ['journal', 'blobs', 'jobs', 'staging'] as const;
+const FOLDERS = ['journal', 'blobs', 'jobs', 'credentials', 'staging'] as const;
 const Identity = v.object({ cluster: v.string() });
 const SWEEP_INTERVAL_MS = 60_000;
 /** How long running transfers may take to finish when the primary stops. */
@@ -91,6 +92,8 @@ async function serve(
     outputs: new OutputStore(folder('jobs'), folder('staging'), log),
   };
 
+  const credentials = new CredentialStore(folder('credentials'));
+
   let finish: (error?: unknown) => void;
   const finished = new Promise<unknown>((resolve) => (finish = resolve));
   let onOpened: () => void;
@@ -136,13 +139,13 @@ async function serve(
     log,
     onMessage: (from, message) => driver.call('receive', from, message),
   });
-  const routes = primaryRoutes(stores, running);
+  const routes = primaryRoutes(stores, credentials, running);
   const { listen } = options;
   const server = await startServer({ listen, secret, log, routes, onUpgrade: links.onUpgrade });
   driver.call('start');
 
   const sweeper = setInterval(
-    () => void track(applyRetention(stores, running(), retentionMs, log)),
+    () => void track(applyRetention(stores, credentials, running(), retentionMs, log)),
     Math.min(retentionMs, SWEEP_INTERVAL_MS),
   );
   const stopped = finished.then(async (error) => {
@@ -171,13 +174,16 @@ function isJournalEffect(effect: HostEffect): effect is Parameters<JournalFiles[
 
 async function applyRetention(
   stores: Stores,
+  credentials: CredentialStore,
   running: readonly JobSpec[] | null,
   retentionMs: number,
   log: Logger,
 ): Promise<void> {
   if (running === null) return;
   try {
-    const deleted = await sweep(stores, running, Date.now() - retentionMs);
+    const cutoff = Date.now() - retentionMs;
+    await credentials.sweep(running, cutoff);
+    const deleted = await sweep(stores, running, cutoff);
     if (deleted.blobs + deleted.outputs === 0) return;
     log.info({ event: 'files-expired', ...deleted }, 'Deleted unused uploads and output');
   } catch (error) {

@@ -3,10 +3,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { JobSpec } from '@lisping/core';
+import * as v from 'valibot';
 import { parseJson } from '../transport/http.ts';
 import { UPLOAD_HEADER, UploadSchema } from '../transport/primary-api.ts';
-import { badRequest, parseRequest, sendJson, type Route } from '../transport/server.ts';
+import {
+  badRequest,
+  parseRequest,
+  readJsonRequest,
+  sendJson,
+  type Route,
+} from '../transport/server.ts';
 import { readVerified, type Extent } from './checksums.ts';
+import type { CredentialStore } from './credential-store.ts';
 import { missing } from './files.ts';
 import { usedBy, type Stores } from './retention.ts';
 
@@ -19,7 +27,11 @@ function jobPath(rest: string): RegExp {
 }
 
 /** `running` returns the unfinished jobs, or null while the journal is being read. */
-export function primaryRoutes(stores: Stores, running: () => readonly JobSpec[] | null): Route[] {
+export function primaryRoutes(
+  stores: Stores,
+  credentials: CredentialStore,
+  running: () => readonly JobSpec[] | null,
+): Route[] {
   const { blobs, outputs } = stores;
   return [
     {
@@ -70,10 +82,24 @@ export function primaryRoutes(stores: Stores, running: () => readonly JobSpec[] 
       },
     },
     {
+      method: 'PUT',
+      path: jobPath('/credentials'),
+      handle: async (request, response, job) => {
+        await credentials.put(job, await readJsonRequest(v.string(), request));
+        response.writeHead(204).end();
+      },
+    },
+    {
+      method: 'GET',
+      path: jobPath('/credentials'),
+      handle: async (_request, response, job) => sendJson(response, await credentials.get(job)),
+    },
+    {
       method: 'DELETE',
       path: jobPath(''),
       // An output that is still in use is left to the retention period.
       handle: async (_request, response, job) => {
+        await credentials.delete(job);
         const jobs = running();
         if (jobs !== null && !(await usedBy(jobs, stores)).outputs.has(job)) {
           await outputs.delete(job);

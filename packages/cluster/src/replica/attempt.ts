@@ -146,7 +146,7 @@ export class Attempt {
     } else if (!manifest.hasSource) {
       const { file, split } = splitOf(effect, manifest);
       request = { ...request, input: { file: { path: file.path, size: file.size }, split } };
-      input = await files.open(file, manifest.nameNode, signal);
+      input = await files.open(file, { job: this.#id.job, nameNode: manifest.nameNode }, signal);
     }
     const order = this.#orderOf(effect, manifest, request, sideFiles);
     const total =
@@ -167,7 +167,7 @@ export class Attempt {
       await input?.verify?.();
       return await this.#accept(outcome, order);
     } finally {
-      input?.close?.();
+      await input?.close?.();
     }
   }
 
@@ -181,7 +181,7 @@ export class Attempt {
       // The manifest comes from a client, so only a sanitized suffix becomes part of the path.
       const name = `side-file-${paths.size}${sideFileSuffix(file.suffix)}`;
       const path = join(this.workspace.scratch, name);
-      const input = await this.#host.files.open(file, nameNode, signal);
+      const input = await this.#host.files.open(file, { job: this.#id.job, nameNode }, signal);
       await writeFile(path, input.read(0, file.size), { signal }).finally(input.close);
       paths.set(file.path, path);
     }

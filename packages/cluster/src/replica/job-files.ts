@@ -13,15 +13,18 @@ const CACHE_ENTRIES_MAX = 16;
 const TRIES_MAX = 20;
 const RETRY_DELAY_MS = 500;
 
-/** Opens a source of `hdfs://` input, for the NameNode that the client named. */
-export type ConnectRemote = (nameNode: string | undefined) => Promise<RemoteInput>;
+/** Opens a source of `hdfs://` input, with the NameNode and the credentials that the client gave. */
+export type ConnectRemote = (
+  nameNode: string | undefined,
+  credentials: string | null,
+) => Promise<RemoteInput>;
 
 /** An input file that a map task reads. */
 export interface TaskInput {
   readonly read: (start: number, end: number) => AsyncIterable<Uint8Array>;
   /** Call after the last read. Throws `LISPING_E_INPUT_CHANGED` if the file has changed. */
   readonly verify?: () => Promise<void>;
-  readonly close?: () => void;
+  readonly close?: () => Promise<void>;
 }
 
 export class JobFiles {
@@ -34,15 +37,8 @@ export class JobFiles {
   constructor(primary: PrimaryApi, connect: ConnectRemote, signal: AbortSignal) {
     this.#primary = primary;
     this.#connect = connect;
-    const download = async (sha256: string): Promise<Buffer> => {
-      for (let tries = 1; ; tries++) {
-        try {
-          return await primary.getBlob(sha256, signal);
-        } catch (error) {
-          await awaitRetry(error, tries, signal);
-        }
-      }
-    };
+    const download = (sha256: string): Promise<Buffer> =>
+      withRetries(() => primary.getBlob(sha256, signal), signal);
     this.bundles = new BlobCache(download, (data) => data);
     this.manifests = new BlobCache(download, decodeManifest);
   }
@@ -50,11 +46,14 @@ export class JobFiles {
   /** Reads are streams, so the network's buffers read ahead while the task maps. */
   async open(
     { source }: ManifestFile,
-    nameNode: string | undefined,
+    { job, nameNode }: { readonly job: string; readonly nameNode: string | undefined },
     signal: AbortSignal,
   ): Promise<TaskInput> {
-    if (source.kind === 'url') return await openRemote(await this.#connect(nameNode), source);
     const primary = this.#primary;
+    if (source.kind === 'url') {
+      const credentials = await withRetries(() => primary.getCredentials(job, signal), signal);
+      return await openRemote(await this.#connect(nameNode, credentials), source);
+    }
     return {
       async *read(start, end) {
         for (let offset = start, tries = 1; offset < end; tries++) {
@@ -86,7 +85,7 @@ async function openRemote(
   remote: RemoteInput,
   location: Parameters<RemoteInput['reopen']>[0],
 ): Promise<TaskInput> {
-  const close = (): void => remote.close();
+  const close = (): Promise<void> => remote.close();
   try {
     const file = await remote.reopen(location);
     return {
@@ -95,8 +94,18 @@ async function openRemote(
       close,
     };
   } catch (error) {
-    close();
+    await close();
     throw error;
+  }
+}
+
+async function withRetries<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await request();
+    } catch (error) {
+      await awaitRetry(error, tries, signal);
+    }
   }
 }
 

@@ -149,7 +149,20 @@ export class PrimaryApi {
     return this.#http.json(this.#endpoint, request, StoredParts);
   }
 
-  /** Deletes the output of a job that has succeeded, once no running job reads it. */
+  /** Stores the credentials for a job's remote input. */
+  async putCredentials(job: string, credentials: string, signal?: AbortSignal): Promise<void> {
+    const body = JSON.stringify(credentials);
+    const request = { method: 'PUT', path: `/jobs/${job}/credentials`, body, signal };
+    (await this.#http.request(this.#endpoint, request)).resume();
+  }
+
+  /** Returns null if the job has no credentials. */
+  getCredentials(job: string, signal?: AbortSignal): Promise<string | null> {
+    const request = { method: 'GET', path: `/jobs/${job}/credentials`, signal };
+    return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
+  }
+
+  /** Deletes a job's credentials, and its output once no running job reads it. */
   async deleteOutput(job: string, signal?: AbortSignal): Promise<void> {
     const request = { method: 'DELETE', path: `/jobs/${job}`, signal };
     (await this.#http.request(this.#endpoint, request)).resume();

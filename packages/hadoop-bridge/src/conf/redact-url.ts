@@ -4,3 +4,8 @@
 export function redactUrl(url: string): string {
   return url.replace(/(\/\/)[^/?#]*@/, '$1…@').replace(/\?.*$/s, '');
 }
+
+/** Removes the delegation tokens from any URLs in a server's response. */
+export function redactTokens(text: string): string {
+  return text.replaceAll(/\b(delegation|token)(=|%3D)[\w-]+/gi, '$1$2…');
+}

@@ -114,7 +114,7 @@ class Doctor {
       if (!this.#isStopped) await this.#checkTrialJob(hdfs, paths);
     } finally {
       await hdfs.delete(paths.work, { recursive: true }).catch(() => false); // it may not exist
-      hdfs.close();
+      await hdfs.close();
     }
   }
 

@@ -30,6 +30,17 @@ export class HdfsFailure extends LispingError {
   }
 }
 
+/** HDFS no longer accepts the delegation token. Hadoop's own message would describe the token. */
+export class RejectedToken extends HdfsFailure {
+  constructor(request: string) {
+    const message = `${request}: the delegation token was canceled, has expired or is invalid`;
+    super('LISPING_E_HDFS_DENIED', message, {
+      retryAction: 'fail',
+      hint: 'Run `kinit` and repeat the command, which gets a new token. If LISPING_HDFS_TOKEN is set, run `unset LISPING_HDFS_TOKEN` first.',
+    });
+  }
+}
+
 /** A response that is not valid WebHDFS. The operation may still have taken effect. */
 export function invalidResponse(server: string, problem: string): HdfsFailure {
   return new HdfsFailure(

@@ -123,6 +123,6 @@ export interface Hdfs {
   ): Promise<void>;
   /** Octal digits: `700`. */
   setPermission(path: string, permission: string): Promise<void>;
-  /** Closes idle connections. */
-  close(): void;
+  /** Closes the connections, and cancels the delegation token that HDFS issued for transfers. */
+  close(): Promise<void>;
 }

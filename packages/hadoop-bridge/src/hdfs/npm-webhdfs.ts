@@ -51,7 +51,7 @@ export async function npmWebHdfs(options: HdfsOptions): Promise<Hdfs> {
     setTimes: () => Promise.reject(unsupported('setting file times')),
     setPermission: async (path, permission) =>
       void (await callPackage((done) => client.chmod(toSafePath(path), permission, done))),
-    close: () => undefined,
+    close: () => Promise.resolve(),
   };
 }
 

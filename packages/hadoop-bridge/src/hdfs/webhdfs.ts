@@ -1,4 +1,5 @@
 // The built-in HDFS client, for WebHDFS and HttpFS.
+import { withSharedToken } from '../security/delegation-token.ts';
 import { appendTo } from './operations/append.ts';
 import { createClient } from './http/client.ts';
 import type { Hdfs } from './hdfs.ts';
@@ -28,7 +29,7 @@ import { createFile } from './operations/write.ts';
  * const { length } = await hdfs.status('/data/log');
  */
 export function webHdfs(options: HdfsOptions): Hdfs {
-  const client = createClient(options);
+  const { client, cancel } = withSharedToken(createClient(options), options);
   return {
     status: async (path) => await statusOf(client, normalizePath(path)),
     list: async (path) => await listOf(client, normalizePath(path)),
@@ -53,6 +54,9 @@ export function webHdfs(options: HdfsOptions): Hdfs {
     setTimes: async (path, times) => await setTimes(client, normalizePath(path), times),
     setPermission: async (path, permission) =>
       await setPermission(client, normalizePath(path), permission),
-    close: () => client.transport.close(),
+    close: async () => {
+      client.transport.close();
+      await cancel();
+    },
   };
 }

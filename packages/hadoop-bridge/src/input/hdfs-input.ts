@@ -1,9 +1,15 @@
 // Lets a local run read its input from HDFS. Files are found as for `submit` and read by range.
 import { isLispingError, LispingError, type InputFile, type WalkOptions } from '@lisping/core';
+import * as v from 'valibot';
 import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
-import { createHdfsResolver } from '../hdfs/resolve.ts';
+import { parseJson } from '../hdfs/http/body.ts';
+import type { HdfsOptions } from '../hdfs/options.ts';
+import { createHdfsResolver, type ResolvedHdfsPath } from '../hdfs/resolve.ts';
 import { isSameFile } from '../hdfs/http/schemas.ts';
+import { parseServer, urlOf } from '../hdfs/http/server.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
+import { principalAt } from '../security/authenticate.ts';
+import { cancelToken, getToken } from '../security/delegation-token.ts';
 import { findInputs, type HdfsInputFile } from './find-inputs.ts';
 
 export interface HdfsInputOptions {
@@ -12,6 +18,8 @@ export interface HdfsInputOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Receives a message for the user before each retry. */
   readonly onWait: (message: string) => void;
+  /** A result of `delegate`. It takes precedence over the environment. */
+  readonly credentials?: string | null;
 }
 
 /** The input source behind HDFS URLs in `lisping run`. */
@@ -30,8 +38,15 @@ export interface HdfsInput {
   read(file: InputFile, offset: number, length: number): AsyncIterable<Uint8Array, void, undefined>;
   /** @throws LISPING_E_INPUT_CHANGED if the file has changed since `resolve` returned it. */
   verify(file: InputFile): Promise<void>;
-  /** Closes idle connections. */
-  close(): void;
+  /**
+   * Returns credentials with which another machine can read the resolved files as this user: a
+   * delegation token for each cluster. Null if no cluster needs one.
+   */
+  delegate(): Promise<string | null>;
+  /** Cancels the tokens that `delegate` got, on this machine or another. It also works after `close`. */
+  revoke(credentials: string): Promise<void>;
+  /** Closes the connections, and cancels the token that was used for reading. */
+  close(): Promise<void>;
 }
 
 /**
@@ -41,7 +56,13 @@ export interface HdfsInput {
  * const input = hdfsInput({ nameNode: undefined, environment: process.env, onWait: console.error });
  * const [file] = await input.resolve('webhdfs://namenode:9870/logs');
  */
-export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): HdfsInput {
+export function hdfsInput({
+  nameNode,
+  environment,
+  onWait,
+  credentials = null,
+}: HdfsInputOptions): HdfsInput {
+  const delegated = credentials === null ? [] : parseCredentials(credentials);
   let resolver: ReturnType<typeof createHdfsResolver> | null = null;
   const clients = new Map<string, Hdfs>();
   const found = new WeakMap<InputFile, ResolvedFile>();
@@ -50,13 +71,20 @@ export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): 
     if (known === undefined) throw new Error(`${file.path} was not returned by resolve()`);
     return known;
   };
+  const locate = (url: string): ResolvedHdfsPath => {
+    resolver ??= createHdfsResolver({ nameNode, environment });
+    const { options, path } = resolver(url);
+    return { options: { ...options, onWait }, path };
+  };
+  const origins = new Set<string>();
   const connect = (url: string): { hdfs: Hdfs; origin: string; path: string } => {
     const origin = /^(s?webhdfs|hdfs):\/\/[^/]*/.exec(url)?.[0];
     if (origin === undefined) throw unknownScheme(url);
-    resolver ??= createHdfsResolver({ nameNode, environment });
-    const { options, path } = resolver(url);
+    origins.add(origin);
+    const { options, path } = locate(url);
+    const token = delegated.find((each) => each.origin === origin)?.token;
     const key = options.nameNodes.join();
-    const hdfs = clients.get(key) ?? webHdfs({ ...options, onWait });
+    const hdfs = clients.get(key) ?? webHdfs({ ...options, ...(token !== undefined && { token }) });
     clients.set(key, hdfs);
     return { hdfs, origin, path };
   };
@@ -94,10 +122,39 @@ export function hdfsInput({ nameNode, environment, onWait }: HdfsInputOptions): 
       }
       throw changed(file);
     },
-    close: () => {
-      for (const hdfs of clients.values()) hdfs.close();
+    delegate: async () => {
+      const tokens: Credentials = [];
+      for (const origin of origins) {
+        const { options } = locate(`${origin}/`);
+        const token = options.token ?? (hasKerberos(options) ? await getToken(options) : null);
+        if (token !== null) tokens.push({ origin, token, isUsers: token === options.token });
+      }
+      return tokens.length === 0 ? null : JSON.stringify(tokens);
     },
+    revoke: async (given) => {
+      for (const { origin, token, isUsers } of parseCredentials(given)) {
+        if (!isUsers) await cancelToken(locate(`${origin}/`).options, token);
+      }
+    },
+    close: async () => void (await Promise.all([...clients.values()].map((hdfs) => hdfs.close()))),
   };
+}
+
+/** `isUsers` marks the token of LISPING_HDFS_TOKEN, which Lisping must not cancel. */
+const Credentials = v.array(
+  v.object({ origin: v.string(), token: v.string(), isUsers: v.boolean() }),
+);
+type Credentials = v.InferOutput<typeof Credentials>;
+
+function parseCredentials(text: string): Credentials {
+  const parsed = v.safeParse(Credentials, parseJson(text));
+  if (parsed.success) return parsed.output;
+  throw new LispingError('LISPING_E_INPUT_READ', "The job's HDFS credentials are malformed");
+}
+
+/** Whether a NameNode has asked this process for Kerberos. */
+function hasKerberos({ nameNodes }: HdfsOptions): boolean {
+  return nameNodes.some((url) => principalAt(urlOf(parseServer(url), '/').href) !== null);
 }
 
 interface ResolvedFile {

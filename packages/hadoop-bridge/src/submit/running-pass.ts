@@ -2,6 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError, type InputFile } from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
+import type { HdfsOptions } from '../hdfs/options.ts';
+import { getApplicationToken } from '../security/application-token.ts';
+import { cancelToken } from '../security/delegation-token.ts';
 import {
   fetchCounters,
   endedJob,
@@ -46,6 +49,8 @@ interface PassEvents {
 export interface PassOptions {
   readonly job: StreamingJob;
   readonly hdfs: Hdfs;
+  /** The options of `hdfs`. */
+  readonly hdfsOptions: HdfsOptions;
   readonly user: string;
   readonly files: readonly InputFile[];
   /** The HDFS paths and patterns that expand to `files`. */
@@ -85,8 +90,8 @@ export function runOverHttp(
   application: NewApplication,
   options: PassOptions,
 ): RunningPass {
-  const { job, hdfs, user, files, events } = options;
-  const { resourceManager, cluster } = route;
+  const { job, hdfs, hdfsOptions, user, files, events } = options;
+  const { resourceManager, cluster, configuration } = route;
   const staging = stagingDirectory(cluster, user, application.id);
   const tracked: TrackedApplication = {
     resourceManager,
@@ -96,6 +101,7 @@ export function runOverHttp(
   let isSubmitted = false;
   let ended = false;
   let killed = false;
+  let hasStarted = false;
   const kill = async (): Promise<void> => {
     killed = true;
     if (isSubmitted) await killWithRetry(tracked, () => ended);
@@ -111,6 +117,7 @@ export function runOverHttp(
       },
     });
     ended = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
+    hasStarted = !ended;
     if (isLispingError(first)) throw first;
     if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
     events.onAccepted(application.id);
@@ -118,7 +125,7 @@ export function runOverHttp(
     ended = true;
     return last;
   };
-  const run = async (): Promise<readonly HadoopCounter[] | null> => {
+  const run = async (token: string | null): Promise<readonly HadoopCounter[] | null> => {
     const submission = await prepareSubmission({
       job,
       inputs: files,
@@ -126,6 +133,7 @@ export function runOverHttp(
       cluster,
       user,
       application,
+      token,
     });
     try {
       ended = killed;
@@ -143,7 +151,18 @@ export function runOverHttp(
       if (ended) await hdfs.delete(staging, { recursive: true }).catch(() => false);
     }
   };
-  return { counters: run(), mayRun: () => isSubmitted && !ended, kill };
+  const mayRun = (): boolean => isSubmitted && !ended;
+  const runWithToken = async (): Promise<readonly HadoopCounter[] | null> => {
+    const { url } = resourceManager.service;
+    const token = await getApplicationToken(hdfsOptions, configuration, url);
+    try {
+      return await run(token);
+    } finally {
+      // YARN cancels the token of an application that it has started, after aggregating the logs.
+      if (token !== null && !hasStarted && !mayRun()) await cancelToken(hdfsOptions, token);
+    }
+  };
+  return { counters: runWithToken(), mayRun, kill };
 }
 
 /** A master that is still running would recreate the staging directory to write its history. */

@@ -232,7 +232,7 @@ class Submitter {
       };
     } finally {
       this.#isOver = true;
-      context.hdfs.close();
+      await context.hdfs.close();
     }
   }
 
@@ -292,9 +292,11 @@ class Submitter {
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
     const output = toClusterPath(requested, home);
     const memoryMax = route.via === 'http' ? route.application.memoryMax : Number.POSITIVE_INFINITY;
+    const hdfsOptions = { ...clientOptions, nameNodes, user, onWait: this.#onWait };
     return {
       route,
-      hdfs: webHdfs({ ...clientOptions, nameNodes, user, onWait: this.#onWait }),
+      hdfs: webHdfs(hdfsOptions),
+      hdfsOptions,
       inputs: toClusterPaths(inputs, home),
       output,
       work: temporaryPathIn(parentOf(output)),
@@ -389,7 +391,7 @@ class Submitter {
   }
 
   async #runPass(
-    { route, hdfs }: SubmitContext,
+    { route, hdfs, hdfsOptions }: SubmitContext,
     { index, job, input }: { index: number; job: StreamingJob; input: PassInput },
   ): Promise<Counters> {
     const { onEvent, passes } = this.#options;
@@ -398,6 +400,7 @@ class Submitter {
     const options: PassOptions = {
       job,
       hdfs,
+      hdfsOptions,
       user: route.user,
       files: input.files,
       inputs: input.paths,
@@ -508,6 +511,7 @@ type PassCounters = Awaited<RunningPass['counters']>;
 interface SubmitContext {
   readonly route: Route;
   readonly hdfs: Hdfs;
+  readonly hdfsOptions: HdfsOptions;
   /** HDFS paths and patterns. */
   readonly inputs: readonly string[];
   /** An absolute HDFS path. */

@@ -118,6 +118,8 @@ export function createResourceManager(options: YarnOptions, stop?: AbortSignal):
       const path = '/ws/v1/cluster/apps/new-application';
       const response = await call({ method: 'POST', path, stop });
       const created = parseResponse(NEW_APPLICATION, response);
+      if (response.status === 403 && response.text.includes('default static user'))
+        throw closedError(failover.service);
       if (created === null)
         throw responseError(failover.service, response, 'did not allocate an application id');
       const memoryMax = created['maximum-resource-capability'].memory;
@@ -176,6 +178,14 @@ function responseError({ name, url }: Service, response: RestResponse, what: str
     hint: isBlocked
       ? "The REST API is blocked, or this is not the ResourceManager's web port (8088). Check the address, or use --via cli."
       : undefined,
+  });
+}
+
+/** With Kerberos, YARN takes REST submissions only if its web server authenticates users too. */
+function closedError({ name, url }: Service): LispingError {
+  const message = `The ${name} at ${redactUrl(url)} does not accept REST submissions, because its web server does not authenticate users`;
+  return new LispingError('LISPING_E_YARN', message, {
+    hint: 'Submit with the hadoop command: set HADOOP_HOME or add hadoop to PATH, and omit --via http. Or ask an administrator to set hadoop.http.authentication.type to kerberos.',
   });
 }
 

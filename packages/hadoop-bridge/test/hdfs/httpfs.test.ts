@@ -95,7 +95,7 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
     } finally {
       const root = webHdfs({ nameNodes: [cluster.nameNode], user: cluster.user });
       await root.delete(path);
-      for (const hdfs of [ann, root]) hdfs.close();
+      for (const hdfs of [ann, root]) await hdfs.close();
     }
   });
 });

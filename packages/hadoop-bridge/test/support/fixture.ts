@@ -82,7 +82,7 @@ export async function withFixture(
       oracle: oracleOf(real),
     });
   } finally {
-    for (const hdfs of opened) hdfs.close();
+    for (const hdfs of opened) await hdfs.close();
     await proxy.close();
     await ask(real, 'DELETE', dir, 'DELETE', '&recursive=true');
   }

@@ -23,8 +23,15 @@ export interface RemoteInput {
   read(file: InputFile, offset: number, length: number): AsyncIterable<Uint8Array, void, undefined>;
   /** Throws if the file has changed since it was resolved. */
   verify(file: InputFile): Promise<void>;
-  /** Closes idle connections. */
-  close(): void;
+  /**
+   * Returns opaque, secret credentials with which another machine can read the resolved files, or
+   * null if it needs none.
+   */
+  delegate(): Promise<string | null>;
+  /** Invalidates a result of `delegate`. It also works after `close`. */
+  revoke(credentials: string): Promise<void>;
+  /** Closes the connections, and releases the credentials that were used for reading. */
+  close(): Promise<void>;
 }
 
 /** Reads the remote files that a run has resolved, by their `remoteId`. */

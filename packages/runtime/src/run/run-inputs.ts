@@ -147,8 +147,17 @@ export class RunInputs implements RemoteFiles {
     return remote.locate(file);
   }
 
-  close(): void {
-    this.#remote?.close();
+  /** As `RemoteInput.delegate`. */
+  async delegate(): Promise<string | null> {
+    return (await this.#remote?.delegate()) ?? null;
+  }
+
+  async revoke(credentials: string): Promise<void> {
+    await this.#remote?.revoke(credentials);
+  }
+
+  async close(): Promise<void> {
+    await this.#remote?.close();
   }
 
   async #find(path: string, options: WalkOptions): Promise<ResolvedFile[]> {

@@ -94,7 +94,9 @@ test.each([
     async verify() {
       if (hasChanged) throw new Error('changed');
     },
-    close() {},
+    delegate: () => expect.unreachable(),
+    revoke: () => expect.unreachable(),
+    async close() {},
   };
   const host = { running: { lisping: '', 'lisping/job': '' }, connect: async () => remote };
   const output = join(directory, `remote-${hasChanged}`);

@@ -180,7 +180,7 @@ async function runInWorkspace(
     clearInterval(stallTimer);
     ended.abort();
     await pool.stop();
-    inputs.close();
+    await inputs.close();
   }
 }
 

@@ -151,6 +151,9 @@ async function withHdfs(
     return { hdfs, path };
   };
 
+  const close = (): Promise<unknown> =>
+    Promise.all([...clients.values()].map((hdfs) => hdfs.close()));
+
   const abort = new AbortController();
   const outcome = operation(resolve, abort.signal)
     .then(({ json, text, error }) =>
@@ -158,12 +161,13 @@ async function withHdfs(
         ? success({ action, ...json }, text)
         : { ...failure(error, { action, ...json }), text },
     )
-    .finally(() => clients.forEach((hdfs) => hdfs.close()));
+    .finally(close);
 
   io.onInterrupt(async () => {
     abort.abort();
-    // These have nothing to clean up, and `cat` may be blocked on a full pipe.
-    if (action === 'cat' || action === 'ls') return interrupted('while reading');
+    // These leave no partial files, and `cat` may be blocked on a full pipe.
+    if (action === 'cat' || action === 'ls')
+      return await close().then(() => interrupted('while reading'));
     const timeout = cleanupTimeout();
     // If the operation throws, the error is reported through the return value below.
     return await Promise.race([outcome.catch(() => timeout), timeout]);

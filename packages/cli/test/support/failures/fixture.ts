@@ -51,7 +51,7 @@ export async function createFixture(
     cleanup: async () => {
       for (const undo of cleanupSteps) await undo();
       for (const path of [directory, home]) await hdfs.delete(path, { recursive: true });
-      hdfs.close();
+      await hdfs.close();
     },
   };
 }

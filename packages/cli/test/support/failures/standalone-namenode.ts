@@ -47,7 +47,7 @@ export async function startStandaloneNameNode(fixture: Fixture): Promise<Standal
   await poll(async () => (await fetch(`${address}/jmx`).catch(() => undefined))?.ok);
   const hdfs = webHdfs({ nameNodes: [address], user });
   for (const path of [fixture.input, '/tmp/hadoop-yarn/staging']) await hdfs.mkdirs(path, '777');
-  hdfs.close();
+  await hdfs.close();
   await run('fs', '-fs', fileSystem, '-touchz', `${fixture.input}/text`);
   return { address, admin: (...words) => run(DFS_ADMIN, '-fs', fileSystem, ...words) };
 }

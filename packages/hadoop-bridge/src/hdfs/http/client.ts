@@ -1,6 +1,7 @@
 // The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode,
 // and turns every error response into an HdfsFailure.
 import { sendAuthenticated } from '../../security/authenticate.ts';
+import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, parseJson, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
@@ -116,7 +117,8 @@ export async function readFailure(
 ): Promise<HdfsFailure> {
   const { status, from } = response;
   const description = `${op} ${path}`;
-  const text = await readText(response, idleTimeoutMs);
+  // An error page may quote the URL of the request.
+  const text = redactTokens(await readText(response, idleTimeoutMs));
   const remote = remoteFailure(parseJson(text), description, status);
   if (remote !== null) return remote;
   if (status === 401) {

@@ -26,7 +26,7 @@ test('waits for the standby to become active when the other NameNode is dead', a
   try {
     expect(await hdfs.delete('/a')).toBe(true);
   } finally {
-    hdfs.close();
+    await hdfs.close();
     server.close();
     server.closeAllConnections();
   }

@@ -2,7 +2,7 @@
 // because messages differ between Hadoop versions.
 import type { ErrorCode } from '@lisping/core';
 import * as v from 'valibot';
-import { HdfsFailure, type RetryAction } from '../failure.ts';
+import { HdfsFailure, RejectedToken, type RetryAction } from '../failure.ts';
 
 const RemoteException = v.object({
   RemoteException: v.object({
@@ -36,7 +36,6 @@ const CLASSIFICATIONS = new Map<string, Classification>([
   ['AuthorizationException', permanent('LISPING_E_HDFS_DENIED')],
   ['AuthenticationException', permanent('LISPING_E_HDFS_DENIED')],
   ['SecurityException', permanent('LISPING_E_HDFS_DENIED')],
-  ['InvalidToken', permanent('LISPING_E_HDFS_DENIED')],
   ['QuotaExceededException', permanent('LISPING_E_HDFS_QUOTA')],
   ['NSQuotaExceededException', permanent('LISPING_E_HDFS_QUOTA')],
   ['DSQuotaExceededException', permanent('LISPING_E_HDFS_QUOTA')],
@@ -48,8 +47,12 @@ const CLASSIFICATIONS = new Map<string, Classification>([
 export function remoteFailure(json: unknown, request: string, status: number): HdfsFailure | null {
   const parsed = v.safeParse(RemoteException, json);
   if (!parsed.success) return null;
-  const { exception, message } = parsed.output.RemoteException;
+  const { exception: outer, message } = parsed.output.RemoteException;
   const detail = firstLine(message ?? '');
+  // A standby cannot verify a token, and may wrap its exception in an InvalidToken.
+  const exception = /InvalidToken: StandbyException/.test(detail) ? 'StandbyException' : outer;
+  if (exception !== 'StandbyException' && /\bInvalidToken\b/.test(`${exception} ${detail}`))
+    return new RejectedToken(request);
   const { code, retryAction } = detail.endsWith('(is not a directory)')
     ? permanent('LISPING_E_HDFS_EXISTS') // a parent is a file; the exception class for this varies
     : (CLASSIFICATIONS.get(exception) ?? classifyUnlisted(exception, detail, status));

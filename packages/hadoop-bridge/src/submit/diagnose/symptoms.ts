@@ -200,6 +200,14 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
+    /InvalidToken|Client cannot authenticate via/,
+    {
+      code: 'LISPING_E_KERBEROS',
+      cause: "HDFS did not accept the job's delegation token",
+      hint: 'It may have been canceled or have expired: run `kinit` and submit again. If the job reads a second file system or an encryption zone, use --via cli.',
+    },
+  ],
+  [
     /AccessControlException|Permission denied/,
     {
       code: 'LISPING_E_HDFS_DENIED',

@@ -13,6 +13,8 @@ export interface MasterOptions {
   readonly resources: readonly Resource[];
   /** Archives to unpack for the application master. */
   readonly archives: readonly Resource[];
+  /** Tokens and secrets for the containers, on a kerberized cluster. */
+  readonly credentials?: object;
 }
 
 /** The paths at which MRAppMaster expects the job's files. */
@@ -24,7 +26,8 @@ const LOCAL_PATHS: Readonly<Record<string, string>> = {
 
 /** The request body for POST /ws/v1/cluster/apps. */
 export function buildSubmission(options: MasterOptions): object {
-  const { application, name, queue, cluster, memoryMax, resources, archives } = options;
+  const { application, name, queue, cluster, memoryMax, resources, archives, credentials } =
+    options;
   return {
     'application-id': application,
     'application-name': name,
@@ -45,6 +48,7 @@ export function buildSubmission(options: MasterOptions): object {
       },
       environment: { entry: entriesOf(environmentOf(cluster)) },
       'application-acls': { entry: entriesOf(cluster.acls) },
+      ...(credentials && { credentials }),
       commands: { command: commandOf(cluster) },
     },
   };

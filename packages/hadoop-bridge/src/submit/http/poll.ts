@@ -144,8 +144,12 @@ export function rejectedError(application: string, diagnostics: string): Lisping
   return new LispingError(
     'LISPING_E_YARN',
     `YARN rejected ${application}${reason === '' ? '' : `: ${reason}`}`,
+    { hint: reason.includes('Failed to renew token') ? RENEWAL_HINT : undefined },
   );
 }
+
+const RENEWAL_HINT =
+  "YARN could not renew the job's HDFS token. Check yarn.resourcemanager.principal, and that --namenode names this cluster's NameNodes and not a gateway. Or use --via cli.";
 
 /** A user, another program or YARN itself killed the application. */
 export function killedError(application: string, diagnostics: string): LispingError {

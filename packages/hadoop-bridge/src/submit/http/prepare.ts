@@ -1,6 +1,7 @@
 // Stages a job in HDFS over HTTP and builds its YARN submission. It needs no local Java or Hadoop.
 import { isLispingError, planSplits, type ErrorCode, type InputFile } from '@lisping/core';
 import type { Hdfs } from '../../hdfs/hdfs.ts';
+import { credentialsOf, SECURE_JOB_PROPERTIES } from '../../security/application-token.ts';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';
@@ -19,6 +20,8 @@ export interface HttpSubmission {
   readonly cluster: ClusterConfig;
   readonly user: string;
   readonly application: NewApplication;
+  /** The application's HDFS delegation token, or null without Kerberos. */
+  readonly token: string | null;
 }
 
 /** The staging directory of one application. */
@@ -69,7 +72,7 @@ async function uploadAll(
   splits: readonly FileSplit[],
   staging: Staging,
 ): Promise<object> {
-  const { job, cluster, user, application } = submission;
+  const { job, cluster, user, application, token } = submission;
   const links = await Promise.all(
     (job.links ?? []).map((link) => archiveResource(submission, link)),
   );
@@ -84,8 +87,9 @@ async function uploadAll(
     archives,
   });
   const { splits: splitBytes, metaInfo } = encodeSplitFiles(splits);
+  const secure = token === null ? {} : SECURE_JOB_PROPERTIES;
   const own: ShippedFile[] = [
-    { name: 'job.xml', bytes: Buffer.from(jobXml(properties)) },
+    { name: 'job.xml', bytes: Buffer.from(jobXml({ ...secure, ...properties })) },
     { name: 'job.split', bytes: splitBytes },
     { name: 'job.splitmetainfo', bytes: metaInfo },
   ];
@@ -95,6 +99,7 @@ async function uploadAll(
     name: job.name,
     queue: job.queue,
     cluster,
+    ...(token !== null && { credentials: credentialsOf(token) }),
     memoryMax: application.memoryMax,
     resources: own.map((file) => resourceOf(staging, file)),
     archives: archives.filter(({ name }) => name === cluster.framework?.name),

@@ -1,0 +1,59 @@
+// The credentials of a YARN application on a kerberized cluster. Its containers have no Kerberos
+// ticket, so they use one HDFS delegation token, which the ResourceManager renews and cancels.
+import { randomBytes } from 'node:crypto';
+import { LispingError } from '@lisping/core';
+import { stripDefaultRpcPort } from '../conf/addresses.ts';
+import type { Configuration } from '../conf/configuration.ts';
+import type { HdfsOptions } from '../hdfs/options.ts';
+import { principalAt } from './authenticate.ts';
+import { getToken } from './delegation-token.ts';
+
+const PRINCIPAL = 'yarn.resourcemanager.principal';
+
+/** Without this filter, the application master answers YARN's proxy with 401. */
+export const SECURE_JOB_PROPERTIES: Readonly<Record<string, string>> = {
+  'hadoop.http.filter.initializers':
+    'org.apache.hadoop.yarn.server.webproxy.amfilter.AmFilterInitializer',
+};
+
+/**
+ * Returns a new token for one application, or null if the cluster has no Kerberos.
+ * `resourceManager` is its web URL.
+ *
+ * @throws LISPING_E_CONFIG if the configuration lacks the ResourceManager's principal.
+ */
+export async function getApplicationToken(
+  hdfs: HdfsOptions,
+  configuration: Configuration,
+  resourceManager: string,
+): Promise<string | null> {
+  const fallback = principalAt(resourceManager) === null ? 'simple' : 'kerberos';
+  const authentication = configuration.get('hadoop.security.authentication') ?? fallback;
+  if (authentication.toLowerCase() !== 'kerberos') return null;
+  const principal = configuration.get(PRINCIPAL);
+  if (principal === undefined) {
+    throw new LispingError('LISPING_E_CONFIG', `The cluster's configuration has no ${PRINCIPAL}`, {
+      hint: `Set HADOOP_CONF_DIR to the cluster's configuration, or pass --property ${PRINCIPAL}=PRINCIPAL.`,
+    });
+  }
+  const [, authority = ''] =
+    /^hdfs:\/\/([^/]+)/.exec(configuration.get('fs.defaultFS') ?? '') ?? [];
+  const nameservice = stripDefaultRpcPort(authority);
+  return await getToken(hdfs, {
+    kind: 'HDFS_DELEGATION_TOKEN', // the default kind is valid only for WebHDFS
+    renewer: principal.replace('_HOST', new URL(resourceManager).hostname),
+    // Containers look the token up by this name. A single NameNode fills in its own address.
+    service: configuration.has(`dfs.ha.namenodes.${nameservice}`)
+      ? `ha-hdfs:${nameservice}`
+      : undefined,
+  });
+}
+
+/** The `credentials` of a submission: the token, and a key with which reducers sign their fetches. */
+export function credentialsOf(token: string): object {
+  const shuffleKey = randomBytes(8).toString('base64url');
+  return {
+    tokens: { entry: [{ key: 'hdfs', value: token }] },
+    secrets: { entry: [{ key: 'MapReduceShuffleToken', value: shuffleKey }] },
+  };
+}
