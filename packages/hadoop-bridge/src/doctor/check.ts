@@ -1,6 +1,8 @@
 // Runs the doctor's checks and tracks their dependencies. A failure skips only the checks that
 // depend on it, so one run reports as many problems as possible.
 import { isLispingError, type LispingError } from '@lisping/core';
+import { principalAt } from '../security/authenticate.ts';
+import { isKerberosError } from '../security/kerberos-error.ts';
 
 /** The result of one check. */
 export type Check = {
@@ -30,6 +32,9 @@ export interface CheckRunner {
   readonly skip: (names: readonly string[], message: string) => void;
 }
 
+/** Has no request of its own. It is reported when a server first asks another check for a ticket. */
+export const KERBEROS = 'kerberos';
+
 export function createCheckRunner(onCheck: (check: Check) => void): CheckRunner {
   const missing = new Set<string>();
   const report = (check: Check): Check['state'] => {
@@ -37,16 +42,34 @@ export function createCheckRunner(onCheck: (check: Check) => void): CheckRunner 
     onCheck(check);
     return check.state;
   };
+  let hasReportedKerberos = false;
+  const reportWithKerberos = (check: Check): Check['state'] => {
+    if (hasReportedKerberos) return report(check);
+    const principal = principalAt();
+    if (principal !== null) {
+      hasReportedKerberos = true;
+      report({ name: KERBEROS, state: 'ok', message: `Authenticated as ${principal}` });
+    } else if (check.state === 'failed' && isKerberosError(check.error)) {
+      hasReportedKerberos = true;
+      report({ ...check, name: KERBEROS });
+      return report(skipped(check.name, KERBEROS));
+    }
+    return report(check);
+  };
   return {
     check: async (name, needs, inspect) => {
       const lacking = needs.find((need) => missing.has(need));
-      if (lacking === undefined) return report(await runCheck(name, inspect));
-      return report({ name, state: 'skipped', message: `Skipped: requires ${lacking}` });
+      if (lacking === undefined) return reportWithKerberos(await runCheck(name, inspect));
+      return report(skipped(name, lacking));
     },
     skip: (names, message) => {
       for (const name of names) report({ name, state: 'skipped', message });
     },
   };
+}
+
+function skipped(name: string, lacking: string): Check {
+  return { name, state: 'skipped', message: `Skipped: requires ${lacking}` };
 }
 
 async function runCheck(name: string, inspect: () => Finding | Promise<Finding>): Promise<Check> {

@@ -9,6 +9,7 @@ import type { Hdfs } from '../hdfs/hdfs.ts';
 import { childOf, homeOf } from '../hdfs/hdfs-path.ts';
 import type { RetryConfig } from '../hdfs/options.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
+import { resolveUser } from '../security/resolve-user.ts';
 import { readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
 import { checkQueue } from '../submit/preflight.ts';
@@ -23,7 +24,7 @@ import { userStagingDirectory } from '../submit/http/prepare.ts';
 import type { SubmitEvent } from '../submit/submit.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
 import { createResourceManager } from '../yarn/resource-manager.ts';
-import { createCheckRunner, type Check, type CheckRunner } from './check.ts';
+import { createCheckRunner, KERBEROS, type Check, type CheckRunner } from './check.ts';
 import { checkDataNode, checkWritable, checkNameNode } from './hdfs-checks.ts';
 import { checkInputPaths, checkOutputPath, type DoctorPaths } from './path-checks.ts';
 import { startTrial, type Trial } from './trial.ts';
@@ -65,8 +66,7 @@ export function checkCluster(options: DoctorOptions): DoctorRun {
   const doctor = new Doctor(options);
   const done = doctor.run();
   const stop = async (): Promise<void> => {
-    await doctor.stop();
-    await done;
+    if (await doctor.stop()) await done;
   };
   return { done, stop };
 }
@@ -90,6 +90,7 @@ class Doctor {
   readonly #url: string | null;
   #trial: Trial | null = null;
   #isStopped = false;
+  #mayHaveFiles = false;
 
   constructor(options: DoctorOptions) {
     this.#options = options;
@@ -105,23 +106,25 @@ class Doctor {
     await this.#checkYarn();
     const route = await this.#checkRoute();
     await this.#checkHistory(route);
-    const paths = this.#resolvePaths(route);
-    if (paths === null) return;
+    const paths = await this.#checkNameNode(route);
+    if (paths === null || this.#isStopped) return;
     const { nameNodes, user, hdfs: settings } = paths;
     const hdfs = webHdfs({ ...settings, nameNodes, user });
     try {
       await this.#checkHdfs(hdfs, paths);
       if (!this.#isStopped) await this.#checkTrialJob(hdfs, paths);
     } finally {
-      await hdfs.delete(paths.work, { recursive: true }).catch(() => false); // it may not exist
+      // The directory may not exist.
+      if (this.#mayHaveFiles) await hdfs.delete(paths.work, { recursive: true }).catch(() => false);
       await hdfs.close();
     }
   }
 
-  /** Kills the trial job. `run` then removes the temporary files. */
-  async stop(): Promise<void> {
+  /** Kills the trial job. Returns whether `run` may still have temporary files to remove. */
+  async stop(): Promise<boolean> {
     this.#isStopped = true;
     await this.#trial?.kill();
+    return this.#mayHaveFiles;
   }
 
   async #checkYarn(): Promise<void> {
@@ -184,15 +187,22 @@ class Doctor {
   }
 
   /** If no NameNode is known, reports the HDFS checks as skipped and returns null. */
-  #resolvePaths(route: HttpRoute | CommandRoute | null): DoctorPaths | null {
+  async #checkNameNode(route: HttpRoute | CommandRoute | null): Promise<DoctorPaths | null> {
     const { nameNodes: given, hdfs: settings = {} } = this.#options;
-    const { user } = route ?? this.#options;
     const known = given.length > 0 ? given : nameNodeUrls(this.#local, null);
     const nameNodes = route?.nameNodes ?? known;
     if (nameNodes.length === 0) {
       this.#checks.skip(HDFS_CHECKS, 'Skipped: no NameNode is configured (pass --namenode)');
       return null;
     }
+    const hdfs = { ...settings, retry: { ...DOCTOR_RETRY_CONFIG, ...settings.retry } };
+    let { user } = this.#options;
+    await this.#checks.check('namenode', [KERBEROS], async () => {
+      const options = { ...hdfs, nameNodes, user };
+      const message = await checkNameNode(options);
+      user = await resolveUser(options);
+      return message;
+    });
     const cluster = route?.cluster ?? readClusterConfig(this.#local, this.#url ?? nameNodes[0]!);
     return {
       user,
@@ -201,15 +211,15 @@ class Doctor {
       home: homeOf(user),
       staging: userStagingDirectory(cluster, user),
       work: childOf(homeOf(user), `.lisping-doctor-${randomBytes(8).toString('hex')}`),
-      hdfs: { ...settings, retry: { ...DOCTOR_RETRY_CONFIG, ...settings.retry } },
+      hdfs,
     };
   }
 
   async #checkHdfs(hdfs: Hdfs, paths: DoctorPaths): Promise<void> {
     const { inputs, recursive, output } = this.#options;
     const { check } = this.#checks;
-    await check('namenode', [], () => checkNameNode(hdfs, paths));
     await check('permissions', ['namenode'], async () => {
+      this.#mayHaveFiles = true;
       await checkWritable(hdfs, paths.home);
       await checkWritable(hdfs, paths.staging);
       return `${paths.user} can write to ${paths.home} and ${paths.staging}`;

@@ -4,26 +4,28 @@ import { isLispingError, LispingError, type InputFile } from '@lisping/core';
 import { childOf, parentOf } from '../hdfs/hdfs-path.ts';
 import { exists } from '../hdfs/exists.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
+import type { HdfsOptions } from '../hdfs/options.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
 import type { Finding } from './check.ts';
-import type { DoctorPaths } from './path-checks.ts';
 import { withPeers, type Peer } from './peers.ts';
 
 const PROBE_BYTES = 64 * 1024;
 
 /** Checks that an active NameNode responds, and reports the state of its peers. */
-export async function checkNameNode(hdfs: Hdfs, paths: DoctorPaths): Promise<Finding> {
-  await hdfs.status('/');
-  if (paths.nameNodes.length === 1) return `Connected to ${paths.nameNodes[0]}`;
-  const all = await Promise.all(paths.nameNodes.map((url) => nameNodeState(url, paths)));
+export async function checkNameNode(options: HdfsOptions): Promise<Finding> {
+  const { nameNodes } = options;
+  const hdfs = webHdfs(options);
+  await hdfs.status('/').finally(() => hdfs.close());
+  if (nameNodes.length === 1) return `Connected to ${nameNodes[0]}`;
+  const all = await Promise.all(nameNodes.map((url) => nameNodeState(url, options)));
   const active = all.find(({ state }) => state === 'active');
   const peers = all.filter((each) => each !== active);
   return withPeers(`Connected to ${active?.url ?? 'the nameservice'}`, peers);
 }
 
-async function nameNodeState(url: string, { user, hdfs: settings }: DoctorPaths): Promise<Peer> {
-  const retry = { ...settings.retry, unavailableTimeoutMs: 0, maxAttempts: 1 };
-  const hdfs = webHdfs({ ...settings, nameNodes: [url], user, retry });
+async function nameNodeState(url: string, options: HdfsOptions): Promise<Peer> {
+  const retry = { ...options.retry, unavailableTimeoutMs: 0, maxAttempts: 1 };
+  const hdfs = webHdfs({ ...options, nameNodes: [url], retry });
   try {
     await hdfs.status('/');
     return { url, state: 'active' };

@@ -3,7 +3,7 @@ import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
-import { request, errorText, parseResponse, type Service } from '../yarn/rest.ts';
+import { request, errorText, parseResponse, type RestResponse, type Service } from '../yarn/rest.ts';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
 
@@ -16,6 +16,7 @@ export async function checkResourceManager(yarn: ResourceManager): Promise<Findi
   await yarn.request({ path: METRICS_PATH }); // finds the active one, which /info would not
   const response = await yarn.request({ path: INFO_PATH });
   const { url } = yarn.service;
+  assertAuthenticated(yarn.service, response);
   const info = parseResponse(CLUSTER, response)?.clusterInfo;
   if (info === undefined) {
     const message =
@@ -67,11 +68,21 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
 export async function checkHistoryServer(historyServer: Service): Promise<string> {
   const { url } = historyServer;
   const response = await request(historyServer, { path: '/ws/v1/history/info' });
+  assertAuthenticated(historyServer, response);
   if (parseResponse(HISTORY, response) !== null) return redactUrl(url);
   const message =
     `${redactUrl(url)} is not a history server: HTTP ${response.status} ${errorText(response)}`.trim();
   throw new LispingError('LISPING_E_YARN', message, {
     hint: "Check mapreduce.jobhistory.webapp.address in the cluster's configuration.",
+  });
+}
+
+/** A 401 that asks for Kerberos never gets here. */
+function assertAuthenticated({ name, url }: Service, { status }: RestResponse): void {
+  if (status !== 401) return;
+  const message = `The ${name} at ${redactUrl(url)} requires authentication, but does not offer Kerberos (HTTP 401)`;
+  throw new LispingError('LISPING_E_YARN', message, {
+    hint: `Use the address of the ${name} itself, not that of a gateway with its own login.`,
   });
 }
 

@@ -97,8 +97,11 @@ export function cookieHeader({ origin }: URL): Headers {
   return cookie === undefined ? {} : { Cookie: cookie };
 }
 
-/** The Kerberos principal as which this process has authenticated to the origin of `url`, or null. */
-export function principalAt(url: string): string | null {
-  const cookie = URL.canParse(url) ? cookies.get(new URL(url).origin) : undefined;
-  return /&p=([^&]+)/.exec(cookie ?? '')?.[1] ?? null;
+/**
+ * The Kerberos principal as which this process has authenticated to the origin of `url`, or by
+ * default to any server. Null if it has not.
+ */
+export function principalAt(url?: string): string | null {
+  const [origin = ''] = url === undefined ? cookies.keys() : [URL.parse(url)?.origin];
+  return /&p=([^&]+)/.exec(cookies.get(origin) ?? '')?.[1] ?? null;
 }
