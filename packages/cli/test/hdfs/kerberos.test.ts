@@ -12,7 +12,7 @@ import {
   STARTING_MS,
   type SecureCluster,
 } from '../../../../tools/hadoop/src/index.ts';
-import { jobFile } from '../support/jobs.ts';
+import { WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 
 type Environment = Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ type Environment = Readonly<Record<string, string>>;
 const GSSAPI = { PATH: '' };
 const CURL = { NODE_OPTIONS: '--no-addons' };
 
-const sandbox = createSandbox({ a: 'first\n', b: 'second\n', 'word.ts': jobFile() });
+const sandbox = createSandbox({ a: 'first\n', b: 'second\n', 'word.ts': WORD_COUNT });
 afterAll(() => sandbox.remove());
 
 /** Listens on a free loopback port until the end of the test. */
@@ -66,11 +66,11 @@ describe.skipIf(skipReason({ secure: true }) !== null)('on a cluster with Kerber
       {
         ...cluster.env,
         LISPING_NAMENODE: cluster.nameNode,
-        LISPING_RESOURCE_MANAGER: cluster.resourceManager,
         HADOOP_USER_NAME: 'ignored',
         ...environment,
       },
       ...args,
+      ...(args[0] === 'hdfs' ? [] : ['--resource-manager', cluster.resourceManager]),
     );
   const lisping = async (environment: Environment, ...args: string[]): Promise<ProcessResult> =>
     await start(environment, ...args).result;
@@ -185,6 +185,7 @@ describe.skipIf(skipReason({ secure: true }) !== null)('on a cluster with Kerber
     const closed = once((await connected).resume(), 'close');
     child.kill('SIGINT');
     expect(await result).toMatchObject({ code: 130 });
+    expect((await result).stderr).not.toContain('may remain');
     await closed;
   });
 

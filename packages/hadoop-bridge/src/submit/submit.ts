@@ -1,5 +1,6 @@
 // Submits the passes of a job in sequence and reads the output. It chooses the route and runs all
 // preflight checks before it writes anything.
+import { once } from 'node:events';
 import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
 import {
@@ -200,12 +201,17 @@ class Submitter {
     const { passes, output, fetch, properties, environment = process.env } = this.#options;
     assertNotReserved(properties);
     if (fetch !== null) await checkFetchDirectory(fetch);
-    const route = await findRoute({
+    const finding = findRoute({
       ...this.#options,
       environment,
       onWait: this.#onWait,
       stop: this.#stop.signal,
     });
+    // Nothing has to be cleaned up yet, so a kill need not wait for a silent server or KDC.
+    const killed = once(this.#stop.signal, 'abort').then(() => {
+      throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
+    });
+    const route = await Promise.race([finding, killed]);
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
     for (const warning of this.#options.bundle.warnings) this.#warnings.set(warning.code, warning);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
