@@ -3,7 +3,13 @@ import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
-import { request, errorText, parseResponse, type RestResponse, type Service } from '../yarn/rest.ts';
+import {
+  request,
+  errorText,
+  parseResponse,
+  type RestResponse,
+  type Service,
+} from '../yarn/rest.ts';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
 

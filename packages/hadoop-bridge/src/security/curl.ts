@@ -31,9 +31,9 @@ export function cookiesFromCurl(url: URL): Promise<string[]> {
     const curl = execFile('curl', options, settings, (error, headers, trace) => {
       process.off('exit', kill);
       const reason = /^\* gss_init_sec_context\(\) failed: (.*?)[. ]*$/m.exec(trace)?.[1];
-      const complaint = /^curl: .*/m.exec(trace)?.[0] ?? 'curl is not installed';
+      const problem = /^curl: .*/m.exec(trace)?.[0] ?? 'curl is not installed';
       if (error?.killed === true) reject(noTokenError(url, KDC_TIMED_OUT));
-      else if (error !== null) reject(unavailableError(url, complaint));
+      else if (error !== null) reject(unavailableError(url, problem));
       else if (/^set-cookie: *hadoop\.auth="?u=/im.test(headers)) {
         resolve([...headers.matchAll(/^set-cookie: *(.*)/gim)].map(([, value = '']) => value));
       } else reject(reason === undefined ? rejectedError(url) : noTokenError(url, reason));
@@ -43,10 +43,10 @@ export function cookiesFromCurl(url: URL): Promise<string[]> {
   });
 }
 
-function unavailableError(url: URL, complaint: string): Error {
+function unavailableError(url: URL, problem: string): Error {
   return kerberosError(
     url,
-    `neither GSSAPI nor curl can be used (${complaint})`,
+    `neither GSSAPI nor curl can be used (${problem})`,
     'Install libgssapi-krb5-2 (or krb5-libs) and run `npm install koffi`, or install a curl whose `curl -V` lists SPNEGO.',
   );
 }
