@@ -77,6 +77,8 @@ async function resolveInto(library: string, version: string): Promise<void> {
       'dependency:copy-dependencies',
       `-Dhadoop.version=${version}`,
       `-Dstreaming.version=${streaming}`,
+      // Not every version's HttpFS is a jar in Maven Central, and only the tests need it.
+      ...(version === DEFAULT_OPTIONS.version ? ['-Pgateway'] : []),
       `-DoutputDirectory=${partial}`,
       '-DincludeScope=runtime',
     ]);
