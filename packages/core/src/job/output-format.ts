@@ -4,6 +4,8 @@
 export interface PartFormatter {
   /** The text before the first record. A part without records stays empty. */
   readonly header: string;
+  /** An ASCII character. A line break between two of them does not end a record. */
+  readonly quote?: string;
   /** Returns a record, including its final LF. `value` is undefined if none was emitted. */
   format(key: unknown, value: unknown): string;
 }

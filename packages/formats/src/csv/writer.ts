@@ -25,6 +25,7 @@ export function openCsvOutput(options: CsvOptions): PartFormatter {
     `${fields.map((field) => quoted(textOf(field))).join(delimiter) || '""'}\n`;
   return {
     header: header && columns !== undefined ? line(columns) : '',
+    quote: '"',
     format(key, value) {
       const items = value === undefined ? [key] : [key, value];
       return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));

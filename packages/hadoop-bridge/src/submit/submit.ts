@@ -227,6 +227,7 @@ class Submitter {
         directory: fetch,
         stop: this.#stop.signal,
         compress: this.#options.compress,
+        format: passes.at(-1)?.job.output ?? null,
       };
       return {
         job: passes.map(({ job }) => job.name).join(' + '),

@@ -16,16 +16,17 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+import { isLispingError, LispingError, type AnyJob, type ErrorCode } from '@lisping/core';
 import type { FileStatus, Hdfs } from '../../hdfs/hdfs.ts';
 import { toWriteError } from '../../hdfs/transfer.ts';
 import { inParallel } from '../in-parallel.ts';
+import { createRecordCounter } from './record-counter.ts';
 
 /** A part of the output. */
 export interface Part {
   readonly name: string;
   readonly bytes: number;
-  /** The number of lines. Null, like `sha256`, if the output was too large to read. */
+  /** Null, like `sha256`, if the output was too large to read. */
   readonly records: number | null;
   readonly sha256: string | null;
 }
@@ -33,13 +34,14 @@ export interface Part {
 const CONCURRENCY = 4;
 /** Output larger than this is not downloaded merely to count and hash it. */
 const READ_BYTES_MAX = 256 * 1024 * 1024;
-const LF = 0x0a;
 
 export interface ReadPartsOptions {
   /** The expected number of parts. */
   readonly count: number;
   /** The expected compression of the parts. */
   readonly compress?: 'gzip' | undefined;
+  /** The `output` of the job that wrote the parts. */
+  readonly format?: AnyJob['output'];
   /** The local directory to copy the parts to, or null. */
   readonly directory: string | null;
   /** Aborts the download and removes the partial copy. */
@@ -77,7 +79,7 @@ function fetchError(error: LispingError): LispingError {
 async function readAllParts(
   hdfs: Hdfs,
   output: string,
-  { count, compress, directory, stop }: ReadPartsOptions,
+  { count, compress, format = null, directory, stop }: ReadPartsOptions,
 ): Promise<Part[]> {
   const files = (await hdfs.list(output)).filter(({ kind }) => kind === 'file');
   const parts = files.filter(({ path }) => basename(path).startsWith('part-'));
@@ -86,7 +88,7 @@ async function readAllParts(
   assertCompression(parts, compress);
   const readAll = async (copies: string | null): Promise<Part[]> =>
     await inParallel(CONCURRENCY, parts, (part, failed) =>
-      readPart(hdfs, part, { directory: copies, stop: AbortSignal.any([stop, failed]) }),
+      readPart(hdfs, part, { format, directory: copies, stop: AbortSignal.any([stop, failed]) }),
     );
   if (directory === null) {
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
@@ -177,12 +179,13 @@ async function createAtomically<T>(
 async function readPart(
   hdfs: Hdfs,
   status: FileStatus,
-  { directory, stop }: Omit<ReadPartsOptions, 'count'>,
+  { format = null, directory, stop }: Omit<ReadPartsOptions, 'count'>,
 ): Promise<Part> {
   const name = basename(status.path);
   const hash = createHash('sha256');
   const copy = directory === null ? null : await open(join(directory, name), 'wx');
-  let [bytes, records, last] = [0, 0, LF];
+  const records = createRecordCounter(format);
+  let bytes = 0;
   const stored = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunksOf(hdfs, status)) {
       if (stop.aborted) throw interruptedError(status.path);
@@ -192,21 +195,17 @@ async function readPart(
       yield chunk;
     }
   };
-  const countLines = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
-    for await (const chunk of chunks) {
-      records += linesIn(chunk);
-      last = chunk.at(-1) ?? last;
-    }
+  const countRecords = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
+    for await (const chunk of chunks) records.add(chunk);
   };
   try {
-    if (name.endsWith('.gz')) await pipeline(stored(), createGunzip(), countLines);
-    else await countLines(stored());
+    if (name.endsWith('.gz')) await pipeline(stored(), createGunzip(), countRecords);
+    else await countRecords(stored());
     await copy?.sync();
   } finally {
     await copy?.close();
   }
-  if (last !== LF) records++;
-  return { name, bytes, records, sha256: hash.digest('hex') };
+  return { name, bytes, records: records.count(), sha256: hash.digest('hex') };
 }
 
 async function* chunksOf(hdfs: Hdfs, status: FileStatus): AsyncGenerator<Uint8Array> {
@@ -222,10 +221,4 @@ async function* chunksOf(hdfs: Hdfs, status: FileStatus): AsyncGenerator<Uint8Ar
 
 function interruptedError(path: string): LispingError {
   return new LispingError('LISPING_E_INTERRUPTED', `Interrupted while reading ${path}`);
-}
-
-function linesIn(chunk: Uint8Array): number {
-  let lines = 0;
-  for (let at = chunk.indexOf(LF); at !== -1; at = chunk.indexOf(LF, at + 1)) lines++;
-  return lines;
 }

@@ -1,0 +1,21 @@
+// A part has the same number of records on Hadoop as under `lisping run`.
+import { csv } from '@lisping/formats';
+import { expect, test } from 'vitest';
+import { createRecordCounter } from './record-counter.ts';
+
+const table = csv({ columns: ['é', 'b'], header: true });
+
+test.each([
+  ['a\t"\nb\t1', null, 2],
+  ['', table, 0],
+  ['é,b\n1,2\n', table, 1],
+  ['é,b\n"x\n""y""\n",2\n3,4\n', table, 2],
+])('counts the records of %j, however it is cut into chunks', (text, output, records) => {
+  const bytes = Buffer.from(text);
+  for (let cut = 0; cut <= bytes.length; cut++) {
+    const counter = createRecordCounter(output);
+    counter.add(bytes.subarray(0, cut));
+    counter.add(bytes.subarray(cut));
+    expect(counter.count()).toBe(records);
+  }
+});
