@@ -20,9 +20,11 @@ const JVM_OPTIONS = ['map', 'reduce'].map(
   (side) => `mapreduce.${side}.java.opts=-Xmx160m -XX:+UseSerialGC`,
 );
 /** With one map requested, Streaming splits at block boundaries, as the others do. */
-const HADOOP_OPTIONS = [...JVM_OPTIONS, 'mapreduce.job.maps=1', `mapreduce.job.reduces=${REDUCES}`].flatMap(
-  (property) => ['-D', property],
-);
+const HADOOP_OPTIONS = [
+  ...JVM_OPTIONS,
+  'mapreduce.job.maps=1',
+  `mapreduce.job.reduces=${REDUCES}`,
+].flatMap((property) => ['-D', property]);
 
 type Cluster = Readonly<Record<'nameNode' | 'resourceManager' | 'user' | 'command', string>>;
 
@@ -33,7 +35,12 @@ interface Run {
 
 function runningCluster(): Cluster {
   try {
-    return JSON.parse(execFileSync('npm', ['run', '-s', 'hadoop', '--', 'status', '--json'], { cwd: ROOT, encoding: 'utf8' })) as Cluster;
+    return JSON.parse(
+      execFileSync('npm', ['run', '-s', 'hadoop', '--', 'status', '--json'], {
+        cwd: ROOT,
+        encoding: 'utf8',
+      }),
+    ) as Cluster;
   } catch (cause) {
     throw new Error('Start the test cluster with `npm run hadoop -- up`', { cause });
   }
@@ -69,7 +76,15 @@ const commands = {
   ],
   Python: python,
   'Python, combiner': [...python, '-combiner', 'python3 reducer.py'],
-  Java: [cluster.command, 'jar', join(scratch, 'word-count.jar'), 'WordCount', ...HADOOP_OPTIONS, input, output],
+  Java: [
+    cluster.command,
+    'jar',
+    join(scratch, 'word-count.jar'),
+    'WordCount',
+    ...HADOOP_OPTIONS,
+    input,
+    output,
+  ],
 };
 
 async function time([program = '', ...args]: readonly string[]): Promise<Run> {
@@ -102,12 +117,25 @@ async function takeOutput(): Promise<string> {
 }
 
 try {
-  execFileSync('javac', ['-proc:none', '-cp', classPath, '-d', scratch, join(SOURCES, 'WordCount.java')]);
+  execFileSync('javac', [
+    '-proc:none',
+    '-cp',
+    classPath,
+    '-d',
+    scratch,
+    join(SOURCES, 'WordCount.java'),
+  ]);
   execFileSync('jar', ['cf', 'word-count.jar', 'WordCount.class'], { cwd: scratch });
-  const { text = [] } = WORKLOADS.find(({ name }) => name === 'word-count')!.inputs(megabytes * 1e6);
+  const { text = [] } = WORKLOADS.find(({ name }) => name === 'word-count')!.inputs(
+    megabytes * 1e6,
+  );
   await hdfs.create(input, readFileSync(writeLines(join(scratch, 'text'), text)));
 
-  const programs = Object.entries(commands).map(([name, command]) => ({ name, command, runs: [] as Run[] }));
+  const programs = Object.entries(commands).map(([name, command]) => ({
+    name,
+    command,
+    runs: [] as Run[],
+  }));
   let expected: string | undefined;
   for (let round = 0; round < rounds; round++) {
     // Each round starts with a different program.
@@ -121,7 +149,9 @@ try {
     }
   }
 
-  console.log(`word count, ${megabytes} MB, ${REDUCES} reduces, medians of ${rounds} rounds, equal output`);
+  console.log(
+    `word count, ${megabytes} MB, ${REDUCES} reduces, medians of ${rounds} rounds, equal output`,
+  );
   console.log(`Node ${process.version}, ${cpus().length} × ${cpus()[0]?.model ?? 'unknown'}`);
   const ofLisping = median(programs[0]!.runs.map((run) => run.seconds));
   const rows = programs.map(({ name, runs }) => {
@@ -133,7 +163,9 @@ try {
       'until accepted': median(runs.map((run) => run.secondsUntilAccepted)),
       'Lisping / this': ofLisping / median(seconds),
     };
-    const rounded = Object.entries(figures).map(([key, value]) => [key, Number(value.toFixed(2))] as const);
+    const rounded = Object.entries(figures).map(
+      ([key, value]) => [key, Number(value.toFixed(2))] as const,
+    );
     return [name, Object.fromEntries(rounded)] as const;
   });
   console.table(Object.fromEntries(rows));

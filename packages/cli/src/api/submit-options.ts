@@ -52,7 +52,7 @@ export interface SubmitOptions extends ClusterOptions {
   readonly strict?: boolean | undefined;
   /** Kills the application and removes its files. Output that is already complete stays in HDFS. */
   readonly signal?: AbortSignal | undefined;
-  /** Called as Hadoop reports the progress of the tasks. */
+  /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */
   readonly onProgress?: ((progress: SubmitProgress) => void) | undefined;
   /** Receives messages about the route, each accepted application, and retries. */
   readonly onNotice?: ((message: string) => void) | undefined;

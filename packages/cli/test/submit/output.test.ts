@@ -1,10 +1,12 @@
 // Submits jobs over HTTP and with the hadoop command, and compares with `lisping run`. Each job takes
 // at least 30 seconds, so extend one of them rather than adding another.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type * as Lisping from 'lisping';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   hadoopCluster,
   skipReason,
@@ -12,6 +14,9 @@ import {
   type HadoopCluster,
 } from '../../../../tools/hadoop/src/index.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+
+// A job file needs the built package, whereas vitest would resolve an import to the sources.
+const { submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const EXAMPLES = join(import.meta.dirname, '../../../../examples');
 const JOB_TIMEOUT_MS = 300_000;
@@ -115,7 +120,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   );
 
   test(
-    'passes side files and variables to the tasks, and splits a CSV file with a header',
+    'submit() passes side files and variables to the tasks, and reads and writes CSV with a header',
     async () => {
       writeFileSync(sandbox.file('local.txt'), 'from here');
       writeFileSync(
@@ -126,35 +131,42 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
         const read = (path) => extname(path) + ' ' + readFileSync(path, 'utf8');
         export default job({
           input: csv({ header: true, quotedNewlines: false }),
+          output: csv({ columns: ['local', 'rest'], header: true }),
           map: (row, emit, context) => emit(read(context.file('local')), Number(row.n)),
           reduce(key, values, emit, context) {
-            emit(key, [read(context.file('remote')), process.env.REGION, sum(values)].join());
+            emit(key, [read(context.file('remote')), process.env.REGION, sum(values)].join('\\n'));
           },
         });`,
       );
       await hdfs.create(`${root}/remote.json`, Buffer.from('from HDFS'));
       await hdfs.create(`${root}/rows.csv`, Buffer.from('name,n\noak,1\nelm,20\nash,300\n'));
-      const submitted = await sandbox.lispingWithEnv(
-        environmentOf('http'),
-        'submit',
-        'side.mjs',
-        `--input=${root}/rows.csv`,
-        '--split-bytes=15',
-        '--file=local=local.txt',
-        `--file=remote=hdfs://${root}/remote.json`,
-        '--file=spare=local.txt',
-        '--env=REGION=north',
-        `--output=${root}/side-out`,
-        '--fetch=side-fetched',
-        '--via=http',
-        `--resource-manager=${cluster.resourceManager}`,
-      );
-      expect(submitted, submitted.stderr).toMatchObject({ code: 0 });
-      expect(submitted.stdout.match(/LISPING_W_\w+/g)).toEqual(['LISPING_W_UNUSED_FILE']);
-      expect(submitted.stdout).toContain('spare');
+      vi.stubEnv('HADOOP_USER_NAME', user);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const progress: Lisping.SubmitProgress[] = [];
+      const local = sandbox.file('local.txt');
+      const result = await submit(sandbox.file('side.mjs'), {
+        input: `${root}/rows.csv`,
+        splitBytes: 15,
+        files: { local, remote: `hdfs://${root}/remote.json`, spare: local },
+        env: { REGION: 'north' },
+        output: `${root}/side-out`,
+        fetch: sandbox.file('side-fetched'),
+        resourceManager: cluster.resourceManager,
+        onProgress: (each) => progress.push(each),
+      });
+      expect(result).toMatchObject({
+        via: 'http',
+        parts: [{ records: 1 }],
+        warnings: [{ code: 'LISPING_W_UNUSED_FILE', message: expect.stringContaining('spare') }],
+      });
       expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe(
-        '.txt from here\t.json from HDFS,north,321\n',
+        'local,rest\n.txt from here,".json from HDFS\nnorth\n321"\n',
       );
+      expect(progress.at(-1)).toMatchObject({
+        job: result.job,
+        application: result.applications[0],
+        fraction: expect.any(Number),
+      });
     },
     JOB_TIMEOUT_MS,
   );
