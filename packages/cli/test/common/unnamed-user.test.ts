@@ -1,7 +1,9 @@
 // Lisping must work for a user ID without a passwd entry, as under `docker run --user 12345` or on
 // OpenShift.
+import { createServer } from 'node:http';
 import { afterAll, describe, expect, test } from 'vitest';
 import { WORD_COUNT } from '../support/jobs.ts';
+import { listen } from '../support/listen.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
 
 const sandbox: Sandbox = createSandbox({
@@ -46,14 +48,19 @@ test('doctor runs its checks', async () => {
 });
 
 describe('the HDFS user name', () => {
-  // A path with a colon is rejected before any request, and the error shows the resolved path.
+  // A path with a colon is rejected once the home directory is known, and the error shows the resolved path.
   test.each([
     [{}, '/user/12345/a:b'],
     [{ USER: 'ann' }, '/user/ann/a:b'],
     [{ USER: 'ann', HADOOP_USER_NAME: 'hdfs' }, '/user/hdfs/a:b'],
   ])('%j', async (environment, path) => {
+    const nameNode = createServer(({ url = '' }, response) => {
+      const user = new URL(url, 'http://nn').searchParams.get('user.name');
+      response.end(JSON.stringify({ Path: `/user/${user}` }));
+    });
+    const LISPING_NAMENODE = `http://127.0.0.1:${await listen(nameNode)}`;
     const result = await sandbox.lispingWithEnv(
-      { ...unknownUser, ...environment },
+      { ...unknownUser, ...environment, LISPING_NAMENODE },
       'hdfs',
       'ls',
       'a:b',

@@ -1,4 +1,5 @@
 // `lisping doctor` reports each failed check with a hint, and still runs the independent checks.
+import { createServer } from 'node:http';
 import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
@@ -7,6 +8,7 @@ import {
   STARTING_MS,
   type HadoopCluster,
 } from '../../../../tools/hadoop/src/index.ts';
+import { listen } from '../support/listen.ts';
 import { parseJson, createSandbox, type ProcessResult, type Sandbox } from '../support/lisping.ts';
 
 const sandbox: Sandbox = createSandbox({
@@ -40,6 +42,15 @@ describe('without a cluster', () => {
     expect(result.code).toBe(2);
     expect(result.stdout).toMatch(/✗ job .*\n +broken\.ts:1:27\n/);
     expect(result.stdout).toMatch(/✗ route/);
+  });
+
+  test('reports a 401 as a failed login, not as a wrong port', async () => {
+    const gateway = createServer((_, response) => response.writeHead(401).end());
+    const site = ['--resource-manager', `http://127.0.0.1:${await listen(gateway)}`];
+    const result = await sandbox.lispingWithEnv(nowhere, 'doctor', ...site, '--json');
+    expect(parseJson(result)).toMatchObject({
+      error: { message: expect.stringContaining('requires authentication') },
+    });
   });
 
   test('exits with 4 if the ResourceManager is unreachable', async () => {

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { spawnSync } from 'node:child_process';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   freePorts,
   hadoopCluster,
@@ -13,6 +13,7 @@ import {
   type SecureCluster,
 } from '../../../../tools/hadoop/src/index.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
+import { listen } from '../support/listen.ts';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 
 type Environment = Readonly<Record<string, string>>;
@@ -23,14 +24,6 @@ const CURL = { NODE_OPTIONS: '--no-addons' };
 
 const sandbox = createSandbox({ a: 'first\n', b: 'second\n', 'word.ts': WORD_COUNT });
 afterAll(() => sandbox.remove());
-
-/** Listens on a free loopback port until the end of the test. */
-async function listen(server: Server): Promise<number> {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
-  const address = server.address();
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
 
 /** Forwards connections to the port of `url`, and records what the clients send. */
 async function recordingProxy(url: string): Promise<{ port: number; sent: () => string }> {

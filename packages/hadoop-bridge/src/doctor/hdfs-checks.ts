@@ -15,7 +15,11 @@ const PROBE_BYTES = 64 * 1024;
 export async function checkNameNode(options: HdfsOptions): Promise<Finding> {
   const { nameNodes } = options;
   const hdfs = webHdfs(options);
-  await hdfs.status('/').finally(() => hdfs.close());
+  try {
+    await hdfs.status('/');
+  } finally {
+    await hdfs.close();
+  }
   if (nameNodes.length === 1) return `Connected to ${nameNodes[0]}`;
   const all = await Promise.all(nameNodes.map((url) => nameNodeState(url, options)));
   const active = all.find(({ state }) => state === 'active');
@@ -33,7 +37,7 @@ async function nameNodeState(url: string, options: HdfsOptions): Promise<Peer> {
     if (!isLispingError(error)) throw error;
     return { url, state: error.code === 'LISPING_E_HDFS_STANDBY' ? 'standby' : null };
   } finally {
-    hdfs.close();
+    await hdfs.close();
   }
 }
 
