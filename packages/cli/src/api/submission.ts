@@ -40,6 +40,11 @@ export class JobSubmission {
     return this.#submission?.state() === 'running';
   }
 
+  /** Call it before the process exits and leaves the job running. */
+  async detach(): Promise<void> {
+    await this.#submission?.detach();
+  }
+
   /** Call it once. See the public `submit`. */
   async run(): Promise<SubmitResult> {
     const { signal } = this.#options;

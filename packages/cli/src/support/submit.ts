@@ -62,6 +62,7 @@ async function interrupt(
       const hint = submission.hasMorePasses
         ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
         : 'Its output directory will contain _SUCCESS once it has succeeded.';
+      await submission.detach();
       return interrupted(`and left ${application} running`, { application }, hint);
     }
   }

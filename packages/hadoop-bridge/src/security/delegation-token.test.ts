@@ -1,16 +1,19 @@
-// Delegation tokens in setups that the test cluster does not cover: HA, and a failing proxy.
+// Delegation tokens in setups that the test cluster does not cover: HA, expiry, and a failing proxy.
 import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { createClient } from '../hdfs/http/client.ts';
 import { getApplicationToken } from './application-token.ts';
-import { cancelToken } from './delegation-token.ts';
+import { cancelToken, withSharedToken } from './delegation-token.ts';
 
 /** Starts a NameNode that answers every request with `respond`. */
-async function serve(respond: (url: string) => [status: number, body: string]): Promise<string> {
+async function serve(
+  respond: (url: string) => [status: number, body: string, location?: string],
+): Promise<string> {
   const server = http.createServer(({ url = '' }, response) => {
-    const [status, body] = respond(url);
-    response.writeHead(status).end(body);
+    const [status, body, location = ''] = respond(url);
+    response.writeHead(status, { location }).end(body);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
@@ -44,4 +47,31 @@ test('a failed cancellation is a note without the token, even if the error page 
   await cancelToken({ nameNodes: [nameNode], onWait: (note) => notes.push(note) }, 'SECRET');
   expect(notes).toEqual([expect.stringMatching(/stays valid until it expires.*token=…/)]);
   expect(notes.join()).not.toContain('SECRET');
+});
+
+test('replaces the token for transfers when it has expired, and cancels the new one', async () => {
+  const requests: string[] = [];
+  let valid = 'first';
+  const nameNode = await serve((url) => {
+    requests.push(url.slice(url.indexOf('=') + 1));
+    if (url.includes('CANCEL')) return [200, ''];
+    if (url.includes('delegation=') && !url.includes(valid))
+      return [403, '{"RemoteException":{"exception":"InvalidToken","message":"is expired"}}'];
+    return [307, '', `http://dn:9864/webhdfs/v1/a?op=OPEN&delegation=${valid}&offset=0`];
+  });
+  const options = { nameNodes: [nameNode] };
+  const { client, cancel } = withSharedToken(createClient(options), options);
+  const open = { method: 'GET', op: 'OPEN', path: '/a', idempotent: true } as const;
+  await Promise.all([client.locate(open), client.locate(open)]);
+  valid = 'second';
+  await client.locate(open);
+  await cancel();
+  client.transport.close();
+  expect(requests).toEqual([
+    'OPEN',
+    'OPEN&delegation=first',
+    'OPEN&delegation=first',
+    'OPEN',
+    'CANCELDELEGATIONTOKEN&token=second',
+  ]);
 });

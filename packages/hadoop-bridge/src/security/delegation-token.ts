@@ -61,20 +61,28 @@ async function request<T>(
 
 /**
  * With Kerberos, the NameNode issues a new token for every redirect to a DataNode, unless the
- * request has one. The returned client reuses the first, and `cancel` cancels it.
+ * request has one. The returned client reuses the first until it expires, and `cancel` cancels it.
  */
 export function withSharedToken(
   client: Client,
   options: HdfsOptions,
 ): { readonly client: Client; readonly cancel: () => Promise<void> } {
-  /** There is more than one only if the first request failed while others were waiting for it. */
+  /** Concurrent requests get one each if the first request failed, or after an expiry. */
   const issued = new Set<string>();
   let first: Promise<unknown> | undefined;
   let canceled: Promise<unknown> | undefined;
   const locate = async (operation: Operation): Promise<DataLocation> => {
     const [delegation] = issued;
     const parameters = { ...operation.parameters, delegation };
-    const location = await client.locate({ ...operation, parameters });
+    let location: DataLocation;
+    try {
+      location = await client.locate({ ...operation, parameters });
+    } catch (error) {
+      const isStale = error instanceof RejectedToken && delegation !== undefined;
+      if (!isStale || canceled !== undefined) throw error;
+      issued.delete(delegation);
+      return await locate(operation);
+    }
     const token = location.kind === 'redirect' && /[?&]delegation=([\w-]+)/.exec(location.target);
     if (token && options.token === undefined) issued.add(token[1]!);
     return location;

@@ -143,6 +143,8 @@ export interface Submission {
    * Throws if YARN does not accept the kill request.
    */
   kill(): Promise<void>;
+  /** Cancels this client's delegation token, before the process exits and leaves the job running. */
+  detach(): Promise<void>;
   /** The current state of the job on the cluster. */
   state(): SubmissionState;
 }
@@ -172,6 +174,7 @@ export function submit(options: SubmitOptions): Submission {
   return {
     result: submitter.run(),
     kill: () => submitter.kill(),
+    detach: () => submitter.detach(),
     state: () => submitter.state(),
   };
 }
@@ -182,6 +185,7 @@ class Submitter {
   readonly #taskEnvironment: JobEnvironment;
   /** The warnings of the submitter itself, as opposed to those of tasks. */
   readonly #warnings = new Map<WarningCode, Warning>();
+  #hdfs: Hdfs | null = null;
   #running: RunningPass | null = null;
   readonly #stop = new AbortController();
   #hasSucceeded = false;
@@ -216,6 +220,7 @@ class Submitter {
     for (const warning of this.#options.bundle.warnings) this.#warnings.set(warning.code, warning);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     const context = this.#createContext(route);
+    this.#hdfs = context.hdfs;
     try {
       const input = await this.#check(context);
       if (this.#options.strict) rejectWarnings([...this.#warnings.values()]);
@@ -238,9 +243,13 @@ class Submitter {
         ...summary,
       };
     } finally {
-      this.#isOver = true;
-      await context.hdfs.close();
+      await this.detach();
     }
+  }
+
+  async detach(): Promise<void> {
+    this.#isOver = true;
+    await this.#hdfs?.close();
   }
 
   async kill(): Promise<void> {
