@@ -100,7 +100,7 @@ export class FaultyCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.daemons.map((daemon) => daemon.kill()));
-    await this.#client?.close();
+    this.#client?.close();
     for (const { uplink, shuffle } of this.replicas) [uplink, shuffle].forEach((it) => it.close());
     for (const disk of this.#disks) unmount(disk);
   }

@@ -155,13 +155,17 @@ async function withHdfs(
     Promise.all([...clients.values()].map((hdfs) => hdfs.close()));
 
   const abort = new AbortController();
-  const outcome = operation(resolve, abort.signal)
-    .then(({ json, text, error }) =>
-      error === undefined
+  const run = async (): Promise<Outcome> => {
+    try {
+      const { json, text, error } = await operation(resolve, abort.signal);
+      return error === undefined
         ? success({ action, ...json }, text)
-        : { ...failure(error, { action, ...json }), text },
-    )
-    .finally(close);
+        : { ...failure(error, { action, ...json }), text };
+    } finally {
+      await close();
+    }
+  };
+  const outcome = run();
 
   io.onInterrupt(async () => {
     abort.abort();
