@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { adminOf, killNodeManager } from '../../hadoop/dist/admin.js';
+import { adminOf, failOver, killNodeManager } from '../../hadoop/dist/admin.js';
 import { clear, startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
 import type { HadoopCluster } from '../../hadoop/dist/index.js';
 import type { ClusterOptions } from '../../hadoop/dist/options.js';
@@ -44,6 +44,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ),
     check: mapsWereRepeated,
   },
+  failover: { cluster: { ha: true }, maps: 6, fault: killActiveDaemons },
 };
 
 function onVersion(version: string): Scenario {
@@ -145,6 +146,15 @@ async function halfway(cluster: HadoopCluster, submitting: Promise<Printed>): Pr
     const ended = await Promise.race([submitting, sleep(POLL_MS, null)]);
     assert.equal(ended, null, `The job ended before the fault: ${JSON.stringify(ended)}`);
   }
+}
+
+/** The ResourceManager goes first, because the job cannot get containers until it is replaced. */
+async function killActiveDaemons(cluster: HadoopCluster): Promise<void> {
+  const resourceManager = await failOver(cluster, 'ResourceManager', { kill: true });
+  await failOver(cluster, 'NameNode', { kill: true });
+  const admin = await adminOf(cluster);
+  const text = await admin.request(`${resourceManager}/ws/v1/cluster/apps`);
+  assert.match(text, /"finalStatus":"UNDEFINED"/, 'The job ended before the second failover');
 }
 
 async function mapsWereRepeated(cluster: HadoopCluster, application: string): Promise<void> {

@@ -31,7 +31,8 @@ export async function checkResourceManager(yarn: ResourceManager): Promise<Findi
       hint: "Use the ResourceManager's web port: 8088 by default, or 8090 with TLS.",
     });
   }
-  const peers = await Promise.all(yarn.peers.map(peerState));
+  const all = await Promise.all(yarn.peers.map(peerState));
+  const peers = all.filter(({ state }) => state !== 'active'); // the same one by another name
   return withPeers(`${redactUrl(url)}, Hadoop ${info.hadoopVersion}`, peers);
 }
 
