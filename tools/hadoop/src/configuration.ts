@@ -304,6 +304,9 @@ function highAvailability({ data, host, ports }: Installation): Overlay {
     'yarn-site.xml': {
       'yarn.resourcemanager.ha.enabled': true,
       'yarn.resourcemanager.ha.rm-ids': ids.join(','),
+      // The web proxy reads the id from this file. A system property overrides the variable.
+      'yarn.resourcemanager.ha.id': '${lisping.rm-id}',
+      'lisping.rm-id': haId(0),
       ...Object.fromEntries(ids.map((id) => [`yarn.resourcemanager.hostname.${id}`, host])),
       'yarn.resourcemanager.cluster-id': NAMESERVICE,
       'yarn.resourcemanager.ha.automatic-failover.enabled': false,

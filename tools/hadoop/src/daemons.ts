@@ -17,13 +17,19 @@ export function daemonCommands(installation: Installation): Map<string, string[]
   const { conf, library, logs, data, javaHome, host, ports, options, realm } = installation;
   const commands = new Map<string, string[]>();
   // Daemons of one kind share the configuration files, so what differs is on the command line.
-  const add = (kind: keyof typeof CLASSES, index = 0, settings: readonly string[] = []): void => {
+  const add = (
+    kind: keyof typeof CLASSES,
+    index = 0,
+    settings: readonly string[] = [],
+    systemProperties: readonly string[] = [],
+  ): void => {
     commands.set(daemonName(kind, index), [
       `${javaHome}/bin/java`,
       '-Xmx512m',
       ...javaFlags(realm),
       `-Dhadoop.log.dir=${logs}`,
       `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
+      ...systemProperties.map((property) => `-D${property}`),
       '-cp',
       `${conf}:${library}/*`,
       CLASSES[kind],
@@ -36,7 +42,7 @@ export function daemonCommands(installation: Installation): Map<string, string[]
       `dfs.namenode.name.dir=file://${join(data, daemonName('NameNode', index))}`,
       ...id('dfs.ha.namenode.id'),
     ]);
-    add('ResourceManager', index, id('yarn.resourcemanager.ha.id'));
+    add('ResourceManager', index, [], id('lisping.rm-id'));
   }
   add('DataNode');
   for (const [index, port] of ports.nodeManagersHttp.entries()) {
