@@ -44,7 +44,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ),
     check: mapsWereRepeated,
   },
-  failover: { cluster: { ha: true }, maps: 6, fault: killActiveDaemons },
+  failover: { cluster: { ha: true }, maps: 6, fault: killActiveDaemons, check: failureIsExplained },
 };
 
 function onVersion(version: string): Scenario {

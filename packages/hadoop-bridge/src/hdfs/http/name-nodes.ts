@@ -42,7 +42,8 @@ export function createNameNodes(
           const backoffMs = policy.nextBackoff(error);
           if (backoffMs === null) throw withAddressHint(error);
           if (error.retryAction !== 'wait') failOver(nameNode);
-          await backOff(error, backoffMs, onWait);
+          const isRoutine = error.retryAction === 'failover' && backoffMs === 0; // met a standby
+          if (!isRoutine) await backOff(error, backoffMs, onWait);
         }
       }
     },
