@@ -44,6 +44,21 @@ export function mayShareFileSystem(
   return mine.some((a) => theirs.some((b) => a === b || isIpAddress(a) !== isIpAddress(b)));
 }
 
+/**
+ * Prefers the ResourceManager's configuration to the local one. A ResourceManager that has not used
+ * HDFS yet may not have loaded its settings, as in Hadoop 2.10. Then they are taken from the local
+ * configuration, if that has the same default file system.
+ */
+export function mergeConfigurations(
+  remote: Configuration | null,
+  local: Configuration | null,
+): Configuration | null {
+  if (remote === null || local === null) return remote ?? local;
+  const hasHdfs = [...remote.keys()].some((name) => name.startsWith('dfs.namenode.'));
+  if (hasHdfs || defaultAuthority(remote) !== defaultAuthority(local)) return remote;
+  return new Map([...[...local].filter(([name]) => name.startsWith('dfs.')), ...remote]);
+}
+
 /** `nn1` for `http://nn1.example.org:9870`. An IP address is returned whole. */
 function shortHost(url: string): string {
   const hostname = resolveLocalhost(new URL(url).hostname);

@@ -1,7 +1,7 @@
 // Chooses how to submit a job, and collects the cluster's configuration. HTTP is tried first. If
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
 import { isLispingError, LispingError } from '@lisping/core';
-import { mayShareFileSystem, nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
+import { mayShareFileSystem, mergeConfigurations, nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
 import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
@@ -122,7 +122,7 @@ async function httpRoute(
     resourceManager.newApplication(),
     configurationOfNameNode(options),
   ]);
-  const known = await routeBase(options, remote ?? local, resourceManager.service.url, reason);
+  const known = await routeBase(options, mergeConfigurations(remote, local), resourceManager.service.url, reason);
   const warning = mismatchWarning(remote ?? local, ofNameNode, options);
   return { ...known, warning, via: 'http', resourceManager, application };
 }
@@ -143,7 +143,7 @@ async function commandRoute(
   const remote = url === null ? null : await configurationAt(url, options);
   if (options.resourceManager !== null) assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
-  const known = await routeBase(options, remote ?? local, url, reason);
+  const known = await routeBase(options, mergeConfigurations(remote, local), url, reason);
   return { ...known, warning, via: 'cli', command };
 }
 
