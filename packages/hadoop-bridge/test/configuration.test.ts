@@ -6,7 +6,12 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createHdfsResolver } from '../src/hdfs/resolve.ts';
 import { toClusterPath } from '../src/submit/hdfs-location.ts';
-import { mayShareFileSystem, mergeConfigurations, nameNodeUrls, resourceManagerList } from '../src/conf/addresses.ts';
+import {
+  mayShareFileSystem,
+  mergeConfigurations,
+  nameNodeUrls,
+  resourceManagerList,
+} from '../src/conf/addresses.ts';
 import { localConfiguration } from '../src/conf/local-configuration.ts';
 
 let directory: string;
@@ -54,7 +59,10 @@ test.for([
   [{ 'fs.defaultFS': 'hdfs://other' }, 'http://other:9870'],
 ] as const)('a ResourceManager with %j and the local configuration give %s', ([remote, url]) => {
   const local = { 'fs.defaultFS': 'hdfs://nn', 'dfs.namenode.http-address': 'nn:50070' };
-  const merged = mergeConfigurations(new Map(Object.entries(remote)), new Map(Object.entries(local)));
+  const merged = mergeConfigurations(
+    new Map(Object.entries(remote)),
+    new Map(Object.entries(local)),
+  );
   expect(nameNodeUrls(merged, null)).toEqual([url]);
 });
 

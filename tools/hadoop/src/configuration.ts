@@ -324,6 +324,9 @@ const SEVERAL_NODES: Overlay = {
   'yarn-site.xml': {
     'yarn.nodemanager.resource.memory-mb': 2048,
     'yarn.nm.liveness-monitor.expiry-interval-ms': 30_000,
+    // A master tries to stop its containers on the dead node before it runs their tasks again.
+    'yarn.client.nodemanager-connect.max-wait-ms': 1000,
+    'yarn.client.nodemanager-connect.retry-interval-ms': 1000,
   },
 };
 

@@ -1,7 +1,12 @@
 // Chooses how to submit a job, and collects the cluster's configuration. HTTP is tried first. If
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
 import { isLispingError, LispingError } from '@lisping/core';
-import { mayShareFileSystem, mergeConfigurations, nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
+import {
+  mayShareFileSystem,
+  mergeConfigurations,
+  nameNodeUrls,
+  resourceManagerList,
+} from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
 import type { Configuration } from '../conf/configuration.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
@@ -122,7 +127,12 @@ async function httpRoute(
     resourceManager.newApplication(),
     configurationOfNameNode(options),
   ]);
-  const known = await routeBase(options, mergeConfigurations(remote, local), resourceManager.service.url, reason);
+  const known = await routeBase(
+    options,
+    mergeConfigurations(remote, local),
+    resourceManager.service.url,
+    reason,
+  );
   const warning = mismatchWarning(remote ?? local, ofNameNode, options);
   return { ...known, warning, via: 'http', resourceManager, application };
 }
