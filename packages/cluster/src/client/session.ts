@@ -14,7 +14,7 @@ import {
 import type { ErrorCode, JobId } from '@lisping/core';
 import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
-import { encodeManifest, type FileSource, type ManifestFile, type SideFile } from '../manifest.ts';
+import { encodeManifest, type FileSource, type SideFile } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { sha256Of } from '../transport/primary-api.ts';
 import { requestCancel } from './cancel.ts';

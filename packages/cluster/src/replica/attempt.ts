@@ -182,7 +182,11 @@ export class Attempt {
       const name = `side-file-${paths.size}${sideFileSuffix(file.suffix)}`;
       const path = join(this.workspace.scratch, name);
       const input = await this.#host.files.open(file, { job: this.#id.job, nameNode }, signal);
-      await writeFile(path, input.read(0, file.size), { signal }).finally(input.close);
+      try {
+        await writeFile(path, input.read(0, file.size), { signal });
+      } finally {
+        await input.close?.();
+      }
       paths.set(file.path, path);
     }
     return Object.fromEntries(paths);

@@ -185,7 +185,7 @@ function responseError({ name, url }: Service, response: RestResponse, what: str
 function closedError({ name, url }: Service): LispingError {
   const message = `The ${name} at ${redactUrl(url)} does not accept REST submissions, because its web server does not authenticate users`;
   return new LispingError('LISPING_E_YARN', message, {
-    hint: 'Submit with the hadoop command: set HADOOP_HOME or add hadoop to PATH, and omit --via http. Or ask an administrator to set hadoop.http.authentication.type to kerberos.',
+    hint: 'Submit with the hadoop command: set HADOOP_HOME or add hadoop to PATH, and omit --via http. Or ask an administrator to enable Kerberos for the web consoles.',
   });
 }
 
