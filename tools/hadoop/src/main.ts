@@ -93,7 +93,7 @@ try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
   const isUsage =
-    error instanceof Error && 'code' in error && /^ERR_PARSE_ARGS/.test(String(error.code));
+    error instanceof Error && 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS');
   process.exitCode = isUsage
     ? fail(USAGE, 2)
     : fail(error instanceof Error ? error.message : String(error), 1);
