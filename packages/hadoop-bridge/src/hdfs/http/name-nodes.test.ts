@@ -32,9 +32,12 @@ test('waits for the standby to become active when the other NameNode is dead', a
   }
 });
 
-test('concurrent requests that hit the standby fail over only once', async () => {
+test('concurrent requests that hit the standby fail over only once, and silently', async () => {
   const [standby, active] = [parseServer('http://one:9870'), parseServer('http://two:9870')];
-  const nameNodes = createNameNodes([standby, active], DEFAULT_RETRY_CONFIG, () => undefined);
+  const notes: string[] = [];
+  const nameNodes = createNameNodes([standby, active], DEFAULT_RETRY_CONFIG, (note) =>
+    notes.push(note),
+  );
   const contacted: Server[] = [];
   const send = async (nameNode: Server): Promise<Server> => {
     contacted.push(nameNode);
@@ -45,4 +48,5 @@ test('concurrent requests that hit the standby fail over only once', async () =>
   const all = Array.from({ length: 12 }, () => nameNodes.request({ send, idempotent: true }));
   expect(new Set(await Promise.all(all))).toEqual(new Set([active]));
   expect(contacted.filter((nameNode) => nameNode === standby)).toHaveLength(12);
+  expect(notes).toEqual([]);
 });
