@@ -43,10 +43,15 @@ export function createClient(options: HdfsOptions): Client {
   const transport = openTransport(retry, options.tls ?? {});
   const auth = authParameters(options);
   const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
-    const target = requestTarget(server, operation, auth);
     return await sendAuthenticated(
-      urlOf(server, target),
-      (credentials) => transport.call({ method: operation.method, server, target, credentials }),
+      urlOf(server, requestTarget(server, operation, auth)),
+      (credentials) => {
+        // Hadoop 2 rejects a `user.name` that is not the Kerberos user's.
+        const hasKerberos = Object.keys(credentials).length > 0;
+        const parameters = hasKerberos ? { ...auth, 'user.name': undefined } : auth;
+        const target = requestTarget(server, operation, parameters);
+        return transport.call({ method: operation.method, server, target, credentials });
+      },
       ({ body }) => body.destroy(),
     );
   };
