@@ -23,6 +23,13 @@ function hadoop(args: readonly string[], environment: NodeJS.ProcessEnv = {}): E
   return { exit: status, stdout, stderr };
 }
 
+/** The distinct addresses on which a process accepts TCP connections. */
+function listeningAddresses(pid: number): string[] {
+  const sockets = spawnSync('ss', ['-Hltnp'], { encoding: 'utf8' }).stdout.split('\n');
+  const own = sockets.filter((line) => line.includes(`pid=${pid},`));
+  return [...new Set(own.map((line) => line.split(/\s+/)[3]!.replace(/:\d+$/, '')))];
+}
+
 test('status fails and down succeeds when no cluster is running', () => {
   expect(hadoop(['status'])).toMatchObject({ exit: 1, stdout: '' });
   expect(hadoop(['status', '--json'])).toMatchObject({ exit: 1, stdout: 'null\n' });
@@ -46,7 +53,7 @@ describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('a cluste
   });
 
   test(
-    'starts once, prints its addresses, and stops even after a daemon was killed',
+    'starts once, prints its addresses, listens on loopback, and stops even after a daemon was killed',
     () => {
       const first = hadoop(['up']);
       expect(first).toMatchObject({ exit: 0, stderr: '' });
@@ -60,6 +67,7 @@ describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('a cluste
           .stdout.match(/http:\S+/g)
           ?.slice(0, 2),
       ).toEqual([cluster.nameNode, cluster.resourceManager]);
+      expect(listeningAddresses(cluster.daemons['NodeManager']!.pid)).toEqual(['127.0.0.1']);
       process.kill(cluster.daemons['NodeManager']!.pid, 'SIGKILL');
       expect(hadoop(['status'])).toMatchObject({ exit: 1 });
       expect(hadoop(['down'])).toMatchObject({ exit: 0, stdout: 'Stopped\n' });

@@ -20,7 +20,7 @@ import { createRealm, logIn, USERS } from './kerberos.ts';
 import { hadoopLibrary, javaHome, missingPrerequisite } from './library.ts';
 import { withLock } from './lock.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
-import { secureIoSource, stateDirectory } from './paths.ts';
+import { bindLoopbackSource, secureIoSource, stateDirectory } from './paths.ts';
 import { freePorts } from './ports.ts';
 import { isAlive, processesWorkingIn, startDetached, stopAll } from './processes.ts';
 import { readState, writeState, type HadoopCluster } from './state.ts';
@@ -93,7 +93,9 @@ export async function clear(secure: boolean): Promise<boolean> {
 async function start(options: ClusterOptions): Promise<HadoopCluster> {
   const installation = await install(options);
   const { logs, data, realm } = installation;
-  const where = { cwd: logs, env: environmentOf(installation) };
+  const preload = join(data, 'bind-loopback.so');
+  await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', preload, bindLoopbackSource]);
+  const where = { cwd: logs, env: { ...environmentOf(installation), LD_PRELOAD: preload } };
   const run = ([program, ...args]: readonly string[]): Promise<unknown> =>
     promisify(execFile)(program!, args, { ...where, maxBuffer: 16 * 1024 * 1024 });
   let cluster = describe(installation);

@@ -218,7 +218,7 @@ function yarn(installation: Installation): Properties {
     'yarn.nodemanager.aux-services': 'mapreduce_shuffle',
     'yarn.nodemanager.delete.debug-delay-sec': 0,
     'yarn.nodemanager.env-whitelist':
-      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ',
+      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ,LD_PRELOAD',
     'yarn.application.classpath': `${conf},${library}/*`,
   };
 }

@@ -46,6 +46,7 @@ export function missingPrerequisite(options: Partial<ClusterOptions> = {}): stri
   if (process.platform !== 'linux') return 'the test cluster requires Linux';
   const missing: string[] = [];
   if (javaHome() === null) missing.push('java (a JDK, 17)');
+  if (onPath('cc') === null) missing.push('cc (gcc and libc6-dev)');
   if (!existsSync(cacheDirectory(version)) && onPath('mvn') === null) missing.push('mvn (Maven)');
   for (const [program, debian] of Object.entries(secure ? SECURE_PROGRAMS : {})) {
     if (onPath(program, SYSTEM_PATH) === null) missing.push(`${program} (${debian})`);

@@ -16,6 +16,11 @@ export const secureIoSource: string = fileURLToPath(
   new URL('../SecureIOUtils.java', import.meta.url),
 );
 
+/** The library that keeps every process of the cluster on the loopback interface. */
+export const bindLoopbackSource: string = fileURLToPath(
+  new URL('../bind-loopback.c', import.meta.url),
+);
+
 /**
  * Holds the configuration, logs, data and state file. It is outside the checkout, whose path may
  * contain spaces or commas. Set LISPING_HADOOP_NAME to run more clusters from one checkout.
