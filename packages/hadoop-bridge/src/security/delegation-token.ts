@@ -67,40 +67,44 @@ export function withSharedToken(
   client: Client,
   options: HdfsOptions,
 ): { readonly client: Client; readonly cancel: () => Promise<void> } {
-  /** Concurrent requests get one each if the first request failed, or after an expiry. */
-  const issued = new Set<string>();
-  let first: Promise<unknown> | undefined;
-  let canceled: Promise<unknown> | undefined;
+  /**
+   * The tokens to cancel, of which the oldest is shared. There are several if concurrent requests
+   * had none to share: after the first request failed, or after an expiry.
+   */
+  const tokens = new Set<string>();
+  /** Later requests wait for it, so that they can use its token. It never rejects. */
+  let firstRequest: Promise<unknown> | undefined;
+  let cancellation: Promise<unknown> | undefined;
   const locate = async (operation: Operation): Promise<DataLocation> => {
-    const [delegation] = issued;
+    const [delegation] = tokens;
     const parameters = { ...operation.parameters, delegation };
     let location: DataLocation;
     try {
       location = await client.locate({ ...operation, parameters });
     } catch (error) {
       const isStale = error instanceof RejectedToken && delegation !== undefined;
-      if (!isStale || canceled !== undefined) throw error;
-      issued.delete(delegation);
+      if (!isStale || cancellation !== undefined) throw error;
+      tokens.delete(delegation);
       return await locate(operation);
     }
     const token = location.kind === 'redirect' && /[?&]delegation=([\w-]+)/.exec(location.target);
-    if (token && options.token === undefined) issued.add(token[1]!);
+    if (token && options.token === undefined) tokens.add(token[1]!);
     return location;
   };
   return {
     client: {
       ...client,
       locate: async (operation) => {
-        if (first !== undefined) await first;
+        if (firstRequest !== undefined) await firstRequest;
         const located = locate(operation);
-        first ??= located.catch(() => null);
+        firstRequest ??= located.catch(() => null);
         return await located;
       },
     },
-    // Keep `issued`, so that a late retry fails instead of getting a token that stays valid.
-    cancel: async () =>
-      void (await (canceled ??= Promise.all(
-        [...issued].map((token) => cancelToken(options, token)),
-      ))),
+    // Keep `tokens`, so that a late retry fails instead of getting a token that stays valid.
+    cancel: async () => {
+      cancellation ??= Promise.all([...tokens].map((token) => cancelToken(options, token)));
+      await cancellation;
+    },
   };
 }

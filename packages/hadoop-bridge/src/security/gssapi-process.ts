@@ -21,9 +21,15 @@ const bytesOf = (value: Buffer): Bytes => ({ length: value.length, value });
 const SPNEGO = bytesOf(Buffer.from('2b0601050502', 'hex'));
 const HOST_BASED_SERVICE = bytesOf(Buffer.from('2a864886f71201020104', 'hex'));
 const MUTUAL_FLAG = 2;
+const COMPLETE = 0;
 const CONTINUE_NEEDED = 1;
 const GSS_CODE = 1;
 const MECHANISM_CODE = 2;
+const DEFAULT_CREDENTIAL = null;
+const DEFAULT_MECHANISM = null;
+const DEFAULT_LIFETIME = 0;
+const NO_CHANNEL_BINDINGS = null;
+const UNUSED_OUTPUT = null;
 
 /** Returns a function that takes the server's token, or null to begin. */
 async function createContext(host: string): Promise<(reply: string | null) => GssapiResult> {
@@ -50,22 +56,39 @@ async function createContext(host: string): Promise<(reply: string | null) => Gs
     Number(length) === 0 ? Buffer.alloc(0) : Buffer.from(koffi.view(value, Number(length)));
   const describe = (code: unknown, type: number): string => {
     const text: Bytes = {};
-    displayStatus([0], code, type, null, [0], text);
+    displayStatus([0], code, type, DEFAULT_MECHANISM, [0], text);
     return read(text).toString().replaceAll('\0', '');
   };
 
+  // koffi writes an output parameter to the only element of an array.
   const [minor, name, context] = [[0], [null], [null]];
-  importName(minor, bytesOf(Buffer.from(`HTTP@${host}`)), HOST_BASED_SERVICE, name);
+  const failure = (major: unknown): GssapiResult => ({
+    kind: 'failed',
+    reason: minor[0] === 0 ? describe(major, GSS_CODE) : describe(minor[0], MECHANISM_CODE),
+  });
+  const service = bytesOf(Buffer.from(`HTTP@${host}`));
+  const importStatus = importName(minor, service, HOST_BASED_SERVICE, name);
   return (reply) => {
+    if (importStatus !== COMPLETE) return failure(importStatus);
     const input = reply === null ? null : bytesOf(Buffer.from(reply, 'base64'));
     const output: Bytes = {};
-    const request = [name[0], SPNEGO, MUTUAL_FLAG, 0, null, input];
-    const major = initContext(minor, null, context, ...request, null, output, null, null);
-    if (major === (reply === null ? CONTINUE_NEEDED : 0)) {
-      return { kind: 'ok', token: read(output).toString('base64') };
-    }
-    const reason = minor[0] === 0 ? describe(major, GSS_CODE) : describe(minor[0], MECHANISM_CODE);
-    return { kind: 'failed', reason };
+    const major = initContext(
+      minor,
+      DEFAULT_CREDENTIAL,
+      context,
+      name[0],
+      SPNEGO,
+      MUTUAL_FLAG,
+      DEFAULT_LIFETIME,
+      NO_CHANNEL_BINDINGS,
+      input,
+      UNUSED_OUTPUT,
+      output,
+      UNUSED_OUTPUT,
+      UNUSED_OUTPUT,
+    );
+    if (major !== (reply === null ? CONTINUE_NEEDED : COMPLETE)) return failure(major);
+    return { kind: 'ok', token: read(output).toString('base64') };
   };
 }
 

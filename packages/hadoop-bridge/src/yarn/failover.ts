@@ -66,10 +66,10 @@ export class Failover {
     const until = performance.now() + failoverTimeoutMs;
     for (let backoffMs = BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
       const outcome = await this.#tryEach(call);
-      if (!(outcome instanceof Map)) return outcome;
-      const errors = [...outcome.values()].filter((error) => error !== null);
-      if (errors.length === 1 && outcome.size === 1) throw errors[0]!;
-      const failure = noneActiveError(outcome);
+      if (outcome.kind === 'answered') return outcome.response;
+      const [refusal, ...others] = outcome.refusals.values();
+      if (refusal?.kind === 'unreachable' && others.length === 0) throw refusal.error;
+      const failure = noneActiveError(outcome.refusals);
       // If none has ever answered, the addresses are probably wrong, and waiting would not help.
       if (!this.#hasAnswered || performance.now() > until) throw failure;
       if (!this.#isWaiting) {
@@ -84,7 +84,7 @@ export class Failover {
   }
 
   /** Returns the response of the active one, or else the reason that each gave none. */
-  async #tryEach(call: FailoverCall): Promise<RestResponse | Refusals> {
+  async #tryEach(call: FailoverCall): Promise<Outcome> {
     const refusals: Refusals = new Map();
     let next: string | undefined = this.#current;
     while (next !== undefined) {
@@ -93,18 +93,19 @@ export class Failover {
       try {
         const response = await request(this.#serviceAt(url), call);
         this.#hasAnswered = true;
-        if (!isFromStandby(response)) return this.#answered(url, response);
-        refusals.set(url, null);
+        if (!isFromStandby(response))
+          return { kind: 'answered', response: this.#answered(url, response) };
+        refusals.set(url, { kind: 'standby' });
         const { origin } = new URL(response.location ?? '', url);
         if (response.location !== null && this.learn(origin)) preferred.push(origin);
       } catch (error) {
         if (!isLispingError(error) || error.code !== 'LISPING_E_NETWORK') throw error;
         if (call.isSentOnce === true && mayHaveArrived(error)) throw error;
-        refusals.set(url, error);
+        refusals.set(url, { kind: 'unreachable', error });
       }
       next = [...preferred, ...this.#urls].find((each) => !refusals.has(each));
     }
-    return refusals;
+    return { kind: 'refused', refusals };
   }
 
   #answered(url: string, response: RestResponse): RestResponse {
@@ -119,8 +120,15 @@ export class Failover {
   }
 }
 
-/** By URL, the network error, or null for a standby. */
-type Refusals = Map<string, LispingError | null>;
+type Outcome =
+  | { readonly kind: 'answered'; readonly response: RestResponse }
+  | { readonly kind: 'refused'; readonly refusals: Refusals };
+
+/** By URL, why a ResourceManager did not serve a request. */
+type Refusals = Map<
+  string,
+  { readonly kind: 'standby' } | { readonly kind: 'unreachable'; readonly error: LispingError }
+>;
 
 /** A standby redirects to the active one. If it knows none, it omits `Location` or says so. */
 function isFromStandby({ status, text }: RestResponse): boolean {
@@ -136,8 +144,9 @@ export function mayHaveArrived({ code, cause }: LispingError): boolean {
 }
 
 function noneActiveError(refusals: Refusals): LispingError {
-  const states = [...refusals].map(([url, error]) => {
-    const state = error === null ? 'in standby' : `unreachable (${reasonOf(error.cause)})`;
+  const states = [...refusals].map(([url, refusal]) => {
+    const state =
+      refusal.kind === 'standby' ? 'in standby' : `unreachable (${reasonOf(refusal.error.cause)})`;
     return `${redactUrl(url)} is ${state}`;
   });
   const message = `No ResourceManager is active: ${states.join(', ')}`;
