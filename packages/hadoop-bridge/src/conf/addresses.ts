@@ -61,7 +61,7 @@ export function mergeConfigurations(
 
 /** `nn1` for `http://nn1.example.org:9870`. An IP address is returned whole. */
 function shortHost(url: string): string {
-  const hostname = resolveLocalhost(new URL(url).hostname);
+  const hostname = resolveLocalhost(URL.parse(url)?.hostname ?? url);
   return isIpAddress(hostname) ? hostname : (hostname.split('.')[0] ?? hostname);
 }
 

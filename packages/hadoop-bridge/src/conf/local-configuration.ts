@@ -1,5 +1,6 @@
 // Reads the configuration in HADOOP_CONF_DIR by Hadoop's rules: later files override earlier ones
 // except for final properties, ${...} is expanded, and deprecated names map to current ones.
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Configuration } from './configuration.ts';
@@ -39,6 +40,13 @@ export function localConfiguration(environment: Environment): Configuration | nu
     expandVariables(value, raw, environment),
   ]);
   return new Map(entries.filter(([, value]) => value !== '')); // an empty value means unset
+}
+
+/** A suffix for a message that something is not configured. Empty unless the directory is missing. */
+export function missingDirectoryNote({ HADOOP_CONF_DIR: directory = '' }: Environment): string {
+  return directory === '' || existsSync(directory)
+    ? ''
+    : `: ${directory} (HADOOP_CONF_DIR) does not exist`;
 }
 
 const SUBSTITUTIONS_MAX = 20; // Hadoop's limit, which ends circular references

@@ -8,6 +8,8 @@ test.each([
   ['http://nn:9870', 'http://nn:9870'],
   ['http://ann:hunter2@nn:9870/gate', 'http://…@nn:9870/gate'],
   ['http://nn:9864/webhdfs/v1/a?op=OPEN&delegation=SECRET', 'http://nn:9864/webhdfs/v1/a'],
+  ['ann:hunter2@rm:8088', '…@rm:8088'],
+  ['http://a:b@one/,http://a:b@two', 'http://…@one/,http://…@two'],
   ['/webhdfs/v1/a?delegation=SECRET', '/webhdfs/v1/a'],
 ])('%s', (url, redacted) => expect(redactUrl(url)).toBe(redacted));
 

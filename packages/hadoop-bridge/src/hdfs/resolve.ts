@@ -3,8 +3,10 @@
 import { LispingError } from '@lisping/core';
 import { nameNodeUrls, stripDefaultRpcPort } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
-import { localConfiguration } from '../conf/local-configuration.ts';
+import { localConfiguration, missingDirectoryNote } from '../conf/local-configuration.ts';
+import { assertNoToken } from '../conf/redact-url.ts';
 import { hadoopUser } from '../conf/user.ts';
+import { isWellFormedToken } from '../security/token-format.ts';
 import { resolveInHome } from './hdfs-path.ts';
 import type { HdfsOptions } from './options.ts';
 
@@ -47,6 +49,7 @@ export function createHdfsResolver({
   const configuration = explicit.length > 0 ? null : localConfiguration(environment);
   const assertSingleCluster = singleClusterGuard(explicit);
   return (given) => {
+    assertNoToken(given);
     const [, scheme, authority = '', uriPath = '/'] = HDFS_URI.exec(given) ?? [];
     const path =
       scheme === undefined ? resolveInHome(given, how.doAs ?? homeUser ?? user) : uriPath;
@@ -60,7 +63,7 @@ export function createHdfsResolver({
     if (explicit.length > 0) return at(explicit);
     const configured = nameNodeUrls(configuration, authority === '' ? null : authority);
     if (configured.length > 0) return at(configured);
-    if (authority === '') throw unknownNameNode();
+    if (authority === '') throw unknownNameNode(environment);
     return at([`http://${authority.replace(/:\d+$/, '')}:9870`]);
   };
 }
@@ -82,8 +85,9 @@ function singleClusterGuard(explicit: readonly string[]): (authority: string) =>
 }
 
 /** The error for when no flag, variable or configuration file names a NameNode. */
-export function unknownNameNode(): LispingError {
-  return new LispingError('LISPING_E_CONFIG', 'No NameNode is configured', {
+export function unknownNameNode(environment: Environment): LispingError {
+  const message = `No NameNode is configured${missingDirectoryNote(environment)}`;
+  return new LispingError('LISPING_E_CONFIG', message, {
     hint: 'Pass --namenode http://HOST:9870, or set LISPING_NAMENODE or HADOOP_CONF_DIR.',
   });
 }
@@ -92,7 +96,7 @@ export function unknownNameNode(): LispingError {
  * Reads client options from the environment. `nameNode` (`--namenode`) overrides LISPING_NAMENODE.
  * If neither is set, `nameNodes` is empty.
  *
- * @throws LISPING_E_CONFIG if LISPING_HDFS_HOSTS is malformed.
+ * @throws LISPING_E_CONFIG if LISPING_HDFS_HOSTS or LISPING_HDFS_TOKEN is malformed.
  */
 export function hdfsEnvironment(
   environment: Environment,
@@ -100,7 +104,12 @@ export function hdfsEnvironment(
 ): HdfsOptions & { readonly user: string } {
   const nameNodes = parseCommaList(nameNode ?? environment['LISPING_NAMENODE']);
   const user = hadoopUser(environment);
-  const token = nonEmpty(environment['LISPING_HDFS_TOKEN']);
+  const token = nonEmpty(environment['LISPING_HDFS_TOKEN']?.trim());
+  if (token !== undefined && !isWellFormedToken(token)) {
+    throw new LispingError('LISPING_E_CONFIG', 'LISPING_HDFS_TOKEN is malformed or truncated', {
+      hint: 'Set it to the whole value of `urlString` in the response to GETDELEGATIONTOKEN, without quotes, or unset it.',
+    });
+  }
   const doAs = nonEmpty(environment['HADOOP_PROXY_USER']);
   const hosts = nonEmpty(environment['LISPING_HDFS_HOSTS']);
   return {

@@ -8,6 +8,7 @@ import { createHdfsResolver, type ResolvedHdfsPath } from '../hdfs/resolve.ts';
 import { isSameFile } from '../hdfs/http/schemas.ts';
 import { parseServer, urlOf } from '../hdfs/http/server.ts';
 import { webHdfs } from '../hdfs/webhdfs.ts';
+import { assertNoToken } from '../conf/redact-url.ts';
 import { principalAt } from '../security/authenticate.ts';
 import { cancelToken, getToken } from '../security/delegation-token.ts';
 import { findInputs, type HdfsInputFile } from './find-inputs.ts';
@@ -78,6 +79,7 @@ export function hdfsInput({
   };
   const origins = new Set<string>();
   const connect = (url: string): { hdfs: Hdfs; origin: string; path: string } => {
+    assertNoToken(url);
     const origin = /^(s?webhdfs|hdfs):\/\/[^/]*/.exec(url)?.[0];
     if (origin === undefined) throw unknownScheme(url);
     origins.add(origin);
@@ -152,7 +154,7 @@ function parseCredentials(text: string): Credentials {
   throw new LispingError('LISPING_E_INPUT_READ', "The job's HDFS credentials are malformed");
 }
 
-/** Whether a NameNode has asked this process for Kerberos. */
+/** Whether a NameNode has asked this session for Kerberos. */
 function hasKerberos({ nameNodes }: HdfsOptions): boolean {
   return nameNodes.some((url) => principalAt(urlOf(parseServer(url), '/').href) !== null);
 }

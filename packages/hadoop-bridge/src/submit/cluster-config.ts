@@ -123,7 +123,7 @@ function historyServerOf(get: (name: string, fallback: string) => string, url: s
   const address = isSecure
     ? get('mapreduce.jobhistory.webapp.https.address', '0.0.0.0:19890')
     : get('mapreduce.jobhistory.webapp.address', '0.0.0.0:19888');
-  const { hostname } = new URL(parseCommaList(url)[0] ?? url);
+  const hostname = URL.parse(parseCommaList(url)[0] ?? url)?.hostname ?? '0.0.0.0';
   return `${isSecure ? 'https' : 'http'}://${replaceWildcardHost(address, hostname)}`;
 }
 

@@ -2,6 +2,7 @@
 // directory.
 import { LispingError, splitPathList } from '@lisping/core';
 import { stripDefaultRpcPort } from '../conf/addresses.ts';
+import { assertNoToken } from '../conf/redact-url.ts';
 import { resolveInHome, normalizePath } from '../hdfs/hdfs-path.ts';
 import { authorityOf, parseServer } from '../hdfs/http/server.ts';
 
@@ -24,6 +25,7 @@ export interface PathContext {
  * toClusterPath('in/*.txt', { user: 'ann', fileSystem: 'hdfs://nn:8020', nameNodes: [] }); // '/user/ann/in/*.txt'
  */
 export function toClusterPath(given: string, home: PathContext): string {
+  assertNoToken(given);
   const parts = /^([a-z][a-z0-9+.-]*):\/\/([^/]*)(\/.*)?$/is.exec(given);
   if (parts === null) return normalizePath(resolveInHome(given, home.user));
   const [, scheme = '', authority = '', path = '/'] = parts;

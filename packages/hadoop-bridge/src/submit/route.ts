@@ -9,8 +9,9 @@ import {
 } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
 import type { Configuration } from '../conf/configuration.ts';
-import { localConfiguration } from '../conf/local-configuration.ts';
+import { localConfiguration, missingDirectoryNote } from '../conf/local-configuration.ts';
 import { redactUrl } from '../conf/redact-url.ts';
+import { parseServer } from '../hdfs/http/server.ts';
 import type { HdfsOptions } from '../hdfs/options.ts';
 import { unknownNameNode } from '../hdfs/resolve.ts';
 import { principalAt } from '../security/authenticate.ts';
@@ -77,6 +78,7 @@ export interface CommandRoute extends RouteBase {
 
 /** @throws LISPING_E_CONFIG, LISPING_E_NETWORK or LISPING_E_YARN if no route works. */
 export async function findRoute(options: RouteRequest): Promise<HttpRoute | CommandRoute> {
+  for (const nameNode of options.nameNodes) parseServer(nameNode); // throws if it is invalid
   const local = localConfiguration(options.environment);
   const url = options.resourceManager ?? resourceManagerList(local);
   const command = findHadoopCommand(options.environment);
@@ -207,7 +209,7 @@ async function configurationAt(url: string, options: RouteRequest): Promise<Conf
 }
 
 async function routeBase(
-  { nameNodes: given, properties, user, hdfs }: RouteOptions,
+  { nameNodes: given, properties, user, hdfs, environment }: RouteOptions,
   ofCluster: Configuration | null,
   url: string | null,
   reason: string,
@@ -217,7 +219,7 @@ async function routeBase(
   // A member of the nameservice stands for all of them, so that the job survives a failover.
   const areMembers = given.every((each) => configured.includes(each));
   const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
-  if (nameNodes.length === 0) throw unknownNameNode();
+  if (nameNodes.length === 0) throw unknownNameNode(environment);
   const hasKerberos =
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
@@ -232,9 +234,10 @@ async function routeBase(
 
 function noClusterError({ environment }: RouteOptions): LispingError {
   const { HADOOP_CONF_DIR: directory = '' } = environment;
+  const note = missingDirectoryNote(environment);
   const message =
-    directory === ''
-      ? 'No cluster is configured'
+    directory === '' || note !== ''
+      ? `No cluster is configured${note}`
       : `No ResourceManager is configured in ${directory} (HADOOP_CONF_DIR)`;
   return new LispingError('LISPING_E_CONFIG', message, {
     hint: 'Pass --resource-manager http://HOST:8088, or set HADOOP_CONF_DIR.',

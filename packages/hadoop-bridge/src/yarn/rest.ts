@@ -33,9 +33,14 @@ export interface RestResponse {
   readonly location: string | null;
 }
 
-/** @throws LISPING_E_NETWORK if there is no HTTP response. */
+/** @throws LISPING_E_NETWORK if there is no HTTP response, LISPING_E_CONFIG for an invalid URL. */
 export async function request({ name, url, user }: Service, call: RestCall): Promise<RestResponse> {
-  const address = new URL(url + call.path);
+  const address = URL.parse(url + call.path);
+  if (address === null) {
+    throw new LispingError('LISPING_E_CONFIG', `Invalid ${name} URL "${redactUrl(url)}"`, {
+      hint: `Use the ${name}'s web address, in the form http://HOST:PORT.`,
+    });
+  }
   address.searchParams.set('user.name', user);
   try {
     return await sendAuthenticated(address, (headers) => exchange(address, call, headers));

@@ -33,7 +33,7 @@ const URL_PARTS = /^([a-z]+):\/\/(\[[0-9a-f:.]+\]|[^/?#@:[\]\s]+)(?::(\d{1,5}))?
 export function parseServer(url: string): Server {
   const [, scheme = '', host = '', port, base = ''] = URL_PARTS.exec(url) ?? [];
   const known = SCHEMES[scheme.toLowerCase()];
-  if (known === undefined || Number(port ?? 1) < 1 || Number(port ?? 1) > 65_535) {
+  if (known === undefined || Number(port) === 0 || !URL.canParse(`http://${host}:${port ?? ''}`)) {
     throw new LispingError('LISPING_E_CONFIG', `Invalid NameNode URL "${redactUrl(url)}"`, {
       hint: "Use the NameNode's web address, such as http://namenode:9870.",
     });
