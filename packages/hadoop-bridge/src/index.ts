@@ -16,6 +16,8 @@ export { findPaths } from './input/find-inputs.ts';
 export { removePath } from './hdfs/remove.ts';
 export { hdfsEnvironment, createHdfsResolver, type ResolvedHdfsPath } from './hdfs/resolve.ts';
 export { getFile, putFile, type Transferred } from './hdfs/transfer.ts';
+export { redactUrl } from './conf/redact-url.ts';
+export { withKerberosSession } from './security/authenticate.ts';
 export { resolveUser } from './security/resolve-user.ts';
 export { webHdfs } from './hdfs/webhdfs.ts';
 export { hdfsInput, type HdfsInput, type HdfsInputOptions } from './input/hdfs-input.ts';

@@ -3,15 +3,16 @@ import type { Job, Pipeline } from '@lisping/core';
 import type { ClusterSession, RunOptions, RunResult, RunResults } from '@lisping/runtime';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { lispingVersion } from '../version.ts';
+import { toJobPath } from './job-path.ts';
 
 /**
  * Runs a job or a pipeline as `lisping run` does, on this machine or on the cluster at `on`, and
  * resolves to its parts and counters. The output directory appears atomically, and only on success.
  * Without `output`, the result is an async iterable of the `[key, value]` pairs.
  *
- * @param job - The path of a job file, which runs on worker threads with a fresh instance of its
- * module per task. Or a job object, which runs on the calling thread: its tasks share their state.
- * Only a job file can run on a cluster.
+ * @param job - The path or URL of a job file, which runs on worker threads with a fresh instance of
+ * its module per task. Or a job object, which runs on the calling thread: its tasks share their
+ * state. Only a job file can run on a cluster.
  * @throws A `LispingError` for invalid options, an input or output problem, a failed job, or an
  * aborted `signal` (`LISPING_E_INTERRUPTED`).
  * @example
@@ -20,27 +21,38 @@ import { lispingVersion } from '../version.ts';
  * for await (const [word, count] of await run(wordCount, { input: 'books' })) console.log(word, count);
  */
 export function run(
-  job: Job | Pipeline | string,
+  job: Job | Pipeline | string | URL,
   options: RunOptions & { readonly output: string },
 ): Promise<RunResult>;
 export function run(
-  job: Job | Pipeline | string,
+  job: Job | Pipeline | string | URL,
   options?: RunOptions & { readonly output?: undefined },
 ): Promise<RunResults>;
 export async function run(
-  job: Job | Pipeline | string,
+  job: Job | Pipeline | string | URL,
   options: RunOptions = {},
 ): Promise<RunResult | RunResults> {
+  const environment = { ...process.env };
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const runtime = await import('@lisping/runtime');
-  return await runtime.run(job, options, {
+  const host: Parameters<typeof runtime.run>[2] = {
     running: RUNNING_COPY,
     async connect(onWait) {
       const { hdfsInput } = await import('@lisping/hadoop-bridge');
-      return hdfsInput({ nameNode: options.nameNode, environment: process.env, onWait });
+      return hdfsInput({ nameNode: options.nameNode, environment, onWait });
     },
     cluster: await clusterSession(options),
-  });
+  };
+  const start = (): Promise<RunResult | RunResults> => runtime.run(toJobPath(job), options, host);
+  if (!readsUrls(options)) return await start();
+  const { withKerberosSession } = await import('@lisping/hadoop-bridge');
+  return await withKerberosSession(environment, start);
+}
+
+/** A run that reads only local files does not load the Hadoop bridge. */
+function readsUrls({ input, files }: RunOptions): boolean {
+  const paths = [input, Object.values(files ?? {})].flat();
+  return paths.some((path) => typeof path === 'string' && path.includes('://'));
 }
 
 async function clusterSession(options: RunOptions): Promise<ClusterSession | undefined> {

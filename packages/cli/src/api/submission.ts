@@ -23,16 +23,18 @@ export class JobSubmission {
   hasMorePasses = false;
   readonly #job: string;
   readonly #options: SubmitOptions;
+  readonly #environment: NodeJS.ProcessEnv;
   /** Aborts when the caller's signal does, or a callback throws. */
   readonly #stop = new AbortController();
   #callbackFailure: { readonly error: unknown } | null = null;
   #submission: Submission | null = null;
   #isOver = false;
 
-  constructor(job: string, options: SubmitOptions) {
+  constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
     validateOptions(job, options);
     this.#job = job;
     this.#options = options;
+    this.#environment = environment;
   }
 
   /** Whether an application is running, or may be. */
@@ -65,14 +67,19 @@ export class JobSubmission {
 
   async #submit(): Promise<SubmitResult> {
     const options = this.#options;
-    const cluster = clusterOptions(options);
+    const cluster = clusterOptions(options, this.#environment);
     const { file, passes, bundle } = await prepareJob(this.#job, options.reduces);
     const inputs = [options.input ?? []].flat();
     validateInputs(passes[0]?.job, inputs, 'submit');
     this.#stop.signal.throwIfAborted();
     const report = reportSubmitEvents(options);
+    const fail = (error: unknown): void => {
+      this.#callbackFailure ??= { error };
+      this.#stop.abort();
+    };
     this.#submission = submit({
       ...cluster,
+      environment: this.#environment,
       passes,
       bundle,
       inputs,
@@ -90,10 +97,9 @@ export class JobSubmission {
         if ('application' in event) this.application = event.application;
         if (this.#isOver || this.#callbackFailure !== null) return;
         try {
-          report(event);
+          Promise.resolve(report(event)).catch(fail); // the callback may be async
         } catch (error) {
-          this.#callbackFailure = { error };
-          this.#stop.abort();
+          fail(error);
         }
       },
     });

@@ -124,7 +124,7 @@ export function validateOptions(job: unknown, options: SubmitOptions): void {
   expect('via', '"http" or "cli"', (value) => value === 'http' || value === 'cli');
   expect(
     'resourceManager',
-    'http://HOST:PORT',
+    'http://HOST:PORT, or several in one string, separated by commas',
     (value) => isText(value) && parseServerUrls(value) !== undefined,
   );
 }

@@ -1,5 +1,6 @@
 // The public `submit()`, which submission.ts implements.
 import type { SubmitResult } from '@lisping/hadoop-bridge';
+import { toJobPath } from './job-path.ts';
 import type { SubmitOptions } from './submit-options.ts';
 
 /**
@@ -11,8 +12,8 @@ import type { SubmitOptions } from './submit-options.ts';
  * which rejects once the application is killed and its files are removed. An exception in a callback
  * stops the job in the same way, and becomes the reason of the rejection.
  *
- * @param job - The path of a job file, or of a directory with a `job.ts`. A job object cannot be sent
- * to a cluster.
+ * @param job - The path or URL of a job file, or of a directory with a `job.ts`. A job object cannot
+ * be sent to a cluster.
  * @throws A `LispingError` for invalid options, a problem with HDFS or YARN, a failed job, or an
  * aborted `signal` (`LISPING_E_INTERRUPTED`, whose message says what became of the application).
  * @example
@@ -24,8 +25,11 @@ import type { SubmitOptions } from './submit-options.ts';
  *   onProgress: ({ phase, fraction }) => console.log(phase, fraction),
  * });
  */
-export async function submit(job: string, options: SubmitOptions): Promise<SubmitResult> {
+export async function submit(job: string | URL, options: SubmitOptions): Promise<SubmitResult> {
+  const environment = { ...process.env };
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const { JobSubmission } = await import('./submission.ts');
-  return await new JobSubmission(job, options).run();
+  const { withKerberosSession } = await import('@lisping/hadoop-bridge');
+  const submission = new JobSubmission(toJobPath(job), options, environment);
+  return await withKerberosSession(environment, () => submission.run());
 }

@@ -59,7 +59,13 @@ export const probabilityFlag = Flags.custom<number>({
 /** Base URLs of HTTP servers, separated by commas. Trailing slashes are removed. */
 export const serverUrlsFlag = Flags.custom<string>({
   helpValue: 'URL',
-  parse: parser('http://HOST:PORT', parseServerUrls),
+  parse: async (input, _context, { name }) => {
+    const urls = parseServerUrls(input);
+    if (urls !== undefined) return urls;
+    // Imported on demand, because every command loads this module.
+    const { redactUrl } = await import('@lisping/hadoop-bridge');
+    throw new InvalidFlagValue(name, redactUrl(input), 'http://HOST:PORT');
+  },
 });
 
 type NameValue = {

@@ -21,8 +21,8 @@ import { RUNNING_COPY } from '../running-copy.ts';
  *
  * @throws LISPING_E_CONFIG if HADOOP_PROXY_USER is set.
  */
-export function clusterOptions(options: ClusterOptions) {
-  const { nameNodes, user, ...hdfs } = hdfsEnvironment(process.env, options.nameNode);
+export function clusterOptions(options: ClusterOptions, environment = process.env) {
+  const { nameNodes, user, ...hdfs } = hdfsEnvironment(environment, options.nameNode);
   // HDFS would act as the proxy user and YARN would not, so the job could not read its own files.
   if (hdfs.doAs !== undefined) {
     const message = `Cannot submit as a proxy user (HADOOP_PROXY_USER is "${hdfs.doAs}")`;
@@ -71,11 +71,14 @@ export async function prepareJob(path: string, reduces?: number): Promise<Prepar
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;
 
-/** Returns a listener that passes the events of one submission to the callbacks of `submit()`. */
+/**
+ * Returns a listener that passes the events of one submission to the callbacks of `submit()`. It
+ * returns the callback's result, which may be a promise.
+ */
 export function reportSubmitEvents({
   onProgress,
   onNotice,
-}: Callbacks): (event: SubmitEvent) => void {
+}: Callbacks): (event: SubmitEvent) => unknown {
   let [job, application] = ['', ''];
   return (event) => {
     switch (event.kind) {
@@ -83,10 +86,10 @@ export function reportSubmitEvents({
         return onNotice?.(`Submitting via ${event.via}: ${event.reason}`);
       case 'pass':
         job = event.job;
-        if (event.total > 1) onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${job}`);
-        return;
+        if (event.total === 1) return undefined;
+        return onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${job}`);
       case 'submitted':
-        return;
+        return undefined;
       case 'accepted':
         application = event.application;
         return onNotice?.(`YARN accepted ${application}`);

@@ -4,7 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
 import { spawnSync } from 'node:child_process';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createRequire } from 'node:module';
+import type * as Lisping from 'lisping';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   freePorts,
   hadoopCluster,
@@ -119,6 +121,51 @@ describe.skipIf(skipReason({ secure: true }) !== null)('on a cluster with Kerber
 
   test('says what to install if there is no way to authenticate', async () => {
     expectError(await ls({ ...GSSAPI, ...CURL }), 'curl is not installed', 'npm install koffi');
+  });
+
+  test('does not fall back to curl if the GSSAPI process crashes', async () => {
+    const NODE_OPTIONS = '--import=data:text/javascript,process.send&&process.kill(process.pid,9)';
+    expectError(await ls({ NODE_OPTIONS }), 'GSSAPI process crashed (SIGKILL)', 'KRB5_TRACE');
+  });
+
+  test('each call of run() and submit() authenticates as the user at that time', async () => {
+    const { run, submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const file = sandbox.file('word.ts');
+    const { nameNode, resourceManager } = cluster;
+    // The input is missing, so no job runs. The error of submit() names the home directory.
+    const errorsWith = (login: Environment): Promise<unknown[]> => {
+      for (const [name, value] of Object.entries(login)) vi.stubEnv(name, value);
+      const calls = [
+        run(file, { input: 'hdfs:///missing', nameNode }),
+        submit(file, { input: 'missing', output: 'out', nameNode, resourceManager }),
+      ];
+      return Promise.all(calls.map((call) => call.catch(String)));
+    };
+    const [ann, bob] = [await cluster.kerberos.logIn('ann'), await cluster.kerberos.logIn('bob')];
+    const [asAnn, asBob] = await Promise.all([errorsWith(ann), errorsWith(bob)]);
+    expect(asAnn).toEqual([
+      expect.stringContaining('/missing'),
+      expect.stringContaining('/user/ann'),
+    ]);
+    expect(asBob).toEqual([
+      expect.stringContaining('/missing'),
+      expect.stringContaining('/user/bob'),
+    ]);
+    const withoutTicket = expect.stringContaining('you have no ticket');
+    expect(await errorsWith(noTicket)).toEqual([withoutTicket, withoutTicket]);
+  });
+
+  test('accepts a real token, but not a truncated one', async () => {
+    const url = `${cluster.nameNode}/webhdfs/v1/?op=GETDELEGATIONTOKEN`;
+    const { stdout } = spawnSync('curl', ['-s', '--negotiate', '-u', ':', url], {
+      env: { ...process.env, ...cluster.env },
+      encoding: 'utf8',
+    });
+    const token = /"urlString":"(.*?)"/.exec(stdout)![1]!;
+    expect(await ls({ ...noTicket, LISPING_HDFS_TOKEN: token })).toMatchObject({ code: 0 });
+    const truncated = await ls({ LISPING_HDFS_TOKEN: token.slice(0, -4) });
+    expect(truncated.stdout).toContain('LISPING_HDFS_TOKEN is malformed or truncated');
   });
 
   test('reports a denied permission as such, also in the response to a token', async () => {

@@ -36,3 +36,18 @@ test.each([
     message: 'A path argument is empty',
   });
 });
+
+test.each([
+  ['hdfs cat webhdfs://127.0.0.1:1/p?delegation=SECRET', {}, 'has a token in its query'],
+  ['doctor --resource-manager ann:SECRET@localhost:1', {}, '"…@localhost:1"'],
+  ['hdfs ls', { LISPING_HDFS_TOKEN: '{"Token":{"urlString":"SECRET"}}' }, 'TOKEN is malformed'],
+  [
+    'hdfs ls',
+    { HADOOP_CONF_DIR: '/none', LISPING_NAMENODE: '' },
+    '(HADOOP_CONF_DIR) does not exist',
+  ],
+])('%s with %j explains the mistake, and prints no secret', async (line, environment, message) => {
+  const { stdout, stderr } = await sandbox.lispingWithEnv(environment, ...line.split(' '));
+  expect(stderr).toContain(message);
+  expect(stdout + stderr).not.toContain('SECRET');
+});

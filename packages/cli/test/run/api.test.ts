@@ -1,6 +1,7 @@
 // The public `run()`, as an application calls it.
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
 import type * as Lisping from 'lisping';
 import type { Emit, RunProgress } from 'lisping';
 import { afterAll, expect, test } from 'vitest';
@@ -98,4 +99,11 @@ test.each([
     code: 'LISPING_E_USAGE',
     hint: expect.stringContaining(hint),
   });
+});
+
+test('takes a file URL, and fails if an async callback rejects', async () => {
+  const error = new Error('from the callback');
+  const onProgress = (): unknown => Promise.reject(error);
+  const url = pathToFileURL(sandbox.file('word-count.ts'));
+  await expect(run(url, { input, onProgress })).rejects.toBe(error);
 });

@@ -1,6 +1,7 @@
 // The public `submit()`, as an application calls it. output.test.ts runs a job to its end with it.
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type * as Lisping from 'lisping';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -30,11 +31,21 @@ test.each([
   [{ signal: {} }, 'The submit() option "signal"'],
   [{ via: 'rest' }, '"via" must be "http" or "cli"'],
   [{ resourceManager: 'rm:8088' }, '"resourceManager" must be http://HOST:PORT'],
+  [{ resourceManager: 'http://rm:99999' }, '"resourceManager" must be http://HOST:PORT'],
+  [{ resourceManager: ['http://a', 'http://b'] }, 'separated by commas'],
   [{ properties: { a: 1 } }, '"properties" must be an object whose values are strings'],
 ])('rejects the options %j', async (options, message) => {
   await expect(submit(file, { ...valid, ...options } as never)).rejects.toMatchObject({
     code: 'LISPING_E_USAGE',
     message: expect.stringContaining(message),
+  });
+});
+
+test('takes a file URL, and rejects a NameNode without a scheme', async () => {
+  const result = submit(pathToFileURL(file), { input: 'a', output: 'z', nameNode: 'namenode' });
+  await expect(result).rejects.toMatchObject({
+    code: 'LISPING_E_CONFIG',
+    message: 'Invalid NameNode URL "namenode"',
   });
 });
 

@@ -1,7 +1,7 @@
 // Runs the doctor's checks and tracks their dependencies. A failure skips only the checks that
 // depend on it, so one run reports as many problems as possible.
 import { isLispingError, type LispingError } from '@lisping/core';
-import { principalAt } from '../security/authenticate.ts';
+import { sessionPrincipal } from '../security/authenticate.ts';
 import { isKerberosError } from '../security/kerberos-error.ts';
 
 /** The result of one check. */
@@ -45,7 +45,7 @@ export function createCheckRunner(onCheck: (check: Check) => void): CheckRunner 
   let hasReportedKerberos = false;
   const reportWithKerberos = (check: Check): Check['state'] => {
     if (hasReportedKerberos) return report(check);
-    const principal = principalAt();
+    const principal = sessionPrincipal();
     if (principal !== null) {
       hasReportedKerberos = true;
       report({ name: KERBEROS, state: 'ok', message: `Authenticated as ${principal}` });

@@ -15,7 +15,7 @@ import {
  *
  * @throws LISPING_E_KERBEROS
  */
-export function cookiesFromCurl(url: URL): Promise<string[]> {
+export function cookiesFromCurl(url: URL, environment: NodeJS.ProcessEnv): Promise<string[]> {
   const authorities = process.env['NODE_EXTRA_CA_CERTS'];
   const options = [
     ...'--disable --silent --show-error --verbose --globoff --noproxy *'.split(' '),
@@ -25,7 +25,7 @@ export function cookiesFromCurl(url: URL): Promise<string[]> {
     devNull,
     url.origin + url.pathname, // the query may contain a delegation token
   ];
-  const settings = { env: { ...process.env, LC_ALL: 'C' }, timeout: KDC_TIMEOUT_MS };
+  const settings = { env: { ...environment, LC_ALL: 'C' }, timeout: KDC_TIMEOUT_MS };
   return new Promise((resolve, reject) => {
     // `error` and `trace` contain the token and the cookie, so they must not be passed on.
     const curl = execFile('curl', options, settings, (error, headers, trace) => {

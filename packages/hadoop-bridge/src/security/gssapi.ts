@@ -3,7 +3,7 @@
 // threads is in a native call (docs/adr/0041-spnego.md).
 import { fork } from 'node:child_process';
 import type { GssapiResult } from './gssapi-process.ts';
-import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, noTokenError } from './kerberos-error.ts';
+import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './kerberos-error.ts';
 
 /** Whether the server's reply token proves that the server has the key of its principal. */
 type Verify = (reply: string) => Promise<boolean>;
@@ -12,26 +12,30 @@ type Verify = (reply: string) => Promise<boolean>;
  * Calls `use` with a token, which is valid for one request to the server at `url`. Returns null if
  * GSSAPI is not available.
  *
- * @throws LISPING_E_KERBEROS if there is no token.
+ * @throws LISPING_E_KERBEROS if there is no token, or the child process crashes.
  */
 export async function withToken<T>(
   url: URL,
+  environment: NodeJS.ProcessEnv,
   use: (token: string, verify: Verify) => Promise<T>,
 ): Promise<T | null> {
   const child = fork(new URL('./gssapi-process.js', import.meta.url), [url.hostname], {
+    env: environment,
     execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'], // for KRB5_TRACE=/dev/stderr
   });
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
-  const ended = new Promise<GssapiResult>((resolve) => {
-    for (const event of ['error', 'exit']) child.on(event, () => resolve({ kind: 'unavailable' }));
+  // Unlike 'exit', 'close' follows the child's last message.
+  const ended = new Promise<string>((resolve) => {
+    child.on('error', ({ message }) => resolve(message));
+    child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`));
   });
   const nextResult = (): Promise<GssapiResult> =>
-    new Promise((resolve) => {
+    new Promise((resolve, reject) => {
       setTimeout(resolve, KDC_TIMEOUT_MS, { kind: 'failed', reason: KDC_TIMED_OUT }).unref();
       child.once('message', resolve);
-      void ended.then(resolve);
+      void ended.then((reason) => reject(crashError(url, reason)));
     });
   try {
     const first = await nextResult();
@@ -45,4 +49,13 @@ export async function withToken<T>(
     process.off('exit', kill);
     kill();
   }
+}
+
+/** A crash must not select curl, which does not verify the server. */
+function crashError(url: URL, reason: string): Error {
+  return kerberosError(
+    url,
+    `the GSSAPI process crashed (${reason})`,
+    'Repeat the command with KRB5_TRACE=/dev/stderr to see how far it gets, and check NODE_OPTIONS.',
+  );
 }

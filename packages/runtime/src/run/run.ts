@@ -126,10 +126,11 @@ async function runInWorkspace(
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
   // An exception in the caller's callback must fail the run, and not a task or an event handler.
   const guarded =
-    <T>(callback: ((value: T) => void) | undefined) =>
+    <T>(callback: ((value: T) => unknown) | undefined) =>
     (value: T): void => {
       try {
-        if (!ended.signal.aborted) callback?.(value);
+        // The callback may be async.
+        if (!ended.signal.aborted) Promise.resolve(callback?.(value)).catch(fail);
       } catch (error) {
         fail(error);
       }

@@ -1,0 +1,12 @@
+// Lets `run()` and `submit()` take a job file as a URL, such as `new URL('job.ts', import.meta.url)`.
+import { fileURLToPath } from 'node:url';
+import { LispingError } from '@lisping/core';
+
+/** Converts a file URL to its path, and returns anything else unchanged. */
+export function toJobPath<T>(job: T | URL): T | string {
+  if (!(job instanceof URL)) return job;
+  if (job.protocol === 'file:') return fileURLToPath(job);
+  throw new LispingError('LISPING_E_NOT_A_JOB', `Cannot load a job from a ${job.protocol} URL`, {
+    hint: 'Pass the path of a local job file, or its file: URL.',
+  });
+}
