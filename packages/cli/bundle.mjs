@@ -18,7 +18,7 @@ const ENTRIES = {
   job: join(CLI, 'dist/job.js'),
   'run-worker': join(distOf('@lisping/runtime'), 'worker/run-worker.js'),
   'gssapi-process': join(distOf('@lisping/hadoop-bridge'), 'security/gssapi-process.js'),
-  'sim-worker': join(distOf('@lisping/testing'), 'worker.js'),
+  'sim-worker': join(distOf('@lisping/testing'), 'sim-worker.js'),
   'sim-helper': join(distOf('@lisping/testing'), 'pool/helper.js'),
   'exhaustive-worker': join(distOf('@lisping/testing'), 'exhaustive/worker.js'),
 };

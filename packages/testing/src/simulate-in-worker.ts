@@ -40,7 +40,7 @@ export function simulateInWorker(
 
   const ports = channels.map(({ port1 }) => port1);
   const worker = supervise<WorkerProgress, SimReply>(
-    new URL('worker.js', import.meta.url),
+    new URL('sim-worker.js', import.meta.url),
     { ...request, ports },
     {
       ...options,

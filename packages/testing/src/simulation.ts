@@ -1,5 +1,5 @@
-// The worker thread of `lisping sim` and `lisping replay`. It loads the job, simulates it, writes
-// the requested files, and builds the replay id.
+// Simulates a loaded job, writes the requested files, and builds the replay id. It runs in a worker
+// for a job file, and on the calling thread for a job object.
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
@@ -15,7 +15,6 @@ import {
   sumCounters,
 } from '@lisping/core';
 import {
-  workerMain,
   commitOutput,
   createPart,
   discardOutput,
@@ -54,7 +53,7 @@ import {
 import { findLeakedState, findDivergence } from './nondeterminism.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { contentHash } from './files/content-hash.ts';
-import { loadSimulation, type LoadedSimulation } from './load.ts';
+import type { LoadedSimulation } from './load.ts';
 import type {
   SimProgress,
   SimReply,
@@ -66,9 +65,35 @@ import type {
 import { poolOf } from './pool/pool.ts';
 import { discardRecordings, Recorder } from './files/recorder.ts';
 
-interface WorkerTask extends WorkerRequest {
+export interface WorkerTask extends WorkerRequest {
   /** One port for each helper thread that the worker may ask for. */
   readonly ports: readonly MessagePort[];
+}
+
+/** What the simulation needs from the thread that it runs on. */
+interface Thread {
+  /** Throws the first error from a timer or promise in the job. */
+  settled(): Promise<void>;
+  /** Sets the error to report if the job calls `process.exit()`. */
+  onExit(error: (code: number) => LispingError): void;
+}
+
+export async function simulateLoaded(
+  request: WorkerTask,
+  loaded: LoadedSimulation,
+  progress: (progress: WorkerProgress) => void,
+  thread: Thread,
+): Promise<SimReply> {
+  thread.onExit((code) => located(processExitError(code), loaded));
+  const faults = faultsOf(request, loaded);
+  const title = titleOf(request, loaded, faults);
+  progress({ kind: 'started', title });
+  try {
+    return await runSimulation(request, loaded, faults, title, progress, () => thread.settled());
+  } catch (error) {
+    discardRecordings(request);
+    throw isLispingError(error) ? located(error, loaded) : error;
+  }
 }
 
 async function runSimulation(
@@ -488,18 +513,3 @@ function progressReporters(
     },
   };
 }
-
-// This must come last: constants below a top-level await would still be uninitialized.
-await workerMain<WorkerTask, WorkerProgress, SimReply>(async (request, progress, side) => {
-  const loaded = await loadSimulation(request);
-  side.onExit((code) => located(processExitError(code), loaded));
-  const faults = faultsOf(request, loaded);
-  const title = titleOf(request, loaded, faults);
-  progress({ kind: 'started', title });
-  try {
-    return await runSimulation(request, loaded, faults, title, progress, () => side.settled());
-  } catch (error) {
-    discardRecordings(request);
-    throw isLispingError(error) ? located(error, loaded) : error;
-  }
-});
