@@ -19,6 +19,7 @@ const ENTRIES = {
   'run-worker': join(distOf('@lisping/runtime'), 'worker/run-worker.js'),
   'gssapi-process': join(distOf('@lisping/hadoop-bridge'), 'security/gssapi-process.js'),
   'sim-worker': join(distOf('@lisping/testing'), 'sim-worker.js'),
+  'check-worker': join(distOf('@lisping/testing'), 'check/worker.js'),
   'sim-helper': join(distOf('@lisping/testing'), 'pool/helper.js'),
   'exhaustive-worker': join(distOf('@lisping/testing'), 'exhaustive/worker.js'),
 };

@@ -30,7 +30,7 @@ export { type Decoder, decodeUtf8, firstInvalidByte, isValidUtf8 } from './bytes
 export { type Encoder, encodeUtf8 } from './bytes/utf8-encode.ts';
 export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';
-export { describeThrown } from './errors/describe.ts';
+export { describeThrown, recordText } from './errors/describe.ts';
 export { errorCode, hasErrorCode } from './errors/error-code.ts';
 export { type ErrorCode, type ErrorEntry, ERRORS, isInfrastructureError } from './errors/codes.ts';
 export { internalError } from './errors/internal-error.ts';

@@ -13,6 +13,10 @@ export { SIMULATION_LIMITS } from './run/thread-limits.ts';
 export { type InputBytes, splitsOf } from './workload/job-workload.ts';
 export { type ReferenceWorkload, referenceWorkload } from './workload/reference/workload.ts';
 
+// For testing the properties of a job.
+export { Draws } from './kernel/random.ts';
+export { runWithWatchdog, WatchdogTimeout } from './workload/watchdog.ts';
+
 // Faults and knobs.
 export { describeFaultEnd, describeFault } from './cluster/faults/describe.ts';
 export { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';

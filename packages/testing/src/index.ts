@@ -1,4 +1,13 @@
 // The public API of @lisping/testing.
+export { type CheckRequest, checkInWorker } from './check/check-in-worker.ts';
+export { checkJobs, type CheckSettings } from './check/check-jobs.ts';
+export type {
+  CheckProgress,
+  CheckResult,
+  Counterexample,
+  PropertyName,
+  PropertyResult,
+} from './check/result.ts';
 export {
   searchExhaustively,
   type ExhaustiveResult,

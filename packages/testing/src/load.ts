@@ -20,6 +20,7 @@ import {
   type SourceLocator,
 } from '@lisping/runtime';
 import { referenceWorkload, variantOptions, type InputBytes } from '@lisping/sim';
+import { keepsTaskState } from './check/harness.ts';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { contentHash } from './files/content-hash.ts';
@@ -176,11 +177,6 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     workload: null,
     loadAnew: async () => passesOf(request, await loadAnew()),
   };
-}
-
-/** Setup and cleanup functions exist to keep state for the duration of a task. */
-function keepsTaskState({ mapSetup, mapCleanup, reduceSetup, reduceCleanup }: AnyJob): boolean {
-  return (mapSetup ?? mapCleanup ?? reduceSetup ?? reduceCleanup) !== null;
 }
 
 /** Selects the passes to run. The replay of a minimized schedule runs only one. */

@@ -1,0 +1,66 @@
+// Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
+import { syncBuiltinESMExports } from 'node:module';
+import { LispingError, type RecordRef } from '@lisping/core';
+import { processExitError } from '@lisping/runtime';
+import { runWithWatchdog, WatchdogTimeout } from '@lisping/sim';
+
+/** How long the job may spend on one record or key. */
+export const CALL_TIMEOUT_MS = 5000;
+
+/** Tells the guard how far the job has come. */
+export interface Tracker {
+  /** Returns the current record or key, if any. */
+  where: () => RecordRef | undefined;
+  /** Called before each record or key. */
+  readonly step: () => void;
+}
+
+let onExit: ((code: number) => never) | null = null;
+let exitTrap: typeof process.exit | null = null;
+
+/** Replaces `process.exit` with a function that behaves the same outside `guarded`. */
+function trapExit(): void {
+  if (process.exit === exitTrap) return;
+  const exit = process.exit.bind(process);
+  exitTrap = (...code) => (onExit === null ? exit(...code) : onExit(Number(code[0] ?? 0)));
+  process.exit = exitTrap;
+  syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
+}
+
+/**
+ * Runs `action`. If it is slow but makes progress, it is started again with more time.
+ *
+ * @throws `LISPING_E_TASK_STUCK` if one step takes `timeoutMs`, and `LISPING_E_TASK_DIED` if the job
+ * calls `process.exit()`, even if it catches the resulting exception.
+ */
+export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): T {
+  trapExit();
+  const outer = onExit;
+  const exits: LispingError[] = [];
+  let steppedAt = performance.now();
+  const tracker: Tracker = {
+    where: () => undefined,
+    step: () => void (steppedAt = performance.now()),
+  };
+  onExit = (code) => {
+    exits.push(processExitError(code, tracker.where()));
+    throw exits[0];
+  };
+  try {
+    for (let limitMs = Math.ceil(timeoutMs * 1.2); ; limitMs *= 4) {
+      try {
+        tracker.step();
+        const result = runWithWatchdog(() => action(tracker), limitMs);
+        if (exits.length === 0) return result;
+      } catch (error) {
+        if (exits.length === 0 && !(error instanceof WatchdogTimeout)) throw error;
+      }
+      if (exits.length > 0) throw exits[0];
+      if (performance.now() - steppedAt < timeoutMs) continue;
+      const message = `The job did not return within ${timeoutMs / 1000} s`;
+      throw new LispingError('LISPING_E_TASK_STUCK', message, { record: tracker.where() });
+    }
+  } finally {
+    onExit = outer;
+  }
+}

@@ -1,0 +1,297 @@
+// Runs one pass of a job over parsed records, in memory, with core's task runner and codecs. A
+// property varies the plan of a run and compares the outcomes.
+import {
+  createMapTask,
+  executeReduce,
+  isLispingError,
+  recordText,
+  segmentSource,
+  sumCounters,
+  type AnyJob,
+  type Codec,
+  type Context,
+  type Counters,
+  type LispingError,
+  type Segment,
+  type SourceRef,
+  type TaskConfig,
+} from '@lisping/core';
+import { Draws } from '@lisping/sim';
+import { CALL_TIMEOUT_MS, guarded, type Tracker } from './guard.ts';
+import { snapshot, type InputRecord } from './records.ts';
+import type { CheckProgress } from './result.ts';
+
+/** Applies `combine` to groupings of one key's values, and returns the values for the reducer. */
+export type Regroup = (
+  values: readonly unknown[],
+  combine: (values: readonly unknown[]) => unknown[],
+) => readonly unknown[];
+
+/** How to run a pass. The defaults are those of `lisping run`. */
+export interface Plan {
+  /** The records of each map task. As on a cluster, a new task also starts with each file. */
+  readonly splits: readonly (readonly InputRecord[])[];
+  /** Ignored for a map-only job. [default: the subject's] */
+  readonly reduces?: number;
+  /** How a combine function is applied in each map task. A fold is not affected. [default: once] */
+  readonly combine?: 'never' | 'once' | Regroup;
+  /** The order of each key's values, unless the job sorts them. [default: by task, as emitted] */
+  readonly valueOrder?: 'reversed' | { readonly seed: string };
+  readonly attempt?: number;
+  /** One instance of the job for all tasks. [default: `subject.instantiate()` for each task] */
+  readonly instance?: AnyJob;
+  /** Changes the job of each task, for example to observe its functions. */
+  readonly adapt?: (job: AnyJob) => AnyJob;
+  /** Called before each record is mapped. A slow run may start over. */
+  readonly onRecord?: (record: InputRecord) => void;
+  /** How long the job may spend on one record or key. [default: 5,000] */
+  readonly timeoutMs?: number;
+}
+
+/** The result of a run. After an error it has no output. */
+export interface Outcome {
+  /** The lines of all parts, in order. */
+  readonly lines: readonly string[];
+  readonly parts: readonly Uint8Array[];
+  readonly counters: Counters;
+  /** `LISPING_E_TASK_STUCK` for a timeout, and `LISPING_E_TASK_DIED` for `process.exit()`. */
+  readonly error: LispingError | null;
+  /** Whether the job has setup or cleanup functions, or used `context.task` or `context.random`. */
+  readonly usesTaskContext: boolean;
+}
+
+/** A pair as `map` emitted it. */
+export interface Pair {
+  readonly key: unknown;
+  readonly value: unknown;
+  /** The encoded key, with one character for each byte. */
+  readonly keyBytes: string;
+}
+
+export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' | 'onLate'> {
+  readonly pass: number;
+  /** Its `instantiate`, if present, evaluates the job file again. */
+  readonly job: AnyJob;
+  readonly records: readonly InputRecord[];
+  readonly seed: string;
+  readonly reduces: number;
+  /** Finds the place in the job's source at which an error was created. */
+  readonly locate: (error: unknown) => SourceRef | undefined;
+  readonly progress: (progress: CheckProgress) => void;
+}
+
+/** One pass of a job, and the records on which it is tested. */
+export interface Subject extends SubjectOptions {
+  /** Returns the job with fresh module-level state, or `job` itself if that is not possible. */
+  readonly instantiate: () => AnyJob;
+  readonly run: (plan: Plan) => Outcome;
+  /** Returns the pairs that `map` emits for a record, up to any error. */
+  readonly pairsOf: (record: InputRecord) => readonly Pair[];
+}
+
+export function createSubject(options: SubjectOptions): Subject {
+  const { job, records } = options;
+  const pairs = new WeakMap<InputRecord, Pair[]>();
+  let hasMapped = false;
+  const subject: Subject = {
+    ...options,
+    instantiate: () => job.instantiate?.() ?? job,
+    run: (plan) => runPass(subject, plan),
+    pairsOf(record) {
+      if (!hasMapped) collectPairs(subject, records, pairs);
+      hasMapped = true;
+      if (!pairs.has(record)) collectPairs(subject, [record], pairs);
+      return pairs.get(record) ?? [];
+    },
+  };
+  return subject;
+}
+
+/** Setup and cleanup functions exist to keep state for the duration of a task. */
+export function keepsTaskState(job: AnyJob): boolean {
+  return (job.mapSetup ?? job.mapCleanup ?? job.reduceSetup ?? job.reduceCleanup) !== null;
+}
+
+/** Returns a key or value in its encoded form, with one character for each byte. */
+export function encodedText(codec: Codec<unknown>, item: unknown): string {
+  return Buffer.from(codec.encode(item)).toString('latin1');
+}
+
+function collectPairs(
+  subject: Subject,
+  records: readonly InputRecord[],
+  into: WeakMap<InputRecord, Pair[]>,
+): void {
+  let pairs: Pair[] = [];
+  subject.run({
+    splits: [records],
+    onRecord: (record) => into.set(record, (pairs = [])),
+    adapt: (job) => ({
+      ...job,
+      map: (record, _emit, context) =>
+        job.map(
+          record,
+          (key, value) => {
+            // A map-only job prints its keys, and does not encode them.
+            const keyBytes = subject.reduces === 0 ? recordText(key) : encodedText(job.key, key);
+            pairs.push({ key: snapshot(key), value: snapshot(value), keyBytes });
+          },
+          context,
+        ),
+      mapCleanup: null,
+    }),
+  });
+}
+
+function runPass(subject: Subject, plan: Plan): Outcome {
+  let usesTaskContext = keepsTaskState(subject.job);
+  const jobOfTask = (tracker: Tracker): AnyJob => {
+    tracker.where = () => undefined;
+    tracker.step();
+    const job = plan.instance ?? subject.instantiate();
+    const adapted = withCombining(plan.adapt?.(job) ?? job, plan.combine ?? 'once');
+    return observed(adapted, tracker, () => (usesTaskContext = true));
+  };
+  try {
+    const { parts, counters } = guarded(
+      (tracker) => runTasks(subject, plan, tracker, () => jobOfTask(tracker)),
+      plan.timeoutMs ?? CALL_TIMEOUT_MS,
+    );
+    return { lines: parts.flatMap(linesOf), parts, counters, error: null, usesTaskContext };
+  } catch (thrown) {
+    if (!isLispingError(thrown)) throw thrown;
+    const error = thrown.with({ where: subject.locate(thrown) });
+    return { lines: [], parts: [], counters: {}, error, usesTaskContext };
+  }
+}
+
+function runTasks(
+  subject: Subject,
+  plan: Plan,
+  tracker: Tracker,
+  jobOfTask: () => AnyJob,
+): Pick<Outcome, 'parts' | 'counters'> {
+  const { parameters, files, onLate } = subject;
+  const reduces = subject.reduces === 0 ? 0 : (plan.reduces ?? subject.reduces);
+  const shared = { parameters, files, onLate, reduces, attempt: plan.attempt ?? 0 };
+  const parts: Uint8Array[] = [];
+  const counters: Counters[] = [];
+  const segments: (readonly Segment[])[] = [];
+  for (const [task, records] of plan.splits.flatMap(byFile).entries()) {
+    const mapTask = createMapTask({ ...shared, job: jobOfTask(), task, file: records[0]!.file });
+    mapTask.start();
+    tracker.where = () => mapTask.where();
+    for (const record of records) {
+      plan.onRecord?.(record);
+      tracker.step();
+      mapTask.record(snapshot(record.value), record.offset);
+    }
+    const output = mapTask.finish();
+    counters.push(output.counters);
+    segments.push(output.segments);
+    if (output.part !== null) parts.push(output.part);
+  }
+  for (let task = 0; task < reduces; task++) {
+    const input = segments.map((ofMap) => ofMap[task]!).filter(({ records }) => records > 0);
+    const chunks: Uint8Array[] = [];
+    if (input.length > 0) {
+      const output = executeReduce(
+        { ...shared, job: withValueOrder(jobOfTask(), plan.valueOrder), task },
+        input.map(segmentSource),
+        (chunk) => chunks.push(chunk),
+        {
+          trackPosition: (where) => (tracker.where = where),
+          ...(typeof plan.valueOrder === 'object' && {
+            shuffleValues: drawsOf(plan.valueOrder.seed),
+          }),
+        },
+      );
+      counters.push(output.counters);
+    }
+    parts.push(Buffer.concat(chunks));
+  }
+  return { parts, counters: sumCounters(counters) };
+}
+
+/** Cuts a split wherever the file changes. */
+function byFile(records: readonly InputRecord[]): InputRecord[][] {
+  const runs: InputRecord[][] = [];
+  for (const record of records) {
+    const last = runs.at(-1);
+    if (last?.[0]?.file === record.file) last.push(record);
+    else runs.push([record]);
+  }
+  return runs;
+}
+
+function drawsOf(seed: string): (limit: number) => number {
+  const draws = new Draws(seed, 'value order');
+  let drawn = 0;
+  return (limit) => draws.below(limit, drawn++);
+}
+
+function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
+  const { reduce } = job;
+  if (order !== 'reversed' || reduce === null || job.sortValues) return job;
+  return {
+    ...job,
+    reduce: (key, values, emit, context) =>
+      reduce(key, [...values].reverse().values(), emit, context),
+  };
+}
+
+function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {
+  if (job.combine.kind !== 'function' || how === 'once') return job;
+  if (how === 'never') return { ...job, combine: { kind: 'none' } };
+  const { combine } = job.combine;
+  const roundTrip = (value: unknown): unknown =>
+    value === undefined ? value : job.value.decode(Buffer.from(job.value.encode(value)));
+  const regrouped: typeof combine = (key, values, emit, context) => {
+    const keyBytes = encodedText(job.key, key);
+    const combineOnce = (group: readonly unknown[]): unknown[] => {
+      const combined: unknown[] = [];
+      if (group.length === 0) return combined;
+      const collect = (emitted: unknown, value?: unknown): void => {
+        // The task rejects any other key.
+        if (encodedText(job.key, emitted) !== keyBytes) emit(emitted, value);
+        combined.push(roundTrip(value));
+      };
+      combine(snapshot(key), group.map((value) => snapshot(value)).values(), collect, context);
+      return combined;
+    };
+    for (const value of how([...values], combineOnce)) emit(key, value);
+  };
+  return { ...job, combine: { kind: 'function', combine: regrouped } };
+}
+
+/** Reports each key to the tracker, and calls `onTaskContext` when the job asks for its task. */
+function observed(job: AnyJob, tracker: Tracker, onTaskContext: () => void): AnyJob {
+  const { map, reduce } = job;
+  let last: { readonly context: Context; readonly proxy: Context } | undefined;
+  const watched = <C extends Context>(context: C): C => {
+    if (last?.context !== context) {
+      const get = (target: Context, name: string | symbol): unknown => {
+        if (name === 'task' || name === 'random') onTaskContext();
+        return Reflect.get(target, name);
+      };
+      last = { context, proxy: new Proxy<Context>(context, { get }) };
+    }
+    return last.proxy as C; // a proxy of `context`
+  };
+  return {
+    ...job,
+    map: (record, emit, context) => map(record, emit, watched(context)),
+    reduce:
+      reduce &&
+      ((key, values, emit, context) => {
+        tracker.step();
+        return reduce(key, values, emit, watched(context));
+      }),
+  };
+}
+
+function linesOf(part: Uint8Array): string[] {
+  const lines = Buffer.from(part.buffer, part.byteOffset, part.length).toString().split('\n');
+  if (lines.at(-1) === '') lines.pop();
+  return lines;
+}

@@ -1,0 +1,33 @@
+// The parsed input records on which properties are tested.
+import { recordText } from '@lisping/core';
+import type { Counterexample } from './result.ts';
+
+/** A record as `map` receives it, and its position for `context.input`. */
+export interface InputRecord {
+  readonly file: string;
+  readonly offset: number;
+  readonly value: unknown;
+}
+
+/** Returns records as a counterexample shows them. */
+export function describeRecords(records: readonly InputRecord[]): Counterexample['records'] {
+  return records.map(({ file, offset, value }) => ({ file, offset, text: recordText(value) }));
+}
+
+/**
+ * Copies a record or an emitted value, which a parser may reuse and a job may modify. An instance of
+ * a user's class is shared, because its private fields cannot be copied.
+ */
+export function snapshot(value: unknown, depth = 0): unknown {
+  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;
+  if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
+  if (Array.isArray(value)) return value.map((item) => snapshot(item, depth + 1));
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== null && prototype !== Object.prototype) return value;
+  const copy: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(copy)) copy[name] = snapshot(copy[name], depth + 1);
+  return prototype === null ? Object.setPrototypeOf(copy, null) : copy;
+}
+
+/** Ends the recursion in a cyclic value. */
+const DEPTH_MAX = 8;

@@ -1,0 +1,75 @@
+// The result of checking a job. It is plain data, because it crosses threads and is the `--json`.
+import type { ErrorCode, ErrorReport, SourceRef, Warning } from '@lisping/core';
+
+/** A property that a correct job has. */
+export type PropertyName =
+  | 'runs'
+  | 'value-order'
+  | 'splits'
+  | 'combiner'
+  | 'fold'
+  | 'combiner-types'
+  | 'retry'
+  | 'environment'
+  | 'state'
+  | 'partition'
+  | 'key-equality'
+  | 'string-order'
+  | 'unusual-records'
+  | 'group-memory'
+  | 'side-effects';
+
+/** The smallest input that was found to violate a property. */
+export interface Counterexample {
+  readonly records: readonly {
+    readonly file: string;
+    readonly offset: number;
+    readonly text: string;
+  }[];
+  /** None, or the two outputs that differ, with labels such as "as one split". */
+  readonly outputs: readonly { readonly label: string; readonly lines: readonly string[] }[];
+}
+
+/** The outcome of testing one property on one pass. */
+export interface PropertyResult {
+  readonly name: PropertyName;
+  /** The index of the job in its pipeline, or 0. */
+  readonly pass: number;
+  readonly status: 'passed' | 'warning' | 'failed' | 'skipped';
+  /** What holds, what went wrong, or why the property does not apply. */
+  readonly message: string;
+  /** The code of a failure. [default: `LISPING_E_NONDETERMINISTIC`] */
+  readonly code?: ErrorCode;
+  readonly hint?: string;
+  readonly where?: SourceRef;
+  readonly counterexample?: Counterexample;
+}
+
+/** The outcome of `lisping check`. */
+export interface CheckResult {
+  readonly job: string;
+  readonly seed: string;
+  readonly verdict: 'passed' | 'failed';
+  /** The part of the input that was tested. `inputBytes` is the size of the input files. */
+  readonly sample: {
+    readonly records: number;
+    readonly bytes: number;
+    readonly inputBytes: number;
+    /** Whether the sample is the whole input. */
+    readonly isWhole: boolean;
+  };
+  readonly properties: readonly PropertyResult[];
+  readonly skew: readonly never[];
+  /** The warnings of the job, and one for each property whose status is `warning`. */
+  readonly warnings: readonly Warning[];
+  /** The first failed property, as an error. */
+  readonly error?: ErrorReport;
+}
+
+/** What a check is doing. */
+export type CheckProgress =
+  | { readonly kind: 'sampling'; readonly share: number }
+  | { readonly kind: 'testing'; readonly pass: number; readonly name: PropertyName }
+  /** `records` is the size of the smallest counterexample so far. */
+  | { readonly kind: 'shrinking'; readonly records: number }
+  | { readonly kind: 'tested'; readonly result: PropertyResult };
