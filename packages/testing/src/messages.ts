@@ -118,8 +118,6 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly stack: string;
   /** The full replay id. See `printableReplayId`. */
   readonly replay: string;
-  /** False if the job had no input, in which case a pass proves little. */
-  readonly hasInput: boolean;
   /** Whether `--split-bytes` affects the number of splits. */
   readonly isSplittable: boolean;
 }

@@ -20,6 +20,7 @@ import {
   discardOutput,
   processExitError,
   prepareOutput,
+  validateInputs,
   watchForAsyncWork,
   type OutputPlan,
   type Part,
@@ -84,6 +85,7 @@ export async function simulateLoaded(
   progress: (progress: WorkerProgress) => void,
   thread: Thread,
 ): Promise<SimReply> {
+  requireInput(request, loaded);
   thread.onExit((code) => located(processExitError(code), loaded));
   const faults = faultsOf(request, loaded);
   const title = titleOf(request, loaded, faults);
@@ -94,6 +96,15 @@ export async function simulateLoaded(
     discardRecordings(request);
     throw isLispingError(error) ? located(error, loaded) : error;
   }
+}
+
+/** Without input nothing would be tested. A minimized failure may have none left. */
+function requireInput(request: SimRequest, { jobs: [first], inputs }: LoadedSimulation): void {
+  if (request.replay !== null || first?.source !== null || inputs.length > 0) return;
+  validateInputs(first, request.inputs, 'sim');
+  throw new LispingError('LISPING_E_USAGE', `No input files in ${request.inputs.join(', ')}`, {
+    hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
+  });
 }
 
 async function runSimulation(
@@ -287,8 +298,6 @@ function replyOf(
   const last = results.at(-1);
   const isComplete = total.verdict === 'passed' && last !== undefined && hasOutput(last);
   const plan = isComplete ? request.plan : null;
-  const hasInput =
-    model !== null || loaded.inputs.length > 0 || loaded.jobs.some((job) => job.source !== null);
   const totals = loaded.reportReads(sumCounters(results.map(({ counters }) => counters)), (read) =>
     loaded.places?.find(read),
   );
@@ -296,7 +305,7 @@ function replyOf(
   const { warnings } = jobWarnings(totals, {
     parameters: isComplete ? request.parameters : {},
     files: isComplete ? request.files : {},
-    isEmpty: isComplete && model === null && hasInput && output.records === 0,
+    isEmpty: isComplete && model === null && output.records === 0,
   });
   warnings.unshift(...(loaded.warnings ?? []));
   if (request.strict && total.verdict === 'passed') rejectWarnings(warnings);
@@ -319,7 +328,6 @@ function replyOf(
     model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
     warnings,
-    hasInput,
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
 }

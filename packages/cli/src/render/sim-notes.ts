@@ -3,14 +3,13 @@ import type { SimReply } from '@lisping/testing';
 import { formatCount, plural } from './numbers.ts';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
-  const { hasInput, forcedRestarts, cancelled, failedJobs, passes, verdict, title } = reply;
+  const { forcedRestarts, cancelled, failedJobs, passes, verdict, title } = reply;
   const schedules = passes.reduce((sum, pass) => sum + pass.schedules, 0);
   const inSchedules = (count: number): string =>
     schedules === 1 ? '' : ` in ${formatCount(count)} of ${formatCount(schedules)} schedules`;
   const subject = passes.length === 1 ? 'The job' : 'A pass';
 
   const notes: string[] = [];
-  if (!hasInput) notes.push('The job had no input. Pass some with --input PATH.');
   if (forcedRestarts > 0) {
     notes.push(`Restarted ${plural(forcedRestarts, 'failed node')} so that the job could finish.`);
   }
@@ -23,7 +22,7 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   }
 
   // The remaining notes are about weak tests. Replays and workload models do not test a job.
-  if (!hasInput || isReplay || reply.model !== null) return notes;
+  if (isReplay || reply.model !== null) return notes;
   if (reply.isSplittable && passes[0]?.maps === 1) {
     notes.push('The input is a single split. Test more with a smaller --split-bytes.');
   }

@@ -50,7 +50,6 @@ const PASSED: SimReply = {
   warnings: [],
   model: null,
   replay: 'r1.abc',
-  hasInput: true,
   isSplittable: true,
 };
 

@@ -146,11 +146,11 @@ describe('lisping sim', () => {
     });
   });
 
-  it('passes a job without input, with a note', async () => {
+  it('rejects a job without input', async () => {
     sandbox = createSandbox({ 'wc.ts': WORD_COUNT });
     const result = await sandbox.lisping('sim', 'wc.ts');
-    expect(result.code).toBe(0);
-    expect(result.stdout).toContain('no input');
+    expect(result.code).toBe(2);
+    expect(result.stderr).toContain('Missing required flag --input');
   });
 
   it('simulates and replays a pipeline', { tags: 'long' }, async () => {
