@@ -9,6 +9,7 @@ import type {
   TaskProgress,
 } from '@lisping/sim';
 import type { ErrorReport, Warning } from '@lisping/core';
+import type { PropertyResult } from './check/result.ts';
 import type { ReplayRecord } from './replay/record.ts';
 
 /** What to simulate, for a new run or for a replay. */
@@ -107,6 +108,11 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly parts: readonly Part[];
   /** The paths that were written (output, trace, test, report), as the user gave them. */
   readonly written: readonly string[];
+  /**
+   * The job's own properties. Each is also in `checks` under its name. If one has failed, `error`
+   * is made from it, `failing` is absent, and `shrunk` replays its counterexample without faults.
+   */
+  readonly properties: readonly PropertyResult[];
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
   readonly shrunk: ShrunkReply | null;

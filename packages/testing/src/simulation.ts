@@ -327,6 +327,7 @@ function replyOf(
     shrunk: null,
     model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
+    properties: [],
     warnings,
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };

@@ -47,6 +47,7 @@ const PASSED: SimReply = {
   error: null,
   stack: '',
   shrunk: null,
+  properties: [],
   warnings: [],
   model: null,
   replay: 'r1.abc',

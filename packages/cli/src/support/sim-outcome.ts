@@ -97,6 +97,7 @@ function toJson(
     traceHash: reply.traceHash,
     replay: reply.replay,
     checks: reply.checks,
+    properties: reply.properties,
     warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,
