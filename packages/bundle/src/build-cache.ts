@@ -42,7 +42,7 @@ export async function cachedBuild(
   options: { readonly directory: string },
   build: () => Promise<BuiltModule>,
 ): Promise<BuiltModule> {
-  const directory = attempt(privateDirectory);
+  const directory = attempt(() => privateDirectory('jobs'));
   const key = attempt(() => sha256(JSON.stringify([options, builderVersion()])));
   if (directory === null || key === null) return await build();
   const file = join(directory, `${key}.json`);
@@ -67,11 +67,14 @@ export async function cachedBuild(
   return second;
 }
 
-/** Entries are executed as code, so no other user may be able to write them, or read them. */
-function privateDirectory(): string | null {
+/**
+ * Creates a directory in the user's cache. Returns null if another user could read or write it,
+ * because entries are executed as code and can contain secrets.
+ */
+export function privateDirectory(name: string): string | null {
   const base = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   if (!isAbsolute(base)) return null;
-  const directory = join(base, 'lisping', 'jobs');
+  const directory = join(base, 'lisping', name);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(directory);
   const user = process.getuid?.(); // undefined on Windows, where the profile is private
@@ -108,7 +111,7 @@ function write(file: string, entry: Entry): void {
 }
 
 /** Removes the least recently used files, including those that a killed run left behind. */
-function evict(directory: string): void {
+export function evict(directory: string): void {
   const files = readdirSync(directory).flatMap((name) => {
     const path = join(directory, name);
     const stats = lstatSync(path, { throwIfNoEntry: false });

@@ -1,5 +1,6 @@
 // The exports of @lisping/bundle.
 export { buildModule, sourcesOf } from './build-module.ts';
+export { evict, privateDirectory } from './build-cache.ts';
 export type { BuiltModule } from './build-cache.ts';
 export type { ModuleOptions } from './build-module.ts';
 export { encodingWarnings } from './invalid-sources.ts';

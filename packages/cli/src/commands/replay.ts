@@ -16,7 +16,7 @@ The exit codes are those of "lisping sim".`;
   static override examples = [
     {
       description: 'Inspect a failure in the browser',
-      command: 'lisping replay r1.eJx9j... --report failure.html',
+      command: 'lisping replay ~/.cache/lisping/replays/3f9a1c2b7d.replay --report failure.html',
     },
     {
       description: 'Turn a failure into a regression test',

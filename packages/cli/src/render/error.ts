@@ -9,7 +9,8 @@ const MESSAGE_INDENT = ' '.repeat('error '.length);
 const LABEL_WIDTH = 8;
 
 /** `stack` is included only under LISPING_DEBUG=1. */
-export function formatError(error: ErrorReport, stack: string, { style, width }: Output): string {
+export function formatError(error: ErrorReport, stack: string, output: Output): string {
+  const { style, width } = output;
   const { code, where, record } = error;
   const field = (label: string, text: string): string =>
     `  ${style('dim', label.padEnd(LABEL_WIDTH))}${escapeControls(text)}`;
@@ -21,11 +22,15 @@ export function formatError(error: ErrorReport, stack: string, { style, width }:
   if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
   if (record !== undefined) lines.push(field(...describeRecord(record)));
   lines.push(field('hint', wrap(error.hint, LABEL_WIDTH + 2, width)));
-  if (process.env['LISPING_DEBUG'] === '1') lines.push(style('dim', escapeControls(stack)));
-  return `${lines.join('\n')}\n`;
+  return `${[...lines, ...stackLines(stack, output)].join('\n')}\n`;
 }
 
-function describeRecord({ input, offset, text }: RecordRef): [label: string, text: string] {
+export function stackLines(stack: string, { style }: Output): string[] {
+  const isShown = process.env['LISPING_DEBUG'] === '1' && stack !== '';
+  return isShown ? [style('dim', escapeControls(stack))] : [];
+}
+
+export function describeRecord({ input, offset, text }: RecordRef): [label: 'key' | 'record', text: string] {
   // Quoting makes leading and trailing spaces visible.
   const quoted = JSON.stringify(text);
   // In combine and reduce, `input` names the task and `offset` is the index of the key.

@@ -17,10 +17,23 @@ export function escapeLine(text: string): string {
   return escapeControls(text).replaceAll('\n', String.raw`\n`);
 }
 
+/**
+ * Makes every character of a record or an output line visible, including zero-width characters
+ * and spaces at either end. `asciiOnly` tells apart texts that differ only in their Unicode form.
+ */
+export function escapeRecord(text: string, asciiOnly = false): string {
+  if (text === '') return '(empty)';
+  const invisible = asciiOnly ? /[^ -~]/gu : /(?! )[\p{C}\p{Z}]/gu;
+  const escaped = text.replaceAll(invisible, escapeCharacter);
+  return escaped.startsWith(' ') || escaped.endsWith(' ') ? `"${escaped}"` : escaped;
+}
+
 function escapeCharacter(character: string): string {
   if (character === '\t') return String.raw`\t`;
   if (character === '\r') return String.raw`\r`;
-  return String.raw`\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  if (character === '\n') return String.raw`\n`;
+  const hex = (character.codePointAt(0) ?? 0).toString(16).padStart(2, '0');
+  return hex.length === 2 ? `\\x${hex}` : `\\u{${hex}}`;
 }
 
 /** Quotes an argument for a POSIX shell, if it needs quoting. */

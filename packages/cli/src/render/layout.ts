@@ -5,7 +5,8 @@ import { escapeControls } from './escape.ts';
 import type { Output } from './output.ts';
 
 const LABEL_WIDTH = 11;
-const VALUE_COLUMN = LABEL_WIDTH + 2;
+/** The column at which the value of a row starts. */
+export const VALUE_COLUMN = LABEL_WIDTH + 2;
 
 /**
  * Escapes plain text and wraps it between words. The caller has already printed `indent` columns;

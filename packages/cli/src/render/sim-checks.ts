@@ -1,5 +1,5 @@
 // Formats the checks in the summary of `lisping sim`. After a pass it lists the checks about the
-// job's result, and after a failure it lists the violations. The rest are only counted.
+// job's result, and after a failure it lists any further violations. The rest are only counted.
 import type { SimReply } from '@lisping/testing';
 import { mark, wrap } from './layout.ts';
 import type { Output } from './output.ts';
@@ -20,14 +20,16 @@ export function describeCheck({ title, detail }: Pick<Check, 'title' | 'detail'>
   return detail === undefined ? title : `${title}: ${detail}`;
 }
 
-export function checkLines(reply: SimReply, listAll: boolean, output: Output): string[] {
-  const isListed = ({ name, ok }: Check): boolean =>
-    listAll || !ok || (reply.verdict === 'passed' && JOB_CHECKS.has(name));
+/** `headline` is the message of the failure that the summary goes on to show. */
+export function checkLines(reply: SimReply, listAll: boolean, headline: string, output: Output): string[] {
+  const isHeadline = ({ ok, title }: Check): boolean => !ok && headline.startsWith(title);
+  const isListed = (check: Check): boolean =>
+    listAll || (check.ok ? reply.verdict === 'passed' && JOB_CHECKS.has(check.name) : !isHeadline(check));
   return reply.checks.filter(isListed).map((check) => {
     const status = statusOf(check);
     // After many schedules, the checks are those of the last one.
     const suffix = status === 'skipped' && reply.schedules > 1 ? ' (in the last schedule)' : '';
-    const text = wrap(describeCheck(check) + suffix, 4, output.width);
+    const text = wrap((isHeadline(check) ? check.title : describeCheck(check)) + suffix, 4, output.width);
     return `  ${mark(status, output)} ${text}`;
   });
 }

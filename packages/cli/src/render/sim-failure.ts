@@ -1,54 +1,88 @@
-// Formats a failed simulation: the timeline of the failing or minimized schedule, the error, and
-// the commands that reproduce it.
-import type { ErrorReport } from '@lisping/core';
+// Formats a failed simulation: the failure, the faults and events that led to it, and the commands
+// that reproduce it.
 import { describeKnobs } from '@lisping/sim';
 import type { ShrunkReply, SimReply } from '@lisping/testing';
-import { formatError } from './error.ts';
-import { shellQuote } from './escape.ts';
-import { badge, unwrappedRow, row, wrap } from './layout.ts';
-import { formatCount, formatDuration, plural } from './numbers.ts';
+import type { FailingInput } from './counterexample.ts';
+import { formatFailure } from './failure.ts';
+import { unwrappedRow, row, wrap } from './layout.ts';
+import { formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
+import type { SummaryOptions } from './sim-summary.ts';
 
 type Timeline = NonNullable<SimReply['failing']>['timeline'];
 
 const TIME_WIDTH = 11;
 const MAX_TIMELINE_LINES = 60;
 
-/** `wroteTest` is true under --as-test. */
-export function failureLines(
-  reply: SimReply,
-  error: ErrorReport | null,
-  wroteTest: boolean,
-  output: Output,
-): string[] {
-  const { failing, shrunk, divergence } = reply;
-  const verdict = badge('red', reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE', output);
-  const lines: string[] = [];
-  if (failing === undefined) lines.push(verdict);
-  else if (shrunk !== null && divergence === undefined) {
-    lines.push(`${verdict} ${describeReduction(shrunk)}`, '', ...shrunkLines(shrunk, output));
-  } else {
-    lines.push(`${verdict} Schedule ${failing.schedule + 1} (seed ${failing.seed})`);
-    if (divergence === undefined) {
-      const setup = [plural(failing.faults.length, 'fault'), ...describeKnobs(failing.knobs)];
-      lines.push('', row('Setup', setup, output), '', ...timelineLines(failing.timeline, output));
-    }
-  }
-  if (failing !== undefined && failing.scenarios.length > 0) {
-    lines.push('', row('Scenario', failing.scenarios, output));
-  }
-  if (error !== null) lines.push('', formatError(error, reply.stack, output).trimEnd());
-  if (divergence !== undefined && divergence.length > 0) {
-    lines.push('', ...divergence.map((line) => `  ${wrap(line, 10, output.width)}`));
-  }
-
-  const replay = `lisping replay ${shellQuote(shrunk?.replay ?? reply.replay)}`;
-  lines.push('', unwrappedRow('Replay', replay, output));
+/** The replay ID in `reply` must be in its printable form. */
+export function failureLines(reply: SimReply, options: SummaryOptions, output: Output): string[] {
+  const { error, request, rerunCommand } = options;
+  const { shrunk, divergence, stack } = reply;
+  const failure = formatFailure(
+    {
+      code: '',
+      message: 'The simulation did not pass',
+      ...error,
+      verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
+      input: inputOf(reply),
+      details:
+        divergence === undefined
+          ? scheduleSections(reply, options, output)
+          : [divergence.map((line) => `  ${wrap(line, 10, output.width)}`)],
+      stack,
+    },
+    output,
+  );
+  const replay = `lisping replay ${shrunk?.replay ?? reply.replay}`;
+  const lines = [failure, '', unwrappedRow('Replay', replay, output)];
   // A nondeterministic job would make a flaky test, and a workload model has no job to test.
-  if (divergence === undefined && reply.model === null && !wroteTest) {
+  if (divergence === undefined && reply.model === null && request.asTest === null) {
     lines.push(unwrappedRow('Save test', `${replay} --as-test ${testName(reply)}.test.ts`, output));
   }
+  // The file with the ID stays on this machine, so a CI log also needs the command itself.
+  if (request.replay === null) lines.push(unwrappedRow('Rerun', rerunCommand, output));
   return lines;
+}
+
+function inputOf({ shrunk }: SimReply): FailingInput | undefined {
+  if (shrunk === null || shrunk.input === null) return undefined;
+  const { shown, lines, linesBefore } = shrunk.input;
+  const records = shown.map(({ path, text }) => ({ file: path, text }));
+  return { records, count: lines, before: linesBefore };
+}
+
+/** Describes the schedule, unless the job fails by itself, whatever the cluster does. */
+function scheduleSections(reply: SimReply, { error }: SummaryOptions, output: Output): string[][] {
+  const { failing, shrunk } = reply;
+  if (failing === undefined) return [];
+  const faults = shrunk?.faults ?? failing.faults.length;
+  const isClusterFailure = reply.verdict !== 'failed' || error?.code === 'LISPING_E_INVARIANT';
+  if (faults === 0 && !isClusterFailure) return [];
+
+  const origin = `${failing.schedule + 1} (seed ${failing.seed})`;
+  const rows = [row('Schedule', origin, output)];
+  if (failing.scenarios.length > 0) rows.push(row('Scenario', failing.scenarios, output));
+  if (shrunk === null) {
+    rows.push(row('Setup', [plural(faults, 'fault'), ...describeKnobs(failing.knobs)], output));
+  } else {
+    const { replicas, maps, reduces, knobs } = shrunk;
+    const setup = [plural(replicas, 'replica'), plural(maps, 'map'), plural(reduces, 'reduce')];
+    rows.push(
+      row('Minimized', describeReduction(shrunk), output),
+      row('Setup', [...setup, ...describeKnobs(knobs)], output),
+    );
+  }
+  const timeline = withoutMessage((shrunk ?? failing).timeline, error?.message ?? '');
+  return [rows, timelineLines(timeline, output)];
+}
+
+/** The headline states the failure, so the timeline only marks when it happened. */
+function withoutMessage(timeline: Timeline, message: string): Timeline {
+  return timeline.map((line) => {
+    const [title = ''] = line.text.split(': ');
+    if (line.isViolation && message.startsWith(title)) return { ...line, text: 'detects the violation' };
+    return message === '' ? line : { ...line, text: line.text.replace(`: ${message}`, '') };
+  });
 }
 
 function testName({ shrunk, checks, error }: SimReply): string {
@@ -63,26 +97,8 @@ function testName({ shrunk, checks, error }: SimReply): string {
 function describeReduction(shrunk: ShrunkReply): string {
   const size = ({ events, faults }: ShrunkReply['from']): string =>
     `${plural(events, 'event')} and ${plural(faults, 'fault')}`;
-  return `Minimized from ${size(shrunk.from)} to ${size(shrunk)}`;
-}
-
-function shrunkLines(shrunk: ShrunkReply, output: Output): string[] {
-  const { replicas, maps, reduces, knobs, input } = shrunk;
-  const setup = [plural(replicas, 'replica'), plural(maps, 'map'), plural(reduces, 'reduce')];
-  const lines = [row('Setup', [...setup, ...describeKnobs(knobs)], output)];
-  if (shrunk.minimal && shrunk.faults > 0) {
-    lines.push(row('Minimal', describeMinimality(shrunk), output));
-  }
-  if (input !== null) {
-    const kept = `${formatCount(input.lines)} of ${plural(input.linesBefore, 'line')}`;
-    lines.push(row('Input', kept, output));
-    // Quoting makes leading and trailing spaces visible.
-    for (const { path, text } of input.shown) {
-      lines.push(row('', `${path}: ${JSON.stringify(text)}`, output));
-    }
-    if (input.shown.length < input.lines) lines.push(row('', '…', output));
-  }
-  return [...lines, '', ...timelineLines(shrunk.timeline, output)];
+  const reduction = `from ${size(shrunk.from)} to ${size(shrunk)}`;
+  return shrunk.minimal && shrunk.faults > 0 ? `${reduction}. ${describeMinimality(shrunk)}.` : reduction;
 }
 
 function describeMinimality({ faults, without }: ShrunkReply): string {
@@ -99,11 +115,7 @@ function timelineLines(timeline: Timeline, { style, width }: Output): string[] {
   const nodeWidth = Math.max(0, ...tail.map(({ node }) => node.length));
   const lines = tail.map(({ at, node, text, isViolation }) => {
     const time = style('dim', formatDuration(at / 1000).padStart(TIME_WIDTH));
-    const event = wrap(
-      isViolation ? `${text}  ← violation` : text,
-      TIME_WIDTH + nodeWidth + 4,
-      width,
-    );
+    const event = wrap(text, TIME_WIDTH + nodeWidth + 4, width);
     return `${time}  ${style('cyan', node.padEnd(nodeWidth))}  ${isViolation ? style('red', event) : event}`;
   });
   if (tail.length < timeline.length) lines.unshift(style('dim', '…'.padStart(TIME_WIDTH)));

@@ -3,6 +3,7 @@ import type { ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
 import { escapeControls } from './escape.ts';
+import { sections } from './failure.ts';
 import { unwrappedRow, header, row, wrapItems } from './layout.ts';
 import { formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
@@ -32,27 +33,26 @@ export interface SummaryOptions {
   /** The job's error or the first violation, as in the JSON output. */
   readonly error: ErrorReport | null;
   readonly request: Pick<SimRequest, 'schedules' | 'allChecks' | 'asTest' | 'replay'>;
-  /** The command that repeats the run. It is shown after a pass. */
+  /** The command that repeats the run. */
   readonly rerunCommand: string;
 }
 
 /** Formats everything below the header. */
 export function formatSimSummary(reply: SimReply, options: SummaryOptions, output: Output): string {
-  const { request, error, rerunCommand } = options;
+  const { request, rerunCommand } = options;
   const verdict =
     reply.verdict === 'passed'
       ? [`${successBadge('PASSED', reply.warnings, output)} Rerun with: ${rerunCommand}`]
-      : failureLines(reply, error, request.asTest !== null, output);
-  const sections = [
+      : failureLines(reply, options, output);
+  const groups = [
     dataflowLines(reply, output),
-    checkLines(reply, request.allChecks, output),
+    checkLines(reply, request.allChecks, options.error?.message ?? '', output),
     statisticsRows(reply, options, output),
     warningLines(reply.warnings, output),
     verdict,
     reply.written.map((path) => unwrappedRow('Wrote', path, output)),
   ];
-  const blocks = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
-  return `${blocks.join('\n\n')}\n`;
+  return `${sections(groups)}\n`;
 }
 
 /** One line per pass: `splits 200 ─▸ map 200 ─▸ shuffle 200×16 ─▸ reduce 16 ─▸ output 16`. */

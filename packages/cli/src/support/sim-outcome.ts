@@ -18,18 +18,18 @@ export function simOutcome(
   rerunCommand: string,
   io: CommandIO,
 ): Outcome {
-  const reply = withPrintableIds(workerReply, io.json);
+  const reply = io.json ? workerReply : withPrintableId(workerReply);
   const wallMilliseconds = elapsedMilliseconds();
   const error = simError(reply);
   return {
     exit: exitCode(reply),
-    json: toJson(reply, request, error, wallMilliseconds),
+    json: toJson(workerReply, request, error, wallMilliseconds),
     text: formatSimSummary(reply, { wallMilliseconds, error, request, rerunCommand }, io.stdout),
   };
 }
 
 /** Returns the job's error, or one that describes the first violated check. */
-export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
+function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
   if (error !== null && isSimulatedIoError(error)) {
     return { ...error, hint: 'An injected fault caused this error in the simulated cluster.' };
   }
@@ -60,15 +60,13 @@ function exitCode({ verdict, error }: SimReply): number {
   }
 }
 
-/** A long ID is written to a file and replaced by its path. Do that only for the IDs we print. */
-function withPrintableIds(reply: SimReply, json: boolean): SimReply {
+/** A long ID is written to a file and replaced by its path. Do that only for the ID we print. */
+function withPrintableId(reply: SimReply): SimReply {
   const { verdict, shrunk } = reply;
-  const printsOriginalId = json || (verdict !== 'passed' && shrunk === null);
-  return {
-    ...reply,
-    replay: printsOriginalId ? printableReplayId(reply.replay) : reply.replay,
-    shrunk: shrunk === null ? null : { ...shrunk, replay: printableReplayId(shrunk.replay) },
-  };
+  if (verdict === 'passed') return reply;
+  return shrunk === null
+    ? { ...reply, replay: printableReplayId(reply.replay) }
+    : { ...reply, shrunk: { ...shrunk, replay: printableReplayId(shrunk.replay) } };
 }
 
 /** `JSON.stringify` omits the fields that are undefined. */
@@ -103,11 +101,18 @@ function toJson(
     memo: reply.memo,
     workload: model === null ? undefined : workloadJson(model),
     parts: request.plan === null ? undefined : reply.parts,
-    failing: reply.failing,
+    failing: failingJson(reply),
     divergence: reply.divergence,
     shrunk: reply.shrunk ?? undefined,
     error: error ?? undefined,
   };
+}
+
+/** Uses the field names of `shrunk`, and numbers the schedules from 1, as the text does. */
+function failingJson({ failing, replay }: SimReply): object | undefined {
+  if (failing === undefined) return undefined;
+  const { schedule, faults, ...rest } = failing;
+  return { number: schedule + 1, faults: faults.length, replay, schedule: faults, ...rest };
 }
 
 function workloadJson(model: NonNullable<SimReply['model']>): object {

@@ -10,7 +10,7 @@ import { failure, interrupted, type Outcome } from '../outcome.ts';
 import { formatCount } from '../render/numbers.ts';
 import { formatSimHeader } from '../render/sim-summary.ts';
 import { lispingVersion } from '../version.ts';
-import { simError, simOutcome } from './sim-outcome.ts';
+import { simOutcome } from './sim-outcome.ts';
 
 /** If minimizing takes this long, the failure is announced without waiting for the result. */
 const ANNOUNCE_AFTER_MS = 2_000;
@@ -93,9 +93,7 @@ function showProgress(
     case 'shrinking':
       if (state.failure !== null && performance.now() >= state.announceAt) {
         state.announceAt = Infinity;
-        const error = simError(state.failure);
-        if (error !== null) progress.note(`Found a failure: ${error.message}  ${error.code}`);
-        progress.note('Minimizing the failure (Ctrl-C to stop)');
+        progress.note('Found a failure. Minimizing it (Ctrl-C to stop and show it)');
       }
       return progress.update({ label: 'Minimizing', done: event.share, total: 1, unit: 'percent' });
   }

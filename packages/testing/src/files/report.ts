@@ -51,7 +51,7 @@ export class ReportFile {
     this.minimal = {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
-      command: `lisping replay ${printableReplayId(replay)}`,
+      command: `lisping replay ${printableReplayId(replay, ID_CHARACTERS_MAX)}`,
       facts: factsOf({ seed, replicas }, [events]),
       slots: options.slots,
       events,
@@ -82,7 +82,7 @@ export class ReportFile {
         verdict,
         command: isAlone
           ? request.rerunCommand
-          : `lisping replay ${printableReplayId(reply.replay)}`,
+          : `lisping replay ${printableReplayId(reply.replay, ID_CHARACTERS_MAX)}`,
         facts: [...factsOf(title, this.passes), ...scheduleFact(request, reply)],
         error:
           error === null
@@ -113,6 +113,9 @@ function scheduleFact(request: WorkerRequest, { failing, schedules }: SimReply):
   if (request.schedules === 1) return [];
   return [`schedule ${(failing?.schedule ?? schedules - 1) + 1} (${schedules} run)`];
 }
+
+/** A report is often opened on another machine, so it embeds any id that fits a command line. */
+const ID_CHARACTERS_MAX = 2000;
 
 /** The number of tasks that a simulated replica runs at once. */
 export const SLOTS = 2;

@@ -1,18 +1,19 @@
 // Encodes and decodes replay ids. An id is the format version `r1.`, followed by the base64url of
-// a checksum and the deflated JSON of a `ReplayRecord`. An id that is too long for a command line
+// a checksum and the deflated JSON of a `ReplayRecord`. An id that is too long to print
 // is stored in a file, and the file's path is accepted in its place.
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { evict, privateDirectory } from '@lisping/bundle';
 import { errorCode, isLispingError, LispingError } from '@lisping/core';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';
 const CHECKSUM_BYTES = 6;
-const ID_CHARACTERS_MAX = 2000;
+const TERMINAL_CHARACTERS_MAX = 50;
 const INFLATED_BYTES_MAX = 256 * 1024 * 1024; // Ids are untrusted: guard against zip bombs.
-const DIRECTORY = '.lisping';
 
 /** Encodes a record as a replay id of any length. */
 export function encodeReplayId(record: ReplayRecord): string {
@@ -21,17 +22,22 @@ export function encodeReplayId(record: ReplayRecord): string {
 }
 
 /**
- * Returns the form of an id to show to the user, which needs no shell quoting. A long id is
- * written to a file under `.lisping/` in the working directory, and the path is returned.
+ * Returns the form of an id to show to the user, which needs no shell quoting. An id longer than
+ * `maxLength` is written to a file in the user's cache directory, and the path is returned.
  */
-export function printableReplayId(id: string): string {
-  if (id.length <= ID_CHARACTERS_MAX) return id;
-  const name = createHash('sha256').update(id).digest('hex').slice(0, 12);
-  const path = join(DIRECTORY, `${name}.replay`);
+export function printableReplayId(id: string, maxLength = TERMINAL_CHARACTERS_MAX): string {
+  if (id.length <= maxLength) return id;
   try {
-    mkdirSync(DIRECTORY, { recursive: true });
+    const directory = privateDirectory('replays');
+    if (directory === null) return id;
+    const name = createHash('sha256').update(id).digest('hex').slice(0, 10);
+    const path = join(directory, `${name}.replay`);
     writeFileSync(path, `${id}\n`);
-    return path;
+    evict(directory);
+    const home = join(homedir(), '/');
+    const short = path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
+    if (!existsSync(path)) return id;
+    return /^[\w~@./-]+$/.test(short) ? short : `'${path.replaceAll("'", `'\\''`)}'`;
   } catch {
     return id; // The directory is not writable, and the long id still works.
   }
@@ -43,9 +49,10 @@ export function printableReplayId(id: string): string {
  * @throws LISPING_E_REPLAY_FORMAT if the id is corrupt, unreadable or of another format version.
  */
 export function decodeReplayId(idOrPath: string): ReplayRecord {
+  const path = idOrPath.startsWith('~/') ? join(homedir(), idOrPath.slice(2)) : idOrPath;
   // Call `existsSync` first: `statSync` throws when an id is too long to be a file name.
-  const isFile = existsSync(idOrPath) && statSync(idOrPath).isFile();
-  const id = isFile ? contentOf(idOrPath) : idOrPath;
+  const isFile = existsSync(path) && statSync(path).isFile();
+  const id = isFile ? contentOf(path) : idOrPath;
   return parseReplayRecord(jsonIn(id.trim(), isFile ? idOrPath : null));
 }
 
@@ -77,6 +84,10 @@ function jsonIn(id: string, file: string | null): unknown {
 }
 
 function notAnId(id: string, file: string | null): LispingError {
+  if (file === null && id.endsWith('.replay')) {
+    const hint = 'Replay files stay on the machine that wrote them, which keeps the latest 100. Run the "Rerun" command that was printed with it, or use the id from --json.';
+    return new LispingError('LISPING_E_REPLAY_FORMAT', `The replay file ${id} does not exist`, { hint });
+  }
   const format = /^(r\d+)\./.exec(id)?.[1];
   if (format !== undefined) {
     const supported = PREFIX.slice(0, -1);

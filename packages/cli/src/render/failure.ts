@@ -1,0 +1,68 @@
+// Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
+// where, the smallest input, the two outputs, and the fix.
+import type { ErrorReport } from '@lisping/core';
+import type { Counterexample } from '@lisping/testing';
+import stringWidth from 'string-width';
+import { inputLines, outputLines, type FailingInput } from './counterexample.ts';
+import { describeRecord, stackLines } from './error.ts';
+import { escapeLine } from './escape.ts';
+import { badge, row, unwrappedRow, wrap } from './layout.ts';
+import type { Output } from './output.ts';
+
+export interface Failure extends Pick<ErrorReport, 'message'> {
+  readonly verdict: 'FAILED' | 'NO CONVERGENCE' | 'WARNING';
+  /** The error code, or the name of the property. */
+  readonly code: string;
+  readonly where?: ErrorReport['where'] | undefined;
+  readonly record?: ErrorReport['record'] | undefined;
+  readonly input?: FailingInput | undefined;
+  readonly outputs?: Counterexample['outputs'] | undefined;
+  /** Further formatted sections, such as a timeline. They precede the fix. */
+  readonly details?: readonly (readonly string[])[];
+  readonly hint?: string | undefined;
+  readonly stack?: string;
+}
+
+export function formatFailure(failure: Failure, output: Output): string {
+  const { where, record, input, outputs = [], details = [], hint = '', stack = '' } = failure;
+  const facts: string[] = [];
+  if (where !== undefined) {
+    facts.push(unwrappedRow('At', `${escapeLine(where.file)}:${where.line}:${where.column}`, output));
+  }
+  const [only] = input?.count === 1 ? input.records : [];
+  const [kind, description] = record === undefined ? [] : describeRecord(record);
+  if (kind === 'record' && record !== undefined && (input === undefined || only?.text === record.text)) {
+    // The record is the whole counterexample. Its position lets the user find it in the file.
+    const records = [{ file: `${record.input} at byte ${record.offset}`, text: record.text }];
+    facts.push(...inputLines({ ...input, records, count: 1 }, output));
+  } else {
+    if (description !== undefined) facts.push(row(kind === 'key' ? 'Key' : 'Record', description, output));
+    if (input !== undefined && input.count > 0) facts.push(...inputLines(input, output));
+  }
+  return sections([
+    [headline(failure, output)],
+    facts,
+    outputLines(outputs, output),
+    ...details,
+    hint === '' ? [] : [row('Fix', hint, output)],
+    stackLines(stack, output),
+  ]);
+}
+
+/** Joins groups of lines, with a blank line between those that are not empty. */
+export function sections(groups: readonly (readonly string[])[]): string {
+  return groups
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function headline({ verdict, message, code }: Failure, output: Output): string {
+  const { style, width } = output;
+  const label = `${badge(verdict === 'WARNING' ? 'yellow' : 'red', verdict, output)} `;
+  const indent = stringWidth(label);
+  const lines = wrap(message, indent, width).split('\n');
+  const text = label + lines.map((line) => style('bold', line)).join('\n');
+  const fits = stringWidth(`${text.split('\n').at(-1)}  ${code}`) <= width;
+  return text + (fits ? '  ' : `\n${' '.repeat(indent)}`) + style('dim', code);
+}
