@@ -1,5 +1,6 @@
 // The command table, loaded through oclif's explicit discovery strategy (see package.json).
 import { CancelCommand } from './cancel.ts';
+import { CheckCommand } from './check.ts';
 import { DoctorCommand } from './doctor.ts';
 import { CatCommand } from './hdfs/cat.ts';
 import { GetCommand } from './hdfs/get.ts';
@@ -17,6 +18,7 @@ import { SubmitCommand } from './submit.ts';
 import { VersionCommand } from './version.ts';
 
 export const COMMANDS = {
+  check: CheckCommand,
   sim: SimCommand,
   replay: ReplayCommand,
   run: RunCommand,

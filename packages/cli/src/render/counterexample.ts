@@ -42,7 +42,8 @@ export function inputLines({ records, count, before }: FailingInput, output: Out
       lines.push(unwrappedRow('', `${number}  ${part}`, output));
     }
   }
-  if (shown.length < count) lines.push(row('', `… ${formatCount(count - shown.length)} more`, output));
+  if (shown.length < count)
+    lines.push(row('', `… ${formatCount(count - shown.length)} more`, output));
   return lines;
 }
 
@@ -55,13 +56,21 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
   if (left === undefined) return [];
   const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 2);
   if (right === undefined) {
-    const rows = left.lines.slice(0, MAX_DIFFERENCES).flatMap((line) => fit(escapeRecord(line), room));
-    return [row('Output', left.label, output), ...rows.map((text) => unwrappedRow('', text, output))];
+    const rows = left.lines
+      .slice(0, MAX_DIFFERENCES)
+      .flatMap((line) => fit(escapeRecord(line), room));
+    return [
+      row('Output', left.label, output),
+      ...rows.map((text) => unwrappedRow('', text, output)),
+    ];
   }
 
   const pairs = alignLines(left.lines, right.lines);
   const { shown, hidden } = selectDifferences(pairs);
-  const half = Math.max(MIN_COLUMN_WIDTH, Math.floor((width - VALUE_COLUMN - SEPARATOR.length) / 2));
+  const half = Math.max(
+    MIN_COLUMN_WIDTH,
+    Math.floor((width - VALUE_COLUMN - SEPARATOR.length) / 2),
+  );
   const heading = [left, right].map(({ label }) =>
     wrapAnsi(escapeLine(label), half, { hard: true })
       .split('\n')
@@ -79,7 +88,9 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
   });
 
   const widthOf = (side: number): number =>
-    Math.max(...[heading, ...body].flatMap((cells) => cells[side] ?? []).map((text) => stringWidth(text)));
+    Math.max(
+      ...[heading, ...body].flatMap((cells) => cells[side] ?? []).map((text) => stringWidth(text)),
+    );
   const [leftWidth, rightWidth] = [widthOf(0), widthOf(1)];
   const join = ([a = [], b = []]: readonly (readonly string[])[]): string[] =>
     Array.from({ length: Math.max(a.length, b.length) }, (_, index) => {
@@ -96,7 +107,7 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
 function alignLines(left: readonly string[], right: readonly string[]): LinePair[] {
   const [inLeft, inRight] = [new Set(left), new Set(right)];
   const pairs: LinePair[] = [];
-  for (let i = 0, j = 0; i < left.length || j < right.length; ) {
+  for (let i = 0, j = 0; i < left.length || j < right.length;) {
     const [a, b] = [left[i], right[j]];
     const isOnlyLeft = a !== undefined && !inRight.has(a);
     const isOnlyRight = b !== undefined && !inLeft.has(b);
@@ -131,7 +142,8 @@ function describePair([left, right]: LinePair, width: number): (string | undefin
   let common = 0;
   while (common < a.length && a[common] === b[common]) common++;
   const context = Math.floor(width / 3);
-  const isVisible = stringWidth(a.slice(0, Math.min(common, MAX_ROWS * width)).join('')) < (MAX_ROWS - 1) * width;
+  const isVisible =
+    stringWidth(a.slice(0, Math.min(common, MAX_ROWS * width)).join('')) < (MAX_ROWS - 1) * width;
   // Keep the start of the line, which usually holds the key.
   return [a, b].map((line) =>
     (isVisible || common <= 2 * context
@@ -144,14 +156,14 @@ function describePair([left, right]: LinePair, width: number): (string | undefin
 const GRAPHEMES = new Intl.Segmenter('en');
 
 /** Breaks escaped text into rows of at most `width` columns, and cuts it after the last row. */
-function fit(text: string, width: number): string[] {
+export function fit(text: string, width: number, maxRows: number = MAX_ROWS): string[] {
   const rows: string[] = [];
   let current = '';
   let used = 0;
   for (const { segment } of GRAPHEMES.segment(text)) {
     const size = stringWidth(segment);
-    if (used + size > width - (rows.length === MAX_ROWS - 1 ? 1 : 0)) {
-      if (rows.length === MAX_ROWS - 1) return [...rows, `${current}…`];
+    if (used + size > width - (rows.length === maxRows - 1 ? 1 : 0)) {
+      if (rows.length === maxRows - 1) return [...rows, `${current}…`];
       rows.push(current);
       [current, used] = ['', 0];
     }

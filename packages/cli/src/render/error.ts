@@ -30,7 +30,11 @@ export function stackLines(stack: string, { style }: Output): string[] {
   return isShown ? [style('dim', escapeControls(stack))] : [];
 }
 
-export function describeRecord({ input, offset, text }: RecordRef): [label: 'key' | 'record', text: string] {
+export function describeRecord({
+  input,
+  offset,
+  text,
+}: RecordRef): [label: 'key' | 'record', text: string] {
   // Quoting makes leading and trailing spaces visible.
   const quoted = JSON.stringify(text);
   // In combine and reduce, `input` names the task and `offset` is the index of the key.

@@ -27,16 +27,23 @@ export function formatFailure(failure: Failure, output: Output): string {
   const { where, record, input, outputs = [], details = [], hint = '', stack = '' } = failure;
   const facts: string[] = [];
   if (where !== undefined) {
-    facts.push(unwrappedRow('At', `${escapeLine(where.file)}:${where.line}:${where.column}`, output));
+    facts.push(
+      unwrappedRow('At', `${escapeLine(where.file)}:${where.line}:${where.column}`, output),
+    );
   }
   const [only] = input?.count === 1 ? input.records : [];
   const [kind, description] = record === undefined ? [] : describeRecord(record);
-  if (kind === 'record' && record !== undefined && (input === undefined || only?.text === record.text)) {
+  if (
+    kind === 'record' &&
+    record !== undefined &&
+    (input === undefined || only?.text === record.text)
+  ) {
     // The record is the whole counterexample. Its position lets the user find it in the file.
     const records = [{ file: `${record.input} at byte ${record.offset}`, text: record.text }];
     facts.push(...inputLines({ ...input, records, count: 1 }, output));
   } else {
-    if (description !== undefined) facts.push(row(kind === 'key' ? 'Key' : 'Record', description, output));
+    if (description !== undefined)
+      facts.push(row(kind === 'key' ? 'Key' : 'Record', description, output));
     if (input !== undefined && input.count > 0) facts.push(...inputLines(input, output));
   }
   return sections([

@@ -2,6 +2,7 @@
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
 import { escapeControls } from './escape.ts';
+import { plural } from './numbers.ts';
 import type { Output } from './output.ts';
 
 const LABEL_WIDTH = 11;
@@ -80,6 +81,18 @@ const MARKS = {
 export function mark(status: keyof typeof MARKS, { style }: Output): string {
   const [color, symbol] = MARKS[status];
   return style(color, symbol);
+}
+
+/** Counts each status that occurs, as in `1 failed` and `20 passed`. */
+export function statusCounts(
+  statuses: readonly (keyof typeof MARKS)[],
+  { style }: Output,
+): string[] {
+  return (['failed', 'warning', 'passed', 'skipped'] as const).flatMap((status) => {
+    const count = statuses.filter((other) => other === status).length;
+    const text = status === 'warning' ? plural(count, status) : `${count} ${status}`;
+    return count === 0 ? [] : [style(MARKS[status][0], text)];
+  });
 }
 
 /** Formats a verdict as a colored block, such as ` PASSED `. */

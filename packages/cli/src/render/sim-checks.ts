@@ -1,7 +1,7 @@
 // Formats the checks in the summary of `lisping sim`. After a pass it lists the checks about the
 // job's result, and after a failure it lists any further violations. The rest are only counted.
 import type { SimReply } from '@lisping/testing';
-import { mark, wrap } from './layout.ts';
+import { mark, statusCounts, wrap } from './layout.ts';
 import type { Output } from './output.ts';
 
 type Check = SimReply['checks'][number];
@@ -21,26 +21,32 @@ export function describeCheck({ title, detail }: Pick<Check, 'title' | 'detail'>
 }
 
 /** `headline` is the message of the failure that the summary goes on to show. */
-export function checkLines(reply: SimReply, listAll: boolean, headline: string, output: Output): string[] {
+export function checkLines(
+  reply: SimReply,
+  listAll: boolean,
+  headline: string,
+  output: Output,
+): string[] {
   const isHeadline = ({ ok, title }: Check): boolean => !ok && headline.startsWith(title);
   const isListed = (check: Check): boolean =>
-    listAll || (check.ok ? reply.verdict === 'passed' && JOB_CHECKS.has(check.name) : !isHeadline(check));
+    listAll ||
+    (check.ok ? reply.verdict === 'passed' && JOB_CHECKS.has(check.name) : !isHeadline(check));
   return reply.checks.filter(isListed).map((check) => {
     const status = statusOf(check);
     // After many schedules, the checks are those of the last one.
     const suffix = status === 'skipped' && reply.schedules > 1 ? ' (in the last schedule)' : '';
-    const text = wrap((isHeadline(check) ? check.title : describeCheck(check)) + suffix, 4, output.width);
+    const text = wrap(
+      (isHeadline(check) ? check.title : describeCheck(check)) + suffix,
+      4,
+      output.width,
+    );
     return `  ${mark(status, output)} ${text}`;
   });
 }
 
-/** Returns the items of the "Checks" row, such as `1 failed` and `20 passed`. */
-export function checkCounts({ checks }: SimReply, { style }: Output): string[] {
-  const colors = { failed: 'red', passed: 'green', skipped: 'dim' } as const;
-  return Object.entries(colors).flatMap(([status, color]) => {
-    const count = checks.filter((check) => statusOf(check) === status).length;
-    return count === 0 ? [] : [style(color, `${count} ${status}`)];
-  });
+/** Returns the items of the "Checks" row. */
+export function checkCounts({ checks }: SimReply, output: Output): string[] {
+  return statusCounts(checks.map(statusOf), output);
 }
 
 function statusOf({ ok, skipped }: Check): 'passed' | 'failed' | 'skipped' {

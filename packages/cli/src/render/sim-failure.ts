@@ -80,7 +80,8 @@ function scheduleSections(reply: SimReply, { error }: SummaryOptions, output: Ou
 function withoutMessage(timeline: Timeline, message: string): Timeline {
   return timeline.map((line) => {
     const [title = ''] = line.text.split(': ');
-    if (line.isViolation && message.startsWith(title)) return { ...line, text: 'detects the violation' };
+    if (line.isViolation && message.startsWith(title))
+      return { ...line, text: 'detects the violation' };
     return message === '' ? line : { ...line, text: line.text.replace(`: ${message}`, '') };
   });
 }
@@ -98,7 +99,9 @@ function describeReduction(shrunk: ShrunkReply): string {
   const size = ({ events, faults }: ShrunkReply['from']): string =>
     `${plural(events, 'event')} and ${plural(faults, 'fault')}`;
   const reduction = `from ${size(shrunk.from)} to ${size(shrunk)}`;
-  return shrunk.minimal && shrunk.faults > 0 ? `${reduction}. ${describeMinimality(shrunk)}.` : reduction;
+  return shrunk.minimal && shrunk.faults > 0
+    ? `${reduction}. ${describeMinimality(shrunk)}.`
+    : reduction;
 }
 
 function describeMinimality({ faults, without }: ShrunkReply): string {

@@ -92,7 +92,7 @@ test('lists the checks about the job, or all of them with --checks', () => {
 test('lists the files it wrote, and suggests --as-test only if no test was written', () => {
   const failed = { verdict: 'failed', written: ['first.test.ts', 'run.html'] } as const;
   expect(summarize(failed, { asTest: 'first.test.ts' })).toMatch(
-    /Replay {2}lisping replay r1.abc\n\n +Wrote {2}first.test.ts\n +Wrote {2}run.html\n$/,
+    /Replay {2}lisping replay r1.abc\n +Rerun {2}lisping sim --seed s\n\n +Wrote {2}first.test.ts\n +Wrote {2}run.html\n$/,
   );
   expect(summarize({ verdict: 'failed' })).toContain('--as-test');
 });

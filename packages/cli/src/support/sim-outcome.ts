@@ -29,7 +29,7 @@ export function simOutcome(
 }
 
 /** Returns the job's error, or one that describes the first violated check. */
-function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
+export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
   if (error !== null && isSimulatedIoError(error)) {
     return { ...error, hint: 'An injected fault caused this error in the simulated cluster.' };
   }

@@ -124,8 +124,9 @@ describe('lisping replay', () => {
     }));
     writeFileSync(sandbox.file('faults.json'), JSON.stringify(faults));
     const run = await sim(...JOB_ARGS, '--faults', 'faults.json');
-    expect(run['replay']).toMatch(/^\.lisping\/.*\.replay$/);
-    expect(comparableFields(await replay(run['replay']))).toEqual(comparableFields(run));
+    expect(run['replay']).toMatch(/^r1\.\S{2000}/);
+    writeFileSync(sandbox.file('id.replay'), `${String(run['replay'])}\n`);
+    expect(comparableFields(await replay('id.replay'))).toEqual(comparableFields(run));
   });
 
   it('refuses a changed protocol, input or job without --anyway', { tags: 'long' }, async () => {

@@ -16,7 +16,7 @@ const SLOW = jobFile(
   'function wait() { const end = performance.now() + 2; while (performance.now() < end); }',
 );
 
-/** A job whose minimal failing input is still too large for an inline replay ID. */
+/** A job whose minimal failing input is still large. */
 const NEEDS_LARGE_INPUT = jobFile(
   `
   map(line, emit) { wait(); emit('all', line); },
@@ -29,7 +29,11 @@ it('prints a working replay ID, and writes only the file for that ID', async () 
   const lines = noise.map((hash) => hash.digest('hex')).join('\n');
   sandbox = createSandbox({ 'much.ts': NEEDS_LARGE_INPUT, 'in.txt': `${lines}\n` });
   const args = ['much.ts', '--input', 'in.txt', '--replicas', '1', '--seed', 's'];
-  const { process, result } = sandbox.start('sim', ...args);
+  const { process, result } = sandbox.startWithEnv(
+    { XDG_CACHE_HOME: sandbox.file('cache') },
+    'sim',
+    ...args,
+  );
   let updates = 0;
   process.stderr?.on('data', (chunk: Buffer) => {
     if (/Minimizing \d+%/.test(chunk.toString()) && ++updates === 2) process.kill('SIGINT');
@@ -38,8 +42,7 @@ it('prints a working replay ID, and writes only the file for that ID', async () 
   expect(code).toBe(130);
   const id = /Replay {2}lisping replay (\S+)/.exec(stdout)?.[1] ?? '';
   const files = sandbox.listFiles().filter((name) => name.endsWith('.replay'));
-  // The ID grows once it embeds a reduced input. Whether it does by now depends on timing.
-  expect(files).toEqual(id.startsWith('r1.') ? [] : [id]);
+  expect(files.map((name) => sandbox.file(name))).toEqual([id]);
   const again = parseJson(await sandbox.lisping('replay', id, '--json'));
   expect(again).toMatchObject({ verdict: 'failed', error: { code: 'LISPING_E_REDUCE_THREW' } });
 });
@@ -58,7 +61,7 @@ it('announces the failure, and prints its summary when interrupted', async () =>
   const { code, stdout, stderr } = await result;
   expect(code).toBe(130);
   expect(stderr).toContain('Interrupted while minimizing');
-  expect(stderr).toContain('LISPING_E_VALUE_ORDER\nMinimizing the failure (Ctrl-C to stop)');
+  expect(stderr).toContain('Found a failure. Minimizing it');
   expect(stdout).toContain('FAILED');
-  expect(stdout).toMatch(/Replay {2}lisping replay r1\./);
+  expect(stdout).toMatch(/Replay {2}lisping replay \S+\.replay\n/);
 });

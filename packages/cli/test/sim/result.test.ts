@@ -98,7 +98,10 @@ describe('lisping sim', () => {
       expect(sandbox.listFiles()).toEqual(['bad.ts', 'in.txt']);
       const plain = await sandbox.lisping('sim', 'bad.ts', '--input', 'in.txt');
       expect(plain.code).toBe(1);
-      expect(plain.stdout).toMatch(/FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay r1\./);
+      expect(plain.stdout).toMatch(
+        /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay\n/,
+      );
+      expect(plain.stdout.match(/no x/g)).toHaveLength(1);
       // Without output, the checks on the output are skipped rather than passed.
       expect(plain.stdout).not.toContain('✓');
       expect(plain.stdout).toMatch(/Checks {2}\d+ passed \| [1-9]\d* skipped\n/);

@@ -105,14 +105,18 @@ describe('lisping sim', () => {
     expect(stdout).toMatch(/in\/lines\.txt\s+\(minimized\)\s+at\s+byte\s+0/);
   });
 
-  it('writes no ID files for intermediate results', async () => {
+  it('saves only the final ID, in a file that `lisping replay` accepts', async () => {
     const noise = Array.from({ length: 400 }, (_, i) => sha256(String(i)));
     writeFileSync(sandbox.file('noise.txt'), `${noise.join('\n')}\noops\n`);
     writeFileSync(sandbox.file('slow.ts'), SLOW_OOPS);
+    const home = { HOME: sandbox.path, XDG_CACHE_HOME: '' };
     const args = ['slow.ts', '--input', 'noise.txt', '--replicas', '1', '--seed', 's'];
-    const { stdout } = await sandbox.lisping('sim', ...args);
-    expect(stdout).toMatch(/Replay {2}lisping replay r1\./);
-    expect(sandbox.listFiles()).not.toContain('.lisping');
+    const { stdout } = await sandbox.lispingWithEnv(home, 'sim', ...args);
+    const path = /Replay {2}lisping replay ~\/(\S+)/.exec(stdout)?.[1];
+    expect(sandbox.listFiles().filter((name) => name.endsWith('.replay'))).toEqual([path]);
+    expect((await sandbox.lispingWithEnv(home, 'replay', `~/${path}`)).stdout).toContain(
+      'a bad line',
+    );
   });
 
   it('minimizes only the failing pass of a pipeline', async () => {
@@ -172,15 +176,14 @@ describe('lisping sim', () => {
     expect(await shrunkOf('--replicas', '3', '--seed', 's')).toBeUndefined();
   });
 
-  it('prints the sizes before and after, the error, and the follow-up commands', async () => {
+  it('states the failure once, with the input, the fix and the follow-up commands', async () => {
     const { stdout } = await sandbox.lisping('sim', 'first.ts', ...ARGS);
+    expect(stdout.match(/Output depends on the order of values/g)).toHaveLength(1);
     expect(stdout).toMatch(
-      /FAILED {2}Minimized from .* events and 0 faults to \d+ events and 0 faults/,
+      /FAILED {2}Output depends[^]*LISPING_E_VALUE_ORDER\n[^]*Input {2}2 [^]*Fix {2}\S/,
     );
-    expect(stdout).toContain('✗ Output depends on the order of values');
-    expect(stdout).toMatch(/Input {2}2 of 400 lines/);
-    expect(stdout).toMatch(/\nerror [^]*LISPING_E_VALUE_ORDER\n {2}hint {4}\S/);
-    expect(stdout).toMatch(/\n +Replay {2}lisping replay r1\.\S+\n/);
-    expect(stdout).toMatch(/\n +Save test {2}lisping replay r1\.\S+ --as-test \S+\.test\.ts\n/);
+    expect(stdout).toMatch(/\n +Replay {2}lisping replay \S+\.replay\n/);
+    expect(stdout).toMatch(/\n +Save test {2}lisping replay \S+ --as-test \S+\.test\.ts\n/);
+    expect(stdout).toMatch(/\n +Rerun {2}lisping sim first\.ts .*--seed s\n/);
   });
 });

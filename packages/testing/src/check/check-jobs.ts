@@ -6,6 +6,7 @@ import { createSubject, type SubjectOptions } from './harness.ts';
 import { PROPERTIES } from './properties/index.ts';
 import type { CheckResult } from './result.ts';
 import { sampleFiles } from './sample.ts';
+import { measureSkew } from './skew.ts';
 
 /** What to check a job on. It is plain data. */
 export interface CheckSettings {
@@ -54,7 +55,7 @@ export async function checkJobs(
     verdict: failed === undefined ? 'passed' : 'failed',
     sample: { records: records.length, bytes: 0, inputBytes: 0, isWhole: true },
     properties,
-    skew: [],
+    skew: [measureSkew(subject) ?? []].flat(),
     warnings: [],
     ...(failed && {
       error: new LispingError(

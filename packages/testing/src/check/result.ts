@@ -1,5 +1,6 @@
 // The result of checking a job. It is plain data, because it crosses threads and is the `--json`.
 import type { ErrorCode, ErrorReport, SourceRef, Warning } from '@lisping/core';
+import type { Skew } from './skew.ts';
 
 /** A property that a correct job has. */
 export type PropertyName =
@@ -59,7 +60,8 @@ export interface CheckResult {
     readonly isWhole: boolean;
   };
   readonly properties: readonly PropertyResult[];
-  readonly skew: readonly never[];
+  /** One for each pass that shuffles pairs. */
+  readonly skew: readonly Skew[];
   /** The warnings of the job, and one for each property whose status is `warning`. */
   readonly warnings: readonly Warning[];
   /** The first failed property, as an error. */

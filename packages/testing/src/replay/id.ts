@@ -25,7 +25,7 @@ export function encodeReplayId(record: ReplayRecord): string {
  * Returns the form of an id to show to the user, which needs no shell quoting. An id longer than
  * `maxLength` is written to a file in the user's cache directory, and the path is returned.
  */
-export function printableReplayId(id: string, maxLength = TERMINAL_CHARACTERS_MAX): string {
+export function printableReplayId(id: string, maxLength: number = TERMINAL_CHARACTERS_MAX): string {
   if (id.length <= maxLength) return id;
   try {
     const directory = privateDirectory('replays');
@@ -85,8 +85,11 @@ function jsonIn(id: string, file: string | null): unknown {
 
 function notAnId(id: string, file: string | null): LispingError {
   if (file === null && id.endsWith('.replay')) {
-    const hint = 'Replay files stay on the machine that wrote them, which keeps the latest 100. Run the "Rerun" command that was printed with it, or use the id from --json.';
-    return new LispingError('LISPING_E_REPLAY_FORMAT', `The replay file ${id} does not exist`, { hint });
+    const hint =
+      'Replay files stay on the machine that wrote them, which keeps the latest 100. Run the "Rerun" command that was printed with it, or use the id from --json.';
+    return new LispingError('LISPING_E_REPLAY_FORMAT', `The replay file ${id} does not exist`, {
+      hint,
+    });
   }
   const format = /^(r\d+)\./.exec(id)?.[1];
   if (format !== undefined) {

@@ -1,0 +1,61 @@
+// Formats the skew report of `lisping check`.
+import type { CheckResult } from '@lisping/testing';
+import stringWidth from 'string-width';
+import { fit } from '../counterexample.ts';
+import { escapeRecord } from '../escape.ts';
+import { row, unwrappedRow } from '../layout.ts';
+import { formatCount, plural } from '../numbers.ts';
+import type { Output } from '../output.ts';
+
+const KEY_WIDTH = 28;
+const BAR_WIDTH = 16;
+
+export function skewLines(
+  skew: CheckResult['skew'][number],
+  isWhole: boolean,
+  output: Output,
+): string[] {
+  const { pairs, keys, combined, partitions } = skew;
+  const source = isWhole ? 'in the whole input' : 'in the sample; the whole input may differ';
+  const lines = [
+    row('Skew', `${plural(pairs, 'pair')} with ${plural(keys, 'key')} ${source}`, output),
+    ...heaviestLines(skew, output),
+  ];
+  if (partitions !== null) {
+    const { count, largest, mean } = partitions;
+    const ratio = `${(largest / mean).toFixed(1)}× the mean`;
+    lines.push(
+      row(
+        'Partitions',
+        `With ${plural(count, 'reduce')}, the largest gets ${plural(largest, 'pair')}, ${ratio}`,
+        output,
+      ),
+    );
+  }
+  const saving =
+    combined === null
+      ? 'None: every pair is shuffled'
+      : `Saves ${percent(1 - combined / pairs)} of the shuffle: ${formatCount(combined)} of ${plural(pairs, 'pair')} left`;
+  return [...lines, row('Combiner', saving, output)];
+}
+
+function heaviestLines({ heaviest, pairs }: CheckResult['skew'][number], output: Output): string[] {
+  const most = heaviest[0]?.pairs ?? 0;
+  if (most <= 1) return [row('Top keys', 'Every key occurs once', output)];
+  const names = heaviest.map(({ key }) => fit(escapeRecord(key), KEY_WIDTH, 1).join(''));
+  const nameWidth = Math.max(...names.map((name) => stringWidth(name)));
+  return heaviest.map((key, index) => {
+    const name = names[index] ?? '';
+    const cells = [
+      name + ' '.repeat(nameWidth - stringWidth(name)),
+      formatCount(key.pairs).padStart(formatCount(most).length),
+      percent(key.pairs / pairs).padStart(percent(most / pairs).length),
+      output.style('cyan', '█'.repeat(Math.ceil((BAR_WIDTH * key.pairs) / most))),
+    ];
+    return unwrappedRow(index === 0 ? 'Top keys' : '', cells.join('  '), output);
+  });
+}
+
+function percent(share: number): string {
+  return `${(100 * share).toFixed(1)}%`;
+}

@@ -1,0 +1,131 @@
+// Formats the output of `lisping check`: one line per property, the skew report, then each
+// warning and failure with its counterexample.
+import type { CheckResult, PropertyResult } from '@lisping/testing';
+import { escapeLine } from '../escape.ts';
+import { formatFailure, sections } from '../failure.ts';
+import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../layout.ts';
+import { formatBytes, formatDuration, plural } from '../numbers.ts';
+import type { Output } from '../output.ts';
+import { successBadge, warningLines } from '../warnings.ts';
+import { skewLines } from './skew.ts';
+
+/** The header is printed first, so the seed is known even if the run crashes. */
+export function formatCheckHeader(job: string, seed: string, output: Output): string {
+  const { style } = output;
+  const items = [style('bold', escapeLine(job)), `seed ${style('cyan', escapeLine(seed))}`];
+  return header('lisping check', items, output);
+}
+
+export function formatCheckSummary(
+  result: CheckResult,
+  {
+    wallMilliseconds,
+    rerunCommand,
+  }: { readonly wallMilliseconds: number; readonly rerunCommand: string },
+  output: Output,
+): string {
+  const { properties, warnings, sample, skew } = result;
+  const shown = distinctFindings(result);
+  const passes = [...new Set(properties.map(({ pass }) => pass))].map((pass) => {
+    const lines = properties
+      .filter((property) => property.pass === pass)
+      .map((property) => propertyLine(property, shown.includes(property), output));
+    const title = isPipeline(result) ? [`  ${output.style('bold', passTitle(result, pass))}`] : [];
+    const measured = skew.filter((entry) => entry.pass === pass);
+    return sections([
+      [...title, ...lines],
+      ...measured.map((entry) => skewLines(entry, sample.isWhole, output)),
+    ]);
+  });
+  const size = sample.isWhole
+    ? 'the whole input'
+    : `${formatBytes(sample.bytes)} of ${formatBytes(sample.inputBytes)}`;
+  const totals = [
+    row('Sample', [plural(sample.records, 'record'), size], output),
+    row(
+      'Properties',
+      statusCounts(
+        properties.map(({ status }) => status),
+        output,
+      ),
+      output,
+    ),
+    row('Duration', formatDuration(wallMilliseconds), output),
+  ];
+  const ofJob = warnings.filter(
+    ({ message }) =>
+      !properties.some(
+        (property) => property.status === 'warning' && message.includes(property.message),
+      ),
+  );
+  const verdict =
+    result.verdict === 'passed'
+      ? `${successBadge('PASSED', warnings, output)} Rerun with: ${rerunCommand}`
+      : unwrappedRow('Rerun', rerunCommand, output);
+  // The failures come last, where the reader looks first.
+  const findings = ['warning', 'failed'].flatMap((status) =>
+    shown.filter((property) => property.status === status),
+  );
+  return `${sections([
+    ...passes.map((text) => [text]),
+    totals,
+    warningLines(ofJob, output),
+    ...findings.map((property) => [formatFinding(property, result, output)]),
+    [verdict],
+  ])}\n`;
+}
+
+/** Formats a property that failed or gave a warning, with its counterexample. */
+function formatFinding(property: PropertyResult, result: CheckResult, output: Output): string {
+  const { name, pass, status, message, hint, where, counterexample } = property;
+  const { records = [], outputs = [] } = counterexample ?? {};
+  const isFirst = property === result.properties.find((other) => other.status === 'failed');
+  return formatFailure(
+    {
+      verdict: status === 'failed' ? 'FAILED' : 'WARNING',
+      code: isPipeline(result) ? `${name}, pass ${pass + 1}` : name,
+      message,
+      where,
+      record: isFirst && outputs.length === 0 ? result.error?.record : undefined,
+      input: records.length === 0 ? undefined : { records, count: records.length },
+      outputs,
+      hint: hint ?? (isFirst ? result.error?.hint : undefined),
+    },
+    output,
+  );
+}
+
+/** One bug often violates several properties that have the same fix. Only the first is shown. */
+function distinctFindings({ properties }: CheckResult): PropertyResult[] {
+  const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');
+  const causeOf = ({ pass, status, hint, message }: PropertyResult): string =>
+    `${pass} ${status} ${hint ?? message}`;
+  return findings.filter(
+    (finding) => findings.find((other) => causeOf(other) === causeOf(finding)) === finding,
+  );
+}
+
+const NAME_WIDTH = 'unusual-records'.length;
+
+function propertyLine(
+  { name, status, message }: PropertyResult,
+  isShownBelow: boolean,
+  output: Output,
+): string {
+  const text = isShownBelow
+    ? `${status === 'failed' ? 'Failed' : 'Warning'}, see below`
+    : wrap(message, NAME_WIDTH + 6, output.width);
+  const line = `${name.padEnd(NAME_WIDTH)}  ${text}`;
+  const color = ({ failed: 'red', warning: 'yellow', skipped: 'dim', passed: null } as const)[
+    status
+  ];
+  return `  ${mark(status, output)} ${color === null ? line : output.style(color, line)}`;
+}
+
+function isPipeline({ properties }: CheckResult): boolean {
+  return properties.some(({ pass }) => pass > 0);
+}
+
+function passTitle({ job }: CheckResult, pass: number): string {
+  return escapeLine(`Pass ${pass + 1}: ${job.split(' + ')[pass] ?? ''}`);
+}
