@@ -24,6 +24,7 @@ export type {
   RunProgress,
 } from './run/engine.ts';
 export { PROGRESS_EVERY_MS } from './run/engine.ts';
+export { processWarnings } from './run/process-warnings.ts';
 export { watchForAsyncWork } from './run/async-work.ts';
 export type { RunResult } from './run/run-jobs.ts';
 export { validateInputs } from './run/validate-inputs.ts';

@@ -14,12 +14,12 @@ const MAX_DURATION = 15_000_000;
 /**
  * Generates lists of up to 20 faults of any kind, sorted by time.
  *
- * Some lists cannot be survived, such as one in which a task fails on every replica. Pass the list
- * to `simulate()` as a function, as below, so that a job failure caused by it still passes.
+ * Some lists cannot be survived, such as one in which a task fails on every replica. Set
+ * `allowFatalFaults`, as below, so that a job failure caused by such a list still passes.
  *
  * @example
- * fc.assert(fc.property(faultsArbitrary({ replicas: 3, makespan: 20_000_000 }), (faults) =>
- *   simulate({ ...options, faults: () => faults }).verdict === 'passed'));
+ * await fc.assert(fc.asyncProperty(faultsArbitrary({ replicas: 3, makespan: 20_000_000 }), (faults) =>
+ *   expect(job).toSurviveFaults({ input, replicas: 3, faults, allowFatalFaults: true })));
  */
 export function faultsArbitrary(options: FaultGeneratorOptions): fc.Arbitrary<Fault[]> {
   const kinds = FAULT_KINDS.filter((kind) => options.without?.includes(kind) !== true);

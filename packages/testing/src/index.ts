@@ -24,5 +24,6 @@ export {
 export { protocolFingerprint } from './replay/fingerprint.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';
-export { assertTestFileIsNew, writeRegressionTest } from './replay/regression-test.ts';
+export { assertTestFileIsNew } from './replay/test-file.ts';
+export { simulateInThread } from './simulate-in-thread.ts';
 export { simulateInWorker } from './simulate-in-worker.ts';

@@ -63,6 +63,20 @@ export async function loadSimulation(request: SimRequest): Promise<LoadedSimulat
   return { ...loaded, fingerprint, reportReads, sideFiles: sideFilesOf(request) };
 }
 
+/** Prepares job objects, which share their state and their environment with the calling thread. */
+export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): LoadedSimulation {
+  const loaded = withInputs(request, passes);
+  return {
+    ...loaded,
+    jobHash: null,
+    places: null,
+    loadAnew: async () => loaded.jobs,
+    fingerprint: protocolFingerprint(),
+    reportReads: (counters) => counters,
+    sideFiles: sideFilesOf(request),
+  };
+}
+
 /** Hashes the side files. A replay reads them at their recorded paths. */
 function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedFile> {
   return Object.fromEntries(
@@ -119,11 +133,11 @@ function loadWorkload(path: string): Loaded {
 
 function loadVariant(request: SimRequest, variant: string): Loaded {
   const defaults = variantOptions(variant);
-  const isEmbedded = (request.replay?.record.inputs.length ?? 0) > 0;
+  const own = request.inputs.length > 0 || request.replay?.record.inputs.length;
   return {
     jobs: [defaults.job],
     jobHash: null,
-    inputs: isEmbedded ? inputsOf(request) : defaults.inputs,
+    inputs: own ? inputsOf(request) : defaults.inputs,
     splitBytes: request.splitBytes ?? defaults.splitBytes,
     reduces: request.reduces ?? defaults.reduces,
     places: null,
@@ -163,28 +177,36 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     (await reload()).map((job, pass) =>
       keepsTaskState(job) ? (isolated?.jobs[pass] ?? job) : job,
     );
-  const jobs = passesOf(request, passes);
-  const inputs = inputsOf(request);
-  rejectInputsWithSource(jobs[0], inputs.length);
   return {
-    jobs,
+    ...withInputs(request, passes),
     jobHash: hash.slice(0, 16),
     warnings,
-    inputs,
-    splitBytes: request.splitBytes ?? BLOCK_BYTES_DEFAULT,
-    reduces: request.reduces,
     places,
-    workload: null,
     loadAnew: async () => passesOf(request, await loadAnew()),
   };
 }
 
+function withInputs(
+  request: SimRequest,
+  passes: readonly AnyJob[],
+): Pick<Loaded, 'jobs' | 'inputs' | 'splitBytes' | 'reduces' | 'workload'> {
+  const jobs = passesOf(request, passes);
+  const inputs = inputsOf(request);
+  rejectInputsWithSource(jobs[0], inputs.length);
+  const splitBytes = request.splitBytes ?? BLOCK_BYTES_DEFAULT;
+  return { jobs, inputs, splitBytes, reduces: request.reduces, workload: null };
+}
+
 /** Selects the passes to run. The replay of a minimized schedule runs only one. */
-function passesOf({ replay }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
-  const pass = replay?.record.pass;
+function passesOf({ pass, replay }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
   if (pass === undefined) return jobs;
   const only = jobs.slice(pass, pass + 1);
   if (only.length === 1) return only;
+  if (replay === null) {
+    throw new LispingError('LISPING_E_USAGE', `The job has no pass with the index ${pass}`, {
+      hint: `Set "pass" to at most ${jobs.length - 1}, or omit it to run every pass.`,
+    });
+  }
   throw new LispingError(
     'LISPING_E_REPLAY_JOB',
     `The replay id is for pass ${pass + 1}, but the job has only ${jobs.length}`,
@@ -204,7 +226,10 @@ function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
     );
   }
   if (inputs.length > 0 || replay === null) {
-    return localFiles.resolve(inputs, { recursive }).map(({ path }) => readWhole(path));
+    const read = (paths: readonly string[]): InputBytes[] =>
+      localFiles.resolve(paths, { recursive }).map(({ path }) => readWhole(path));
+    if (inputs.every((input) => typeof input === 'string')) return read(inputs);
+    return inputs.flatMap((input) => (typeof input === 'string' ? read([input]) : [input]));
   }
   return replay.record.inputs.map(({ path, content }) =>
     content === undefined ? readWhole(path) : { path, bytes: bytesIn(content) },

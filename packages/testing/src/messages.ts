@@ -2,6 +2,7 @@
 import type { OutputPlan, Part, RunningCopy } from '@lisping/runtime';
 import type {
   Fault,
+  InputBytes,
   Knobs,
   ModelSummary,
   SimulationResult,
@@ -19,7 +20,10 @@ export interface SimRequest {
   readonly job: string | null;
   /** The path of a workload model to simulate instead of a job. */
   readonly workload: string | null;
-  readonly inputs: readonly string[];
+  /** Paths, and files in memory. */
+  readonly inputs: readonly (string | InputBytes)[];
+  /** The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass. */
+  readonly pass?: number | undefined;
   /** Reads the subdirectories of `inputs`. */
   readonly recursive: boolean;
   readonly replicas: number;
@@ -51,11 +55,15 @@ export interface SimRequest {
   readonly checkDeterminism: boolean;
   /** The file to write the schedule to, as a vitest test. */
   readonly asTest: string | null;
-  /** The source of faults: crashes at `failRate`, the swarm, or a JSON file. */
+  /** The source of faults: crashes at `failRate`, the swarm, a JSON file, or a list. */
   readonly faults:
     | { readonly kind: 'rate' }
     | { readonly kind: 'swarm' }
-    | { readonly kind: 'file'; readonly path: string };
+    | { readonly kind: 'file'; readonly path: string }
+    | { readonly kind: 'list'; readonly faults: readonly Fault[]; readonly mayBeFatal: boolean };
+  /** The cluster settings that go with a list of faults. */
+  readonly knobs?: Knobs | undefined;
+  readonly taskTimeoutMs?: number | undefined;
   readonly trace: string | null;
   readonly report: string | null;
   readonly plan: OutputPlan | null;

@@ -3,7 +3,6 @@
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   isLispingError,
   LispingError,
@@ -38,8 +37,9 @@ import {
   type SimulationResult,
 } from '@lisping/sim';
 import { encodeReplayId } from './replay/id.ts';
-import type { ReplayRecord } from './replay/record.ts';
-import { type RegressionTest, writeRegressionTest } from './replay/regression-test.ts';
+import { parseKnobs, type ReplayRecord } from './replay/record.ts';
+import { regressionTest } from './replay/regression-test.ts';
+import { writeTest } from './replay/test-file.ts';
 import { readFaultsFile } from './files/faults.ts';
 import { SLOTS } from './files/report.ts';
 import {
@@ -101,8 +101,9 @@ export async function simulateLoaded(
 /** Without input nothing would be tested. A minimized failure may have none left. */
 function requireInput(request: SimRequest, { jobs: [first], inputs }: LoadedSimulation): void {
   if (request.replay !== null || first?.source !== null || inputs.length > 0) return;
-  validateInputs(first, request.inputs, 'sim');
-  throw new LispingError('LISPING_E_USAGE', `No input files in ${request.inputs.join(', ')}`, {
+  const paths = request.inputs.filter((input) => typeof input === 'string');
+  validateInputs(first, paths, 'sim');
+  throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
     hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
   });
 }
@@ -139,6 +140,7 @@ async function runSimulation(
       Object.entries(loaded.sideFiles).map(([name, { path }]) => [name, resolve(path)]),
     ),
     memo: request.memo,
+    ...(request.taskTimeoutMs !== undefined && { taskTimeoutMs: request.taskTimeoutMs }),
     onLate: late.onLate,
     ...progressReporters(progress),
   };
@@ -149,7 +151,7 @@ async function runSimulation(
       : simulateWorkload(workload.model, shared, makespans, recorder.traceOf);
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();
-  assertSameTrace(request, run);
+  if (request.asTest === null) assertSameTrace(request, run);
   // Detect timers and promises left behind by the job before writing any output.
   await late.check(settled);
   const hasFailed = run.total.verdict !== 'passed';
@@ -162,8 +164,11 @@ async function runSimulation(
     ...replyOf({ ...request, plan }, loaded, faults, title, run),
     simulationMilliseconds,
   };
-  if (request.asTest !== null)
-    writeRegressionTest(request.asTest, regressionOf(request, loaded, run));
+  if (request.asTest !== null) {
+    // The replay of a nondeterministic job diverges, but still makes a test.
+    if (nondeterminism === null) assertSameTrace(request, run);
+    writeTest(request.asTest, regressionTest(request, loaded, run, nondeterminism !== null));
+  }
   const finished = (last: SimReply): SimReply => {
     recorder.finishReport(last, run.results);
     return request.report === null ? last : { ...last, written: [...last.written, request.report] };
@@ -193,9 +198,9 @@ function clusterOverrides({ variant }: SimRequest): object {
   return { slots, timing, cluster };
 }
 
-/** An explicit list, the swarm, a replayed swarm schedule for one pass, or `null` for the fail rate. */
+/** An explicit list, the swarm, generated faults for one pass or all, or `null` for the fail rate. */
 type SimFaults =
-  readonly Fault[] | 'swarm' | { readonly pass: number; readonly drawn: readonly Fault[] } | null;
+  readonly Fault[] | 'swarm' | { readonly pass?: number; readonly drawn: readonly Fault[] } | null;
 
 function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaults {
   const generator = request.replay?.record.generator;
@@ -208,6 +213,11 @@ function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaults {
       return null;
     case 'swarm':
       return 'swarm';
+    case 'list': {
+      const { faults, mayBeFatal } = request.faults;
+      const parsed = parseFaults(faults, request.replicas);
+      return mayBeFatal ? { drawn: parsed } : parsed;
+    }
     case 'file':
       return parseFaults(readFaultsFile(request.faults.path), request.replicas, numberedIn(loaded));
   }
@@ -243,16 +253,17 @@ function numberedIn({
 function faultsOfPass(faults: SimFaults, pass: number): ReturnType<FaultsOfPass> {
   if (faults === 'swarm') return swarmFaults;
   if (faults === null || !('drawn' in faults)) return faults;
-  return () => (pass === faults.pass ? faults.drawn : []);
+  return () => (pass === (faults.pass ?? pass) ? faults.drawn : []);
 }
 
 /** Returns the knobs of a pass. They come from the same source as its faults. */
 function knobsOfPass(
-  { replay }: SimRequest,
+  { replay, knobs }: SimRequest,
   faults: SimFaults,
   pass: number,
 ): ReturnType<KnobsOfPass> {
   if (faults === 'swarm') return swarmKnobs;
+  if (knobs !== undefined) return parseKnobs(knobs);
   const generator = replay?.record.generator;
   if (generator?.kind !== 'list' || (generator.drawnFor ?? pass) !== pass) return NO_KNOBS;
   return generator.knobs ?? NO_KNOBS;
@@ -343,39 +354,6 @@ function reportOf(error: LispingError, { inputs, replay }: SimRequest): ErrorRep
   return { ...report, record: { ...report.record, input } };
 }
 
-function regressionOf(
-  request: SimRequest,
-  loaded: LoadedSimulation,
-  { results, total, passOptions }: PipelineResult,
-): RegressionTest {
-  const last = passOptions.at(-1);
-  if (last === undefined) {
-    throw new LispingError(
-      'LISPING_E_USAGE',
-      '--as-test needs a job, but this replay id is for a workload model',
-    );
-  }
-  const { replicas, slots, reduces, splitBytes, parameters, memo, inputs } = last;
-  const inPipeline = loaded.jobs.length > 1 || request.replay?.record.pass !== undefined;
-  const { seed, faults, knobs } = total.resolved;
-  return {
-    job: request.job,
-    variant: request.variant,
-    pass: inPipeline ? (request.replay?.record.pass ?? results.length - 1) : null,
-    inputs,
-    files: last.files ?? {},
-    env: jobEnvironment(request.env, {}).passed,
-    options: { replicas, slots, reduces, splitBytes, parameters, memo },
-    knobs,
-    seed,
-    faults,
-    checks: total.checks,
-    error: total.error?.code ?? null,
-    verdict: total.verdict,
-    isDrawn: typeof last.faults === 'function',
-  };
-}
-
 /** Builds the replay record of the first failing schedule, or else of the last schedule. */
 function recordOf(
   request: SimRequest,
@@ -392,8 +370,8 @@ function recordOf(
     inputs:
       request.job === null && request.inputs.length === 0
         ? (request.replay?.record.inputs ?? [])
-        : loaded.inputs.map((input) => inputRecord(input, request.replay?.record)),
-    ...(request.replay?.record.pass === undefined ? {} : { pass: request.replay.record.pass }),
+        : loaded.inputs.map((input) => inputRecord(input, request)),
+    ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
     reduces: request.reduces,
     splitBytes: request.splitBytes,
@@ -415,14 +393,15 @@ function recordOf(
   };
 }
 
-/** An input embedded in the replayed id stays embedded in the new id. */
+/** Embeds an input that is in no file: it was passed in memory, or embedded in the replayed id. */
 function inputRecord(
-  { path, bytes }: LoadedSimulation['inputs'][number],
-  replayed: ReplayRecord | undefined,
+  input: LoadedSimulation['inputs'][number],
+  { inputs, replay }: SimRequest,
 ): ReplayRecord['inputs'][number] {
-  const isEmbedded = replayed?.inputs.some(
-    (embedded) => embedded.path === path && embedded.content !== undefined,
-  );
+  const { path, bytes } = input;
+  const isEmbedded =
+    inputs.includes(input) ||
+    replay?.record.inputs.some((other) => other.path === path && other.content !== undefined);
   const hash = contentHash(bytes);
   return isEmbedded === true
     ? { path, hash, content: Buffer.from(bytes).toString('base64') }

@@ -5,10 +5,6 @@ export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/ru
 export { run } from './run.ts';
 export { submit } from './submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit-options.ts';
-export {
-  referenceWorkload,
-  simulate,
-  variantOptions,
-  type SimulationOptions,
-  type SimulationResult,
-} from '@lisping/sim';
+export { simulate } from './simulate.ts';
+export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate-options.ts';
+export type { InMemoryFile, TestInput } from './test-options.ts';

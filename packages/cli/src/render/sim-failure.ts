@@ -1,5 +1,6 @@
 // Formats a failed simulation: the failure, the faults and events that led to it, and the commands
 // that reproduce it.
+import type { ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import type { ShrunkReply, SimReply } from '@lisping/testing';
 import type { FailingInput } from './counterexample.ts';
@@ -14,11 +15,14 @@ type Timeline = NonNullable<SimReply['failing']>['timeline'];
 const TIME_WIDTH = 11;
 const MAX_TIMELINE_LINES = 60;
 
-/** The replay ID in `reply` must be in its printable form. */
-export function failureLines(reply: SimReply, options: SummaryOptions, output: Output): string[] {
-  const { error, request, rerunCommand } = options;
-  const { shrunk, divergence, stack } = reply;
-  const failure = formatFailure(
+/** States the failure, without the commands that reproduce it. */
+export function formatSimFailure(
+  reply: SimReply,
+  error: ErrorReport | null,
+  output: Output,
+): string {
+  const { divergence, stack } = reply;
+  return formatFailure(
     {
       code: '',
       message: 'The simulation did not pass',
@@ -27,16 +31,25 @@ export function failureLines(reply: SimReply, options: SummaryOptions, output: O
       input: inputOf(reply),
       details:
         divergence === undefined
-          ? scheduleSections(reply, options, output)
+          ? scheduleSections(reply, error, output)
           : [divergence.map((line) => `  ${wrap(line, 10, output.width)}`)],
       stack,
     },
     output,
   );
-  const replay = `lisping replay ${shrunk?.replay ?? reply.replay}`;
-  const lines = [failure, '', unwrappedRow('Replay', replay, output)];
-  // A nondeterministic job would make a flaky test, and a workload model has no job to test.
-  if (divergence === undefined && reply.model === null && request.asTest === null) {
+}
+
+/** The replay ID in `reply` must be in its printable form. */
+export function failureLines(reply: SimReply, options: SummaryOptions, output: Output): string[] {
+  const { error, request, rerunCommand } = options;
+  const replay = `lisping replay ${reply.shrunk?.replay ?? reply.replay}`;
+  const lines = [
+    formatSimFailure(reply, error, output),
+    '',
+    unwrappedRow('Replay', replay, output),
+  ];
+  // A workload model has no job to test.
+  if (reply.model === null && request.asTest === null) {
     lines.push(unwrappedRow('Save test', `${replay} --as-test ${testName(reply)}.test.ts`, output));
   }
   // The file with the ID stays on this machine, so a CI log also needs the command itself.
@@ -52,7 +65,7 @@ function inputOf({ shrunk }: SimReply): FailingInput | undefined {
 }
 
 /** Describes the schedule, unless the job fails by itself, whatever the cluster does. */
-function scheduleSections(reply: SimReply, { error }: SummaryOptions, output: Output): string[][] {
+function scheduleSections(reply: SimReply, error: ErrorReport | null, output: Output): string[][] {
   const { failing, shrunk } = reply;
   if (failing === undefined) return [];
   const faults = shrunk?.faults ?? failing.faults.length;

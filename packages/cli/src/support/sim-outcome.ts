@@ -1,6 +1,7 @@
 // Derives the exit code, the error and the JSON object from a simulation's reply.
 import { ERRORS, LispingError, type ErrorCode, type ErrorReport } from '@lisping/core';
 import { printableReplayId, type SimReply, type SimRequest } from '@lisping/testing';
+import type { SimulateResult } from '../api/simulate-options.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, type Outcome } from '../outcome.ts';
 import { describeCheck } from '../render/sim-checks.ts';
@@ -23,7 +24,11 @@ export function simOutcome(
   const error = simError(reply);
   return {
     exit: exitCode(reply),
-    json: toJson(workerReply, request, error, wallMilliseconds),
+    json: {
+      ...simResult(workerReply, request, error, wallMilliseconds),
+      workload: reply.model === null ? undefined : workloadJson(reply.model),
+      parts: request.plan === null ? undefined : reply.parts,
+    },
     text: formatSimSummary(reply, { wallMilliseconds, error, request, rerunCommand }, io.stdout),
   };
 }
@@ -69,14 +74,13 @@ function withPrintableId(reply: SimReply): SimReply {
     : { ...reply, shrunk: { ...shrunk, replay: printableReplayId(shrunk.replay) } };
 }
 
-/** `JSON.stringify` omits the fields that are undefined. */
-function toJson(
+/** The result of `simulate()`. `JSON.stringify` omits the fields that are undefined. */
+export function simResult(
   reply: SimReply,
   request: SimRequest,
   error: ErrorReport | null,
   wallMilliseconds: number,
-): object {
-  const { model } = reply;
+): SimulateResult {
   return {
     job: reply.title.job,
     seed: request.seed,
@@ -99,8 +103,6 @@ function toJson(
     warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,
-    workload: model === null ? undefined : workloadJson(model),
-    parts: request.plan === null ? undefined : reply.parts,
     failing: failingJson(reply),
     divergence: reply.divergence,
     shrunk: reply.shrunk ?? undefined,
@@ -109,7 +111,7 @@ function toJson(
 }
 
 /** Uses the field names of `shrunk`, and numbers the schedules from 1, as the text does. */
-function failingJson({ failing, replay }: SimReply): object | undefined {
+function failingJson({ failing, replay }: SimReply): SimulateResult['failing'] {
   if (failing === undefined) return undefined;
   const { schedule, faults, ...rest } = failing;
   return { number: schedule + 1, faults: faults.length, replay, schedule: faults, ...rest };

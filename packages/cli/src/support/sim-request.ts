@@ -1,13 +1,12 @@
 // Converts between command lines and the requests that the simulation worker takes.
-import { randomInt } from 'node:crypto';
 import { planOutput } from '@lisping/runtime';
 import { assertTestFileIsNew, decodeReplayId } from '@lisping/testing';
 import type { ReplayRecord, SimRequest } from '@lisping/testing';
+import { simulationRequest } from '../api/simulate-options.ts';
 import type { ReplayFlags, SimFlags } from '../flags/simulation.ts';
 import { toRecord } from '../flags/types.ts';
 import { usageError } from '../flags/usage-error.ts';
 import { shellQuote } from '../render/escape.ts';
-import { RUNNING_COPY } from '../running-copy.ts';
 import { validateTraceFiles } from './trace-files.ts';
 
 /** Builds the request for `lisping sim`, and validates the paths that it will write. */
@@ -19,42 +18,36 @@ export function simRequest(
   if (flags.compress !== undefined && flags.output === undefined) {
     throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
   }
-  return {
-    running: RUNNING_COPY,
-    job: job ?? null,
-    workload: flags.workload ?? null,
-    inputs: flags.input ?? [],
+  const { faults = 'none' } = flags;
+  const request = simulationRequest(job ?? null, {
+    input: flags.input,
     recursive: flags.recursive,
     replicas: flags.replicas,
-    failRate: flags['fail-rate'] ?? 0,
-    faults: faultSource(flags.faults),
-    reduces: flags.reduces ?? null,
-    splitBytes: flags['split-bytes'] ?? null,
+    failRate: flags['fail-rate'],
+    faults: faults === 'swarm' ? faults : undefined,
+    reduces: flags.reduces,
+    splitBytes: flags['split-bytes'],
     parameters: toRecord('param', flags.param),
     files: toRecord('file', flags.file),
     env: toRecord('env', flags.env),
     strict: flags.strict,
-    // Ten digits make collisions unlikely and are still easy to copy.
-    seed: flags.seed ?? String(randomInt(1_000_000_000, 10_000_000_000)),
+    seed: flags.seed,
     schedules: flags.schedules,
     workers,
     keepGoing: flags['keep-going'],
     memo: !flags['no-memo'],
     shrink: !flags['no-shrink'],
     checkDeterminism: flags['check-determinism'],
+  });
+  return {
+    ...request,
+    ...(faults !== 'none' && faults !== 'swarm' && { faults: { kind: 'file', path: faults } }),
+    workload: flags.workload ?? null,
     allChecks: flags.checks,
     ...validateTraceFiles(flags),
     plan: flags.output === undefined ? null : planOutput(flags.output, null),
     compress: flags.compress,
-    variant: null,
-    asTest: null,
-    replay: null,
   };
-}
-
-function faultSource(faults = 'none'): SimRequest['faults'] {
-  if (faults === 'none') return { kind: 'rate' };
-  return faults === 'swarm' ? { kind: 'swarm' } : { kind: 'file', path: faults };
 }
 
 /** Builds the request for `lisping replay`. `movedTo` overrides the recorded job or workload path. */
@@ -81,39 +74,23 @@ export function replayRequest(
 
 /** Builds a request that runs a recorded schedule once, on a built-in job, and writes no files. */
 export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimRequest {
-  const { generator, replicas, reduces, splitBytes, parameters, seed, memo } = record;
-  return {
-    running: RUNNING_COPY,
-    job: null,
-    workload: null,
-    inputs: [],
-    recursive: false,
+  const { generator, replicas, parameters, seed, memo, pass, env } = record;
+  const request = simulationRequest(null, {
     replicas,
     failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
-    faults: { kind: 'rate' },
-    reduces,
-    splitBytes,
+    reduces: record.reduces ?? undefined,
+    splitBytes: record.splitBytes ?? undefined,
     parameters,
     files: Object.fromEntries(
       Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path]),
     ),
-    env: record.env ?? {},
-    strict: false,
+    env,
     seed,
-    schedules: 1,
-    workers: 1,
-    keepGoing: false,
     memo,
+    pass,
     shrink: false,
-    checkDeterminism: false,
-    allChecks: false,
-    trace: null,
-    report: null,
-    plan: null,
-    variant: record.variant ?? null,
-    asTest: null,
-    replay: { record, anyway },
-  };
+  });
+  return { ...request, variant: record.variant ?? null, replay: { record, anyway } };
 }
 
 /** Returns the `lisping sim` command line that repeats a request. */
@@ -126,7 +103,7 @@ export function simCommandLine(request: SimRequest): string {
   // A path that starts with a dash would be parsed as a flag.
   if (job !== null) words.push(job.startsWith('-') ? `./${job}` : job);
   add('--workload', request.workload);
-  for (const input of request.inputs) add('--input', input);
+  for (const input of request.inputs) if (typeof input === 'string') add('--input', input);
   if (request.recursive) words.push('--recursive');
   add('--replicas', request.replicas);
   if (request.failRate > 0) add('--fail-rate', request.failRate);

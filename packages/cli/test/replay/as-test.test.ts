@@ -14,9 +14,6 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
-import { variantOptions } from '@lisping/sim';
-import { writeRegressionTest } from '@lisping/testing';
-import { jobFile } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
 const MODULES = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
@@ -40,112 +37,145 @@ function node(...args: readonly string[]): ProcessResult {
   return { status, output: `${stdout}${stderr}` };
 }
 
-function vitest(file: string): ProcessResult {
+function vitest(...args: readonly string[]): ProcessResult {
   // The default reporter prints only the names of slow tests.
   const flags = ['--reporter', 'verbose', '--root', sandbox.path];
-  return node(join(MODULES, 'vitest/vitest.mjs'), 'run', ...flags, file);
+  return node(join(MODULES, 'vitest/vitest.mjs'), 'run', ...flags, ...args);
 }
 
-async function shrunkReplay(...args: readonly string[]): Promise<string> {
-  const { shrunk } = parseJson(await sandbox.lisping('sim', ...args, '--json'));
-  return replayOf(shrunk);
-}
-
-function replayOf(shrunk: unknown): string {
-  if (typeof shrunk !== 'object' || shrunk === null || !('replay' in shrunk)) {
-    throw new Error('nothing was shrunk');
+function replayOf(json: unknown): string {
+  if (typeof json !== 'object' || json === null || !('replay' in json)) {
+    throw new Error(`No replay id in ${JSON.stringify(json)}`);
   }
-  return String(shrunk.replay);
+  return String(json.replay);
 }
 
-/** Loads, and emits, only with the variables of `ENV`. */
-const FIRST = jobFile(`
-  name: process.env.JOB_NAME.trim(),
-  map(line, emit) { if (new Date(0).getHours() === 9) for (const word of line.split(' ')) emit('all', word); },
-  reduce(key, values, emit) { for (const value of values) return emit(key, value); },`);
+const HEAD = `import { job, pipeline } from 'lisping';
+const sum = (values) => [...values].reduce((a, b) => a + b, 0);
+const total = (key, values, emit) => emit(key, sum(values));
+const numbers = (line, emit) => emit('all', Number(line));
+let calls = 0;
+`;
 
-const ENV = ['--env=JOB_NAME=first', '--env=TZ=Asia/Tokyo'];
+const SUM = 'job({ map: numbers, reduce: total })';
+const first = (map: string): string =>
+  `job({ map: ${map}, reduce(key, values, emit) { for (const value of values) return emit(key, value); } })`;
+const twoPasses = (second: string): string =>
+  `pipeline(job({ name: 'one', map: (line, emit) => emit(line, 1), reduce: total }), ${second})`;
+const SECOND_MAP = "(line, emit) => emit('all', Number(line.split('\\t')[0]))";
 
-const LEAST = jobFile(`
-  map(line, emit) { for (const word of line.split(' ')) emit('all', word); },
-  reduce(key, values, emit) { emit(key, [...values].sort().at(0)); },`);
+interface Bug {
+  readonly wrong: string;
+  /** [default: `SUM`] */
+  readonly fixed?: string;
+  readonly flags?: readonly string[];
+  /** What the message of the failing test contains. */
+  readonly says: RegExp;
+}
 
-test('the test for a bug in a job fails until the job is fixed', { timeout: 120_000 }, async () => {
-  sandbox = createSandbox({ 'in.txt': 'c a\nb d\n'.repeat(50), 'jobs/first.ts': FIRST });
+const BUGS: Readonly<Record<string, Bug>> = {
+  // It loads, and emits, only with its variables.
+  order: {
+    wrong: `process.env.NAME.trim() && ${first('(line, emit) => new Date(0).getHours() === 9 && numbers(line, emit)')}`,
+    flags: ['--env=NAME=first', '--env=TZ=Asia/Tokyo'],
+    says: /order/,
+  },
+  combiner: {
+    wrong:
+      'job({ map: numbers, combine: (key, values, emit) => emit(key, [...values].length), reduce: total })',
+    fixed: 'job({ map: numbers, combine: total, reduce: total })',
+    says: /combine/i,
+  },
+  splits: {
+    wrong:
+      "job({ map: (line, emit, context) => { if (seen.has(context)) return; seen.add(context); emit('all', 1); }, reduce: total }); const seen = new WeakSet()",
+    flags: ['--split-bytes=8'],
+    says: /split/i,
+  },
+  throws: {
+    wrong:
+      "job({ map(line, emit) { if (line === '7') throw new Error('seven'); numbers(line, emit); }, reduce: total })",
+    says: /seven/,
+  },
+  random: {
+    wrong: "job({ map: (line, emit) => emit('all', Math.random()), reduce: total })",
+    says: /LISPING_E_/,
+  },
+  state: {
+    wrong: "job({ map: (line, emit) => emit('all', calls++), reduce: total })",
+    says: /state|split/i,
+  },
+  hang: {
+    wrong: "job({ map(line, emit) { while (line === '7'); numbers(line, emit); }, reduce: total })",
+    flags: ['--no-shrink'],
+    says: /LISPING_E_TASK_STUCK/,
+  },
+  pipeline: {
+    wrong: twoPasses(first(SECOND_MAP)),
+    fixed: twoPasses(`job({ map: ${SECOND_MAP}, reduce: total })`),
+    says: /order/,
+  },
+  // The faults fail a job only if it has a second reduce task.
+  faults: {
+    wrong: 'job({ map: numbers, reduce: total, reduces: 2 })',
+    flags: ['--faults=faults.json'],
+    says: /reduce-1/,
+  },
+};
+
+const FAULTS = [
+  { at: 0, kind: 'task', target: '*', task: 'reduce-1', effect: 'throws', until: 900_000_000 },
+];
+
+interface VitestReport {
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly assertionResults: readonly { status: string; failureMessages: readonly string[] }[];
+  }[];
+}
+
+test('the test for each kind of bug fails until the job is fixed', async () => {
+  sandbox = createSandbox({ 'in.txt': '3\n7\n1\n12\n5\n', 'faults.json': JSON.stringify(FAULTS) });
   symlinkSync(MODULES, sandbox.file('node_modules'));
-  const id = await shrunkReplay('jobs/first.ts', '--input', 'in.txt', '--replicas', '4', ...ENV);
-  expect(parseJson(await sandbox.lisping('replay', id, '--input=in.txt', '--json'))).toMatchObject({
-    warnings: [],
-    error: { message: 'The replay id already contains its minimized input' },
-  });
-  const file = 'test/regressions/first.test.ts';
-  const replayed = await sandbox.lisping('replay', id, '--as-test', file);
-  expect(replayed.stdout).toContain(` Wrote  ${file}\n`);
-  const source = readFileSync(sandbox.file(file), 'utf8');
-  expect(source).toContain(`import job from '../../jobs/first.ts';`);
-  expect(source).not.toMatch(/[0-9a-f]{16}/);
+  mkdirSync(sandbox.file('wrong'));
+  const source = (job: string): string => `${HEAD}export default ${job};\n`;
+  await Promise.all(
+    Object.entries(BUGS).map(async ([name, { wrong, flags = [] }]) => {
+      const [job, file] = [`wrong/${name}.ts`, `wrong/test/${name}.test.ts`];
+      writeFileSync(sandbox.file(job), source(wrong));
+      const common = [job, '--input=in.txt', '--seed=s', '--json'];
+      const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', ...flags));
+      const id = replayOf(found['shrunk'] ?? found);
+      const written = await sandbox.lisping('replay', id, '--as-test', file);
+      expect(written.stdout, written.stderr).toContain(` Wrote  ${file}\n`);
+    }),
+  );
+  // The same tests beside fixed jobs, so that one vitest process can run both.
+  cpSync(sandbox.file('wrong'), sandbox.file('fixed'), { recursive: true });
+  for (const [name, { fixed = SUM }] of Object.entries(BUGS))
+    writeFileSync(sandbox.file(`fixed/${name}.ts`), source(fixed));
 
-  const before = vitest(file);
-  expect(before.status).toBe(1);
-  expect(before.output).toContain('Output depends on the order of values');
-  writeFileSync(sandbox.file('jobs/first.ts'), LEAST);
-  expect(vitest(file).status).toBe(0);
+  const { output } = vitest('--no-isolate', '--reporter=json', '--outputFile=report.json');
+  const report = JSON.parse(readFileSync(sandbox.file('report.json'), 'utf8')) as VitestReport;
+  const resultsOf = (file: string): unknown =>
+    report.testResults.find(({ name }) => name.endsWith(file))?.assertionResults;
+  for (const [name, { says }] of Object.entries(BUGS)) {
+    const message = new RegExp(`\\(seed: 's'\\)[^]*(${says.source})[^]*?\\n +at `, says.flags);
+    expect
+      .soft(resultsOf(`wrong/test/${name}.test.ts`), `${name}: ${output}`)
+      .toMatchObject([{ status: 'failed', failureMessages: [expect.stringMatching(message)] }]);
+    expect
+      .soft(resultsOf(`fixed/test/${name}.test.ts`), name)
+      .toMatchObject([{ status: 'passed', failureMessages: [] }]);
+  }
+});
 
-  const again = await sandbox.lisping('replay', id, '--as-test', file, '--json');
-  expect(again.code).toBe(2);
+test('an existing file is not replaced', async () => {
+  sandbox = createSandbox({ 'old.test.ts': 'old' });
+  const id = replayOf(parseJson(await sandbox.lisping('sim', '--replicas=2', '--json')));
+  const again = await sandbox.lisping('replay', id, '--as-test', 'old.test.ts', '--json');
   expect(parseJson(again)).toMatchObject({ error: { code: 'LISPING_E_FILE' } });
-  expect(readFileSync(sandbox.file(file), 'utf8')).toBe(source);
-});
-
-test('the test passes if the job fails as expected under generated faults', () => {
-  sandbox = createSandbox({});
-  symlinkSync(MODULES, sandbox.file('node_modules'));
-  const file = 'full.test.ts';
-  writeRegressionTest(sandbox.file(file), {
-    job: null,
-    variant: null,
-    pass: null,
-    inputs: [{ path: 'in.txt', bytes: Buffer.from('a word\n') }],
-    options: { replicas: 3, slots: 2, reduces: 1, splitBytes: 100, parameters: {}, memo: true },
-    knobs: {},
-    seed: 's',
-    faults: [{ at: 0, kind: 'store-full', target: 'store', until: 900_000_000 }],
-    checks: [],
-    error: 'LISPING_E_DISK_FULL',
-    verdict: 'passed',
-    isDrawn: true,
-  });
-  const { status, output } = vitest(file);
-  expect(status, output).toBe(0);
-  expect(output).toContain('fail the job with LISPING_E_DISK_FULL');
-});
-
-test('the test for an exhaustive-search schedule uses the same cluster variant', () => {
-  sandbox = createSandbox({});
-  symlinkSync(MODULES, sandbox.file('node_modules'));
-  const { inputs, replicas, slots, reduces, splitBytes, seed } = variantOptions('failing-map');
-  const known = {
-    job: null,
-    variant: 'failing-map',
-    pass: null,
-    inputs,
-    seed,
-    knobs: {},
-    checks: [],
-  };
-  const options = {
-    replicas,
-    slots: slots ?? 1,
-    reduces: reduces ?? 1,
-    splitBytes,
-    parameters: {},
-    memo: false,
-  };
-  const test = { ...known, options, faults: [], isDrawn: false } as const;
-  writeRegressionTest(sandbox.file('small.test.ts'), { ...test, error: null, verdict: 'passed' });
-  const { status, output } = vitest('small.test.ts');
-  expect(status, output).toBe(1); // Only this variant has a map that throws.
-  expect(output).toContain('LISPING_E_MAP_THREW');
+  expect(readFileSync(sandbox.file('old.test.ts'), 'utf8')).toBe('old');
 });
 
 /** Installs a copy of the built packages in the sandbox, so that a test can patch the protocol. */

@@ -142,8 +142,8 @@ type SharedOptions = Pick<
   'recursive' | 'compress' | 'reduces' | 'splitBytes' | 'files' | 'signal'
 > & { readonly onProgress?: unknown; readonly onNotice?: unknown };
 
-/** Checks the options that `run()` and `submit()` have in common. */
-export function validateSharedOptions(owner: 'run' | 'submit', options: SharedOptions): void {
+/** Checks the options that `run()` has in common with the other public functions. */
+export function validateSharedOptions(owner: string, options: SharedOptions): void {
   const { compress, reduces, splitBytes } = options;
   const invalid = (problem: string, hint: string): LispingError =>
     optionError(problem, hint, owner);

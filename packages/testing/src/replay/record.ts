@@ -117,6 +117,15 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
   traceHash: Hash,
 });
 
+/** Validates knobs that a program passed. @throws LISPING_E_USAGE */
+export function parseKnobs(knobs: unknown): Knobs {
+  const parsed = v.safeParse(KnobsSchema, knobs);
+  if (parsed.success) return parsed.output;
+  const [issue] = parsed.issues;
+  const message = `Invalid knob "${v.getDotPath(issue) ?? ''}": ${issue.message}`;
+  throw new LispingError('LISPING_E_USAGE', message, { hint: 'Correct it, or omit it.' });
+}
+
 /** Validates parsed JSON. @throws LISPING_E_REPLAY_FORMAT */
 export function parseReplayRecord(json: unknown): ReplayRecord {
   const parsed = v.safeParse(Schema, json);

@@ -1,200 +1,71 @@
-// Implements `--as-test FILE`, which writes a schedule as a vitest test. The test asserts the
-// invariants and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { LispingError } from '@lisping/core';
-import type { Check, Fault, InputBytes, Knobs, SimulationResult } from '@lisping/sim';
-import { withFileErrors } from '../files/file-errors.ts';
+// Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
+// and not a trace hash, so it stays meaningful after the protocol or the job changes.
+import { existsSync } from 'node:fs';
+import { BLOCK_BYTES_DEFAULT, LispingError } from '@lisping/core';
+import { readWhole } from '@lisping/runtime';
+import type { InputBytes, SimulationResult } from '@lisping/sim';
+import type { LoadedSimulation } from '../load.ts';
+import type { SimRequest } from '../messages.ts';
+import type { PipelineResult } from '../pipeline.ts';
+import type { JobTest } from './test-file.ts';
 
-/** The schedule to write as a test, and its outcome. */
-export interface RegressionTest {
-  /** The path of the job file, or `null` for the reference workload. */
-  readonly job: string | null;
-  /** The exhaustive search's cluster variant, or `null` for an ordinary cluster. */
-  readonly variant: string | null;
-  /** The pass of a pipeline, or `null` if the file exports a single job. */
-  readonly pass: number | null;
-  readonly inputs: readonly InputBytes[];
-  /** The paths of the side files, by name. */
-  readonly files?: Readonly<Record<string, string>>;
-  /** The environment variables of the job. [default: only `TZ=UTC`] */
-  readonly env?: Readonly<Record<string, string>>;
-  readonly options: Readonly<{
-    replicas: number;
-    slots: number;
-    reduces: number;
-    splitBytes: number;
-    parameters: Readonly<Record<string, string>>;
-    memo: boolean;
-  }>;
-  readonly knobs: Knobs;
-  readonly seed: string;
-  readonly faults: readonly Fault[];
-  readonly checks: readonly Check[];
-  readonly error: string | null;
-  readonly verdict: SimulationResult['verdict'];
-  /** Whether the swarm generated the faults. Only then may the faults legitimately fail the job. */
-  readonly isDrawn: boolean;
+export function regressionTest(
+  request: SimRequest,
+  loaded: LoadedSimulation,
+  { total, passOptions }: PipelineResult,
+  isNondeterministic: boolean,
+): JobTest {
+  if (loaded.workload !== null) {
+    const message = '--as-test needs a job, but this replay id is for a workload model';
+    throw new LispingError('LISPING_E_USAGE', message);
+  }
+  const { faults, knobs } = total.resolved;
+  const last = passOptions.at(-1);
+  // Faults belong to one pass. Without any, the test runs every pass that the replay did.
+  const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
+  const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
+  const hasOwnInput = request.inputs.length + (request.replay?.record.inputs.length ?? 0) > 0;
+  const isDefaultSplit = request.job !== null && loaded.splitBytes === BLOCK_BYTES_DEFAULT;
+  const name = (only === undefined ? loaded.jobs : [only.job]).map((job) => job.name).join(' + ');
+  return {
+    title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
+    matcher: 'toSurviveFaults',
+    job: request.job ?? { builtIn: request.variant ?? 'word-count' },
+    inputs: hasOwnInput || only ? (only ?? loaded).inputs.map(pathIfLarge) : [],
+    files: request.files ?? {},
+    env: request.env,
+    options: {
+      pass: only === undefined ? request.pass : passOptions.length - 1,
+      parameters: request.parameters,
+      reduces: only?.reduces ?? request.reduces ?? undefined,
+      splitBytes: isDefaultSplit ? undefined : loaded.splitBytes,
+      replicas: request.replicas,
+      faults: hasFaults ? faults : [],
+      allowFatalFaults: (hasFaults && typeof last?.faults === 'function') || undefined,
+      knobs: hasFaults ? knobs : undefined,
+      memo: request.memo ? undefined : false,
+      checkDeterminism: isNondeterministic || undefined,
+      // Minimizing would wait for the timeout again.
+      shrink: total.error?.code === 'LISPING_E_TASK_STUCK' ? false : undefined,
+      seed: request.seed,
+    },
+  };
 }
 
-/** @throws LISPING_E_FILE if `file` exists. */
-export function assertTestFileIsNew(file: string): void {
-  if (!existsSync(file)) return;
-  throw new LispingError('LISPING_E_FILE', `The --as-test file ${file} already exists`, {
-    hint: 'Choose another path, or delete the file.',
-  });
-}
-
-/** Writes the complete test file or nothing. @throws LISPING_E_FILE, LISPING_E_DISK_FULL */
-export function writeRegressionTest(file: string, test: RegressionTest): void {
-  const source = sourceOf(file, test);
-  withFileErrors(`the test ${file}`, () => {
-    mkdirSync(dirname(file), { recursive: true });
-    const fd = openSync(file, 'wx');
-    try {
-      writeFileSync(fd, source);
-    } catch (error) {
-      // A partial file would block the next attempt.
-      rmSync(file, { force: true });
-      throw error;
-    } finally {
-      closeSync(fd);
-    }
-  });
-}
-
-function sourceOf(file: string, test: RegressionTest): string {
-  const { seed, faults, knobs, options } = test;
-  const { replicas, slots, reduces, splitBytes, parameters, memo } = options;
-  const inputs = test.inputs.map((input) => inputSource(file, input));
-  const readsFiles = inputs.some((input) => input.includes('readFileSync'));
-  const files = Object.entries(test.files ?? {}).map(
-    ([name, path]) =>
-      `${quoted(name)}: \`\${import.meta.dirname}/\` + ${quoted(relativeTo(file, path))}`,
-  );
-  const stubs = Object.entries(test.env ?? { TZ: 'UTC' }).map(
-    ([name, value]) => `  vi.stubEnv(${quoted(name)}, ${quoted(value)});\n`,
-  );
-  // Empty knobs are spelled out for a variant, to override the variant's own.
-  const omitKnobs = test.variant === null && Object.keys(knobs).length === 0;
-  const origin = test.verdict === 'passed' ? 'passed' : 'failed';
-  return `// Generated by \`lisping replay --as-test\` from a schedule that ${origin}.
-${readsFiles ? "import { readFileSync } from 'node:fs';\n" : ''}import { expect, test, vi } from 'vitest';
-${importsOf(file, test)}
-
-// Runs before the imports, because a job may read its environment while it loads.
-vi.hoisted(() => {
-${stubs.join('')}});
-
-test(${quoted(titleOf(test))}, () => {
-  const { verdict, checks, error, failing } = simulate({
-    ${test.variant === null ? 'job,\n    jobName: job.name' : `...variantOptions(${quoted(test.variant)})`},
-    inputs: ${listOf(inputs)},
-    replicas: ${replicas},
-    slots: ${slots},
-    reduces: ${reduces},
-    splitBytes: ${splitBytes},
-    parameters: ${JSON.stringify(parameters)},
-${files.length === 0 ? '' : `    files: { ${files.join(', ')} },\n`}    memo: ${memo},
-    failRate: 0,
-    seed: ${quoted(seed)},
-    schedules: 1,
-    keepGoing: false,
-    faults: ${test.isDrawn ? '() => ' : ''}${listOf(faults.map(literal))},
-${omitKnobs ? '' : `    knobs: ${literal(knobs)},\n`}  });
-  const timeline = failing?.timeline.map(({ at, node, text }) => \`\${at / 1e6}s \${node}: \${text}\`);
-${test.isDrawn ? '' : '  expect(error).toBeUndefined();\n'}  expect(checks.filter((check) => !check.ok), timeline?.join('\\n')).toEqual([]);
-  expect(verdict${test.isDrawn ? ', error?.message' : ''}).toBe('passed');
-}, ${TEST_TIMEOUT_MS});
-`;
-}
-
-/** Large clusters and inputs need more than vitest's default of five seconds. */
-const TEST_TIMEOUT_MS = 300_000;
-
-function titleOf({ checks, error, verdict }: RegressionTest): string {
+function titleOf({ checks, error, verdict }: SimulationResult): string {
   const broken = checks.find((check) => !check.ok);
   if (broken !== undefined) return broken.title;
-  if (error === null) return 'the job succeeds despite these faults';
+  if (error === undefined) return 'the job passes';
   return verdict === 'passed'
-    ? `these faults fail the job with ${error}`
-    : `the job does not fail with ${error}`;
+    ? `these faults fail the job with ${error.code}`
+    : `the job does not fail with ${error.code}`;
 }
 
-function importsOf(file: string, { job, pass, variant }: RegressionTest): string {
-  if (variant !== null) return `import { simulate, variantOptions } from 'lisping';`;
-  if (job === null) {
-    return `import { referenceWorkload, simulate } from 'lisping';
-
-const { job } = referenceWorkload();`;
-  }
-  const from = quoted(relativeTo(file, jobFileOf(job)));
-  if (pass === null) return `import { simulate } from 'lisping';\nimport job from ${from};`;
-  return `import { simulate } from 'lisping';
-import pipeline from ${from};
-
-const [job] = pipeline.jobs.slice(${pass});`;
-}
-
-/** Resolves a directory to the `job.ts` inside it. */
-function jobFileOf(job: string): string {
-  return existsSync(job) && statSync(job).isDirectory() ? join(job, 'job.ts') : job;
-}
-
-function relativeTo(file: string, target: string): string {
-  const path = relative(dirname(resolve(file)), resolve(target)).replaceAll('\\', '/');
-  return path.startsWith('.') ? path : `./${path}`;
-}
-
-/** The test reads larger inputs from their files instead of embedding them. */
 const INLINE_BYTES_MAX = 65_536;
 
-function inputSource(file: string, { path, bytes, compressedSize }: InputBytes): string {
-  // The compressed size determines the order of splits, and so the task numbers.
-  const more = compressedSize === undefined ? '' : `, compressedSize: ${compressedSize}`;
-  const isOnDisk = existsSync(path) && readFileSync(path).equals(bytes);
-  if (bytes.length > INLINE_BYTES_MAX && isOnDisk) {
-    const address = relativeTo(file, path).split('/').map(encodeURIComponent).join('/');
-    const from = `new URL(${quoted(address)}, import.meta.url)`;
-    return `{ path: ${quoted(path)}, bytes: readFileSync(${from})${more} }`;
-  }
-  return `{ path: ${quoted(path)}, bytes: ${bytesSource(bytes)}${more} }`;
-}
-
-function bytesSource(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes).toString('utf8');
-  if (!Buffer.from(text, 'utf8').equals(bytes)) {
-    return `Buffer.from(${quoted(Buffer.from(bytes).toString('base64'))}, 'base64')`;
-  }
-  const lines = text.split('\n');
-  if (lines.length <= 2) return `Buffer.from(${quoted(text)})`;
-  const shown = lines.map((line) => `        ${quoted(line)},\n`).join('');
-  return `Buffer.from([\n${shown}      ].join('\\n'))`;
-}
-
-function listOf(items: readonly string[]): string {
-  if (items.length === 0) return '[]';
-  return `[\n${items.map((item) => `      ${item},\n`).join('')}    ]`;
-}
-
-/** Formats a flat object as a TypeScript literal. */
-function literal(record: object): string {
-  const fields = Object.entries(record).map(([name, value]) => {
-    return `${name}: ${typeof value === 'string' ? quoted(value) : JSON.stringify(value)}`;
-  });
-  return `{ ${fields.join(', ')} }`;
-}
-
-function quoted(text: string): string {
-  const json = JSON.stringify(text);
-  return json.includes("'") || json.includes('\\"') ? json : `'${json.slice(1, -1)}'`;
+/** A compressed input also stays in its file, because the file's size determines the task numbers. */
+function pathIfLarge(input: InputBytes): string | InputBytes {
+  const { path, bytes, compressedSize } = input;
+  if (bytes.length <= INLINE_BYTES_MAX && compressedSize === undefined) return input;
+  return existsSync(path) && Buffer.from(bytes).equals(readWhole(path).bytes) ? path : input;
 }

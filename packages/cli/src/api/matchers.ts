@@ -1,0 +1,63 @@
+// The vitest matchers. A failure reads as it does in the command's output, without color.
+import type { Matchers as _ } from 'vitest';
+import { escapeControls } from '../render/escape.ts';
+import type { Output } from '../render/output.ts';
+import { formatSimFailure } from '../render/sim-failure.ts';
+import type { SimulateOptions } from './simulate-options.ts';
+import { simulateJob } from './simulation.ts';
+
+declare module 'vitest' {
+  interface Matchers {
+    /**
+     * Asserts that `simulate()` passes for a job file, a job or a pipeline. Without `faults` or
+     * `failRate`, it runs 20 schedules of the swarm on 5 replicas.
+     *
+     * @example
+     * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
+     */
+    toSurviveFaults(options?: SimulateOptions): Promise<void>;
+  }
+}
+
+interface MatcherResult {
+  readonly pass: boolean;
+  message(): string;
+}
+
+/** `simulate()` injects no faults by default, and surviving none would prove nothing. */
+const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
+
+const PLAIN: Output = {
+  isTerminal: false,
+  hasColor: false,
+  width: 100,
+  style: (_format, text) => text,
+  write: () => undefined,
+};
+
+async function toSurviveFaults(
+  job: Parameters<typeof simulateJob>[0],
+  options: SimulateOptions = {},
+): Promise<MatcherResult> {
+  const hasFaults = options.faults !== undefined || options.failRate !== undefined;
+  const { result, reply } = await simulateJob(
+    job,
+    hasFaults ? options : { ...DEFAULT_FAULTS, ...options, faults: DEFAULT_FAULTS.faults },
+  );
+  return matcherResult(result, 'survive faults', () =>
+    formatSimFailure(reply, result.error ?? null, PLAIN),
+  );
+}
+
+function matcherResult(
+  { job, seed, verdict }: { job: string; seed: string; verdict: string },
+  claim: string,
+  failure: () => string,
+): MatcherResult {
+  const pass = verdict === 'passed';
+  const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;
+  return { pass, message: () => (pass ? expected : `${expected}\n\n${failure()}\n`) };
+}
+
+/** For `expect.extend(matchers)`, which is what `import 'lisping/vitest'` does. */
+export const matchers = { toSurviveFaults };

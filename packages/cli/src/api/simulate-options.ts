@@ -1,0 +1,178 @@
+// The options and the result of `simulate()`. `lisping sim` builds its request from the same options.
+import { availableParallelism } from 'node:os';
+import type { ErrorReport } from '@lisping/core';
+import type { Fault, Knobs } from '@lisping/sim';
+import type { SimReply, SimRequest } from '@lisping/testing';
+import { usageError } from '../flags/usage-error.ts';
+import { RUNNING_COPY } from '../running-copy.ts';
+import { BOOLEAN, inputsOf, randomSeed, TEST_RULES, validateTest } from './test-options.ts';
+import type { Rule, TestOptions } from './test-options.ts';
+
+/** The options of `simulate()`. They have the defaults of `lisping sim`. */
+export interface SimulateOptions extends TestOptions<SimulateProgress> {
+  /** The number of replicas (worker nodes). [default: 50] */
+  readonly replicas?: number | undefined;
+  /** The probability, from 0 to 1, that a replica crashes during the job. [default: 0] */
+  readonly failRate?: number | undefined;
+  /** Instead of `failRate`: a list, or `swarm` for a random mix of all kinds in each schedule. */
+  readonly faults?: 'swarm' | readonly Fault[] | undefined;
+  /**
+   * Passes if the job fails because of a listed fault that no job survives, such as a store that
+   * stays full. Set it for generated lists. [default: false]
+   */
+  readonly allowFatalFaults?: boolean | undefined;
+  /** The cluster settings that go with a list of `faults`, as in a result's `failing.knobs`. */
+  readonly knobs?: Knobs | undefined;
+  /** The number of schedules to run, each with different faults. [default: 1] */
+  readonly schedules?: number | undefined;
+  /** The size of an input split in bytes. [default: 128 MiB] */
+  readonly splitBytes?: number | undefined;
+  /** Runs only the job with this index in a pipeline, with `input` as its input. [default: all] */
+  readonly pass?: number | undefined;
+  /** The maximum number of threads for a job file. [default: the available cores] */
+  readonly workers?: number | undefined;
+  /** Continues after a schedule fails. [default: false] */
+  readonly keepGoing?: boolean | undefined;
+  /** Minimizes a failure. [default: true] */
+  readonly shrink?: boolean | undefined;
+  /** Caches task results, instead of running the job's code for every attempt. [default: true] */
+  readonly memo?: boolean | undefined;
+  /** Runs the schedule twice, and reports the first event that differs. [default: false] */
+  readonly checkDeterminism?: boolean | undefined;
+  /** The time after which a task fails with `LISPING_E_TASK_STUCK`. [default: 10,000] */
+  readonly taskTimeoutMs?: number | undefined;
+}
+
+/** The progress of `simulate()`. `shrinking` follows a failure. */
+export interface SimulateProgress {
+  readonly phase: 'schedules' | 'shrinking';
+  /** From 0 to 1. Each pass of a pipeline starts its schedules at 0. */
+  readonly fraction: number;
+}
+
+/** The result of `simulate()`, which is what `lisping sim --json` prints. */
+export interface SimulateResult extends Pick<
+  SimReply,
+  | 'verdict'
+  | 'schedules'
+  | 'events'
+  | 'simulatedMicroseconds'
+  | 'faults'
+  | 'ineffectiveFaults'
+  | 'forcedRestarts'
+  | 'tasks'
+  | 'cancelled'
+  | 'failedJobs'
+  | 'traceHash'
+  | 'checks'
+  | 'properties'
+  | 'warnings'
+  | 'output'
+  | 'memo'
+> {
+  readonly job: string;
+  readonly seed: string;
+  readonly replicas: number;
+  readonly wallMilliseconds: number;
+  /** The id for `lisping replay`. For a job object, pass it the job's file and `--anyway`. */
+  readonly replay: string;
+  /** The first schedule that failed. */
+  readonly failing?: FailingSchedule | undefined;
+  /** Where two executions of a nondeterministic job diverge. */
+  readonly divergence?: SimReply['divergence'];
+  /** The smallest schedule and input that fail in the same way. */
+  readonly shrunk?: NonNullable<SimReply['shrunk']> | undefined;
+  /** Why the verdict is not `passed`. */
+  readonly error?: ErrorReport | undefined;
+}
+
+interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedule' | 'faults'> {
+  /** Counted from 1. */
+  readonly number: number;
+  /** The number of faults in `schedule`. */
+  readonly faults: number;
+  readonly schedule: readonly Fault[];
+  readonly replay: string;
+}
+
+function integer(min: number, max: number): Rule {
+  const test = (value: unknown): boolean =>
+    Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+  return [`an integer from ${min} to ${max}`, test];
+}
+
+const RULES = {
+  ...TEST_RULES,
+  replicas: integer(1, 100_000),
+  failRate: ['a number from 0 to 1', (rate) => typeof rate === 'number' && rate >= 0 && rate <= 1],
+  faults: ['"swarm" or an array of faults', (value) => value === 'swarm' || Array.isArray(value)],
+  allowFatalFaults: BOOLEAN,
+  knobs: null,
+  schedules: integer(1, 1_000_000_000),
+  splitBytes: null,
+  pass: integer(0, 1_000),
+  workers: integer(1, 1_024),
+  keepGoing: BOOLEAN,
+  shrink: BOOLEAN,
+  memo: BOOLEAN,
+  checkDeterminism: BOOLEAN,
+  taskTimeoutMs: integer(1, 1_000_000_000),
+} satisfies Record<keyof SimulateOptions, Rule>;
+
+export function validateSimulation(job: unknown, options: SimulateOptions): void {
+  validateTest('simulate', job, options, RULES);
+  if (options.faults !== undefined && options.failRate !== undefined) {
+    throw usageError(
+      'The simulate() option "failRate" cannot be used with "faults"',
+      'Both choose the faults to inject. Remove one of the two.',
+    );
+  }
+  for (const name of ['knobs', 'allowFatalFaults'] as const) {
+    if (options[name] === undefined || Array.isArray(options.faults)) continue;
+    throw usageError(
+      `The simulate() option "${name}" requires a list of "faults"`,
+      'Pass a list, which may be empty, or omit the option.',
+    );
+  }
+}
+
+/** Applies the defaults. The request writes no files. A `job` of null is the built-in word count. */
+export function simulationRequest(job: string | null, options: SimulateOptions): SimRequest {
+  const { faults, allowFatalFaults: mayBeFatal = false } = options;
+  return {
+    running: RUNNING_COPY,
+    job,
+    workload: null,
+    inputs: inputsOf(options.input),
+    pass: options.pass,
+    recursive: options.recursive ?? false,
+    replicas: options.replicas ?? 50,
+    failRate: options.failRate ?? 0,
+    faults:
+      typeof faults === 'object'
+        ? { kind: 'list', faults, mayBeFatal }
+        : { kind: faults ?? 'rate' },
+    knobs: options.knobs,
+    reduces: options.reduces ?? null,
+    splitBytes: options.splitBytes ?? null,
+    parameters: options.parameters ?? {},
+    files: options.files ?? {},
+    env: options.env ?? {},
+    strict: options.strict ?? false,
+    seed: options.seed ?? randomSeed(),
+    schedules: options.schedules ?? 1,
+    workers: options.workers ?? availableParallelism(),
+    keepGoing: options.keepGoing ?? false,
+    memo: options.memo ?? true,
+    shrink: options.shrink ?? true,
+    checkDeterminism: options.checkDeterminism ?? false,
+    taskTimeoutMs: options.taskTimeoutMs,
+    allChecks: false,
+    trace: null,
+    report: null,
+    plan: null,
+    variant: null,
+    asTest: null,
+    replay: null,
+  };
+}

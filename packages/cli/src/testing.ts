@@ -1,0 +1,7 @@
+// The entry point `lisping/testing`: everything that a job's own tests need. It does not load vitest.
+export type { Fault, Knobs } from '@lisping/sim';
+export { faultsArbitrary } from '@lisping/sim/arbitraries';
+export { matchers } from './api/matchers.ts';
+export { simulate, type BuiltInJob } from './api/simulate.ts';
+export type { SimulateOptions, SimulateProgress, SimulateResult } from './api/simulate-options.ts';
+export type { InMemoryFile, TestInput } from './api/test-options.ts';

@@ -1,0 +1,7 @@
+// The entry point `lisping/vitest`. Importing it adds Lisping's matchers to vitest's `expect`.
+import { expect } from 'vitest';
+import { matchers } from './api/matchers.ts';
+
+expect.extend(matchers);
+
+export { matchers };

@@ -1,0 +1,20 @@
+// Simulates job objects, which cannot be sent to a worker.
+import type { AnyJob } from '@lisping/core';
+import { loadJobObjects } from './load.ts';
+import type { SimProgress, SimReply, WorkerRequest } from './messages.ts';
+import { simulateLoaded } from './simulation.ts';
+
+/** Runs on the calling thread. An exception in `onProgress` ends the simulation. */
+export async function simulateInThread(
+  jobs: readonly AnyJob[],
+  request: WorkerRequest,
+  onProgress: (progress: SimProgress) => void,
+): Promise<SimReply> {
+  return await simulateLoaded(
+    { ...request, ports: [] },
+    loadJobObjects(request, jobs),
+    (event) => (event.kind === 'start-helper' ? undefined : onProgress(event)),
+    // The thread's uncaught errors and its exit belong to the calling program.
+    { settled: async () => undefined, onExit: () => undefined },
+  );
+}
