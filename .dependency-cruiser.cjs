@@ -125,6 +125,7 @@ module.exports = {
       'testing',
       'Testing composes the simulator, the job loader and reports.',
       core,
+      formats,
       bundle,
       sim,
       built('runtime'),

@@ -63,6 +63,7 @@ export { partName, passName, reducesOf, rejectInputsWithSource } from './task/pa
 export {
   type BoundedHost,
   type BoundedMapOutput,
+  feedParser,
   type MapInput,
   runBoundedMapTask,
   runBoundedReduceTask,
@@ -80,6 +81,7 @@ export {
   type MapOutput,
   type MapTask,
 } from './task/map/map-task.ts';
+export { readSource } from './task/map/read-source.ts';
 export { COMBINE_BYTES } from './task/hadoop-order/combine-limit.ts';
 export { tokenDigits } from './task/hadoop-order/ifile-length.ts';
 export { PairLineReader } from './task/reduce/pair-line-reader.ts';

@@ -8,6 +8,7 @@ export type { SourceLocator } from './load/source-locator.ts';
 export type { InputPort, OpenInput, ResolvedFile } from './input/input-port.ts';
 export type { RemoteInput } from './input/remote-input.ts';
 export { localFiles } from './input/local-files.ts';
+export { readSplit } from './input/read-split.ts';
 export { readWhole } from './input/read-whole.ts';
 export { planOutput, type OutputPlan } from './output/output-plan.ts';
 export { commitOutput, discardOutput, prepareOutput } from './output/output-directory.ts';

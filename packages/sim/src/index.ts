@@ -14,7 +14,7 @@ export { type InputBytes, splitsOf } from './workload/job-workload.ts';
 export { type ReferenceWorkload, referenceWorkload } from './workload/reference/workload.ts';
 
 // For testing the properties of a job.
-export { Draws } from './kernel/random.ts';
+export { Draws, textKey } from './kernel/random.ts';
 export { runWithWatchdog, WatchdogTimeout } from './workload/watchdog.ts';
 
 // Faults and knobs.

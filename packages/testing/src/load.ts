@@ -10,6 +10,7 @@ import {
   LispingError,
   rejectInputsWithSource,
   type AnyJob,
+  type Warning,
 } from '@lisping/core';
 import {
   loadJob,
@@ -167,10 +168,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const needsIsolation = loaded.jobs.some(keepsTaskState);
   const isolated = needsIsolation ? await loaded.isolate() : null;
   const warnings = [...loaded.warnings];
-  if (needsIsolation && isolated === null) {
-    const message = `${path} or one of its imports uses top-level await, so simulated tasks share module-level variables. In a real run, each task has its own`;
-    warnings.push(createWarning('LISPING_W_SHARED_STATE', message));
-  }
+  if (needsIsolation && isolated === null) warnings.push(sharedStateWarning(path));
   const { jobs: passes, locator: places } = isolated ?? loaded;
   // Other jobs share one instance, which is faster and lets `findLeakedState` detect their state.
   const loadAnew = async (): Promise<readonly AnyJob[]> =>
@@ -195,6 +193,12 @@ function withInputs(
   rejectInputsWithSource(jobs[0], inputs.length);
   const splitBytes = request.splitBytes ?? BLOCK_BYTES_DEFAULT;
   return { jobs, inputs, splitBytes, reduces: request.reduces, workload: null };
+}
+
+/** The warning for a job file that cannot be evaluated again for each task. */
+export function sharedStateWarning(path: string): Warning {
+  const message = `${path} or one of its imports uses top-level await, so simulated tasks share module-level variables. In a real run, each task has its own`;
+  return createWarning('LISPING_W_SHARED_STATE', message);
 }
 
 /** Selects the passes to run. The replay of a minimized schedule runs only one. */

@@ -47,6 +47,10 @@ export const WARNINGS = {
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
+  LISPING_W_PROPERTY: {
+    summary: 'A property of the job may not hold',
+    hint: 'Run `lisping check` to see the records, and decide whether the behavior is intended.',
+  },
   LISPING_W_SHARED_STATE: {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',

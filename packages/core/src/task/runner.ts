@@ -63,13 +63,18 @@ export function runMapTask(
         };
   task.start();
   if (input === null) readSource(task.config.job, record);
-  else feedSplit(task, input, record);
+  else feedParser(task.config.file, input, record, task.formatContext);
   return task.finish();
 }
 
-function feedSplit(task: MapTask, input: MapInput, record: OnRecord<unknown>): void {
-  const { file } = task.config;
-  const parser = runParser(file, () => input.open(record, task.formatContext));
+/** Parses one split of `file`, and passes its records to `record`. */
+export function feedParser(
+  file: string,
+  input: MapInput,
+  record: OnRecord<unknown>,
+  context: FormatContext,
+): void {
+  const parser = runParser(file, () => input.open(record, context));
   let at = input.start;
   for (;;) {
     const chunk = input.next();

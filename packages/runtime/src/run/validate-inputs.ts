@@ -4,7 +4,7 @@ import { LispingError, rejectInputsWithSource } from '@lisping/core';
 /** @throws `LISPING_E_USAGE` unless the first job has either a `source` or inputs, but not both. */
 export function validateInputs(
   first: Parameters<typeof rejectInputsWithSource>[0],
-  inputs: readonly string[],
+  inputs: readonly unknown[],
   command: string,
 ): void {
   const hasSource = first !== undefined && first.source !== null;

@@ -1,20 +1,34 @@
-// Checks a job or a pipeline on the calling thread: samples its input and tests each property.
-import { resolve } from 'node:path';
-import { LispingError, reducesOf, type AnyJob } from '@lisping/core';
-import { localFiles } from '@lisping/runtime';
-import { createSubject, type SubjectOptions } from './harness.ts';
+// Checks a job or a pipeline on the calling thread. For each pass it samples the input, which is the
+// output of the previous pass, and tests each property on the sample.
+import { setImmediate } from 'node:timers/promises';
+import {
+  isLispingError,
+  jobWarnings,
+  LispingError,
+  partName,
+  passName,
+  reducesOf,
+  sumCounters,
+  type AnyJob,
+  type Counters,
+  type Warning,
+} from '@lisping/core';
+import { localFiles, localSideFile, validateInputs } from '@lisping/runtime';
+import type { InputBytes } from '@lisping/sim';
+import type { SubjectOptions } from './harness.ts';
 import { PROPERTIES } from './properties/index.ts';
-import type { CheckResult } from './result.ts';
-import { sampleFiles } from './sample.ts';
-import { measureSkew } from './skew.ts';
+import { runs } from './properties/runs.ts';
+import type { CheckResult, PropertyName, PropertyResult } from './result.ts';
+import { bytesOf, fileSize, type SampledFile } from './sample/read.ts';
+import { samplePass, type Sample } from './sample/sample.ts';
+import { measureSkew, type Skew } from './skew.ts';
+import { propertyError, propertyWarnings } from './verdict.ts';
 
 /** What to check a job on. It is plain data. */
 export interface CheckSettings {
-  /** Paths and globs, as for `lisping run`. */
-  readonly inputs: readonly string[];
+  /** Paths and globs, as for `lisping run`, and files in memory. */
+  readonly inputs: readonly (string | InputBytes)[];
   readonly recursive?: boolean | undefined;
-  /** Records as `map` receives them, instead of `inputs`. */
-  readonly records?: readonly unknown[] | undefined;
   readonly seed: string;
   readonly reduces?: number | null | undefined;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
@@ -22,47 +36,127 @@ export interface CheckSettings {
   readonly files?: Readonly<Record<string, string>> | undefined;
 }
 
-type CheckHost = Partial<Pick<SubjectOptions, 'locate' | 'progress'>>;
+/** An exception from `progress` stops the check. */
+interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'>> {
+  /** The warnings from loading the job file. */
+  readonly warnings?: readonly Warning[];
+}
 
-/** Checks the passes of a pipeline, or a single job. */
+/**
+ * Checks the passes of a pipeline, or a single job. It yields to the event loop between properties.
+ *
+ * @throws `LISPING_E_USAGE` if there is no input or it has no records, the errors of reading it,
+ * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
+ */
 export async function checkJobs(
   jobs: readonly AnyJob[],
   settings: CheckSettings,
-  { locate = () => undefined, progress = () => {} }: CheckHost = {},
+  { locate = () => undefined, progress = () => {}, onLate, warnings = [] }: CheckHost = {},
 ): Promise<CheckResult> {
-  const { seed, inputs, recursive = false, parameters = {}, files = {} } = settings;
-  const job = jobs[0]!;
-  const records =
-    settings.records?.map((value, offset) => ({ file: 'input', offset, value })) ??
-    sampleFiles(job, localFiles.resolve(inputs, { recursive }));
-  const subject = createSubject({
-    pass: 0,
-    job,
-    records,
-    seed,
-    reduces: reducesOf(job, settings.reduces ?? undefined, jobs.length > 1),
-    parameters,
-    files: Object.fromEntries(Object.entries(files).map(([name, path]) => [name, resolve(path)])),
-    locate,
-    progress,
-  });
-  await Promise.resolve();
-  const properties = PROPERTIES.map(([, property]) => property(subject));
+  const { seed, inputs, recursive = false, parameters = {} } = settings;
+  validateInputs(jobs[0], inputs, 'check');
+  const files = Object.fromEntries(
+    Object.entries(settings.files ?? {}).map(([name, at]) => [name, localSideFile(name, at).path]),
+  );
+  let input = inputs.flatMap<SampledFile>((file) =>
+    typeof file === 'string' ? localFiles.resolve([file], { recursive }) : file,
+  );
+  const inputBytes = input.reduce((sum, file) => sum + fileSize(file), 0);
+  const properties: PropertyResult[] = [];
+  const skew: (Skew | null)[] = [];
+  const counters: Counters[] = [];
+  const passWarnings: Warning[] = [];
+  let size: CheckResult['sample'] | undefined;
+  let isWhole = true;
+  let isComplete = true;
+  for (const [pass, job] of jobs.entries()) {
+    const reduces = reducesOf(job, settings.reduces ?? undefined, jobs.length > 1);
+    const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate };
+    const sample = located(locate, () => samplePass(options, input, isWhole));
+    const { records } = sample.selected;
+    if (records.length === 0) throw noRecordsError(job);
+    size ??= {
+      records: records.length,
+      bytes: bytesOf(records),
+      inputBytes,
+      isWhole: sample.isWhole && records === sample.scanned.records,
+    };
+    isWhole = sample.isWhole;
+    properties.push(...(await testPass(sample)));
+    const { error, parts } = sample.outcome;
+    // The selection favors some keys, so only the scanned records show how heavy each one is.
+    if (error === null) skew.push(measureSkew(sample.scanned));
+    counters.push(sample.outcome.counters);
+    isComplete = error === null && parts.some(({ length }) => length > 0);
+    if (error === null && !isComplete) passWarnings.push(noOutputWarning(sample, jobs));
+    if (!isComplete) break;
+    input = parts.map((bytes, task) => ({ path: `${passName(pass)}/${partName(task)}`, bytes }));
+  }
+  // Only a complete run shows that a parameter or side file is unused.
+  const given = isComplete && isWhole ? { parameters, files } : { parameters: {} };
   const failed = properties.find(({ status }) => status === 'failed');
   return {
     job: jobs.map(({ name }) => name).join(' + '),
     seed,
     verdict: failed === undefined ? 'passed' : 'failed',
-    sample: { records: records.length, bytes: 0, inputBytes: 0, isWhole: true },
+    sample: size!,
     properties,
-    skew: [measureSkew(subject) ?? []].flat(),
-    warnings: [],
-    ...(failed && {
-      error: new LispingError(
-        failed.code ?? 'LISPING_E_NONDETERMINISTIC',
-        failed.message,
-        failed,
-      ).toJSON(),
-    }),
+    skew: skew.filter((each) => each !== null),
+    warnings: [
+      ...warnings,
+      ...jobWarnings(sumCounters(counters), { ...given, isEmpty: false }).warnings,
+      ...passWarnings,
+      ...propertyWarnings(properties),
+    ],
+    ...(failed && { error: propertyError(failed).toJSON() }),
+  };
+}
+
+async function testPass(sample: Sample): Promise<PropertyResult[]> {
+  const { selected, outcome } = sample;
+  const { pass, progress } = selected;
+  const results: PropertyResult[] = [];
+  const test = async (name: PropertyName, property: () => PropertyResult): Promise<void> => {
+    progress({ kind: 'testing', pass, name });
+    await setImmediate();
+    const result = property();
+    results.push(result);
+    progress({ kind: 'tested', result });
+  };
+  await test('runs', () => runs(sample));
+  if (outcome.error !== null) return results;
+  for (const [name, property] of PROPERTIES) await test(name, () => property(selected));
+  return results;
+}
+
+/** Adds the place in the job's source to an error from its `source` or input format. */
+function located<T>(locate: SubjectOptions['locate'], action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw isLispingError(error) ? error.with({ where: locate(error) }) : error;
+  }
+}
+
+function noRecordsError({ source, name }: AnyJob): LispingError {
+  const what = source === null ? 'input' : 'source';
+  return new LispingError(
+    'LISPING_E_USAGE',
+    `Nothing was tested: the ${what} of job "${name}" has no records`,
+    { hint: source === null ? 'Check the --input paths.' : 'Return some records from `source`.' },
+  );
+}
+
+function noOutputWarning({ outcome, scanned, isWhole }: Sample, jobs: readonly AnyJob[]): Warning {
+  const { warnings } = jobWarnings(outcome.counters, { parameters: {}, isEmpty: true });
+  const empty = warnings.at(-1)!;
+  const where = jobs.length > 1 ? ` in job "${scanned.job.name}"` : '';
+  const untested =
+    scanned.pass < jobs.length - 1
+      ? 'later jobs were not tested'
+      : 'there was no output to compare';
+  return {
+    ...empty,
+    message: `${empty.message}${where}${isWhole ? '' : ' on the sample'}, so ${untested}`,
   };
 }

@@ -1,4 +1,5 @@
 // Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
+// The job runs many times, so what it prints is discarded.
 import { syncBuiltinESMExports } from 'node:module';
 import { LispingError, type RecordRef } from '@lisping/core';
 import { processExitError } from '@lisping/runtime';
@@ -46,6 +47,7 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): 
     exits.push(processExitError(code, tracker.where()));
     throw exits[0];
   };
+  const unmute = [mute(process.stdout), mute(process.stderr)];
   try {
     for (let limitMs = Math.ceil(timeoutMs * 1.2); ; limitMs *= 4) {
       try {
@@ -62,5 +64,15 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): 
     }
   } finally {
     onExit = outer;
+    for (const restore of unmute) restore();
   }
+}
+
+function mute(stream: NodeJS.WriteStream): () => void {
+  const own = Object.getOwnPropertyDescriptor(stream, 'write');
+  stream.write = () => true;
+  return () => {
+    if (own === undefined) Reflect.deleteProperty(stream, 'write');
+    else Object.defineProperty(stream, 'write', own);
+  };
 }

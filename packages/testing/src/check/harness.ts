@@ -214,7 +214,7 @@ function runTasks(
 }
 
 /** Cuts a split wherever the file changes. */
-function byFile(records: readonly InputRecord[]): InputRecord[][] {
+export function byFile(records: readonly InputRecord[]): InputRecord[][] {
   const runs: InputRecord[][] = [];
   for (const record of records) {
     const last = runs.at(-1);

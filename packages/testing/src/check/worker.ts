@@ -1,15 +1,27 @@
 // The worker thread of `lisping check`. It loads the job file in a task's environment and checks it.
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment } from '@lisping/bundle/environment';
-import { loadJob, workerMain } from '@lisping/runtime';
+import { loadJob, watchForAsyncWork, workerMain } from '@lisping/runtime';
+import { sharedStateWarning } from '../load.ts';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkJobs } from './check-jobs.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 
-await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress) => {
+await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
   enterEnvironment(process, jobEnvironment(request.env, process.env));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const loaded = await loadJob(request.job, request.running);
-  const { jobs, locator } = (await loaded.isolate()) ?? loaded;
-  return await checkJobs(jobs, request, { locate: (error) => locator.find(error), progress });
+  const isolated = await loaded.isolate();
+  const { jobs, locator } = isolated ?? loaded;
+  const late = watchForAsyncWork();
+  const result = await checkJobs(jobs, request, {
+    locate: (error) => locator.find(error),
+    progress,
+    onLate: late.onLate,
+    warnings: [...loaded.warnings, ...(isolated ? [] : [sharedStateWarning(request.job)])],
+  });
+  // A failed property, such as an open socket, explains more than the work that it left behind.
+  if (result.verdict === 'passed') await late.check(() => side.settled());
+  else await side.settled().catch(() => undefined);
+  return result;
 });

@@ -1,0 +1,59 @@
+// The job runs on its own input without an error. The other properties depend on this one.
+import type { LispingError } from '@lisping/core';
+import type { Subject } from '../harness.ts';
+import { describeRecords, type InputRecord } from '../records.ts';
+import type { PropertyResult } from '../result.ts';
+import type { Sample } from '../sample/sample.ts';
+import { shrink } from '../shrink.ts';
+
+/** A counterexample that is not shrunk shows at most this many records. */
+const SHOWN_MAX = 5;
+
+/** @throws The job's error if the command is at fault, as with a missing parameter. */
+export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyResult {
+  const base = { name: 'runs', pass: scanned.pass } as const;
+  const error = outcome.error ?? rejected;
+  if (error === null) {
+    const message = `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
+    return { ...base, status: 'passed', message };
+  }
+  if (error.exit !== 1) throw error;
+  const { code, message, hint, where } = error;
+  const records = describeRecords(causeOf(error, scanned));
+  const mayBeIncomplete = !isWhole && (code === 'LISPING_E_REDUCE_THREW' || scanned.pass > 0);
+  return {
+    ...base,
+    status: outcome.error === null ? 'warning' : 'failed',
+    code,
+    message,
+    hint: mayBeIncomplete
+      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete.`
+      : hint,
+    ...(where && { where }),
+    ...(records.length > 0 && { counterexample: { records, outputs: [] } }),
+  };
+}
+
+/** Returns the fewest records that cause an error, or none if it belongs to no record or key. */
+function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] {
+  const { record: at, code, message } = error;
+  if (at === undefined) return [];
+  const record = subject.records.find(
+    ({ file, offset }) => file === at.input && offset === at.offset,
+  );
+  const key = Buffer.from(at.text).toString('latin1');
+  const suspects =
+    record === undefined
+      ? subject.records.filter((each) => subject.pairsOf(each).some((p) => p.keyBytes === key))
+      : [record];
+  // Each candidate would wait for the timeout.
+  if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, SHOWN_MAX);
+  const shrunk = (records: readonly InputRecord[]): readonly InputRecord[] | undefined =>
+    shrink(
+      { records, onProgress: (left) => subject.progress({ kind: 'shrinking', records: left }) },
+      (candidate) =>
+        subject.run({ splits: [candidate] }).error?.message === message ? true : null,
+    )?.records;
+  // The error may also depend on state that earlier records have left.
+  return shrunk(suspects) ?? shrunk(subject.records) ?? suspects.slice(0, SHOWN_MAX);
+}

@@ -1,0 +1,203 @@
+// Reads a bounded number of records from input of any size. Every file gets an equal share of the
+// budget, so the small side of a join is read whole, and a large file is read at several places.
+import {
+  compressionOf,
+  CounterSet,
+  readSource,
+  recordText,
+  feedParser,
+  SOURCE_FILE,
+  type AnyJob,
+  type Counters,
+} from '@lisping/core';
+import { createDecoder, inputFormatOf } from '@lisping/formats';
+import { localFiles, readSplit, type OpenInput, type ResolvedFile } from '@lisping/runtime';
+import type { InputBytes } from '@lisping/sim';
+import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
+import { snapshot, type InputRecord } from '../records.ts';
+
+/** A local file, or a file in memory. */
+export type SampledFile = ResolvedFile | InputBytes;
+
+/** An amount of input. */
+export interface Budget {
+  readonly records: number;
+  readonly bytes: number;
+}
+
+/** The records that were read, in input order. */
+export interface Reading {
+  readonly records: readonly InputRecord[];
+  readonly isWhole: boolean;
+  /** The counters and warnings of the input format. */
+  readonly counters: Counters;
+}
+
+const FILES_MAX = 1000;
+/** The number of places at which a splittable file is read if it exceeds its share. */
+const WINDOWS = 16;
+/** A smaller share than this is not divided any further. */
+const WINDOW_BYTES_MIN = 16 * 1024;
+
+/** Stops a parser or a source. */
+const FULL = new Error('The budget is spent');
+
+/** Reads the job's `source` or its files. Errors are those of a real run. */
+export function readRecords(
+  job: AnyJob,
+  files: readonly SampledFile[],
+  budget: Budget,
+  onShare: (share: number) => void,
+): Reading {
+  if (job.source !== null)
+    return collect(SOURCE_FILE, budget, (onRecord) => readSource(job, onRecord));
+  const bySize = spread(
+    files.toSorted((a, b) => fileSize(a) - fileSize(b)),
+    FILES_MAX,
+  );
+  const readings = new Map<SampledFile, Reading>();
+  divide(budget, bySize, (file, share) => {
+    onShare(readings.size / bySize.length);
+    readings.set(file, readFile(job, file, share));
+    return readings.get(file)!;
+  });
+  const all = concatenate(files.flatMap((file) => readings.get(file) ?? []));
+  return { ...all, isWhole: all.isWhole && bySize.length === files.length };
+}
+
+export function fileSize(file: SampledFile): number {
+  return 'bytes' in file ? file.bytes.length : file.size;
+}
+
+/** Returns the approximate size of records in bytes. */
+export function bytesOf(records: readonly InputRecord[]): number {
+  return records.reduce((sum, { value }) => sum + sizeOf(value), 0);
+}
+
+/** Returns at most `count` evenly spaced items, including the first and the last. */
+export function spread<T>(items: readonly T[], count: number): readonly T[] {
+  if (items.length <= count) return items;
+  const step = (items.length - 1) / Math.max(1, count - 1);
+  return Array.from({ length: count }, (_, index) => items[Math.round(index * step)]!);
+}
+
+function sizeOf(value: unknown): number {
+  return 1 + (value instanceof Uint8Array ? value : recordText(value)).length;
+}
+
+/** Gives each item an equal share of what the earlier ones have left. */
+function divide<T>(
+  budget: Budget,
+  items: readonly T[],
+  read: (item: T, share: Budget) => Reading,
+): Reading[] {
+  let { records, bytes } = budget;
+  return items.map((item, index) => {
+    const left = items.length - index;
+    // Every record of a format such as wholeFiles() may exceed its share.
+    if (bytes <= 0 && index > 1) return { records: [], isWhole: false, counters: {} };
+    const reading = read(item, { records: records / left, bytes: bytes / left });
+    records -= reading.records.length;
+    bytes -= bytesOf(reading.records);
+    return reading;
+  });
+}
+
+function concatenate(readings: readonly Reading[]): Reading {
+  const counters = new CounterSet();
+  for (const reading of readings) counters.merge(reading.counters);
+  return {
+    records: readings.flatMap(({ records }) => records),
+    isWhole: readings.every(({ isWhole }) => isWhole),
+    counters: counters.snapshot(),
+  };
+}
+
+/** A file that is compressed or not splittable can be read only from its start. */
+function readFile(job: AnyJob, file: SampledFile, share: Budget): Reading {
+  const size = fileSize(file);
+  const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
+  const isSplittable = inputFormatOf(job).splittable && compressionOf(file.path) === null;
+  if (!isSplittable || windows < 2) return readRange(job, file, 0, size, share);
+  if (size <= share.bytes) {
+    const whole = readRange(job, file, 0, size, share);
+    if (whole.isWhole) return whole;
+  }
+  const startOf = (window: number): number => Math.floor((window * size) / windows);
+  const starts = Array.from({ length: windows }, (_, window) => window);
+  return concatenate(
+    divide(share, starts, (window, quota) =>
+      readRange(job, file, startOf(window), startOf(window + 1), quota),
+    ),
+  );
+}
+
+function readRange(
+  job: AnyJob,
+  file: SampledFile,
+  start: number,
+  end: number,
+  quota: Budget,
+): Reading {
+  const { path } = file;
+  const options = {
+    job,
+    port: 'bytes' in file ? { open: () => openBytes(file.bytes) } : localFiles,
+    file: { path, size: fileSize(file) },
+    split: { file: 0, start, length: end - start },
+    onRead: () => {},
+    currentRecord: undefined,
+  };
+  return collect(path, quota, (onRecord, counters) =>
+    readSplit(options, (input) =>
+      feedParser(path, input, onRecord, {
+        decode: createDecoder(),
+        count: (counter, n) => counters.add(counter, n),
+        warn: (code, describe) => counters.warn(code, describe),
+      }),
+    ),
+  );
+}
+
+/** Collects the records of `read` until the quota is spent, but at least one. */
+function collect(
+  file: string,
+  quota: Budget,
+  read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
+): Reading {
+  return guarded((tracker) => {
+    const records: InputRecord[] = [];
+    const counters = new CounterSet();
+    let bytes = 0;
+    let isWhole = true;
+    const onRecord = (value: unknown, offset: number): void => {
+      isWhole &&= records.length === 0 || (records.length < quota.records && bytes < quota.bytes);
+      if (!isWhole) throw FULL;
+      tracker.step();
+      records.push({ file, offset, value: snapshot(value) });
+      bytes += sizeOf(value);
+    };
+    try {
+      read(onRecord, counters);
+    } catch (error) {
+      if (isWhole) throw error;
+    }
+    return { records, isWhole, counters: counters.snapshot() };
+  }, READ_TIMEOUT_MS);
+}
+
+/** A `source` may do all its work before its first record, and a disk may be slow. */
+const READ_TIMEOUT_MS = 4 * CALL_TIMEOUT_MS;
+
+function openBytes(bytes: Uint8Array): OpenInput {
+  return {
+    size: bytes.length,
+    read(buffer, position) {
+      const chunk = bytes.subarray(position, position + buffer.length);
+      buffer.set(chunk);
+      return chunk.length;
+    },
+    verify() {},
+    close() {},
+  };
+}

@@ -1,0 +1,102 @@
+// Selects the records on which properties are tested. It selects by key, because records that are
+// drawn independently seldom meet in a reducer: a join would find no matches.
+import { recordText, type LispingError } from '@lisping/core';
+import { Draws, textKey } from '@lisping/sim';
+import { byFile, type Subject } from '../harness.ts';
+import type { InputRecord } from '../records.ts';
+import { bytesOf, spread } from './read.ts';
+
+/** The limits of a sample. Input within them is used whole. */
+const SAMPLE = { records: 5000, bytes: 256 * 1024, pairs: 20_000 };
+/** The sample has at least this many records, however large they are. */
+const RECORDS_MIN = 8;
+/** A key may take this share of the sample, or more if there are few keys. */
+const GROUP_SHARE = 1 / 10;
+/** Only this many of a record's keys are considered. */
+const KEYS_MAX = 4;
+
+/** What `map` emits for the records of a subject. */
+export interface Survey {
+  /** The records by their key of lowest hash, so that records with a common key tend to meet. */
+  readonly groups: ReadonlyMap<number, readonly InputRecord[]>;
+  /** The number of pairs. It is extrapolated above `pairsMax`. */
+  readonly pairs: number;
+  readonly error: LispingError | null;
+}
+
+/** Maps the subject's records without keeping their pairs. */
+export function survey({ records, run, seed, reduces }: Subject, pairsMax: number): Survey {
+  const draws = new Draws(seed, 'sample');
+  const hashes: number[] = [];
+  let pairs = 0;
+  let keys = 0;
+  const emit = (key: unknown): void => {
+    pairs++;
+    if (reduces === 0 || keys++ >= KEYS_MAX) return;
+    const hash = draws.bits(textKey(recordText(key)));
+    hashes[hashes.length - 1] = keys === 1 ? hash : Math.min(hashes.at(-1)!, hash);
+  };
+  const { error } = run({
+    splits: [records],
+    onRecord(record) {
+      if (record === records[0]) hashes.length = pairs = 0;
+      if (pairs > pairsMax) return;
+      keys = 0;
+      hashes.push(draws.bits(hashes.length)); // without a key, a record is a group by itself
+    },
+    adapt: (job) => ({
+      ...job,
+      map: (record, _emit, context) =>
+        pairs > pairsMax ? undefined : job.map(record, emit, context),
+      mapCleanup: null,
+    }),
+  });
+  const groups = new Map<number, InputRecord[]>();
+  for (const [index, hash] of hashes.entries()) {
+    if (!groups.has(hash)) groups.set(hash, []);
+    groups.get(hash)!.push(records[index]!);
+  }
+  return { groups, pairs: (pairs * records.length) / Math.max(1, hashes.length), error };
+}
+
+/** Returns the surveyed records if they are few, or else those of some keys, in input order. */
+export function select(
+  records: readonly InputRecord[],
+  { groups, pairs }: Survey,
+): readonly InputRecord[] {
+  const share = Math.min(
+    SAMPLE.records / records.length,
+    SAMPLE.bytes / bytesOf(records),
+    SAMPLE.pairs / pairs,
+  );
+  if (share >= 1) return records;
+  const count = Math.max(RECORDS_MIN, Math.floor(share * records.length));
+  const groupMax = Math.max(2, Math.ceil(count * Math.max(GROUP_SHARE, 1 / groups.size)));
+  const ranked = [...groups].sort(([a], [b]) => a - b).map(([, group]) => group);
+  const selected = new Set<InputRecord>();
+  const fill = (candidates: readonly (readonly InputRecord[])[], limit: number): void => {
+    for (const group of candidates) {
+      if (selected.size >= limit) return;
+      for (const record of thin(group, groupMax)) selected.add(record);
+    }
+  };
+  // Keys that occur in several files or several records may be rare, so they come first.
+  fill(
+    ranked.filter((group) => group[0]!.file !== group.at(-1)!.file),
+    count / 3,
+  );
+  fill(
+    ranked.filter((group) => group.length > 1),
+    (2 * count) / 3,
+  );
+  fill(ranked, count);
+  return records.filter((record) => selected.has(record));
+}
+
+/** Reduces a group to about `count` records. The smallest file in it loses the fewest. */
+function thin(group: readonly InputRecord[], count: number): readonly InputRecord[] {
+  if (group.length <= count) return group;
+  const files = byFile(group).sort((a, b) => a.length - b.length);
+  const kept = spread(files, count);
+  return kept.flatMap((records) => spread(records, Math.ceil(count / kept.length)));
+}

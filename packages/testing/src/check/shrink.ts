@@ -1,0 +1,131 @@
+// Generates test cases and shrinks the records of a failure, with fast-check. The candidates are
+// those of delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
+// Input", 2002), preceded by whole key groups: records that fail together usually share a key,
+// however far apart they are in the input.
+import { createHash } from 'node:crypto';
+import fc from 'fast-check';
+
+/** Shrinking stops after this many candidates. */
+const CANDIDATES_MAX = 1000;
+/** It also stops once the candidates total this many times the input, plus `RECORDS_MIN`. */
+const INPUTS_MAX = 20;
+const RECORDS_MIN = 50_000;
+/** Up to this many records, every pair and triple is a candidate. */
+const EXHAUSTIVE_MAX = 10;
+
+/** Records of type `R`, and what helps to shrink them. */
+export interface Shrinkable<R> {
+  readonly records: readonly R[];
+  /** Returns the keys that a record emits. Without it, key groups are not tried. */
+  readonly keysOf?: ((record: R) => readonly string[]) | undefined;
+  /** Called with the number of records that are left, before each candidate is tested. */
+  readonly onProgress?: ((records: number) => void) | undefined;
+}
+
+/** Some of the records, in their original order, and the failure that they cause. */
+export interface Shrunk<R, F> {
+  readonly records: readonly R[];
+  readonly failure: F;
+}
+
+/** Generates `count` values that depend only on the seed. */
+export function generate<T>(arbitrary: fc.Arbitrary<T>, seed: string, count: number): T[] {
+  const number = createHash('sha256').update(seed).digest().readInt32BE();
+  return fc.sample(arbitrary, { seed: number, numRuns: count, unbiased: true });
+}
+
+/**
+ * Tests all the records, and returns null if `test` does. Otherwise returns the fewest records for
+ * which `test` was found to return a failure.
+ */
+export function shrink<R, F>(
+  { records, keysOf, onProgress }: Shrinkable<R>,
+  test: (records: readonly R[]) => F | null,
+): Shrunk<R, F> | null {
+  const found: Shrunk<R, F>[] = [];
+  // fast-check would treat an exception as one more failure, so it is rethrown afterwards.
+  const thrown: unknown[] = [];
+  const holds = (candidate: readonly R[]): boolean => {
+    if (thrown.length > 0) return true;
+    try {
+      if (found[0] !== undefined) onProgress?.(found[0].records.length);
+      const failure = test(candidate);
+      if (failure !== null) found[0] = { records: candidate, failure };
+      return failure === null;
+    } catch (error) {
+      thrown.push(error);
+      return true;
+    }
+  };
+  fc.check(fc.property(new Subsequences(records, keysOf), holds), { seed: 0, numRuns: 1 });
+  if (thrown.length > 0) throw thrown[0];
+  return found[0] ?? null;
+}
+
+/** Generates all the records, and shrinks to nonempty subsequences until its budget is spent. */
+class Subsequences<R> extends fc.Arbitrary<readonly R[]> {
+  readonly #records: readonly R[];
+  readonly #keysOf: Shrinkable<R>['keysOf'];
+  readonly #keys = new Map<R, readonly string[]>();
+  #candidatesLeft = CANDIDATES_MAX;
+  #recordsLeft: number;
+
+  constructor(records: readonly R[], keysOf: Shrinkable<R>['keysOf']) {
+    super();
+    this.#records = records;
+    this.#keysOf = keysOf;
+    this.#recordsLeft = RECORDS_MIN + INPUTS_MAX * records.length;
+  }
+
+  generate(): fc.Value<readonly R[]> {
+    return new fc.Value(this.#records, undefined);
+  }
+
+  canShrinkWithoutContext(_value: unknown): _value is readonly R[] {
+    return false;
+  }
+
+  shrink(records: readonly R[]): fc.Stream<fc.Value<readonly R[]>> {
+    return fc
+      .stream(this.#candidates(records))
+      .takeWhile(({ length }) => this.#candidatesLeft-- > 0 && (this.#recordsLeft -= length) > 0)
+      .map((candidate) => new fc.Value(candidate, undefined));
+  }
+
+  *#candidates(records: readonly R[]): Generator<readonly R[]> {
+    const keys = [...new Set(records.flatMap((record) => this.#keysOfRecord(record)))];
+    for (let count = 2; count < 2 * records.length; count *= 2) {
+      for (const [start, end] of count < 2 * keys.length ? ranges(keys.length, count) : []) {
+        const kept = new Set(keys.slice(start, end));
+        const group = records.filter((each) => this.#keysOfRecord(each).some((k) => kept.has(k)));
+        // If records emit many keys, half of the keys select nearly all of them.
+        if (group.length <= 0.75 * records.length) yield group;
+      }
+      const chunks = ranges(records.length, count);
+      for (const [start, end] of chunks) yield records.slice(start, end);
+      if (count > 2) for (const [start, end] of chunks) yield records.toSpliced(start, end - start);
+    }
+    if (records.length > EXHAUSTIVE_MAX) return;
+    for (const size of [2, 3]) if (size < records.length - 1) yield* subsequences(records, size);
+  }
+
+  #keysOfRecord(record: R): readonly string[] {
+    const keys = this.#keys.get(record) ?? this.#keysOf?.(record) ?? [];
+    this.#keys.set(record, keys);
+    return keys;
+  }
+}
+
+/** Divides `length` items into at most `count` nonempty ranges of nearly equal size. */
+function ranges(length: number, count: number): [start: number, end: number][] {
+  const parts = Math.min(length, count);
+  const boundary = (part: number): number => Math.floor((part * length) / parts);
+  return Array.from({ length: parts }, (_, part) => [boundary(part), boundary(part + 1)]);
+}
+
+function* subsequences<R>(items: readonly R[], size: number): Generator<readonly R[]> {
+  if (size === 0) return yield [];
+  for (const [index, item] of items.entries()) {
+    for (const rest of subsequences(items.slice(index + 1), size - 1)) yield [item, ...rest];
+  }
+}

@@ -1,0 +1,20 @@
+// Turns the results of properties into the errors and warnings that every command reports.
+import { createWarning, LispingError, type Warning } from '@lisping/core';
+import type { PropertyResult } from './result.ts';
+
+/** Returns one warning for each property whose status is `warning`. */
+export function propertyWarnings(properties: readonly PropertyResult[]): Warning[] {
+  return properties
+    .filter(({ status }) => status === 'warning')
+    .map(({ name, message, hint }) =>
+      createWarning('LISPING_W_PROPERTY', `${name}: ${message}`, hint),
+    );
+}
+
+/** Returns the error of a property whose status is `failed`. */
+export function propertyError(failed: PropertyResult): LispingError {
+  const { code = 'LISPING_E_NONDETERMINISTIC', message, hint, where, counterexample } = failed;
+  const only = counterexample?.records.length === 1 ? counterexample.records[0] : undefined;
+  const record = only && { input: only.file, offset: only.offset, text: only.text };
+  return new LispingError(code, message, { hint, where, record });
+}
