@@ -131,6 +131,7 @@ module.exports = {
       built('runtime'),
       built('report'),
       builtin,
+      npm('fast-check'),
       npm('valibot'),
     ),
     {

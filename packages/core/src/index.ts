@@ -74,6 +74,7 @@ export {
 export { MemoryScratchFile, type ScratchFile } from './task/spill/scratch-file.ts';
 export type { SegmentInfo, StoredSegment } from './task/spill/stored-segment.ts';
 export { pendingWorkError, drainTimeoutMs } from './task/pending-work.ts';
+export { cloneValue } from './task/map/clone-value.ts';
 export type { StreamingOutput } from './task/map/streaming-output.ts';
 export {
   createStreamingMapTask,

@@ -1,0 +1,177 @@
+// Compares runs of a job that must have the same output, and shrinks the input on which they differ.
+import { isOutputFormat } from '@lisping/core';
+import fc from 'fast-check';
+import type { Outcome, Plan, Subject } from './harness.ts';
+import { describeRecords, type InputRecord } from './records.ts';
+import type { Counterexample } from './result.ts';
+import { generate, shrink, type Shrinkable } from './shrink.ts';
+
+/** The most lines that a counterexample shows of one output. */
+const LINES_MAX = 8;
+/** Once a run has timed out, the runs that shrink its input get only this long for a record. */
+const SHRINK_TIMEOUT_MS = 250;
+const NUMBER = /-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/g;
+const ROUNDING_ERROR_MAX = 1e-9;
+
+/** One legal way to run a job. */
+export interface Variant extends Plan {
+  readonly label: string;
+}
+
+/** Returns the pairs of runs that must agree on some records. A shared variant runs only once. */
+export type Comparisons = (records: readonly InputRecord[]) => (readonly [Variant, Variant])[];
+
+/** `order` means the same lines in another order, and `error` that only one of the runs fails. */
+type Kind = 'order' | 'rounding' | 'content' | 'error';
+
+/** Two runs that disagree. */
+export interface Difference {
+  readonly kind: Kind;
+  readonly records: readonly InputRecord[];
+  readonly variants: readonly [Variant, Variant];
+  readonly outcomes: readonly [Outcome, Outcome];
+}
+
+/** Returns the subject's records, to be shrunk by key group and with progress. */
+export function shrinkable(subject: Subject): Shrinkable<InputRecord> {
+  return {
+    records: subject.records,
+    keysOf: (record) => subject.pairsOf(record).map(({ keyBytes }) => keyBytes),
+    onProgress: (records) => subject.progress({ kind: 'shrinking', records }),
+  };
+}
+
+/** Generates `count` positions in [0, 1), at which a list of any length can be cut. */
+export function randomCuts({ seed }: Subject, count: number): number[] {
+  const thousandths = generate(fc.nat(999), `${seed} ${count} cuts`, count);
+  return thousandths.map((position) => position / 1000);
+}
+
+/** Cuts a list into nonempty parts. If it has two items or more, so has the result. */
+export function cut<T>(items: readonly T[], positions: readonly number[]): T[][] {
+  const inner = positions.map((position) => 1 + Math.floor(position * (items.length - 1)));
+  const ends = [...new Set([...inner, items.length])].sort((a, b) => a - b);
+  return ends
+    .map((end, i) => items.slice(ends[i - 1] ?? 0, end))
+    .filter(({ length }) => length > 0);
+}
+
+/**
+ * Returns the most serious difference between the runs, on the fewest records that still show that
+ * kind of difference. Returns `unstable` if even identical runs differ.
+ *
+ * @param matters - Selects the differences to look for. [default: all]
+ */
+export function findDifference(
+  subject: Subject,
+  comparisons: Comparisons,
+  matters: (difference: Difference) => boolean = () => true,
+): Difference | 'unstable' | null {
+  let worst: Difference | null = null;
+  for (const difference of differences(subject, subject.records, comparisons)) {
+    if (!matters(difference)) continue;
+    if (worst === null || difference.kind !== 'order') worst = difference;
+    if (worst.kind === 'content' || worst.kind === 'error') break;
+  }
+  if (worst === null) return null;
+  const { kind, variants, outcomes } = worst;
+  const isStuck = outcomes.some(({ error }) => error?.code === 'LISPING_E_TASK_STUCK');
+  const limit = isStuck ? { timeoutMs: SHRINK_TIMEOUT_MS } : {};
+  const changes = (i: 0 | 1): boolean =>
+    compare(outcomes[i], run(subject, { ...variants[i], ...limit })) !== null;
+  if (changes(0) || changes(1) || changes(0)) return 'unstable';
+  const shrunk = shrink(shrinkable(subject), (records) => {
+    if (records === subject.records) return worst;
+    for (const difference of differences(subject, records, comparisons, limit))
+      if (difference.kind === kind && matters(difference)) return difference;
+    return null;
+  });
+  return shrunk?.failure ?? worst;
+}
+
+function* differences(
+  subject: Subject,
+  records: readonly InputRecord[],
+  comparisons: Comparisons,
+  limit: Pick<Plan, 'timeoutMs'> = {},
+): Generator<Difference> {
+  let baseline: readonly [Variant, Outcome] | undefined;
+  for (const variants of comparisons(records)) {
+    const [left, right] = variants;
+    if (baseline?.[0] !== left) baseline = [left, run(subject, { ...left, ...limit })];
+    const outcomes = [baseline[1], run(subject, { ...right, ...limit })] as const;
+    const kind = compare(...outcomes);
+    if (kind !== null) yield { kind, records, variants, outcomes };
+  }
+}
+
+/** Runs a plan, and drops the header that each part repeats. */
+function run(subject: Subject, plan: Plan): Outcome {
+  const outcome = subject.run(plan);
+  const { output } = subject.job;
+  const header = isOutputFormat(output) ? output.openOutput().header : '';
+  if (header === '') return outcome;
+  return { ...outcome, lines: outcome.lines.filter((line) => `${line}\n` !== header) };
+}
+
+function compare(left: Outcome, right: Outcome): Kind | null {
+  if (left.error !== null || right.error !== null)
+    return left.error !== null && right.error !== null ? null : 'error';
+  if (left.lines.length !== right.lines.length) return 'content';
+  if (left.lines.every((line, i) => line === right.lines[i])) return null;
+  const onlyLeft = without(left.lines, right.lines).sort();
+  if (onlyLeft.length === 0) return 'order';
+  const onlyRight = without(right.lines, left.lines).sort();
+  return onlyLeft.every((line, i) => differByRounding(line, onlyRight[i]!))
+    ? 'rounding'
+    : 'content';
+}
+
+/** Removes one line for each of `others` that equals it. */
+function without(lines: readonly string[], others: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const line of others) counts.set(line, (counts.get(line) ?? 0) + 1);
+  return lines.filter((line) => {
+    const count = counts.get(line) ?? 0;
+    counts.set(line, count - 1);
+    return count <= 0;
+  });
+}
+
+function differByRounding(left: string, right: string): boolean {
+  if (left.replace(NUMBER, '0') !== right.replace(NUMBER, '0')) return false;
+  const others = right.match(NUMBER) ?? [];
+  return (left.match(NUMBER) ?? []).every((text, i) => {
+    const other = others[i] ?? '';
+    if (text === other) return true;
+    // Two integers, such as timestamps, are different values however close they are.
+    if (!/[.e]/.test(text + other)) return false;
+    const [a, b] = [Number(text), Number(other)];
+    const hasManyDigits = Math.max(text.length, other.length) > 15;
+    return hasManyDigits && Math.abs(a - b) <= ROUNDING_ERROR_MAX * Math.max(1, Math.abs(a));
+  });
+}
+
+/** Returns the records and both outputs. Of long outputs, it keeps the lines that differ. */
+export function counterexampleOf({
+  kind,
+  records,
+  variants,
+  outcomes,
+}: Difference): Counterexample {
+  const isShort = outcomes.every(({ lines }) => lines.length <= LINES_MAX);
+  const linesOf = ({ lines, error }: Outcome, other: Outcome): readonly string[] => {
+    if (error !== null) return [`error: ${error.message}`];
+    if (isShort) return lines;
+    if (kind === 'order') return lines.filter((line, i) => line !== other.lines[i]);
+    return without(lines, other.lines);
+  };
+  const [left, right] = outcomes;
+  return {
+    records: describeRecords(records),
+    outputs: [
+      { label: variants[0].label, lines: linesOf(left, right).slice(0, LINES_MAX) },
+      { label: variants[1].label, lines: linesOf(right, left).slice(0, LINES_MAX) },
+    ],
+  };
+}

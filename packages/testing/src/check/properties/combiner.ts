@@ -1,0 +1,120 @@
+// The properties of a combine function: it may run any number of times on any of a key's values,
+// and so it must keep their key and type. One search serves both properties.
+import { ERRORS, type AnyJob } from '@lisping/core';
+import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
+import { encodedText, type Regroup, type Subject } from '../harness.ts';
+import { once, passed, property, report, skipped, type Property } from './invariance.ts';
+
+const NO_FUNCTION = skipped('The job has no combine function');
+const CAUSE = 'how often the combiner runs';
+
+const search = once((subject) => {
+  const regroups = regroupsOf(subject);
+  const cuts = randomCuts(subject, 3);
+  return findDifference(subject, (records) => {
+    const label = 'without the combiner';
+    const never: Variant = { label, splits: [records], combine: 'never' };
+    const splits = cut(records, cuts);
+    return [
+      [never, { label: 'combined once', splits: [records] }],
+      ...regroups.map((regroup) => [never, { ...never, ...regroup }] as const),
+      [
+        { ...never, splits },
+        { label: `combined in each of ${splits.length} splits`, splits },
+      ],
+    ];
+  });
+});
+
+/** A combiner that changes the type is blamed only if the output changes too. */
+export const combinerTypes: Property = property('combiner-types', (subject) => {
+  if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
+  const holds = passed('The combiner keeps keys, and its values can replace those of map()');
+  const difference = search(subject);
+  if (difference === null || difference === 'unstable') return holds;
+  const code = 'LISPING_E_COMBINE_KEY';
+  if (difference.outcomes.some(({ error }) => error?.code === code)) {
+    const message = 'The combiner changes the key';
+    return { ...report(difference, { cause: CAUSE, message, hint: ERRORS[code].hint }), code };
+  }
+  const change = difference.kind === 'order' ? null : typeChange(subject, difference);
+  if (change === null) return holds;
+  return report(difference, {
+    cause: CAUSE,
+    message: `The combiner changes the type of values from ${change.from} to ${change.to}`,
+    hint: `The combiner may run zero times, or again on its own output. Make map() emit the same ${change.to} as combine() does, and read only that type in combine() and reduce(). Or use a fold, \`combine: { start, add, merge }\`, whose accumulator may have another type.`,
+  });
+});
+
+export const combiner: Property = property(
+  'combiner',
+  (subject) => {
+    if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
+    const difference = search(subject);
+    if (difference === null) return passed('The combiner may run zero, one or many times');
+    return report(difference, {
+      cause: CAUSE,
+      hint: 'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.',
+    });
+  },
+  [combinerTypes],
+);
+
+/** Groupings that keep the order of the values, which is the subject of another property. */
+function regroupsOf(subject: Subject): Pick<Variant, 'label' | 'combine'>[] {
+  const cuts = randomCuts(subject, 4);
+  const regroups: Record<string, Regroup> = {
+    'combined twice': (values, combine) => combine(combine(values)),
+    'first value and the rest combined apart': (values, combine) =>
+      cut(values, [0]).flatMap((group) => combine(group)),
+    'all but the last value combined': (values, combine) => [
+      ...combine(values.slice(0, -1)),
+      ...values.slice(-1),
+    ],
+    'combined in groups, then again': (values, combine) =>
+      combine(cut(values, cuts).flatMap((group) => combine(group))),
+    'combined repeatedly as values arrive': (values, combine) =>
+      cut(values, cuts).reduce((combined, group) => combine([...combined, ...group]), []),
+  };
+  return Object.entries(regroups).map(([label, regroup]) => ({
+    label,
+    combine: (values, combine) => regroup(values, (group) => combine(sorted(subject.job, group))),
+  }));
+}
+
+/** With `sortValues`, a combiner receives sorted values even if they are its own results. */
+function sorted(
+  { sortValues, value: codec }: AnyJob,
+  values: readonly unknown[],
+): readonly unknown[] {
+  if (!sortValues) return values;
+  return values
+    .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(codec, value) }))
+    .sort((a, b) => Number(a.bytes > b.bytes) - Number(a.bytes < b.bytes))
+    .map(({ value }) => value);
+}
+
+/** Finds a type that the combiner emits, but does not receive from `map`. */
+function typeChange(
+  subject: Subject,
+  { records }: Difference,
+): { from: string; to: string } | null {
+  const received = new Set<string>();
+  const emitted = new Set<string>();
+  subject.run({
+    splits: [records],
+    combine(values, combine) {
+      for (const value of values) received.add(typeOf(value));
+      const combined = combine(values);
+      for (const value of combined) emitted.add(typeOf(value));
+      return combined;
+    },
+  });
+  const to = [...emitted].find((type) => !received.has(type));
+  return to === undefined ? null : { from: [...received].join(' or '), to };
+}
+
+function typeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}

@@ -1,0 +1,81 @@
+// What the properties of the form "the output does not depend on X" have in common: how a difference
+// becomes a result, and which property is blamed for a bug that violates several.
+import { counterexampleOf, type Difference } from '../difference.ts';
+import type { Subject } from '../harness.ts';
+import type { PropertyName, PropertyResult } from '../result.ts';
+
+/** A result, without the property and the pass that it belongs to. */
+export type Finding = Omit<PropertyResult, 'name' | 'pass'>;
+
+export type Property = (subject: Subject) => PropertyResult;
+
+/** How to report a difference. */
+export interface Wording {
+  /** Completes "Output depends on". */
+  readonly cause: string;
+  /** [default: "Output depends on" and the cause] */
+  readonly message?: string;
+  readonly hint: string;
+}
+
+/** Remembers the result of a test for each subject. */
+export function once<T>(test: (subject: Subject) => T): (subject: Subject) => T {
+  const results = new WeakMap<Subject, readonly [T]>();
+  return (subject) => {
+    const result = results.get(subject) ?? [test(subject)];
+    results.set(subject, result);
+    return result[0];
+  };
+}
+
+/**
+ * Defines a property. It is skipped if one of the `moreSpecific` properties fails, or has the same
+ * warning, so a caller must report those too.
+ */
+export function property(
+  name: PropertyName,
+  test: (subject: Subject) => Finding,
+  moreSpecific: readonly Property[] = [],
+): Property {
+  return once((subject) => {
+    const others = moreSpecific.map((other) => other(subject));
+    const failed = others.find(({ status }) => status === 'failed');
+    let finding = failed ? skipped(`Fix the failure of ${failed.name} first`) : test(subject);
+    const warned = others.find(({ status, hint }) => status === 'warning' && hint === finding.hint);
+    if (warned) finding = skipped(`See the warning of ${warned.name}`);
+    return { name, pass: subject.pass, ...finding };
+  });
+}
+
+export function passed(message: string): Finding {
+  return { status: 'passed', message };
+}
+
+export function skipped(message: string): Finding {
+  return { status: 'skipped', message };
+}
+
+/** Reports a difference: as a warning if only the order of lines differs, and else as a failure. */
+export function report(difference: Difference | 'unstable', wording: Wording): Finding {
+  if (difference === 'unstable') return skipped('The output differs even between identical runs');
+  const { cause, message = `Output depends on ${cause}`, hint } = wording;
+  const counterexample = counterexampleOf(difference);
+  if (difference.kind === 'order') {
+    return {
+      status: 'warning',
+      message: `The order of output lines depends on ${cause}`,
+      hint: 'The lines themselves are the same. If their order matters, set `sortValues: true`, or sort the values in reduce() before emitting them.',
+      counterexample,
+    };
+  }
+  const failure = { status: 'failed', code: 'LISPING_E_VALUE_ORDER', counterexample } as const;
+  if (difference.kind === 'rounding') {
+    return {
+      ...failure,
+      message: `Floating-point rounding in the output depends on ${cause}`,
+      hint: 'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents).',
+    };
+  }
+  const where = difference.outcomes.find(({ error }) => error !== null)?.error?.where;
+  return { ...failure, message, hint, ...(where && { where }) };
+}

@@ -1,0 +1,84 @@
+// A partition function returns a reduce task that exists, and always the same one for a key.
+import { recordText, type AnyJob } from '@lisping/core';
+import { shrinkable } from '../difference.ts';
+import { encodedText, type Subject } from '../harness.ts';
+import { describeRecords, type InputRecord } from '../records.ts';
+import { shrink } from '../shrink.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
+
+const REDUCE_COUNTS = [1, 2, 3, 7, 16];
+
+export const partition: Property = property('partition', (subject) => {
+  const { job } = subject;
+  if (job.partition === null) return skipped('The job has no partition function');
+  // A job that sets `reduces` may rely on that number.
+  const others = job.reduces === null ? REDUCE_COUNTS : [];
+  const counts = [...new Set([subject.reduces, ...others])].sort((a, b) => a - b);
+  for (const reduces of counts) {
+    const shrunk = shrink(shrinkable(subject), (records) => violation(subject, records, reduces));
+    if (shrunk === null) continue;
+    const outputs = shrunk.failure.counterexample?.outputs ?? [];
+    return {
+      ...shrunk.failure,
+      counterexample: { records: describeRecords(shrunk.records), outputs },
+    };
+  }
+  return passed(
+    `partition() depends on the key alone, and is in range with --reduces ${counts.join(', ')}`,
+  );
+});
+
+/** Maps the records in both directions, and calls `partition` twice for each pair. */
+function violation(
+  subject: Subject,
+  records: readonly InputRecord[],
+  reduces: number,
+): Finding | null {
+  const chosen = new Map<string, number>();
+  const conflicts: Finding[] = [];
+  const adapt = (job: AnyJob): AnyJob => ({
+    ...job,
+    reduce: () => {},
+    reduceSetup: null,
+    reduceCleanup: null,
+    partition(key, partitions) {
+      const keyBytes = encodedText(job.key, key);
+      const result = job.partition!(key, partitions);
+      const first = chosen.get(keyBytes) ?? result;
+      chosen.set(keyBytes, first);
+      const other = [result, job.partition!(key, partitions)].find(
+        (n) => !Object.is(n + 0, first + 0),
+      );
+      if (other !== undefined && conflicts.length === 0)
+        conflicts.push(conflict(key, first, other));
+      return result;
+    },
+  });
+  for (const split of [records, records.toReversed()]) {
+    const { error } = subject.run({ splits: [split], reduces, adapt, combine: 'never' });
+    if (error?.code === 'LISPING_E_PARTITION' || error?.code === 'LISPING_E_PARTITION_THREW') {
+      return {
+        status: 'failed',
+        code: error.code,
+        message: `With --reduces ${reduces}, ${error.message}`,
+        hint: 'Return an integer from 0 to partitions - 1 for every key, as in `(hash >>> 0) % partitions`. If the job needs a fixed number of parts, set `reduces`.',
+        ...(error.where && { where: error.where }),
+      };
+    }
+  }
+  return conflicts[0] ?? null;
+}
+
+function conflict(key: unknown, first: number, second: number): Finding {
+  const output = (label: string, chosen: number) => ({ label, lines: [`partition ${chosen}`] });
+  return {
+    status: 'failed',
+    code: 'LISPING_E_PARTITION',
+    message: `partition() sends the key ${JSON.stringify(recordText(key))} to different reduce tasks`,
+    hint: 'Compute the partition from the key alone, without counters, random numbers or variables that map() sets. To spread a heavy key, add a suffix to it in map(), and merge the results in a second pass.',
+    counterexample: {
+      records: [],
+      outputs: [output('one call', first), output('another call', second)],
+    },
+  };
+}

@@ -1,0 +1,52 @@
+// The output does not depend on the order in which `reduce` or the combiner receives a key's values.
+import fc from 'fast-check';
+import { findDifference, type Variant } from '../difference.ts';
+import { generate } from '../shrink.ts';
+import { combiner, combinerTypes } from './combiner.ts';
+import { fold } from './fold.ts';
+import { passed, property, report, skipped, type Property } from './invariance.ts';
+import { splits, splittings } from './splits.ts';
+
+const SHUFFLES = 3;
+
+export const valueOrder: Property = property(
+  'value-order',
+  (subject) => {
+    const { job } = subject;
+    if (subject.reduces === 0) return skipped('The job is map-only');
+    if (job.sortValues) return passed('sortValues fixes the order of values');
+    const seeds = generate(fc.nat(), `${subject.seed} shuffles`, SHUFFLES);
+    // A fold or a cleanup function emits one value per task, so there must be several tasks.
+    const emitsPerTask = job.combine.kind === 'fold' || job.mapCleanup !== null;
+    const difference = findDifference(subject, (records) => {
+      const inOrder: Variant = {
+        label: 'values in input order',
+        splits: (emitsPerTask ? splittings(subject, records).at(-1) : undefined) ?? [records],
+        combine: 'never',
+      };
+      const others: Variant[] = [
+        { ...inOrder, label: 'values reversed', valueOrder: 'reversed' },
+        ...seeds.map((seed) => ({
+          ...inOrder,
+          label: 'values shuffled',
+          valueOrder: { seed: String(seed) },
+        })),
+      ];
+      if (job.combine.kind === 'function') {
+        const label = 'values reversed for the combiner';
+        others.push({
+          ...inOrder,
+          label,
+          combine: (values, combine) => combine(values.toReversed()),
+        });
+      }
+      return others.map((other) => [inOrder, other]);
+    });
+    if (difference === null) return passed('Output does not depend on the order of values');
+    return report(difference, {
+      cause: 'the order of values',
+      hint: 'The values of a key arrive in any order. Set `sortValues: true`, or sort them in reduce(). To pick one value, break ties by comparing the values themselves.',
+    });
+  },
+  [combinerTypes, combiner, fold, splits],
+);
