@@ -7,6 +7,8 @@ import {
   recordText,
   feedParser,
   SOURCE_FILE,
+  sumCounters,
+  warningCodeOf,
   type AnyJob,
   type Counters,
 } from '@lisping/core';
@@ -20,13 +22,15 @@ import { snapshot, type InputRecord } from '../records.ts';
 export type SampledFile = ResolvedFile | InputBytes;
 
 /** An amount of input. */
-export interface Budget {
+interface Budget {
   readonly records: number;
   readonly bytes: number;
 }
 
+type Quota = Budget & { readonly strideMax?: number };
+
 /** The records that were read, in input order. */
-export interface Reading {
+interface Reading {
   readonly records: readonly InputRecord[];
   readonly isWhole: boolean;
   /** The counters and warnings of the input format. */
@@ -38,6 +42,10 @@ const FILES_MAX = 1000;
 const WINDOWS = 16;
 /** A smaller share than this is not divided any further. */
 const WINDOW_BYTES_MIN = 16 * 1024;
+/** Input that can be read only from its start is read for up to this many times its share. */
+const STRIDE_MAX = 8;
+/** Records are dropped in blocks, because neighbors often share a key. */
+const BLOCK_RECORDS = 32;
 
 /** Stops a parser or a source. */
 const FULL = new Error('The budget is spent');
@@ -50,7 +58,7 @@ export function readRecords(
   onShare: (share: number) => void,
 ): Reading {
   if (job.source !== null)
-    return collect(SOURCE_FILE, budget, (onRecord) => readSource(job, onRecord));
+    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) => readSource(job, onRecord));
   const bySize = spread(
     files.toSorted((a, b) => fileSize(a) - fileSize(b)),
     FILES_MAX,
@@ -104,25 +112,24 @@ function divide<T>(
 }
 
 function concatenate(readings: readonly Reading[]): Reading {
-  const counters = new CounterSet();
-  for (const reading of readings) counters.merge(reading.counters);
   return {
     records: readings.flatMap(({ records }) => records),
     isWhole: readings.every(({ isWhole }) => isWhole),
-    counters: counters.snapshot(),
+    counters: sumCounters(readings.map(({ counters }) => counters)),
   };
 }
 
-/** A file that is compressed or not splittable can be read only from its start. */
 function readFile(job: AnyJob, file: SampledFile, share: Budget): Reading {
   const size = fileSize(file);
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  const isSplittable = inputFormatOf(job).splittable && compressionOf(file.path) === null;
-  if (!isSplittable || windows < 2) return readRange(job, file, 0, size, share);
-  if (size <= share.bytes) {
-    const whole = readRange(job, file, 0, size, share);
-    if (whole.isWhole) return whole;
-  }
+  if (!inputFormatOf(job).splittable || compressionOf(file.path) !== null)
+    return readRange(job, file, 0, size, { ...share, strideMax: STRIDE_MAX });
+  const head = readRange(job, file, 0, size, share);
+  // A window could start inside a record that spans lines.
+  const spansLines = Object.keys(head.counters).some(
+    (name) => warningCodeOf(name) === 'LISPING_W_MULTILINE_RECORD',
+  );
+  if (head.isWhole || spansLines || windows < 2) return head;
   const startOf = (window: number): number => Math.floor((window * size) / windows);
   const starts = Array.from({ length: windows }, (_, window) => window);
   return concatenate(
@@ -137,7 +144,7 @@ function readRange(
   file: SampledFile,
   start: number,
   end: number,
-  quota: Budget,
+  quota: Quota,
 ): Reading {
   const { path } = file;
   const options = {
@@ -159,31 +166,46 @@ function readRange(
   );
 }
 
-/** Collects the records of `read` until the quota is spent, but at least one. */
+/**
+ * Collects the records of `read` until the quota is spent, but at least one. Until it keeps only one
+ * block in `strideMax`, it then drops every other block and continues.
+ */
 function collect(
   file: string,
-  quota: Budget,
+  quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
 ): Reading {
   return guarded((tracker) => {
-    const records: InputRecord[] = [];
     const counters = new CounterSet();
+    let records: InputRecord[] = [];
     let bytes = 0;
-    let isWhole = true;
+    let seen = 0;
+    let stride = 1;
+    let isStopped = false;
     const onRecord = (value: unknown, offset: number): void => {
-      isWhole &&= records.length === 0 || (records.length < quota.records && bytes < quota.bytes);
-      if (!isWhole) throw FULL;
       tracker.step();
+      if (seen > 0 && (records.length >= quota.records || bytes >= quota.bytes)) {
+        isStopped = stride >= (quota.strideMax ?? 1) || records.length < 2 * BLOCK_RECORDS;
+        if (isStopped) throw FULL;
+        stride *= 2;
+        records = records.filter((_, index) => blockOf(index) % 2 === 0);
+        bytes = bytesOf(records);
+      }
+      if (blockOf(seen++) % stride !== 0) return;
       records.push({ file, offset, value: snapshot(value) });
       bytes += sizeOf(value);
     };
     try {
       read(onRecord, counters);
     } catch (error) {
-      if (isWhole) throw error;
+      if (!isStopped) throw error;
     }
-    return { records, isWhole, counters: counters.snapshot() };
+    return { records, isWhole: !isStopped && stride === 1, counters: counters.snapshot() };
   }, READ_TIMEOUT_MS);
+}
+
+function blockOf(index: number): number {
+  return Math.floor(index / BLOCK_RECORDS);
 }
 
 /** A `source` may do all its work before its first record, and a disk may be slow. */

@@ -1,6 +1,6 @@
 // Samples the input of a pass in two steps. It scans a bounded part of the input, on which the job
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
-import { sumCounters, type Counters, type LispingError } from '@lisping/core';
+import { sumCounters, type LispingError } from '@lisping/core';
 import {
   createSubject,
   encodedText,
@@ -9,7 +9,7 @@ import {
   type SubjectOptions,
 } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
-import { readRecords, type SampledFile } from './read.ts';
+import { readRecords, spread, type SampledFile } from './read.ts';
 import { select, survey } from './select.ts';
 
 /** The limits of the scan. */
@@ -38,20 +38,17 @@ export function samplePass(
 ): Sample {
   const subjectOf = (records: readonly InputRecord[]): Subject =>
     createSubject({ ...options, records });
-  const scan = (budget: typeof SCAN) => {
-    const reading = readRecords(options.job, files, budget, (share) =>
-      options.progress({ kind: 'sampling', share }),
-    );
-    const scanned = subjectOf(reading.records);
-    return { reading, scanned, surveyed: survey(scanned, SCAN.pairs) };
-  };
-  const first = scan(SCAN);
-  const { pairs, error } = first.surveyed;
-  const { reading, scanned, surveyed } =
-    error === null && pairs > SCAN.pairs
-      ? scan({ ...SCAN, records: (first.reading.records.length * SCAN.pairs) / pairs })
-      : first;
-  const isWhole = isInputWhole && reading.isWhole;
+  const reading = readRecords(options.job, files, SCAN, (share) =>
+    options.progress({ kind: 'sampling', share }),
+  );
+  let scanned = subjectOf(reading.records);
+  let surveyed = survey(scanned, SCAN.pairs);
+  if (surveyed.error === null && surveyed.pairs > SCAN.pairs) {
+    const count = Math.ceil((reading.records.length * SCAN.pairs) / surveyed.pairs);
+    scanned = subjectOf(spread(reading.records, count));
+    surveyed = survey(scanned, Infinity);
+  }
+  const isWhole = isInputWhole && reading.isWhole && scanned.records === reading.records;
   const failed = (error: LispingError): Sample => {
     const outcome = { parts: [], counters: {}, error };
     return { scanned, isWhole, outcome, rejected: null, selected: scanned };
@@ -66,7 +63,7 @@ export function samplePass(
   const selected =
     chosen === scanned.records && rejected === null ? scanned : prune(subjectOf(chosen));
   if (selected === null && rejected !== null) return failed(rejected);
-  const counters: Counters = sumCounters([reading.counters, outcome.counters]);
+  const counters = sumCounters([reading.counters, outcome.counters]);
   return {
     scanned,
     isWhole,

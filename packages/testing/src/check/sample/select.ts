@@ -16,7 +16,7 @@ const GROUP_SHARE = 1 / 10;
 const KEYS_MAX = 4;
 
 /** What `map` emits for the records of a subject. */
-export interface Survey {
+interface Survey {
   /** The records by their key of lowest hash, so that records with a common key tend to meet. */
   readonly groups: ReadonlyMap<number, readonly InputRecord[]>;
   /** The number of pairs. It is extrapolated above `pairsMax`. */

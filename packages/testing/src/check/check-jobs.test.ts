@@ -1,0 +1,156 @@
+// Tests how a check samples its input, and what it reports when the job does not run.
+import { gzipSync } from 'node:zlib';
+import { job, pipeline, type AnyJob } from '@lisping/core';
+import { csv, keyValue } from '@lisping/formats';
+import type { InputBytes } from '@lisping/sim';
+import { describe, expect, it } from 'vitest';
+import { checkJobs } from './check-jobs.ts';
+import { createSubject } from './harness.ts';
+import { runs } from './properties/runs.ts';
+import { readRecords } from './sample/read.ts';
+import { samplePass } from './sample/sample.ts';
+
+const OPTIONS = {
+  pass: 0,
+  seed: 'a',
+  reduces: 1,
+  parameters: {},
+  locate: () => undefined,
+  progress: () => {},
+};
+
+function fileOf(path: string, count: number, line: (index: number) => string): InputBytes {
+  return { path, bytes: Buffer.from(Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('')) };
+}
+
+const lines = job({ map: (line: string, emit) => emit(line) });
+const three = fileOf('in', 3, (i) => ['a', 'bad', 'a'][i]!);
+const check = (jobs: readonly AnyJob[], ...inputs: InputBytes[]) =>
+  checkJobs(jobs, { inputs, seed: 'a' });
+
+describe('reading', () => {
+  const budget = { records: 1000, bytes: 100_000 };
+  const large = fileOf('large', 50_000, (i) => (i === 0 ? 'id,name' : `${i},x`));
+
+  it('reads a small file whole, and a large one at several places with its header', () => {
+    const rows = job({ input: csv({ header: true, quotedNewlines: false }), map: () => {} });
+    const small = fileOf('small', 101, (i) => (i === 0 ? 'id,name' : `${i},y`));
+    const { records, isWhole } = readRecords(rows, [large, small], budget, () => {});
+    const ids = (name: string): number[] =>
+      records.filter(({ file }) => file === name).map(({ value }) => Number(Object(value).id));
+    expect(isWhole).toBe(false);
+    expect(ids('small')).toHaveLength(100);
+    expect(ids('large')).toHaveLength(900);
+    expect(ids('large').at(-1)).toBeGreaterThan(40_000);
+  });
+
+  it('thins out and then stops in a compressed file and in an endless source', () => {
+    const compressed = { path: 'large.gz', bytes: gzipSync(large.bytes) };
+    const endless = job({
+      *source() {
+        for (;;) yield 'a';
+      },
+      map: () => {},
+    });
+    for (const reading of [
+      readRecords(lines, [compressed], budget, () => {}),
+      readRecords(endless, [], budget, () => {}),
+    ]) {
+      expect(reading.records).toHaveLength(1000);
+      expect(reading.records.at(-1)?.offset).toBeGreaterThan(7000);
+      expect(reading.isWhole).toBe(false);
+    }
+  });
+});
+
+describe('a join that rejects an order without a user', () => {
+  const join = job({
+    map: (line: string, emit) => emit(line.slice(1), line[0]!),
+    reduce(id, tags, emit) {
+      const all = [...tags].sort().join('');
+      if (!all.includes('u')) throw new Error(`No user ${id}`);
+      emit(id, all);
+    },
+  });
+  const users = fileOf('users', 6000, (i) => `u${i}`);
+  const orders = fileOf('orders', 6000, (i) => `o${(i * 7) % 6000}`);
+  const orphan = fileOf('orphan', 1, () => 'o-1');
+
+  it('keeps both sides of every key in the sample', () => {
+    const { selected } = samplePass({ ...OPTIONS, job: join }, [users, orders], true);
+    const output = selected.run({ splits: [selected.records] }).lines;
+    expect(output).toHaveLength(2500);
+    expect(output.filter((line) => !line.endsWith('\tou'))).toEqual([]);
+  });
+
+  it.each([
+    [true, 'failed'],
+    [false, 'warning'],
+  ])('with whole input %s, an orphan is reported as %s', (isWhole, status) => {
+    const inputs = [fileOf('users', 2, (i) => `u${i}`), orphan];
+    expect(runs(samplePass({ ...OPTIONS, job: join }, inputs, isWhole))).toMatchObject({
+      status,
+      counterexample: { records: [{ text: 'o-1' }] },
+    });
+  });
+});
+
+describe('a job that does not run', () => {
+  const record = { input: 'in', offset: 2, text: 'bad' };
+  const failing = (fail: () => unknown): AnyJob =>
+    job({ map: (line: string, emit) => void (line === 'bad' ? fail() : emit(line)) });
+
+  it('names the record on which it exits, even if it catches the exception', async () => {
+    const exits = failing(() => {
+      try {
+        process.exit(3);
+      } catch {
+        return;
+      }
+    });
+    const { error } = await check([exits], three);
+    expect(error).toMatchObject({ code: 'LISPING_E_TASK_DIED', record });
+  });
+
+  it('names the record on which it loops', () => {
+    const loops = failing(() => {
+      for (;;);
+    });
+    const records = [{ file: 'in', offset: 2, value: 'bad' }];
+    const subject = createSubject({ ...OPTIONS, job: loops, reduces: 0, records });
+    const { error } = subject.run({ splits: [records], timeoutMs: 300 });
+    expect(error).toMatchObject({ code: 'LISPING_E_TASK_STUCK', record });
+  });
+
+  it('rejects a missing parameter, missing input and input without records', async () => {
+    const asks = job({ map: (_line, emit, context) => emit(context.parameter('x')) });
+    await expect(check([asks], three)).rejects.toMatchObject({ code: 'LISPING_E_PARAMETER' });
+    await expect(check([lines])).rejects.toThrow('Missing required flag --input');
+    await expect(check([lines], fileOf('in', 0, String))).rejects.toThrow('Nothing was tested');
+  });
+});
+
+describe('a pipeline', () => {
+  const second = job({
+    input: keyValue(),
+    map([key, count], emit) {
+      if (count === '2') throw new Error('Twice');
+      emit(key);
+    },
+  });
+
+  it('checks each pass on the output of the previous one', async () => {
+    const first = job({
+      map: (line: string, emit) => emit(line, 1),
+      reduce: (key, counts, emit) => emit(key, [...counts].length),
+    });
+    const { properties, error } = await check(pipeline([first, second]).jobs, three);
+    expect(properties.at(-1)).toMatchObject({ name: 'runs', pass: 1, status: 'failed' });
+    expect(error?.record).toEqual({ input: 'pass-0/part-00000', offset: 0, text: '["a","2"]' });
+  });
+
+  it('says that later passes were not tested', async () => {
+    const { warnings } = await check(pipeline([job({ map: () => {} }), second]).jobs, three);
+    expect(warnings[0]?.message).toMatch(/^map\(\) emitted nothing .* later jobs were not tested$/);
+  });
+});
