@@ -20,7 +20,10 @@ const OPTIONS = {
 };
 
 function fileOf(path: string, count: number, line: (index: number) => string): InputBytes {
-  return { path, bytes: Buffer.from(Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('')) };
+  return {
+    path,
+    bytes: Buffer.from(Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('')),
+  };
 }
 
 const lines = job({ map: (line: string, emit) => emit(line) });

@@ -58,7 +58,9 @@ export function readRecords(
   onShare: (share: number) => void,
 ): Reading {
   if (job.source !== null)
-    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) => readSource(job, onRecord));
+    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
+      readSource(job, onRecord),
+    );
   const bySize = spread(
     files.toSorted((a, b) => fileSize(a) - fileSize(b)),
     FILES_MAX,
