@@ -28,7 +28,6 @@ import { OutputChecker } from './safety/output.ts';
 import { SlotLimitChecker } from './safety/slot-limit.ts';
 import { DeadlockChecker } from './liveness/deadlock.ts';
 import { StragglerChecker } from './liveness/straggler.ts';
-import { ValueOrderChecker } from './safety/value-order.ts';
 import { CommitOnceChecker } from './safety/commit-once.ts';
 
 export type { CheckContext } from './checker.ts';
@@ -97,7 +96,6 @@ function checkersForJob(context: CheckContext): Pick<Checks, 'observers' | 'chec
   const journal = new CommittedLog(context.job);
   const history = new AttemptHistory(context.job);
   const checkers: Checker[] = [
-    new ValueOrderChecker(context),
     new OutputChecker(context, journal),
     new CanonicalInputChecker(context, journal, history),
     new CompleteInputChecker(context),

@@ -58,7 +58,7 @@ export interface ModelOptions {
   /** Creates additional observers for each schedule. */
   readonly observe?: () => readonly Observer[];
   /** Called with the number of finished schedules. Return `false` to stop. */
-  readonly onSchedule?: (done: number) => boolean;
+  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
   /** Reports task progress within a schedule, including the initial fault-free run. */
   readonly onTasks?: (tasks: TaskProgress) => void;
 }

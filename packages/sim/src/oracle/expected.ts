@@ -4,9 +4,7 @@ import type { LispingError, TaskError } from '@lisping/core';
 export type Expected =
   | { readonly kind: 'parts'; readonly parts: readonly Uint8Array[] }
   /** The job must fail with one of `failures`, which has an entry for each failing task. */
-  | { readonly kind: 'error'; readonly failures: readonly ExpectedFailure[] }
-  /** The output depends on value order or on combiner runs, so the parts cannot be checked. */
-  | { readonly kind: 'order-dependent'; readonly detail: string };
+  | { readonly kind: 'error'; readonly failures: readonly ExpectedFailure[] };
 
 export interface ExpectedFailure {
   /** The failing record. Null if there is none, as in a combiner, a setup or `source`. */

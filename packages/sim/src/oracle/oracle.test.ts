@@ -149,39 +149,6 @@ test('the output escapes only what would break a line', () => {
   expect(partsOf(special, 'x\n')).toEqual(['a\\tb\\\tc\td\\ne\na\tb\nk\t\n["k"]\t{"v":0}\n']);
 });
 
-test('detects output that depends on the order of values', () => {
-  const first = job({
-    map(line: string, emit) {
-      emit('first', line);
-    },
-    reduce(key, values, emit) {
-      for (const value of values) return emit(key, value);
-    },
-  });
-  const { expected } = evaluate(first, 'a\nb\n');
-  expect(expected).toMatchObject({ kind: 'order-dependent' });
-  expect(expected.kind === 'order-dependent' && expected.detail).toContain('part 0, line 1');
-});
-
-test('detects a combiner that is not associative', () => {
-  const mean = job({
-    value: json<number>(),
-    map(line: string, emit) {
-      emit('mean', Number(line));
-    },
-    combine(key, values, emit) {
-      const all = [...values];
-      emit(key, all.reduce((a, b) => a + b, 0) / all.length);
-    },
-    reduce(key, values, emit) {
-      const all = [...values];
-      emit(key, all.reduce((a, b) => a + b, 0) / all.length);
-    },
-  });
-  const { expected } = evaluate(mean, '1\n2\n30\n', { splitBytes: 3 });
-  expect(expected.kind).toBe('order-dependent');
-});
-
 /** A job that sums its lines and uses the given combiner. */
 function combining(
   combine: (key: string, values: Iterable<number>, emit: Emit<string, number>) => void,
@@ -198,50 +165,13 @@ function combining(
   });
 }
 
-test('detects a combiner that cannot be applied to its own output', () => {
-  const counting = combining((key, values, emit) => emit(key, [...values].length));
-  for (const input of ['1\n1\n', '1\n1\n1\n', '1\n'.repeat(10)]) {
-    const { expected } = evaluate(counting, input);
-    expect(expected).toMatchObject({ kind: 'order-dependent' });
-    expect(JSON.stringify(expected)).toContain('how often the combiner runs');
-  }
-
-  const throwing = combining((key, values, emit) => {
-    let total = 0;
-    for (const value of values) {
-      if (value !== 1) throw new Error(`expected 1, got ${value}`);
-      total += value;
-    }
-    emit(key, total);
-  });
-  expect(evaluate(throwing, '1\n1\n1\n').expected).toEqual({
-    kind: 'order-dependent',
-    detail: 'the combiner fails on its own output: expected 1, got 2',
-  });
-});
-
-test('reports a failing combiner as an error, not as order dependence', () => {
+test('reports a failing combiner as an error', () => {
   const renaming = combining((key, values, emit) => emit(`${key}x`, sum(values)));
   const { expected } = evaluate(renaming, '1\n2\n');
   expect(expected).toEqual({
     kind: 'error',
     failures: [{ record: null, message: expect.any(String) }],
   });
-});
-
-test('detects a reduce that ignores all but the first accumulator', () => {
-  const firstOnly = job({
-    map(line: string, emit) {
-      emit(line, 1);
-    },
-    combine: sum,
-    reduce(word, [count], emit) {
-      emit(word, count);
-    },
-  });
-  expect(evaluate(firstOnly, 'a\na\na\nb\n', { splitBytes: 3 }).expected.kind).toBe(
-    'order-dependent',
-  );
 });
 
 test('reports the first failing record of each task', () => {
@@ -300,7 +230,7 @@ const JOBS: AnyJob[] = [
     value: text(),
     sortValues: true,
     map(line: string, emit) {
-      emit(line.length, line);
+      emit(`${line.length}`, line);
     },
     reduce(length, values, emit) {
       let number = 0;
@@ -342,6 +272,24 @@ const JOBS: AnyJob[] = [
       emit(key, Math.max(...[...values].map(Number)));
     },
   }),
+  // These show the order of values, and which of them were combined.
+  job({
+    map: (line: string, emit) => emit(`${line.length}`, line),
+    reduce: (key, values, emit) => emit(key, [...values]),
+  }),
+  job({
+    map: (line: string, emit) => emit(`${line.length}`, 1),
+    combine: sum,
+    reduce: (key, counts, emit) => emit(key, [...counts]),
+  }),
+  ...[false, true].map((sortValues) =>
+    job({
+      sortValues,
+      map: (line: string, emit: Emit<string, string>) => emit(`${line.length}`, line),
+      combine: (key, values, emit, { task }) => emit(key, `${task}(${[...values].join()})`),
+      reduce: (key, values, emit) => emit(key, [...values]),
+    }),
+  ),
 ];
 
 const character = fc.constantFrom('a', 'b', 'é', '\u{10000}', '\uff61', '\\', ' ', '\t');
@@ -365,12 +313,11 @@ test('agrees with the engine on any input, split and number of reduces', () => {
           expect(failed?.error?.code).toMatch(/^LISPING_E_/);
           return;
         }
-        if (expected.kind !== 'parts') throw new Error(JSON.stringify(expected));
         expected.parts.forEach((part, partition) => {
           const segments = maps.flatMap((result) =>
             result.segments.slice(partition, partition + 1),
           );
-          const result = workload.reduce(partition, 0, segments, (limit) => limit - 1);
+          const result = workload.reduce(partition, 0, segments);
           expect(Buffer.from(result.part?.bytes ?? []).toString()).toBe(
             Buffer.from(part).toString(),
           );

@@ -3,8 +3,8 @@
  * keys and reduce. It shares no code with the engine or the state machines. It only calls the job's
  * functions, its codecs and the parser of its input format.
  *
- * The reduce phase is repeated with different value orders and numbers of combiner runs. MapReduce
- * guarantees neither, so if the outputs differ, the job is at fault and not the protocol.
+ * Like the simulated cluster, it combines once per map task, and passes a key's values to reduce in
+ * map task order and then in emit order. So the outputs must be equal even if the job depends on it.
  */
 import { isLispingError } from '@lisping/core';
 import type { AnyJob } from '@lisping/core';
@@ -25,35 +25,10 @@ interface Pair {
   readonly value: Encoded;
 }
 
-/** The output of a map task, and the instance of the job that produced it and combines it. */
-interface MappedTask {
-  readonly run: OracleInput;
-  readonly pairs: readonly Pair[];
-}
-
 interface Group {
   readonly key: Encoded;
-  values: Encoded[];
+  readonly values: Encoded[];
 }
-
-/** Orders of a key's values. Each puts different values first, last and next to each other. */
-type ValueOrder = 'emitted' | 'reversed' | 'rotated' | 'riffled';
-
-/** How often the combine function is applied to a map task's output. */
-type Combining = 'never' | 'once' | 'often';
-
-/** One legal way to run the shuffle. A correct job has the same output under all of them. */
-interface Variant {
-  readonly order: ValueOrder;
-  readonly combining: Combining;
-}
-const BASELINE: Variant = { order: 'emitted', combining: 'never' };
-const TYPICAL: Variant = { order: 'emitted', combining: 'once' };
-const VARIANTS: readonly Variant[] = [
-  { order: 'reversed', combining: 'once' },
-  { order: 'rotated', combining: 'once' },
-  { order: 'riffled', combining: 'often' },
-];
 
 /** Thrown when user code fails, to abort the task. */
 class TaskFailure extends Error {
@@ -65,30 +40,17 @@ class TaskFailure extends Error {
 }
 
 /**
- * Returns the parts that the job must produce, or how it must fail.
- *
- * @throws LISPING_E_RECORD if an input file cannot be parsed.
- */
-export function expectedOutput(run: OracleInput): Expected {
-  return runJob(run, 'once', (tasks) => compareVariants(run, tasks));
-}
-
-/**
  * `once` runs the tasks in order. `again` runs them in reverse order and each twice, as after a
  * lost output. The results are equal unless user code keeps state between records.
  */
 export type ExecutionMode = 'once' | 'again';
 
-/** Returns the job's result for a single value order, with the combiner applied once. */
-export function singleRunOutput(run: OracleInput, mode: ExecutionMode): Expected {
-  return runJob(run, mode, (tasks) => reduceAll(run, tasks, TYPICAL, mode));
-}
-
-function runJob(
-  run: OracleInput,
-  mode: ExecutionMode,
-  reducePhase: (tasks: readonly MappedTask[]) => Expected,
-): Expected {
+/**
+ * Returns the parts that the job must produce, or how it must fail.
+ *
+ * @throws LISPING_E_RECORD if an input file cannot be parsed.
+ */
+export function expectedOutput(run: OracleInput, mode: ExecutionMode = 'once'): Expected {
   const tasks = readTasks(run.job, run.inputs, run.splits);
   if (run.reduces === 0) {
     return collectParts(
@@ -101,56 +63,17 @@ function runJob(
     mode,
   );
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
-  return reducePhase(pairs.values);
+  return collectParts(
+    groupAll(run, pairs.values).map(
+      (groups, partition) => () => reduceTask(forTask(run), partition, groups),
+    ),
+    mode,
+  );
 }
 
 /** Gives a task its own instance of the job, if the job's module can be evaluated again. */
 function forTask(run: OracleInput): OracleInput {
   return run.job.instantiate === undefined ? run : { ...run, job: run.job.instantiate() };
-}
-
-function compareVariants(run: OracleInput, tasks: readonly MappedTask[]): Expected {
-  const combinerError = tryCombiner(run, tasks);
-  if (combinerError !== null) return combinerError;
-  const baseline = reduceAll(run, tasks, BASELINE);
-  if (isCombinerFailure(baseline)) return baseline;
-  for (const variant of VARIANTS) {
-    const answer = reduceAll(run, tasks, variant);
-    if (describeDifference(baseline, answer) === null) continue;
-    // Retry without the combiner to find the cause, since the two causes need different fixes.
-    const uncombined = reduceAll(run, tasks, { ...variant, combining: 'never' });
-    const orderDifference = describeDifference(baseline, uncombined);
-    const detail =
-      orderDifference === null
-        ? describeCombinerDependence(baseline, answer)
-        : `${orderDifference}, depending on the order of the values of a key`;
-    return { kind: 'order-dependent', detail };
-  }
-  return baseline;
-}
-
-function describeCombinerDependence(baseline: Expected, answer: Expected): string {
-  if (answer.kind === 'error' && isCombinerFailure(answer)) {
-    const [failure] = answer.failures;
-    return `the combiner fails on its own output: ${failure?.message ?? ''}`;
-  }
-  const difference = describeDifference(baseline, answer) ?? '';
-  return `${difference}, depending on how often the combiner runs`;
-}
-
-/** Every host runs the combine function once per map task, so a failure there fails the job. */
-function tryCombiner(run: OracleInput, tasks: readonly MappedTask[]): Expected | null {
-  try {
-    for (const task of tasks) combineTask(task, 'once');
-    return null;
-  } catch (error) {
-    return combinerFailure(run, error);
-  }
-}
-
-/** After the map phase, only failures of a combiner, a setup or a cleanup have no record. */
-function isCombinerFailure(answer: Expected): boolean {
-  return answer.kind === 'error' && answer.failures.every(({ record }) => record === null);
 }
 
 // -------------------------------------------------------------------- map
@@ -163,8 +86,8 @@ function mapOnlyTask(run: OracleInput, task: number, input: TaskInput): Uint8Arr
   return Buffer.from(lines.join(''), 'latin1');
 }
 
-/** Runs one map task. If the job combines with a fold, returns one accumulator per key. */
-function mapTask(run: OracleInput, task: number, input: TaskInput): MappedTask {
+/** Runs one map task and its combiner. With a fold, returns one accumulator per key. */
+function mapTask(run: OracleInput, task: number, input: TaskInput): readonly Pair[] {
   const { job, reduces } = run;
   const { combine } = job;
   const pairs: Pair[] = [];
@@ -192,7 +115,26 @@ function mapTask(run: OracleInput, task: number, input: TaskInput): MappedTask {
     const value = atRecord(at, () => encode(job.value, total, 'value'));
     pairs.push({ partition, key, value });
   }
-  return { run, pairs };
+  return combine.kind === 'function' ? atRecord(null, () => combineTask(run, task, pairs)) : pairs;
+}
+
+/** The records that emit one key. `file` indexes the inputs. */
+export type KeyGroup = { readonly file: number; readonly offset: number }[];
+
+/** Returns, for each key, the records that emit it. A task that fails is cut short. */
+export function recordsByKey(run: OracleInput): KeyGroup[] {
+  const groups = new Map<string, KeyGroup>();
+  const tasks = readTasks(run.job, run.inputs, run.splits).map((input, task) => () => {
+    const file = run.splits[task]?.file ?? 0;
+    mapRecords(forTask(run), task, input, (key, _value, offset) => {
+      const { wire } = encode(run.job.key, key, 'key');
+      const group = groups.get(wire);
+      if (group === undefined) groups.set(wire, [{ file, offset }]);
+      else group.push({ file, offset });
+    });
+  });
+  runTasks(tasks, 'once');
+  return [...groups.values()];
 }
 
 function mapRecords(
@@ -250,80 +192,38 @@ function partitionOf(job: AnyJob, key: unknown, { wire }: Encoded, reduces: numb
 
 // -------------------------------------------------------------------- reduce
 
-function reduceAll(
-  run: OracleInput,
-  tasks: readonly MappedTask[],
-  variant: Variant,
-  mode: ExecutionMode = 'once',
-): Expected {
-  try {
-    const groups = groupAll(run, tasks, variant);
-    return collectParts(
-      groups.map((group, partition) => () => reduceTask(forTask(run), partition, group)),
-      mode,
-    );
-  } catch (error) {
-    // Only a combine function or a fold can throw during grouping.
-    return combinerFailure(run, error);
-  }
-}
-
-function combinerFailure({ job }: OracleInput, error: unknown): Expected {
-  // Without a combiner no user code ran, so the error is a bug in the oracle.
-  if (job.combine.kind === 'none') throw error;
-  return { kind: 'error', failures: [{ record: null, message: messageOf(error) }] };
-}
-
 /** Returns the groups of each partition, by encoded key. */
-function groupAll(
-  run: OracleInput,
-  tasks: readonly MappedTask[],
-  { order, combining }: Variant,
-): Map<string, Group>[] {
+function groupAll(run: OracleInput, tasks: readonly (readonly Pair[])[]): Map<string, Group>[] {
   const partitions = Array.from({ length: run.reduces }, () => new Map<string, Group>());
-  for (const task of tasks) {
-    for (const { partition, key, value } of combineTask(task, combining)) {
+  for (const pairs of tasks) {
+    for (const { partition, key, value } of pairs) {
       const groups = partitions[partition];
       const group = groups?.get(key.wire);
       if (group === undefined) groups?.set(key.wire, { key, values: [value] });
       else group.values.push(value);
     }
   }
-  for (const groups of partitions) {
-    for (const group of groups.values()) arrange(run.job, group, order);
-  }
   return partitions;
 }
 
-/**
- * Applies the combine function to one task's pairs. `often` combines each half of a key's values,
- * then the two results, and then that result again. The last pass catches a combiner that counts
- * its values, which would otherwise be correct by accident for a key with two values.
- */
-function combineTask({ run, pairs }: MappedTask, combining: Combining): readonly Pair[] {
-  if (run.job.combine.kind !== 'function' || combining === 'never') return pairs;
+/** Applies the combine function to one task's pairs. */
+function combineTask(run: OracleInput, task: number, pairs: readonly Pair[]): Pair[] {
   const groups = new Map<string, Pair[]>();
   for (const pair of pairs) {
     const group = groups.get(pair.key.wire);
     if (group === undefined) groups.set(pair.key.wire, [pair]);
     else group.push(pair);
   }
-  return [...groups.values()].flatMap((group) => {
-    if (combining === 'once') return combineGroup(run, group);
-    const half = Math.ceil(group.length / 2);
-    const halves = [group.slice(0, half), group.slice(half)];
-    const partials = halves.flatMap((part) => combineGroup(run, part));
-    return combineGroup(run, combineGroup(run, partials));
-  });
+  return [...groups.values()].flatMap((group) => combineGroup(run, task, group));
 }
 
 /** Calls the combine function on pairs that share a key, unless there are none. */
-function combineGroup(run: OracleInput, pairs: readonly Pair[]): Pair[] {
+function combineGroup(run: OracleInput, task: number, pairs: readonly Pair[]): Pair[] {
   const { job } = run;
   const { combine } = job;
   const [first] = pairs;
   if (first === undefined || combine.kind !== 'function') return [];
-  const context = createContext(run, 'map', 0, { file: '', offset: 0 });
+  const context = createContext(run, 'map', task, { file: '', offset: 0 });
   const combined: Pair[] = [];
   const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
     requireAbsent(surplus);
@@ -336,32 +236,6 @@ function combineGroup(run: OracleInput, pairs: readonly Pair[]): Pair[] {
     combine.combine(decode(job.key, first.key), onePass(job, values), emit, context),
   );
   return combined;
-}
-
-/** Reorders the values of one key. In the emitted order, a fold's accumulators are merged first. */
-function arrange(job: AnyJob, group: Group, order: ValueOrder): void {
-  const { combine } = job;
-  if (combine.kind === 'fold' && order === 'emitted') {
-    const totals = group.values.map((value) => decode(job.value, value));
-    const [first, ...rest] = totals;
-    const total = rest.reduce((left, right) => combine.fold.merge(left, right), first);
-    group.values = [encode(job.value, total, 'value')];
-  }
-  group.values = inOrder(group.values, order);
-  if (job.sortValues) group.values.sort((a, b) => compare(a.wire, b.wire));
-}
-
-function inOrder(values: Encoded[], order: ValueOrder): Encoded[] {
-  switch (order) {
-    case 'emitted':
-      return values;
-    case 'reversed':
-      return values.toReversed();
-    case 'rotated':
-      return [...values.slice(1), ...values.slice(0, 1)];
-    case 'riffled':
-      return [...values.filter((_, i) => i % 2 === 1), ...values.filter((_, i) => i % 2 === 0)];
-  }
 }
 
 function reduceTask(run: OracleInput, partition: number, groups: Map<string, Group>): Uint8Array {
@@ -398,6 +272,7 @@ function onePass(
   job: AnyJob,
   values: readonly Encoded[],
 ): Iterable<unknown> & { readonly length: number } {
+  const ordered = job.sortValues ? values.toSorted((a, b) => compare(a.wire, b.wire)) : values;
   let isRead = false;
   return {
     get length(): number {
@@ -406,7 +281,7 @@ function onePass(
     *[Symbol.iterator]() {
       if (isRead) throw new Error('The values of a key were read twice');
       isRead = true;
-      for (const value of values) yield decode(job.value, value);
+      for (const value of ordered) yield decode(job.value, value);
     },
   };
 }

@@ -78,7 +78,7 @@ export interface SimulationOptions {
   /** Called if the job emits from a timer or promise after its function has returned. */
   readonly onLate?: (error: LispingError) => void;
   /** Called after each schedule with the number completed so far. Return false to stop. */
-  readonly onSchedule?: (done: number) => boolean;
+  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
   /** Called as the tasks of a schedule complete, including those of the fault-free run. */
   readonly onTasks?: (progress: TaskProgress) => void;
 }

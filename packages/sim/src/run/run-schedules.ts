@@ -49,7 +49,7 @@ interface ScheduleRunner<Run extends ScheduleRun> {
 interface LoopOptions {
   readonly schedules: number;
   readonly keepGoing: boolean;
-  readonly onSchedule?: (done: number) => boolean;
+  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
 }
 
 interface LoopResult<Run> {
@@ -90,7 +90,7 @@ export function runSchedules<Run extends ScheduleRun>(
     if (visited.summary.status === 'succeeded') succeeded = visited;
     if (!hasFailed) reported = visited;
     hasFailed ||= visited.summary.verdict !== 'passed';
-    const shouldContinue = onSchedule?.(schedule + 1) ?? true;
+    const shouldContinue = onSchedule?.(schedule + 1, hasFailed) ?? true;
     if (!shouldContinue || (hasFailed && !keepGoing)) break;
   }
   if (reported === null) throw new LispingError('LISPING_E_USAGE', 'schedules must be at least 1');

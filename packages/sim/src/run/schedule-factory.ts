@@ -69,6 +69,7 @@ export class ScheduleFactory {
   private readonly arena = new Arena();
   /** For the fault-free baseline run, which a checker starts while `arena` is still in use. */
   private readonly baselineArena = new Arena();
+  private toleratesVariants: boolean | null = null;
 
   constructor(options: ScheduleFactoryOptions) {
     this.options = options;
@@ -205,10 +206,14 @@ export class ScheduleFactory {
 
   /**
    * Whether map attempts vary their bytes. This is only safe for a job with a single right answer:
-   * for an order-dependent or failing job, it could change the result.
+   * it could change the result of a failing job, or the order of a join's lines.
    */
   private variesMapOutput({ nondeterministicMaps }: Knobs): boolean {
-    return nondeterministicMaps === true && this.options.expected().kind === 'parts';
+    if (nondeterministicMaps !== true) return false;
+    const expected = this.options.expected();
+    this.toleratesVariants ??=
+      expected.kind === 'parts' && this.options.workload.toleratesVariants(expected.parts);
+    return this.toleratesVariants;
   }
 }
 

@@ -51,8 +51,6 @@ const MAX_LINES = 12;
 const DECISION = 1;
 const REQUEST = 2;
 const EXECUTION = 3;
-/** Checks of the job's own code. Cluster events cannot explain their failure. */
-const JOB_CHECKS: ReadonlySet<string> = new Set(['job-does-not-depend-on-value-order']);
 
 /** Collects entries during a run. Call {@link lines} afterward. */
 export class Timeline implements Observer {
@@ -258,12 +256,9 @@ export class Timeline implements Observer {
   /** Returns the lines that are relevant to the failed checks, and a line for each such check. */
   lines(checks: readonly CheckResult[]): TimelineLine[] {
     const failed = checks.filter(({ ok }) => !ok);
-    const isJobAtFault = failed.length > 0 && failed.every(({ name = '' }) => JOB_CHECKS.has(name));
     const details = failed.map(({ detail }) => detail ?? '');
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
-    const relevant = isJobAtFault
-      ? []
-      : this.entries.filter(({ subject }) => subject === null || subjects.has(subject));
+    const relevant = this.entries.filter(({ subject }) => subject === null || subjects.has(subject));
     const violations: TimelineLine[] = failed.map(({ title, detail, at }) => ({
       at: at ?? this.entries.at(-1)?.at ?? 0,
       node: 'checker',

@@ -183,13 +183,19 @@ export class JobWorkload {
     }
   }
 
-  /** Runs a reduce attempt. `draw` returns integers below `limit`, to shuffle each key's values. */
-  reduce(
-    partition: number,
-    attempt: number,
-    segments: readonly Segment[],
-    draw: (limit: number) => number,
-  ): ReduceResult {
+  /** Whether the job still writes `parts` if its maps produce their variant outputs. */
+  toleratesVariants(parts: readonly Uint8Array[]): boolean {
+    if (this.options.reduces === 0) return true;
+    const maps = this.splits.map((_, task) => this.runMap(task, 0, true));
+    return parts.every((expected, partition) => {
+      const segments = maps.flatMap((map) => map.segments[partition] ?? []);
+      const { part } = this.reduce(partition, 0, segments);
+      return part !== null && Buffer.compare(part.bytes, expected) === 0;
+    });
+  }
+
+  /** Runs a reduce attempt. */
+  reduce(partition: number, attempt: number, segments: readonly Segment[]): ReduceResult {
     const chunks: Uint8Array[] = [];
     const probe = new AttemptProbe(attempt);
     try {
@@ -199,7 +205,6 @@ export class JobWorkload {
             this.taskConfig(partition, probe),
             segments.map(segmentSource),
             (chunk) => chunks.push(chunk),
-            { shuffleValues: draw },
           ),
         this.taskTimeoutMs,
       );

@@ -14,7 +14,7 @@ import type { AttemptId, JobPlan, JobSpec, LispingError, Segment, TaskError } fr
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
-import { Draws, mixKey } from '../kernel/random.ts';
+import { Draws } from '../kernel/random.ts';
 import type {
   Executed,
   ClusterSnapshot,
@@ -125,7 +125,6 @@ export class MemoizingExecutor implements WorkloadPort {
   private readonly workload: JobWorkload;
   private readonly memo: Memo;
   private readonly verifyReruns: boolean;
-  private readonly valueOrder: Draws;
   private readonly variants: Draws | null;
   /** How often each task has executed in this schedule, indexed by {@link counterIndex}. */
   private readonly mapRuns: number[] = [];
@@ -146,7 +145,6 @@ export class MemoizingExecutor implements WorkloadPort {
     this.workload = workload;
     this.memo = memo;
     this.verifyReruns = suspicious;
-    this.valueOrder = new Draws(seed, 'value-order');
     this.variants = nondeterministicMaps ? new Draws(seed, 'other-bytes') : null;
   }
 
@@ -239,10 +237,7 @@ export class MemoizingExecutor implements WorkloadPort {
     }
     memo.misses++;
     const segments = outputs.flatMap((output) => output.segments[task] ?? []);
-    const key = mixKey(mixKey(17, task), number);
-    let drawn = 0;
-    const draw = (limit: number): number => this.valueOrder.below(limit, mixKey(key, drawn++));
-    const result = this.workload.reduce(task, number, segments, draw);
+    const result = this.workload.reduce(task, number, segments);
     if (cached === undefined && isCacheable) {
       const inputs = segments.map(({ checksum }) => checksum);
       memo.add(entries, { segments, result }, signatureOf(['reduce', task, inputs], result));

@@ -167,24 +167,42 @@ test('a variant map output has different bytes but the same pairs', () => {
   }
 });
 
+test('the output of a job that shows the order of values is exact under any faults and knobs', () => {
+  const rows = job({
+    map: (line: string, emit) => emit(`${line.length % 3}`, line),
+    reduce(key, lines, emit) {
+      for (const line of lines) emit(key, line);
+    },
+  });
+  const { verdict, checks } = simulate({
+    ...common,
+    job: rows,
+    faults: swarmFaults,
+    knobs: (seed, context) => ({ ...swarmKnobs(seed, context), nondeterministicMaps: true }),
+    seed: 'rows',
+    schedules: 30,
+  });
+  expect([verdict, checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
+});
+
 test('shrinking removes knobs that the failure does not need', () => {
-  const firstValue = job({
-    name: 'first-value',
+  const throwing = job({
+    name: 'throwing',
     map(line: string, emit) {
       emit('all', line);
     },
-    reduce(word, all, emit) {
-      for (const one of all) return emit(word, one);
+    reduce(word) {
+      throw new Error(`Invalid key ${word}`);
     },
   });
   const options = {
     ...common,
-    job: firstValue,
+    job: throwing,
     faults: swarmFaults,
     knobs: swarmKnobs,
     seed: 'hasty 1',
   };
   const { failing } = simulate(options);
-  if (failing === undefined) throw new Error('Expected the order-dependent job to fail');
+  if (failing === undefined) throw new Error('Expected the job to fail');
   expect(shrink(options, { ...failing, knobs: { page: 2, slots: 1 } })?.knobs).toEqual(NO_KNOBS);
 });

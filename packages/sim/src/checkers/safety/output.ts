@@ -64,7 +64,7 @@ export class OutputChecker extends BaseChecker {
       case 'succeeded':
         if (expected.kind === 'error') {
           this.violation.report(now, `the job succeeded, but ${describe(expected.failures)}`);
-        } else if (expected.kind === 'parts' && this.hasUniqueOutput()) {
+        } else if (this.hasUniqueOutput()) {
           this.compare(now, job, expected.parts);
         }
         return;
@@ -94,7 +94,6 @@ export class OutputChecker extends BaseChecker {
         `the job failed with ${code} before any reduce had committed`,
       );
     }
-    if (expected.kind === 'order-dependent') return;
     if (expected.kind === 'parts') {
       return this.violation.report(
         now,

@@ -5,7 +5,7 @@
 import { type AnyJob, isLispingError } from '@lisping/core';
 import { runWithWatchdog, WatchdogTimeout } from '../../workload/watchdog.ts';
 import type { Expected } from '../../oracle/expected.ts';
-import { type ExecutionMode, describeDifference, singleRunOutput } from '../../oracle/oracle.ts';
+import { type ExecutionMode, describeDifference, expectedOutput } from '../../oracle/oracle.ts';
 import { JobWorkload, type JobWorkloadOptions } from '../../workload/job-workload.ts';
 import { withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
 
@@ -43,7 +43,7 @@ export function detectRetainedState(
   const planned = { job: copy, inputs, reduces, splitBytes, parameters, taskTimeoutMs: TIMEOUT_MS };
   const { splits } = new JobWorkload(planned);
   const run = (job: AnyJob, mode: ExecutionMode): Expected =>
-    singleRunOutput({ job, inputs, splits, reduces, parameters, files }, mode);
+    expectedOutput({ job, inputs, splits, reduces, parameters, files }, mode);
   try {
     const first = runWithWatchdog(() => run(copy, 'once'), TIMEOUT_MS);
     // Patch the globals outside the watchdog: a terminated call skips its `finally` blocks.

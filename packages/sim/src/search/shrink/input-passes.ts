@@ -1,6 +1,7 @@
 /** Shrinking passes over the input: they remove records and merge splits. */
 import type { RecordRef } from '@lisping/core';
 import type { InputBytes } from '../../workload/job-workload.ts';
+import type { KeyGroup } from '../../oracle/oracle.ts';
 import { ddmin } from '../../faults/shrink/ddmin.ts';
 import type { ShrinkRunner } from './runner.ts';
 
@@ -21,6 +22,48 @@ export function keepOnlyRecord(runner: ShrinkRunner, { input, offset }: RecordRe
     ({ file, start, end }) => inputs[file]?.path === input && start <= offset && offset < end,
   );
   if (named.length > 0) runner.improves({ inputs: assemble(inputs, named) });
+}
+
+/**
+ * Halves the keys while the failure remains, and keeps all records of each key together. Removing
+ * lines blindly would separate the two sides of a join. The input shrinks geometrically, so these
+ * runs are not charged to the budget.
+ */
+export function removeKeyGroups(runner: ShrinkRunner): void {
+  const { best, spent } = runner;
+  const { inputs } = best;
+  const chunks = inputs.flatMap(({ bytes }, file) => toLines(bytes, file));
+  let groups = runner.recordsByKey();
+  const emitting = startsIn(inputs, groups);
+  const keep = (kept: typeof groups): boolean => {
+    const starts = startsIn(inputs, kept);
+    // A line that starts no such record, as in a header or a quoted field, follows the one before.
+    let isKept = true;
+    const lines = chunks.filter(({ file, start }) => {
+      if (start === 0) isKept = true;
+      if (emitting[file]?.has(start) === true) isKept = starts[file]?.has(start) === true;
+      return isKept;
+    });
+    if (lines.length === chunks.length) return true;
+    const candidate = { ...best, inputs: assemble(inputs, lines) };
+    const fails = runner.fails(candidate);
+    runner.spent = spent;
+    if (fails) runner.best = candidate;
+    return fails;
+  };
+  while (groups.length > 1 && !runner.exhausted) {
+    const middle = groups.length >> 1;
+    const half = [groups.slice(0, middle), groups.slice(middle)].find(keep);
+    if (half === undefined) return;
+    groups = half;
+  }
+}
+
+/** Returns the offsets of the groups' records in each file. */
+function startsIn(inputs: readonly InputBytes[], groups: readonly KeyGroup[]): Set<number>[] {
+  const starts = inputs.map(() => new Set<number>());
+  for (const group of groups) for (const { file, offset } of group) starts[file]?.add(offset);
+  return starts;
 }
 
 /** Removes the lines that the failure does not need. */

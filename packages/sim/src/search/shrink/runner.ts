@@ -3,6 +3,8 @@
  * budget is counted in simulated events, so the result does not depend on the machine's speed.
  */
 import { isLispingError } from '@lisping/core';
+import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';
+import { splitsOf } from '../../workload/job-workload.ts';
 import { Simulation } from '../../run/simulate.ts';
 import type { CheckedSchedule } from '../../run/simulate.ts';
 import type { SimulationOptions } from '../../run/options.ts';
@@ -87,6 +89,14 @@ export class ShrinkRunner {
     this.spent += RUN_COST + REPLICA_COST * candidate.replicas + result.outcome.events;
     if (!onRun(this)) this.stopped = true;
     return result;
+  }
+
+  /** Groups the records of the best case by the keys that they emit. */
+  recordsByKey(): readonly KeyGroup[] {
+    const { job, parameters, files } = this.config.options;
+    const { inputs, reduces, splitBytes } = this.best;
+    const splits = splitsOf(job, inputs, splitBytes);
+    return recordsByKey({ job, inputs, splits, reduces, parameters, files });
   }
 
   /** Reuses the previous simulation if possible: consecutive cases mostly differ only in faults. */

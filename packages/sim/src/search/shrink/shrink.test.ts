@@ -60,22 +60,39 @@ test.each([
   ['a header', 'country,price,qty\nDE,3,3\nFR,4,4\nDE,5,5\nFR,6,6\n'],
   ['a quoted line break', 'country,price\n"D\nE",3\nFR,4\n"D\nE",5\nFR,6\n'],
 ])('does not turn the failure into a parse error in a CSV file with %s', (_, text) => {
-  const lastPrice = job({
-    name: 'last-price',
+  const onePrice = job({
+    name: 'one-price',
     input: csv({ header: true }),
     map(row, emit: (country: string, price: string) => void) {
       emit(row['country'] ?? '', row['price'] ?? '');
     },
     reduce(country, prices, emit) {
-      let last = '';
-      for (const price of prices) last = price;
-      emit(country, last);
+      if ([...prices].length > 1) throw new Error('Several prices');
+      emit(country);
     },
   });
-  const { checks } = shrinkFailure(optionsFor(lastPrice, text, { seed: 'a' }));
-  expect(checks.filter(({ ok }) => !ok).map(({ name }) => name)).toContain(
-    'job-does-not-depend-on-value-order',
-  );
+  const shrunk = shrinkFailure(optionsFor(onePrice, text, { seed: 'a' }));
+  expect(shrunk.error?.code).toBe('LISPING_E_REDUCE_THREW');
+});
+
+test('shrinks a join by key, which keeps its two sides together', () => {
+  const join = job({
+    name: 'join',
+    input: csv({ header: true }),
+    map: (row, emit: (id: string, side: string) => void) =>
+      emit(row['id'] ?? '', row['side'] ?? ''),
+    reduce(id, sides, emit) {
+      const all = new Set(sides);
+      if (all.has('closed') && all.has('order')) throw new Error('An order of a closed account');
+      emit(id);
+    },
+  });
+  const ids = Array.from({ length: 2000 }, (_, id) => id);
+  const accounts = ids.map((id) => `${id},${id === 1234 ? 'closed' : 'open'}\n`);
+  const text = ['id,side\n', ...accounts, ...ids.map((id) => `${id},order\n`)].join('');
+  const shrunk = shrinkFailure(optionsFor(join, text));
+  expect(inputTexts(shrunk)).toEqual(['id,side\n1234,closed\n1234,order\n']);
+  expect(shrunk.runs).toBeLessThan(50);
 });
 
 describe('a job with an infinite loop', () => {

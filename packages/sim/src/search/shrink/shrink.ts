@@ -14,7 +14,7 @@ import { withoutFault } from './shrink-case.ts';
 import type { ShrinkCase } from './shrink-case.ts';
 import { matchesFailure, failureSignature } from './failure-signature.ts';
 import type { FailureSignature } from './failure-signature.ts';
-import { removeRecords, mergeSplits, keepOnlyRecord } from './input-passes.ts';
+import { removeKeyGroups, removeRecords, mergeSplits, keepOnlyRecord } from './input-passes.ts';
 import { ShrinkRunner } from './runner.ts';
 import type { ShrinkRunnerOptions } from './runner.ts';
 import { NO_KNOBS } from '../../cluster/knobs.ts';
@@ -131,6 +131,8 @@ function runPasses(runner: ShrinkRunner, record: RecordRef | undefined): void {
     origin = runner.best.faults;
   }
   if (runner.best.faults.length > FEW_FAULTS) tryRandomSubsets(runner, origin);
+  // The failure of a reduce or a combiner names a key instead of a record.
+  if (record !== undefined && /^(map|reduce)-\d+$/.test(record.input)) removeKeyGroups(runner);
   shrinkCluster(runner);
   for (let round = 0; round < MAX_ROUNDS && !runner.exhausted; round++) {
     const { best } = runner;
