@@ -31,6 +31,8 @@ import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
 export interface LoadedSimulation {
   readonly jobs: readonly AnyJob[];
   readonly jobHash: string | null;
+  /** Set for Lisping's own jobs, whose properties are known to hold. */
+  readonly isBuiltIn?: boolean;
   /** Problems with the source files of a user's job. */
   readonly warnings?: LoadedJob['warnings'];
   readonly inputs: readonly InputBytes[];
@@ -137,6 +139,7 @@ function loadVariant(request: SimRequest, variant: string): Loaded {
   const own = request.inputs.length > 0 || request.replay?.record.inputs.length;
   return {
     jobs: [defaults.job],
+    isBuiltIn: true,
     jobHash: null,
     inputs: own ? inputsOf(request) : defaults.inputs,
     splitBytes: request.splitBytes ?? defaults.splitBytes,
@@ -152,6 +155,7 @@ function loadReference(request: SimRequest): Loaded {
   const own = request.inputs.length > 0 || request.replay?.record.inputs.length;
   return {
     jobs: [reference.job],
+    isBuiltIn: true,
     jobHash: null,
     inputs: own ? inputsOf(request) : reference.inputs,
     splitBytes: request.splitBytes ?? (own ? BLOCK_BYTES_DEFAULT : reference.splitBytes),

@@ -86,6 +86,8 @@ export type SimProgress =
   | { readonly kind: 'schedules'; readonly done: number }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */
   | ({ readonly kind: 'tasks' } & TaskProgress)
+  /** The job's own properties are being tested. */
+  | { readonly kind: 'properties'; readonly done: number; readonly total: number }
   /** A schedule failed and is being minimized. `reply` is the best result so far. */
   | { readonly kind: 'failed'; readonly reply: SimReply }
   /** The progress of minimization, from 0 to 1. */
@@ -117,7 +119,7 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   /** The paths that were written (output, trace, test, report), as the user gave them. */
   readonly written: readonly string[];
   /**
-   * The job's own properties. Each is also in `checks` under its name. If one has failed, `error`
+   * The job's own properties. Those that apply are also in `checks`. If one has failed, `error`
    * is made from it, `failing` is absent, and `shrunk` replays its counterexample without faults.
    */
   readonly properties: readonly PropertyResult[];

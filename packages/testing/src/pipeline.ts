@@ -11,6 +11,8 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
+import type { PropertyResult } from './check/result.ts';
+import { failedProperty, withProperties } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
@@ -31,6 +33,8 @@ export interface SharedOptions extends Omit<
   readonly knobsOf: KnobsOfPass;
   /** [default: one thread] */
   readonly withPool?: WithPool;
+  /** Tests the job's own properties on the input of a pass. [default: none] */
+  readonly propertiesOf?: (options: SimulationOptions, pass: number) => readonly PropertyResult[];
 }
 
 /** Returns the trace listener for a pass (counted from 0), or `null` to skip tracing. */
@@ -45,6 +49,8 @@ export interface PipelineResult {
   readonly results: readonly SimulationResult[];
   /** The sum of `results`. */
   readonly total: SimulationResult;
+  /** The properties of all passes. */
+  readonly properties: readonly PropertyResult[];
   /** The options of each pass. Empty for a workload model. */
   readonly passOptions: readonly SimulationOptions[];
   /** The summary of a workload model, or `null` for jobs. */
@@ -59,12 +65,13 @@ export function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult
 /** Simulates the passes in order, until one fails or produces no output. */
 export function simulatePipeline(
   { jobs, inputs, reduces, splitBytes }: LoadedSimulation,
-  { faultsOf, knobsOf, withPool = withoutPool, ...shared }: SharedOptions,
+  { faultsOf, knobsOf, withPool = withoutPool, propertiesOf = () => [], ...shared }: SharedOptions,
   makespans: readonly number[],
   traceOf: TraceOfPass,
 ): PipelineResult {
   const results: SimulationResult[] = [];
   const passOptions: SimulationOptions[] = [];
+  const properties: PropertyResult[] = [];
   let passInputs: readonly InputBytes[] = inputs;
   for (const [pass, job] of jobs.entries()) {
     const makespan = makespans[pass];
@@ -82,12 +89,20 @@ export function simulatePipeline(
       ...(trace === null ? {} : { trace }),
     };
     passOptions.push(options);
-    const result = withPool(pass, options, (pool) => simulate(options, pool));
+    let tested: readonly PropertyResult[] = [];
+    // The first schedule shows that the job runs. The others are pointless if a property fails.
+    const onSchedule = (done: number, hasFailed: boolean): boolean => {
+      if (done === 1 && !hasFailed) tested = propertiesOf(options, pass);
+      return failedProperty(tested) === undefined && (shared.onSchedule?.(done, hasFailed) ?? true);
+    };
+    const simulated = withPool(pass, options, (pool) => simulate({ ...options, onSchedule }, pool));
+    const result = withProperties(simulated, tested);
+    properties.push(...tested);
     results.push(result);
     if (result.verdict !== 'passed' || !hasOutput(result)) break;
     passInputs = partsAsInputs(result, pass);
   }
-  return { model: null, results, total: sumResults(results, jobs), passOptions };
+  return { model: null, results, total: sumResults(results, jobs), properties, passOptions };
 }
 
 /** Simulates a workload model and reports it as a single pass. */
@@ -115,7 +130,7 @@ export function simulateWorkload(
     ...(onTasks === undefined ? {} : { onTasks }),
   };
   const { model, ...result } = withPool(0, options, (pool) => simulateModel(options, pool));
-  return { results: [result], total: result, passOptions: [], model };
+  return { results: [result], total: result, properties: [], passOptions: [], model };
 }
 
 function partsAsInputs({ output }: SimulationResult, pass: number): InputBytes[] {

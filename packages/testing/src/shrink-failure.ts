@@ -1,15 +1,21 @@
-// Minimizes a failing schedule, reporting progress and intermediate results as it goes.
+// Minimizes a failing schedule, reporting progress and intermediate results as it goes. For a failed
+// property, it builds the schedule that runs the counterexample.
+import { BLOCK_BYTES_DEFAULT, isLispingError } from '@lisping/core';
 import {
   type InputBytes,
+  NO_KNOBS,
   shrink,
   type ShrinkResult,
   simulate,
   type SimulationOptions,
+  type SimulationResult,
 } from '@lisping/sim';
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PipelineResult } from './pipeline.ts';
 import { contentHash } from './files/content-hash.ts';
+import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
+import type { Counterexample } from './check/result.ts';
 import type { ShrunkReply } from './messages.ts';
 
 interface ShrinkRun {
@@ -31,11 +37,15 @@ export function shrinkFailure(
 ): { readonly shrunk: ShrinkResult; readonly reply: ShrunkReply } | null {
   const { run, onShare, onSmaller } = request;
   const failed = run.results.at(-1);
-  const failing = failed?.failing;
   const last = run.passOptions.at(-1);
-  if (failing === undefined || last === undefined) return null;
+  if (failed === undefined || last === undefined) return null;
   const { trace: _, observe: __, onSchedule: ___, ...rest } = last;
-  const isStuck = failed?.error?.code === 'LISPING_E_TASK_STUCK';
+  const { failing } = failed;
+  if (failing === undefined) {
+    const shrunk = smallestSchedule(rest, failed, failedProperty(run.properties)?.counterexample);
+    return shrunk === null ? null : { shrunk, reply: replyOf(shrunk, request) };
+  }
+  const isStuck = failed.error?.code === 'LISPING_E_TASK_STUCK';
   const options = isStuck ? { ...rest, taskTimeoutMs: SHRINK_TIMEOUT_MS } : rest;
   const shares = throttle();
   const smaller = throttle();
@@ -51,6 +61,55 @@ export function shrinkFailure(
   });
   const found = shrunk === null || !isStuck ? shrunk : confirmStuck(rest, shrunk);
   return found === null ? null : { shrunk: found, reply: replyOf(found, request) };
+}
+
+/**
+ * Returns a schedule without faults whose replay fails a property. Its input is the counterexample,
+ * unless that does not fail on its own, as when the job depends on the offsets of its records.
+ */
+function smallestSchedule(
+  options: SimulationOptions,
+  original: SimulationResult,
+  counterexample: Counterexample | undefined,
+): ShrinkResult | null {
+  const cut = counterexample === undefined ? [] : inputsOf(counterexample, options);
+  for (const inputs of cut.length === 0 ? [options.inputs] : [cut, options.inputs]) {
+    const { seed, reduces } = options;
+    const splitBytes = BLOCK_BYTES_DEFAULT;
+    const small = { seed, faults: [], knobs: NO_KNOBS, replicas: 1, reduces, splitBytes, inputs };
+    const result = replayed({ ...options, ...small, schedules: 1, makespan: 0 });
+    if (result === null) continue;
+    return {
+      ...small,
+      verdict: 'failed',
+      maps: result.tasks.map.total,
+      events: result.events,
+      checks: result.checks,
+      error: result.error ?? null,
+      timeline: [],
+      traceHash: result.resolved.traceHash,
+      minimal: true,
+      without: [],
+      inputReduced: inputs === cut,
+      from: { events: original.events, faults: original.resolved.faults.length },
+      runs: 1,
+    };
+  }
+  return null;
+}
+
+/** Runs a pass as its replay would. Returns `null` unless a property fails. */
+function replayed(options: SimulationOptions): SimulationResult | null {
+  try {
+    const result = simulate(options);
+    if (result.verdict !== 'passed') return null;
+    const tested = withProperties(result, testProperties(options, 0));
+    return tested.verdict === 'passed' ? null : tested;
+  } catch (error) {
+    // In some formats, records cannot be cut out of their file.
+    if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return null;
+    throw error;
+  }
 }
 
 /** The task timeout while shrinking an infinite loop. The full timeout would make every run slow. */

@@ -51,6 +51,8 @@ import {
   type PipelineResult,
   type SharedOptions,
 } from './pipeline.ts';
+import { testProperties } from './job-properties.ts';
+import { propertyWarnings } from './check/verdict.ts';
 import { findLeakedState, findDivergence } from './nondeterminism.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { contentHash } from './files/content-hash.ts';
@@ -120,6 +122,7 @@ async function runSimulation(
   const { workload } = loaded;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
+  const { onSchedule, onTasks, onProperty } = progressReporters(progress);
   const shared: SharedOptions = {
     replicas: request.replicas,
     slots: SLOTS,
@@ -142,7 +145,12 @@ async function runSimulation(
     memo: request.memo,
     ...(request.taskTimeoutMs !== undefined && { taskTimeoutMs: request.taskTimeoutMs }),
     onLate: late.onLate,
-    ...progressReporters(progress),
+    onSchedule,
+    onTasks,
+    propertiesOf: (options, pass) =>
+      loaded.isBuiltIn === true
+        ? []
+        : testProperties(options, pass, (error) => loaded.places?.find(error), onProperty),
   };
   const makespans = makespansOf(request);
   const run =
@@ -174,7 +182,11 @@ async function runSimulation(
     return request.report === null ? last : { ...last, written: [...last.written, request.report] };
   };
   // A nondeterministic failure can be neither replayed nor minimized.
-  if (nondeterminism !== null) return finished({ ...reply, ...nondeterminism });
+  // It also voids the properties, which compare one run with another.
+  if (nondeterminism !== null) {
+    const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
+    return finished({ ...reply, ...nondeterminism, checks, properties: [] });
+  }
   if (!request.shrink || !hasFailed) return finished(reply);
   progress({ kind: 'failed', reply });
   const found = shrinkFailure({
@@ -302,7 +314,7 @@ function replyOf(
   loaded: LoadedSimulation,
   faults: SimFaults,
   title: SimHeader,
-  { results, total, model }: PipelineResult,
+  { results, total, model, properties }: PipelineResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { output, error, resolved: _, ...figures } = total;
   const named = error === undefined ? null : located(error, loaded);
@@ -319,6 +331,7 @@ function replyOf(
     isEmpty: isComplete && model === null && output.records === 0,
   });
   warnings.unshift(...(loaded.warnings ?? []));
+  warnings.push(...propertyWarnings(properties));
   if (request.strict && total.verdict === 'passed') rejectWarnings(warnings);
   const parts = plan === null ? [] : writeParts(plan, total, request.compress);
   return {
@@ -338,7 +351,7 @@ function replyOf(
     shrunk: null,
     model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
-    properties: [],
+    properties,
     warnings,
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
@@ -481,7 +494,9 @@ const LONG_SCHEDULE_MS = 1_000;
 /** Throttles progress messages, and adds task counts when a single schedule runs for long. */
 function progressReporters(
   progress: (progress: SimProgress) => void,
-): Required<Pick<SharedOptions, 'onSchedule' | 'onTasks'>> {
+): Required<Pick<SharedOptions, 'onSchedule' | 'onTasks'>> & {
+  readonly onProperty: (progress: SimProgress) => void;
+} {
   let lastSent = Number.NEGATIVE_INFINITY;
   let scheduleBegan = performance.now();
   const send = (now: number, what: SimProgress): void => {
@@ -495,6 +510,7 @@ function progressReporters(
       send(scheduleBegan, { kind: 'schedules', done });
       return true; // On Ctrl-C the main thread terminates this worker.
     },
+    onProperty: (what) => send(performance.now(), what),
     onTasks: (tasks) => {
       const now = performance.now();
       if (now - scheduleBegan >= LONG_SCHEDULE_MS) send(now, { kind: 'tasks', ...tasks });

@@ -9,7 +9,6 @@ import { formatSimSummary } from '../render/sim-summary.ts';
 
 /** The checks that a bug in the job can violate. Any other violation is LISPING_E_INVARIANT. */
 const ERROR_CODE_BY_CHECK: ReadonlyMap<string, ErrorCode> = new Map([
-  ['job-does-not-depend-on-value-order', 'LISPING_E_VALUE_ORDER'],
   ['output-equals-oracle', 'LISPING_E_OUTPUT_DIFFERS'],
 ]);
 

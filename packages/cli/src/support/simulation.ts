@@ -86,6 +86,8 @@ function showProgress(
         event.schedule === null ? 'Fault-free baseline' : `Schedule ${event.schedule + 1}`;
       return progress.update({ label: `${run}: tasks`, done: event.done, total: event.total });
     }
+    case 'properties':
+      return progress.update({ label: 'Properties', done: event.done, total: event.total });
     case 'failed':
       if (state.failure === null) state.announceAt = performance.now() + ANNOUNCE_AFTER_MS;
       state.failure = event.reply;

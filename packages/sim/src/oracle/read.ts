@@ -7,7 +7,7 @@
  *   job depends on how lines are grouped into blocks, the outputs differ.
  */
 import type { AnyJob, FormatContext, Split } from '@lisping/core';
-import { runParser } from '@lisping/core';
+import { runParser, SOURCE_FILE } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import type { InputBytes } from '../workload/job-workload.ts';
 
@@ -57,6 +57,23 @@ export function readTasks(
     });
   });
   return tasks.map((records) => ({ records }));
+}
+
+/**
+ * Returns all records of a job's input or source, with the positions that `context.input` shows.
+ *
+ * @throws LISPING_E_RECORD if a file cannot be parsed.
+ */
+export function readRecords(
+  job: AnyJob,
+  inputs: readonly InputBytes[],
+): { file: string; offset: number; value: unknown }[] {
+  const inFile = (file: string, records: readonly OracleRecord[]) =>
+    records.map(({ record, offset }) => ({ file, offset, value: record }));
+  if (job.source !== null) return inFile(SOURCE_FILE, drain(job.source).records);
+  return inputs.flatMap((input) =>
+    runParser(input.path, () => inFile(input.path, readFile(job, input))),
+  );
 }
 
 function drain(source: NonNullable<AnyJob['source']>): TaskInput {

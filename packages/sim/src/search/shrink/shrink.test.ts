@@ -90,7 +90,7 @@ test('shrinks a join by key, which keeps its two sides together', () => {
   const ids = Array.from({ length: 2000 }, (_, id) => id);
   const accounts = ids.map((id) => `${id},${id === 1234 ? 'closed' : 'open'}\n`);
   const text = ['id,side\n', ...accounts, ...ids.map((id) => `${id},order\n`)].join('');
-  const shrunk = shrinkFailure(optionsFor(join, text));
+  const shrunk = shrinkFailure(optionsFor(join, text, {}));
   expect(inputTexts(shrunk)).toEqual(['id,side\n1234,closed\n1234,order\n']);
   expect(shrunk.runs).toBeLessThan(50);
 });
