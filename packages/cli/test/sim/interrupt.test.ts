@@ -8,11 +8,11 @@ import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 let sandbox: Sandbox;
 afterEach(() => sandbox.remove());
 
-/** A slow job whose output depends on the order of values. */
+/** A slow job whose reduce throws. */
 const SLOW = jobFile(
   `
   map(line, emit) { wait(); for (const word of line.split(' ')) emit(word, line); },
-  reduce(key, values, emit) { for (const value of values) return emit(key, value); },`,
+  reduce(key, values, emit) { if ([...values].length > 1) throw new Error('a duplicate'); },`,
   'function wait() { const end = performance.now() + 2; while (performance.now() < end); }',
 );
 

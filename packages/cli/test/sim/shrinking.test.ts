@@ -75,7 +75,7 @@ describe('lisping sim', () => {
       minimal: true,
       replicas: 1,
       maps: 1,
-      check: { name: 'job-does-not-depend-on-value-order' },
+      check: { name: 'value-order' },
       input: { lines: 2, linesBefore: 400 },
     });
   });

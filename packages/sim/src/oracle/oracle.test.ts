@@ -230,7 +230,7 @@ const JOBS: AnyJob[] = [
     value: text(),
     sortValues: true,
     map(line: string, emit) {
-      emit(`${line.length}`, line);
+      emit(line.length, line);
     },
     reduce(length, values, emit) {
       let number = 0;
