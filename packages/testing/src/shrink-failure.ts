@@ -39,7 +39,7 @@ export function shrinkFailure(
   const failed = run.results.at(-1);
   const last = run.passOptions.at(-1);
   if (failed === undefined || last === undefined) return null;
-  const { trace: _, observe: __, onSchedule: ___, ...rest } = last;
+  const { trace: _, observe: __, onSchedule: ___, onTasks: ____, ...rest } = last;
   const { failing } = failed;
   if (failing === undefined) {
     const shrunk = smallestSchedule(rest, failed, failedProperty(run.properties)?.counterexample);

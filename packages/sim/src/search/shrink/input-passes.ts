@@ -27,10 +27,10 @@ export function keepOnlyRecord(runner: ShrinkRunner, { input, offset }: RecordRe
 /**
  * Halves the keys while the failure remains, and keeps all records of each key together. Removing
  * lines blindly would separate the two sides of a join. The input shrinks geometrically, so these
- * runs are not charged to the budget.
+ * runs are added to the budget.
  */
 export function removeKeyGroups(runner: ShrinkRunner): void {
-  const { best, spent } = runner;
+  const { best } = runner;
   const { inputs } = best;
   const chunks = inputs.flatMap(({ bytes }, file) => toLines(bytes, file));
   let groups = runner.recordsByKey();
@@ -46,8 +46,9 @@ export function removeKeyGroups(runner: ShrinkRunner): void {
     });
     if (lines.length === chunks.length) return true;
     const candidate = { ...best, inputs: assemble(inputs, lines) };
+    const { spent } = runner;
     const fails = runner.fails(candidate);
-    runner.spent = spent;
+    runner.budget += runner.spent - spent;
     if (fails) runner.best = candidate;
     return fails;
   };

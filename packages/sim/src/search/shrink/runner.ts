@@ -39,6 +39,7 @@ export class ShrinkRunner {
   best: ShrinkCase;
   /** In events. */
   spent = 0;
+  budget: number;
   runs = 0;
   /** Set when `onRun` asks to stop. */
   private stopped = false;
@@ -47,6 +48,7 @@ export class ShrinkRunner {
 
   constructor(first: ShrinkCase, config: ShrinkRunnerOptions) {
     this.best = first;
+    this.budget = config.budget;
     this.config = config;
   }
 
@@ -54,7 +56,7 @@ export class ShrinkRunner {
 
   /** True once the budget is spent or the caller has stopped the search. */
   get exhausted(): boolean {
-    return this.stopped || this.spent >= this.config.budget;
+    return this.stopped || this.spent >= this.budget;
   }
 
   /** Runs the candidate. If it reproduces the failure, it becomes the new `best`. */
