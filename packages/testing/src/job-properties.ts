@@ -13,7 +13,13 @@ import type { Counterexample, PropertyName, PropertyResult } from './check/resul
 import { propertyError } from './check/verdict.ts';
 import type { SimProgress } from './messages.ts';
 
-const SHARED: ReadonlySet<PropertyName> = new Set(['combiner-types', 'combiner', 'fold', 'splits', 'value-order']);
+const SHARED: ReadonlySet<PropertyName> = new Set([
+  'combiner-types',
+  'combiner',
+  'fold',
+  'splits',
+  'value-order',
+]);
 
 /** Tests the whole input of a pass, and stops at the first property that fails. */
 export function testProperties(

@@ -492,9 +492,9 @@ const PROGRESS_INTERVAL_MS = 50;
 const LONG_SCHEDULE_MS = 1_000;
 
 /** Throttles progress messages, and adds task counts when a single schedule runs for long. */
-function progressReporters(
-  progress: (progress: SimProgress) => void,
-): Required<Pick<SharedOptions, 'onSchedule' | 'onTasks'>> & {
+function progressReporters(progress: (progress: SimProgress) => void): Required<
+  Pick<SharedOptions, 'onSchedule' | 'onTasks'>
+> & {
   readonly onProperty: (progress: SimProgress) => void;
 } {
   let lastSent = Number.NEGATIVE_INFINITY;

@@ -8,7 +8,6 @@ type Check = SimReply['checks'][number];
 
 /** The checks that matter to a job's author. The others are about the cluster protocol. */
 const JOB_CHECKS: ReadonlySet<string> = new Set([
-  'job-does-not-depend-on-value-order',
   'output-equals-oracle',
   'every-split-reduced-once',
   'nothing-committed-twice',
@@ -27,10 +26,14 @@ export function checkLines(
   headline: string,
   output: Output,
 ): string[] {
-  const isHeadline = ({ ok, title }: Check): boolean => !ok && headline.startsWith(title);
+  const isHeadline = ({ ok, title }: Check): boolean =>
+    !ok && (headline.startsWith(title) || title.endsWith(headline));
+  // A property with a warning appears among the warnings instead.
+  const isAboutJob = ({ name, title }: Check): boolean =>
+    JOB_CHECKS.has(name) ||
+    reply.properties.some(({ status, message }) => status === 'passed' && title.endsWith(message));
   const isListed = (check: Check): boolean =>
-    listAll ||
-    (check.ok ? reply.verdict === 'passed' && JOB_CHECKS.has(check.name) : !isHeadline(check));
+    listAll || (check.ok ? reply.verdict === 'passed' && isAboutJob(check) : !isHeadline(check));
   return reply.checks.filter(isListed).map((check) => {
     const status = statusOf(check);
     // After many schedules, the checks are those of the last one.

@@ -2,7 +2,7 @@
 // that reproduce it.
 import type { ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
-import type { ShrunkReply, SimReply } from '@lisping/testing';
+import type { Counterexample, ShrunkReply, SimReply } from '@lisping/testing';
 import type { FailingInput } from './counterexample.ts';
 import { formatFailure } from './failure.ts';
 import { unwrappedRow, row, wrap } from './layout.ts';
@@ -29,6 +29,7 @@ export function formatSimFailure(
       ...error,
       verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
       input: inputOf(reply),
+      outputs: counterexampleOf(reply)?.outputs,
       details:
         divergence === undefined
           ? scheduleSections(reply, error, output)
@@ -57,7 +58,14 @@ export function failureLines(reply: SimReply, options: SummaryOptions, output: O
   return lines;
 }
 
-function inputOf({ shrunk }: SimReply): FailingInput | undefined {
+function counterexampleOf({ properties }: SimReply): Counterexample | undefined {
+  return properties.find(({ status }) => status === 'failed')?.counterexample;
+}
+
+function inputOf(reply: SimReply): FailingInput | undefined {
+  const { shrunk } = reply;
+  const found = counterexampleOf(reply)?.records;
+  if (found !== undefined) return { records: found, count: found.length };
   if (shrunk === null || shrunk.input === null) return undefined;
   const { shown, lines, linesBefore } = shrunk.input;
   const records = shown.map(({ path, text }) => ({ file: path, text }));

@@ -258,7 +258,9 @@ export class Timeline implements Observer {
     const failed = checks.filter(({ ok }) => !ok);
     const details = failed.map(({ detail }) => detail ?? '');
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
-    const relevant = this.entries.filter(({ subject }) => subject === null || subjects.has(subject));
+    const relevant = this.entries.filter(
+      ({ subject }) => subject === null || subjects.has(subject),
+    );
     const violations: TimelineLine[] = failed.map(({ title, detail, at }) => ({
       at: at ?? this.entries.at(-1)?.at ?? 0,
       node: 'checker',

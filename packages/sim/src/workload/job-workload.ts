@@ -201,10 +201,8 @@ export class JobWorkload {
     try {
       const output = runWithWatchdog(
         () =>
-          executeReduce(
-            this.taskConfig(partition, probe),
-            segments.map(segmentSource),
-            (chunk) => chunks.push(chunk),
+          executeReduce(this.taskConfig(partition, probe), segments.map(segmentSource), (chunk) =>
+            chunks.push(chunk),
           ),
         this.taskTimeoutMs,
       );
