@@ -1,0 +1,83 @@
+// Derives unusual records from a parsed record. A variant keeps the record's shape and changes its
+// text, so that the job's input format could have produced it.
+
+/** A changed copy of a value. */
+export interface Variant<T = unknown> {
+  /** Completes "a record that ...". */
+  readonly change: string;
+  readonly value: T;
+}
+
+const MAX_FIELDS = 16;
+const MAX_WORDS = 12;
+/** Enough for exponential backtracking to never end, and too little for polynomial time to matter. */
+const LONG_WORD = 64;
+const LONG_TEXT = 2_000;
+const LF = 0x0a;
+
+export const VERY_LONG = 'is very long';
+
+export function variantsOf(value: unknown): Variant[] {
+  if (typeof value === 'string') return textVariants(value);
+  if (value instanceof Uint8Array) return byteVariants(value);
+  if (Array.isArray(value)) {
+    return fieldVariants([...value.entries()], (index, field) => value.with(index, field));
+  }
+  if (typeof value !== 'object' || value === null) return [];
+  return fieldVariants(Object.entries(value), (name, field) => ({ ...value, [name]: field }));
+}
+
+function fieldVariants<Name>(
+  fields: readonly (readonly [Name, unknown])[],
+  withField: (name: Name, field: unknown) => unknown,
+): Variant[] {
+  return fields.slice(0, MAX_FIELDS).flatMap(([name, field]) =>
+    // Only JSON nests arrays, and it allows empty ones.
+    [...(Array.isArray(field) ? [{ change: 'is empty', value: [] }] : []), ...variantsOf(field)].map(
+      ({ change, value }) => ({
+        change: `has a field ${JSON.stringify(name)} that ${change}`,
+        value: withField(name, value),
+      }),
+    ),
+  );
+}
+
+/** A block of lines is cut to its first line, and keeps the line break that ends it. */
+function byteVariants(bytes: Uint8Array): Variant[] {
+  const isBlock = bytes.at(-1) === LF;
+  const text = new TextDecoder().decode(isBlock ? bytes.subarray(0, bytes.indexOf(LF)) : bytes);
+  return textVariants(text).map(({ change, value }) => ({
+    change,
+    value: new TextEncoder().encode(isBlock ? `${value}\n` : value),
+  }));
+}
+
+function textVariants(whole: string): Variant<string>[] {
+  const text = whole.slice(0, LONG_TEXT);
+  const words = [...text.matchAll(/\p{L}+|\d+|\s+/gu)];
+  const first = words.slice(0, MAX_WORDS);
+  const cuts = [text.length >> 1, text.length - 1, ...first.map(({ index }) => index)];
+  const changes: Record<string, string[]> = {
+    'is empty': [''],
+    'is blank': [' '],
+    'is truncated': cuts.map((end) => text.slice(0, end)),
+    'lacks its start': [text.slice(text.length >> 1)],
+    'has another case': [text.toUpperCase(), text.toLowerCase()],
+    'has non-ASCII characters': ['É', 'İß', '中', '😀', 'e\u0301', '\u00A0'].flatMap((other) => [
+      text.replace(/\p{L}|$/u, other),
+      text + other,
+    ]),
+    // A pattern backtracks when a long match is followed by a character that it rejects.
+    'has a long word': [...first, ...words.slice(MAX_WORDS).slice(-2)].flatMap(({ 0: word, index }) => {
+      // Leading zeros keep a number's value, which may bound a loop.
+      const long = word.padStart(LONG_WORD, /\d/.test(word) ? '0' : word);
+      const [before, after] = [text.slice(0, index) + long, text.slice(index + word.length)];
+      return [before, `${before}!${after}`, `${before}${after}!`, `${before}§${after}`];
+    }),
+    [VERY_LONG]: ['', '!'].map((end) => text.padEnd(LONG_TEXT, ` ${text}`) + end),
+  };
+  const seen = new Set([whole]);
+  return Object.entries(changes).flatMap(([change, values]) =>
+    values.filter((value) => !seen.has(value) && seen.add(value)).map((value) => ({ change, value })),
+  );
+}
