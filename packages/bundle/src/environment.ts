@@ -62,24 +62,13 @@ function canonicalZone(timeZone: string): string {
  */
 export function enterEnvironment(host: { env: Variables }, job: JobEnvironment): ReportReads {
   if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
-  const unpassed = new Set<string | symbol>(job.unpassed);
-  const reads = new Map<string | symbol, Error>();
-  const onRead = (name: string | symbol): void => {
-    if (!unpassed.has(name) || reads.has(name)) return;
-    const error = new Error();
-    const reader = error.stack?.split('\n')[READER_STACK_LINE] ?? '';
-    const isReadByNode = /[ (]node:/.test(reader);
-    if (!isReadByNode) reads.set(name, error);
-  };
-  host.env = new Proxy(Object.assign(host.env, job.passed), {
-    get: (variables, name) => (onRead(name), Reflect.get(variables, name) as unknown),
-    has: (variables, name) => (onRead(name), Reflect.has(variables, name)),
-    set: (variables, name, value) => (unpassed.delete(name), Reflect.set(variables, name, value)),
-  });
+  const unpassed = new Set(job.unpassed);
+  const { watched, reads } = watchReads(Object.assign(host.env, job.passed), (name) => unpassed.has(name));
+  host.env = watched;
   return (counters, locate) => {
     const found = [...reads].flatMap(([name, error]) => {
       const where = locate(error); // undefined if Lisping itself was the reader
-      return where === undefined ? [] : [{ name: String(name), ...where }];
+      return where === undefined ? [] : [{ name, ...where }];
     });
     reads.clear();
     const [first] = found;
@@ -93,6 +82,35 @@ export function enterEnvironment(host: { env: Variables }, job: JobEnvironment):
     }));
     return all.snapshot();
   };
+}
+
+/**
+ * Returns a view of `variables` that records the stack of the first read of each watched name. It
+ * ignores Node's own reads, and variables that were assigned through the view.
+ */
+export function watchReads(
+  variables: Variables,
+  isWatched: (name: string) => boolean,
+): { readonly watched: Variables; readonly reads: Map<string, Error> } {
+  const assigned = new Set<string | symbol>();
+  const reads = new Map<string, Error>();
+  const onRead = (name: string | symbol): void => {
+    if (typeof name !== 'string' || !isWatched(name) || assigned.has(name) || reads.has(name)) return;
+    const error = new Error();
+    const isReadByNode = /[ (]node:/.test(readerOf(error));
+    if (!isReadByNode) reads.set(name, error);
+  };
+  const watched = new Proxy(variables, {
+    get: (target, name) => (onRead(name), Reflect.get(target, name) as unknown),
+    has: (target, name) => (onRead(name), Reflect.has(target, name)),
+    set: (target, name, value) => (assigned.add(name), Reflect.set(target, name, value)),
+  });
+  return { watched, reads };
+}
+
+/** Returns the stack frame of the code that made a read that `watchReads` recorded. */
+export function readerOf(read: Error): string {
+  return read.stack?.split('\n')[READER_STACK_LINE] ?? '';
 }
 
 /** Whether Node's default locale is en-US. Asking `Intl` would slow down every start. */

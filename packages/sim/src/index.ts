@@ -47,6 +47,7 @@ export type { TraceEvent } from './trace/tracer.ts';
 export { shrink, type ShrinkOptions, type ShrinkResult } from './search/shrink/shrink.ts';
 
 // Finding nondeterminism in a job.
+export { replaceClock } from './kernel/date-and-locale.ts';
 export {
   type Divergence,
   checkDeterminism,

@@ -315,6 +315,11 @@ export const ERRORS = {
     title: 'The job is nondeterministic: `lisping sim` saw a different result on a re-run',
     hint: 'Check whether the job depends on anything besides its input, such as a clock, a file or global state. Use context.random() instead of Math.random(): it returns the same sequence in every attempt.',
   },
+  LISPING_E_SIDE_EFFECT: {
+    exit: 1,
+    title: 'A task writes a file, opens a socket or starts a process',
+    hint: 'Emit the data instead, and act on the output after the job. A task may run several times, on any machine.',
+  },
   LISPING_E_FAULTS_FILE: {
     exit: 2,
     title: 'Invalid faults file',

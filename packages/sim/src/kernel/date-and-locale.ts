@@ -10,25 +10,27 @@ const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;
 
 /** Calls the synchronous function `work` with a shifted date and another default locale. */
 export function withOtherDateAndLocale<T>(work: () => T): T {
-  const Real = globalThis.Date;
+  const { now } = Date;
   const restoreLocale = replaceDefaultLocale(otherLocale);
-  globalThis.Date = new Proxy(Real, shiftedDate(Real));
+  const restoreClock = replaceClock(() => now() + DATE_SHIFT_MS);
   try {
     return work();
   } finally {
-    globalThis.Date = Real;
+    restoreClock();
     restoreLocale();
   }
 }
 
-function shiftedDate(Real: DateConstructor): ProxyHandler<DateConstructor> {
-  const now = (): number => Real.now() + DATE_SHIFT_MS;
-  return {
+/** Makes `Date` read the time from `now`, and returns a function that restores it. */
+export function replaceClock(now: () => number): () => void {
+  const Real = globalThis.Date;
+  globalThis.Date = new Proxy(Real, {
     get: (target, name): unknown => (name === 'now' ? now : Reflect.get(target, name)),
     apply: () => new Real(now()).toString(),
     construct: (target, args, newTarget): object =>
       Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget) as object,
-  };
+  });
+  return () => void (globalThis.Date = Real);
 }
 
 const { Collator } = Intl;

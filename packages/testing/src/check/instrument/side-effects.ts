@@ -5,6 +5,7 @@ import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
+import { intercept } from './intercept.ts';
 
 /** A call that was blocked. It is thrown at the job, and its stack locates the call. */
 export class SideEffect extends Error {
@@ -84,18 +85,6 @@ export function interceptSideEffects(): () => void {
     undo.forEach((restore) => restore());
     syncBuiltinESMExports();
   };
-}
-
-/** Calls `before` ahead of each call of `owner[name]`. Returns a function that undoes this. */
-function intercept(owner: object, name: string, before: (args: unknown[]) => void): () => void {
-  const original: unknown = Reflect.get(owner, name);
-  if (typeof original !== 'function') return () => {};
-  const isOwn = Object.hasOwn(owner, name);
-  const wrapper = new Proxy(original, {
-    apply: (target, self, args): unknown => (before(args), Reflect.apply(target, self, args)),
-  });
-  Reflect.set(owner, name, wrapper);
-  return () => void (isOwn ? Reflect.set(owner, name, original) : Reflect.deleteProperty(owner, name));
 }
 
 /**

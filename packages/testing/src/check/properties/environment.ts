@@ -1,0 +1,77 @@
+// The job reads no environment variable that was not passed. It fails if such a variable is seen to
+// change the output. Otherwise the variable may only control logging, which is a warning.
+import { syncBuiltinESMExports } from 'node:module';
+import { readerOf, watchReads } from '@lisping/bundle/environment';
+import type { Outcome, Subject } from '../harness.ts';
+import type { InputRecord } from '../records.ts';
+import type { PropertyResult } from '../result.ts';
+import { differing, findCounterexample } from './counterexample.ts';
+
+const MAX_NAMES = 5;
+const MAX_VALUES = 12;
+const COMMON_VALUES = ['1', '0', '1000000', 'true'];
+
+export function environment(subject: Subject): PropertyResult {
+  const result = { name: 'environment', pass: subject.pass } as const;
+  const { records, job } = subject;
+  const unset = runWith(subject, records, {});
+  const reads = [...unset.reads]
+    .map(([name, read]) => ({ name, where: subject.locate(read), reader: readerOf(read) }))
+    // Libraries look for DEBUG, NO_COLOR and the like, which the user need not pass.
+    .filter(({ where, reader }) => !(where?.file ?? reader).includes('node_modules'))
+    .slice(0, MAX_NAMES);
+  const describe = ({ name, where }: (typeof reads)[number]) => ({
+    ...result,
+    hint: `Pass it with --env ${name}=VALUE, or use --param and context.parameter(). Tasks on a cluster do not get this machine's variables.`,
+    ...(where && { where }),
+  });
+  // The job may compare the variable with a string in its code.
+  const strings = [job.map, job.reduce].join().matchAll(/["']([\w.-]+)["']/g);
+  const values = [...new Set([...COMMON_VALUES, ...[...strings].map((match) => match[1]!)])];
+  for (const read of reads) {
+    const { name } = read;
+    const local = process.env[name];
+    for (const value of [...(local === undefined ? [] : [local]), ...values.slice(0, MAX_VALUES)]) {
+      // The local value may be a secret.
+      const label = value === local ? `with this machine's ${name}` : `with ${name}=${value}`;
+      const counterexample = findCounterexample(subject, (some) =>
+        differing(
+          [`without ${name}`, label],
+          (some === records ? unset : runWith(subject, some, {})).outcome,
+          runWith(subject, some, { [name]: value }).outcome,
+        ),
+      );
+      if (counterexample === null) continue;
+      const message = `The output depends on the environment variable ${name}, which was not passed`;
+      return { ...describe(read), status: 'failed', message, counterexample };
+    }
+  }
+  const [first] = reads;
+  if (first === undefined) {
+    return { ...result, status: 'passed', message: 'The job reads no environment variable that was not passed' };
+  }
+  const counterexample = findCounterexample(subject, (some) =>
+    runWith(subject, some, {}).reads.has(first.name) ? [] : null,
+  );
+  const message = `The job reads the environment variable ${first.name}, which was not passed`;
+  return { ...describe(first), status: 'warning', message, ...(counterexample && { counterexample }) };
+}
+
+/** Runs the pass with only the passed variables and `extra`. */
+function runWith(
+  subject: Subject,
+  records: readonly InputRecord[],
+  extra: Readonly<Record<string, string>>,
+): { readonly outcome: Outcome; readonly reads: ReadonlyMap<string, Error> } {
+  const passed = { TZ: 'UTC', ...subject.env };
+  const { watched, reads } = watchReads({ ...passed, ...extra }, (name) => !(name in passed));
+  const original = process.env;
+  process.env = watched;
+  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
+  try {
+    return { outcome: subject.run({ splits: [records] }), reads };
+  } finally {
+    process.env = original;
+    syncBuiltinESMExports();
+  }
+}

@@ -1,0 +1,82 @@
+// `reduce` does not hold a whole group in memory. The heuristic repeats the values of the largest
+// group, and warns if the live heap grows with the number of values that `reduce` has read.
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { AnyJob } from '@lisping/core';
+import { encodedText, type Subject } from '../harness.ts';
+import { describeRecords, type InputRecord } from '../records.ts';
+import type { PropertyResult } from '../result.ts';
+
+/** The heap is measured after these numbers of values. A top-N list is full before the first. */
+const [FIRST, LAST] = [20_000, 120_000];
+/** An array takes at least 8 bytes for each value. */
+const BYTES_PER_VALUE = 5;
+const TIMEOUT_MS = 2_000;
+const MAX_RECORDS = 5;
+
+export function groupMemory(subject: Subject): PropertyResult {
+  const result = { name: 'group-memory', pass: subject.pass } as const;
+  const skipped = (message: string): PropertyResult => ({ ...result, status: 'skipped', message });
+  if (subject.reduces === 0) return skipped('The job has no reduce function');
+  if (subject.job.combine.kind !== 'none') return skipped('The combiner keeps the groups small');
+  const [keyBytes, records] = largestGroup(subject) ?? [];
+  if (records === undefined) return skipped('The job emits nothing');
+  let sizes: number[] = [];
+  const adapt = (job: AnyJob): AnyJob => ({
+    ...job,
+    reduce(key, values, _emit, context) {
+      if (encodedText(job.key, key) !== keyBytes) return;
+      job.reduce?.(key, repeated(job, [...values], (sizes = [])), () => {}, context);
+    },
+  });
+  const { error } = subject.run({ splits: [records], reduces: 1, adapt, timeoutMs: TIMEOUT_MS });
+  const [before = 0, after] = sizes;
+  if (after === undefined && error !== null) return skipped('reduce() did not finish a group of repeated values');
+  if (after === undefined || after - before < BYTES_PER_VALUE * (LAST - FIRST)) {
+    return { ...result, status: 'passed', message: 'reduce() does not hold a whole group in memory' };
+  }
+  return {
+    ...result,
+    status: 'warning',
+    message: 'reduce() holds all values of a key in memory, so a frequent key can exhaust it',
+    hint: 'Read the values in one for...of loop and keep only what the result needs, instead of copying them with [...values] or push(). To get them in order, set `sortValues: true`. If every group is small, ignore this.',
+    counterexample: { records: describeRecords(records.slice(0, MAX_RECORDS)), outputs: [] },
+  };
+}
+
+function largestGroup(subject: Subject): readonly [string, InputRecord[]] | undefined {
+  const groups = new Map<string, Set<InputRecord>>();
+  let largest: readonly [string, Set<InputRecord>] | undefined;
+  for (const record of subject.records) {
+    for (const { keyBytes } of subject.pairsOf(record)) {
+      const group = (groups.get(keyBytes) ?? new Set()).add(record);
+      groups.set(keyBytes, group);
+      if (group.size > (largest?.[1].size ?? 0)) largest = [keyBytes, group];
+    }
+  }
+  return largest && [largest[0], [...largest[1]]];
+}
+
+/** Repeats each value in place, which keeps sorted values sorted. Adds the heap's sizes to `sizes`. */
+function* repeated({ value: codec }: AnyJob, values: readonly unknown[], sizes: number[]): Generator {
+  const encoded = values.map((value) => (value === undefined ? value : Buffer.from(codec.encode(value))));
+  for (let count = 0; count < LAST; count++) {
+    if (count === FIRST) sizes.push(liveHeapBytes());
+    const bytes = encoded[Math.floor((count * encoded.length) / LAST)];
+    yield bytes && codec.decode(bytes);
+  }
+  sizes.push(liveHeapBytes());
+  // What `reduce` does with a copy of the values may take quadratic time.
+  throw new RangeError('The group has been measured');
+}
+
+let collectGarbage: (() => void) | undefined = globalThis.gc;
+
+function liveHeapBytes(): number {
+  if (collectGarbage === undefined) {
+    setFlagsFromString('--expose-gc'); // affects only new contexts
+    collectGarbage = runInNewContext('gc') as () => void;
+  }
+  collectGarbage();
+  return getHeapStatistics().used_heap_size;
+}

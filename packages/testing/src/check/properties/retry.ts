@@ -1,0 +1,97 @@
+// A retried task gives the same output, whatever the time, the locale and the random numbers.
+import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
+import { withConditions, type Conditions, type Source } from '../instrument/conditions.ts';
+import type { InputRecord } from '../records.ts';
+import type { PropertyResult } from '../result.ts';
+import { differing, findCounterexample } from './counterexample.ts';
+
+const YEAR_MS = 365 * 86_400_000;
+/** Changes the year, month, day, weekday, hour, minute and second. */
+const NEXT_YEAR_MS = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
+
+/** A retry that differs from the first attempt in one respect. */
+interface Retry {
+  /** The retry is pointless unless the job uses this. */
+  readonly source?: Source;
+  readonly change: Partial<Conditions> & { readonly attempt?: number };
+  readonly labels: readonly [string, string];
+  readonly message: string;
+  readonly hint: string;
+}
+
+const ATTEMPTS = ['first attempt', 'retry'] as const;
+const RANDOM_HINT =
+  "Use context.random(), which returns the same numbers in every attempt. For a unique id, use the record's context.input.file and context.input.offset.";
+
+const UNCHANGED: Retry = {
+  change: {},
+  labels: ATTEMPTS,
+  message: 'The output changes when a task is retried',
+  hint: 'Compute the output from the record, --param and --file alone: not from performance.now(), process.hrtime(), memory usage or properties of globalThis.',
+};
+
+function retriesAt(now: number): Retry[] {
+  const dateOf = (time: number): string => `on ${new Date(time).toISOString().slice(0, 10)}`;
+  return [
+    { ...UNCHANGED, source: 'crypto', message: 'The output depends on random numbers from crypto', hint: RANDOM_HINT },
+    UNCHANGED,
+    // The extremes make a rare branch, such as `Math.random() < 0.01`, show on a single record.
+    ...[1e-9, 1 - 1e-9].map((random): Retry => ({
+      source: 'random',
+      change: { random },
+      labels: ATTEMPTS,
+      message: 'The output depends on Math.random()',
+      hint: RANDOM_HINT,
+    })),
+    // The distant times lie on either side of the dates in the records.
+    ...[now + NEXT_YEAR_MS, now + 80 * YEAR_MS, YEAR_MS].map((other): Retry => ({
+      source: 'now',
+      change: { now: other },
+      labels: [dateOf(now), dateOf(other)],
+      message: 'The output depends on the clock, so it changes when a task is retried',
+      hint: "Take the time from the record, or pass it with --param now=DATE and read it with context.parameter('now').",
+    })),
+    // Danish differs from English in collation and numbers, and Turkish in the case of "i".
+    ...['da', 'tr'].map((locale): Retry => ({
+      source: 'locale',
+      change: { locale },
+      labels: ['in the locale en-US', `in the locale ${locale}`],
+      message:
+        "The output depends on the default locale. Lisping starts its tasks in en-US, but a job that runs in your own process gets that process's locale",
+      hint: "Name the locale, as in a.localeCompare(b, 'en-US') or n.toLocaleString('en-US'), or compare strings with <.",
+    })),
+    {
+      change: { attempt: 1 },
+      labels: ATTEMPTS,
+      message: 'The output depends on context.attempt',
+      hint: 'Use context.attempt only for logging: any attempt may be the one that is committed.',
+    },
+  ];
+}
+
+export function retry(subject: Subject): PropertyResult {
+  const result = { name: 'retry', pass: subject.pass } as const;
+  const usual: Conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
+  const run = (records: readonly InputRecord[], change: Retry['change']) =>
+    withConditions({ ...usual, ...change }, (): Outcome =>
+      subject.run({ splits: [records], attempt: change.attempt ?? 0 }),
+    );
+  const whole = run(subject.records, {});
+  for (const each of retriesAt(usual.now)) {
+    const { source, change, labels, message, hint } = each;
+    if (source !== undefined && !whole.uses.has(source)) continue;
+    const counterexample = findCounterexample(subject, (records) => {
+      const first = records === subject.records ? whole : run(records, {});
+      return differing(labels, first.result, run(records, change).result);
+    });
+    if (counterexample === null) continue;
+    if (each === UNCHANGED && subject.job.instantiate === undefined && !keepsTaskState(subject.job)) {
+      const reason = "The attempts share the job's variables, and their outputs differ: see state";
+      return { ...result, status: 'skipped', message: reason };
+    }
+    const where = source && subject.locate(whole.uses.get(source));
+    return { ...result, status: 'failed', message, hint, ...(where && { where }), counterexample };
+  }
+  const message = 'A retry gives the same output with another clock, locale and random numbers';
+  return { ...result, status: 'passed', message };
+}

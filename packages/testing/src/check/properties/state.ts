@@ -1,0 +1,71 @@
+// No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
+import type { AnyJob } from '@lisping/core';
+import { keepsTaskState, type Subject } from '../harness.ts';
+import type { InputRecord } from '../records.ts';
+import type { Counterexample, PropertyResult } from '../result.ts';
+import { differing, findCounterexample } from './counterexample.ts';
+
+/** Evaluating a job file can be slow, so only this many calls of a run get their own instance. */
+const FRESH_CALLS = 30;
+
+export function state(subject: Subject): PropertyResult {
+  const result = { name: 'state', pass: subject.pass } as const;
+  if (keepsTaskState(subject.job)) {
+    return { ...result, status: 'skipped', message: 'The job declares setup or cleanup functions' };
+  }
+  const counterexample = betweenCalls(subject) ?? betweenTasks(subject) ?? sinceFirstRun(subject);
+  if (counterexample === null) {
+    return { ...result, status: 'passed', message: 'No state leaks between records or tasks' };
+  }
+  return {
+    ...result,
+    status: 'failed',
+    message: 'The output depends on state that the job keeps between records, keys or tasks',
+    hint: 'Move the variables that map() or reduce() changes into that function. To count or deduplicate across records, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup().',
+    counterexample,
+  };
+}
+
+function betweenCalls(subject: Subject): Counterexample | null {
+  if (subject.job.instantiate === undefined) return null;
+  const adapt = (job: AnyJob): AnyJob => {
+    let [current, calls] = [job, 0];
+    const fresh = (): AnyJob => (calls++ < FRESH_CALLS ? (current = subject.instantiate()) : current);
+    return {
+      ...job,
+      map: (...args) => fresh().map(...args),
+      reduce: job.reduce && ((...args) => fresh().reduce?.(...args)),
+    };
+  };
+  return findCounterexample(subject, (records) =>
+    differing(
+      ['with fresh variables for each call', 'with shared variables'],
+      subject.run({ splits: [records], reduces: 1, adapt }),
+      subject.run({ splits: [records], reduces: 1 }),
+    ),
+  );
+}
+
+const RUNS = ['first run', 'second run in the same process'] as const;
+
+function betweenTasks(subject: Subject): Counterexample | null {
+  return findCounterexample(subject, (records: readonly InputRecord[]) => {
+    const first = subject.run({ splits: [records] });
+    const instance = subject.instantiate();
+    subject.run({ splits: [records.toReversed()], instance });
+    return differing(RUNS, first, subject.run({ splits: [records], instance }));
+  });
+}
+
+/**
+ * The variables of a job object cannot be reset. After its first run they may have stopped changing,
+ * as a set of the records seen has, so that run is the only one to compare with.
+ */
+function sinceFirstRun(subject: Subject): Counterexample | null {
+  const { first } = subject.history;
+  if (first === undefined || subject.job.instantiate !== undefined) return null;
+  const all = first.plan.splits.flat();
+  const test = (records: readonly InputRecord[]): Counterexample['outputs'] | null =>
+    records === all ? differing(RUNS, first.outcome, subject.run(first.plan)) : null;
+  return findCounterexample(subject, test, all);
+}

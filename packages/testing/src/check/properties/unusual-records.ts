@@ -1,0 +1,80 @@
+// Variants of the job's own records do not make it hang or exit. It may reject them with an error.
+import { recordText, type AnyJob } from '@lisping/core';
+import type { Subject } from '../harness.ts';
+import { variantsOf, VERY_LONG } from '../instrument/variants.ts';
+import { describeRecords, type InputRecord } from '../records.ts';
+import type { PropertyResult } from '../result.ts';
+
+const MAX_ORIGINALS = 6;
+const MAX_VARIANTS = 600;
+/** A job that emits every pair or substring of a long record is stopped here. It is not stuck. */
+const MAX_PAIRS = 2_000;
+
+export function unusualRecords(subject: Subject): PropertyResult {
+  const result = { name: 'unusual-records', pass: subject.pass } as const;
+  if (subject.pass > 0 || subject.job.source !== null) {
+    return { ...result, status: 'skipped', message: 'The job produces these records itself' };
+  }
+  const variants = originalsOf(subject)
+    .flatMap((record) => variantsOf(record.value).map((variant, rank) => ({ record, variant, rank })))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, MAX_VARIANTS);
+  if (variants.length === 0) {
+    return { ...result, status: 'skipped', message: 'The records contain no text to vary' };
+  }
+  // Evaluating the job file for each variant would take most of the time.
+  const instance = subject.instantiate();
+  for (const { record, variant } of variants) {
+    const records = [{ ...record, value: variant.value }];
+    const { error } = subject.run({
+      splits: [records],
+      reduces: 1,
+      instance,
+      ...(variant.change.endsWith(VERY_LONG) && { adapt: withPairLimit }),
+    });
+    if (error?.code !== 'LISPING_E_TASK_STUCK' && error?.code !== 'LISPING_E_TASK_DIED') continue;
+    const isStuck = error.code === 'LISPING_E_TASK_STUCK';
+    return {
+      ...result,
+      status: 'failed',
+      code: error.code,
+      message: `${isStuck ? 'The job hangs' : 'The job exits the process'} on a record that ${variant.change}`,
+      hint: isStuck
+        ? 'Make every loop advance on this record, also when indexOf() returns -1 or a match is empty. In regular expressions, remove nested repetition such as (\\w+\\s?)+, which backtracks exponentially.'
+        : 'Replace process.exit(): skip the record and count it with context.counter(), or throw an error, which names the record.',
+      ...(error.where && { where: error.where }),
+      counterexample: { records: describeRecords(records), outputs: [] },
+    };
+  }
+  const message = `${variants.length} empty, truncated, recased, Unicode and long records cause no hang or exit`;
+  return { ...result, status: 'passed', message };
+}
+
+/** Picks records that differ in their punctuation, so that they take different paths in the job. */
+function originalsOf(subject: Subject): InputRecord[] {
+  const byShape = new Map<string, InputRecord>();
+  // A record that emits nothing is often a header or a comment.
+  const emitting = subject.records.find((record) => subject.pairsOf(record).length > 0);
+  for (const record of [...(emitting ? [emitting] : []), ...subject.records]) {
+    const shape = [...new Set(recordText(record.value).replaceAll(/[\p{L}\d]/gu, ''))].sort().join('');
+    if (!byShape.has(shape)) byShape.set(shape, record);
+    if (byShape.size === MAX_ORIGINALS) break;
+  }
+  return [...byShape.values()];
+}
+
+function withPairLimit(job: AnyJob): AnyJob {
+  let pairs = 0;
+  return {
+    ...job,
+    map: (record, emit, context) =>
+      job.map(
+        record,
+        (key, value) => {
+          if (++pairs > MAX_PAIRS) throw new RangeError('Too many pairs');
+          emit(key, value);
+        },
+        context,
+      ),
+  };
+}
