@@ -11,13 +11,14 @@ import {
   type Codec,
   type Context,
   type Counters,
-  type LispingError,
+  LispingError,
   type Segment,
   type SourceRef,
   type TaskConfig,
 } from '@lisping/core';
 import { Draws } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from './guard.ts';
+import { blockSideEffects, type SideEffect } from './instrument/side-effects.ts';
 import { snapshot, type InputRecord } from './records.ts';
 import type { CheckProgress } from './result.ts';
 
@@ -75,6 +76,8 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
   readonly records: readonly InputRecord[];
   readonly seed: string;
   readonly reduces: number;
+  /** The variables of `--env`. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   /** Finds the place in the job's source at which an error was created. */
   readonly locate: (error: unknown) => SourceRef | undefined;
   readonly progress: (progress: CheckProgress) => void;
@@ -84,7 +87,13 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
 export interface Subject extends SubjectOptions {
   /** Returns the job with fresh module-level state, or `job` itself if that is not possible. */
   readonly instantiate: () => AnyJob;
+  /** Runs the pass. A side effect is blocked, and is the error `LISPING_E_SIDE_EFFECT`. */
   readonly run: (plan: Plan) => Outcome;
+  /** The first run, and the first run that had a side effect. */
+  readonly history: {
+    first?: { readonly plan: Plan; readonly outcome: Outcome };
+    blocked?: { readonly plan: Plan; readonly effect: SideEffect };
+  };
   /** Returns the pairs that `map` emits for a record, up to any error. */
   readonly pairsOf: (record: InputRecord) => readonly Pair[];
 }
@@ -95,8 +104,10 @@ export function createSubject(options: SubjectOptions): Subject {
   let hasMapped = false;
   const subject: Subject = {
     ...options,
-    instantiate: () => job.instantiate?.() ?? job,
-    run: (plan) => runPass(subject, plan),
+    // Only tasks are restricted. The top level of a job file may have side effects.
+    instantiate: () => (job.instantiate ? blockSideEffects(null, job.instantiate) : job),
+    run: (plan) => runWithoutSideEffects(subject, plan),
+    history: {},
     pairsOf(record) {
       if (!hasMapped) collectPairs(subject, records, pairs);
       hasMapped = true;
@@ -141,6 +152,20 @@ function collectPairs(
       mapCleanup: null,
     }),
   });
+}
+
+function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
+  const effects: SideEffect[] = [];
+  const outcome = blockSideEffects(
+    (effect) => (effects[0] ??= effect),
+    () => runPass(subject, plan),
+  );
+  subject.history.first ??= { plan, outcome };
+  const [effect] = effects;
+  if (effect === undefined) return outcome;
+  subject.history.blocked ??= { plan, effect };
+  const error = new LispingError('LISPING_E_SIDE_EFFECT', effect.message, { where: subject.locate(effect) });
+  return { ...outcome, lines: [], parts: [], error };
 }
 
 function runPass(subject: Subject, plan: Plan): Outcome {

@@ -64,12 +64,15 @@ const INTERCEPTIONS: readonly Interception[] = [
 
 /** Receives the blocked calls. While it is null, all calls are performed. */
 let observer: ((effect: SideEffect) => void) | null = null;
+let isIntercepting = false;
 
 /**
- * Wraps Node's functions for {@link blockSideEffects}, and returns a function that restores them.
- * Call it before loading the job, which may keep references to them.
+ * Wraps Node's functions, and returns a function that restores them. A job may keep references to
+ * them when it loads, so a thread that only checks a job calls this first.
  */
 export function interceptSideEffects(): () => void {
+  if (isIntercepting) return () => {};
+  isIntercepting = true;
   const undo = INTERCEPTIONS.flatMap(({ action, owner, prefix, names, isHarmless }) =>
     names.map((name) =>
       intercept(owner, name, (args) => {
@@ -82,6 +85,7 @@ export function interceptSideEffects(): () => void {
   );
   syncBuiltinESMExports();
   return () => {
+    isIntercepting = false;
     undo.forEach((restore) => restore());
     syncBuiltinESMExports();
   };
@@ -92,11 +96,13 @@ export function interceptSideEffects(): () => void {
  * allows them. Call it outside the watchdog: a terminated call skips its `finally` blocks.
  */
 export function blockSideEffects<T>(onBlocked: typeof observer, work: () => T): T {
+  const restore = interceptSideEffects();
   const outer = observer;
   observer = onBlocked;
   try {
     return work();
   } finally {
     observer = outer;
+    restore();
   }
 }

@@ -23,7 +23,7 @@ export function differing(labels: readonly [string, string], one: Outcome, other
 export function findCounterexample(
   subject: Subject,
   test: (records: readonly InputRecord[]) => Outputs | null,
-  records = subject.records,
+  records: readonly InputRecord[] = subject.records,
 ): Counterexample | null {
   const onProgress = (left: number): void => subject.progress({ kind: 'shrinking', records: left });
   const found = shrink({ records, onProgress }, test);

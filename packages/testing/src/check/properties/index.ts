@@ -8,6 +8,12 @@ import { partition } from './partition.ts';
 import { splits } from './splits.ts';
 import { stringOrder } from './string-order.ts';
 import { valueOrder } from './value-order.ts';
+import { environment } from './environment.ts';
+import { groupMemory } from './group-memory.ts';
+import { retry } from './retry.ts';
+import { sideEffects } from './side-effects.ts';
+import { state } from './state.ts';
+import { unusualRecords } from './unusual-records.ts';
 
 export type Property = (subject: Subject) => PropertyResult;
 
@@ -23,4 +29,10 @@ export const PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   ['key-equality', keyEquality],
   ['string-order', stringOrder],
   // Tasks depend on nothing but their input, and change nothing but their output.
+  ['retry', retry],
+  ['state', state],
+  ['environment', environment],
+  ['unusual-records', unusualRecords],
+  ['group-memory', groupMemory],
+  ['side-effects', sideEffects],
 ];

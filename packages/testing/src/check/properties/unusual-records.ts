@@ -6,7 +6,7 @@ import { describeRecords, type InputRecord } from '../records.ts';
 import type { PropertyResult } from '../result.ts';
 
 const MAX_ORIGINALS = 6;
-const MAX_VARIANTS = 600;
+const MAX_VARIANTS = 1_000;
 /** A job that emits every pair or substring of a long record is stopped here. It is not stuck. */
 const MAX_PAIRS = 2_000;
 
@@ -16,8 +16,7 @@ export function unusualRecords(subject: Subject): PropertyResult {
     return { ...result, status: 'skipped', message: 'The job produces these records itself' };
   }
   const variants = originalsOf(subject)
-    .flatMap((record) => variantsOf(record.value).map((variant, rank) => ({ record, variant, rank })))
-    .sort((a, b) => a.rank - b.rank)
+    .flatMap((record) => variantsOf(record.value).map((variant) => ({ record, variant })))
     .slice(0, MAX_VARIANTS);
   if (variants.length === 0) {
     return { ...result, status: 'skipped', message: 'The records contain no text to vary' };
