@@ -4,15 +4,18 @@ import { syncBuiltinESMExports } from 'node:module';
 import { readerOf, watchReads } from '@lisping/bundle/environment';
 import type { Outcome, Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
-import type { PropertyResult } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
+import { passed, property, type Finding, type Property } from './invariance.ts';
+import { retry } from './retry.ts';
+import { state } from './state.ts';
 
 const MAX_NAMES = 5;
 const MAX_VALUES = 12;
 const COMMON_VALUES = ['1', '0', '1000000', 'true'];
 
-export function environment(subject: Subject): PropertyResult {
-  const result = { name: 'environment', pass: subject.pass } as const;
+export const environment: Property = property('environment', test, [retry, state]);
+
+function test(subject: Subject): Finding {
   const { records, job } = subject;
   const unset = runWith(subject, records, {});
   const reads = [...unset.reads]
@@ -21,7 +24,6 @@ export function environment(subject: Subject): PropertyResult {
     .filter(({ where, reader }) => !(where?.file ?? reader).includes('node_modules'))
     .slice(0, MAX_NAMES);
   const describe = ({ name, where }: (typeof reads)[number]) => ({
-    ...result,
     hint: `Pass it with --env ${name}=VALUE, or use --param and context.parameter(). Tasks on a cluster do not get this machine's variables.`,
     ...(where && { where }),
   });
@@ -48,7 +50,7 @@ export function environment(subject: Subject): PropertyResult {
   }
   const [first] = reads;
   if (first === undefined) {
-    return { ...result, status: 'passed', message: 'The job reads no environment variable that was not passed' };
+    return passed('The job reads no environment variable that was not passed');
   }
   const counterexample = findCounterexample(subject, (some) =>
     runWith(subject, some, {}).reads.has(first.name) ? [] : null,

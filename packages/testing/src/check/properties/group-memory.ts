@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import type { AnyJob } from '@lisping/core';
 import { encodedText, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
-import type { PropertyResult } from '../result.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 /** The heap is measured after these numbers of values. A top-N list is full before the first. */
 const [FIRST, LAST] = [20_000, 120_000];
@@ -14,9 +14,9 @@ const BYTES_PER_VALUE = 5;
 const TIMEOUT_MS = 2_000;
 const MAX_RECORDS = 5;
 
-export function groupMemory(subject: Subject): PropertyResult {
-  const result = { name: 'group-memory', pass: subject.pass } as const;
-  const skipped = (message: string): PropertyResult => ({ ...result, status: 'skipped', message });
+export const groupMemory: Property = property('group-memory', test);
+
+function test(subject: Subject): Finding {
   if (subject.reduces === 0) return skipped('The job has no reduce function');
   if (subject.job.combine.kind !== 'none') return skipped('The combiner keeps the groups small');
   const [keyBytes, records] = largestGroup(subject) ?? [];
@@ -33,10 +33,9 @@ export function groupMemory(subject: Subject): PropertyResult {
   const [before = 0, after] = sizes;
   if (after === undefined && error !== null) return skipped('reduce() did not finish a group of repeated values');
   if (after === undefined || after - before < BYTES_PER_VALUE * (LAST - FIRST)) {
-    return { ...result, status: 'passed', message: 'reduce() does not hold a whole group in memory' };
+    return passed('reduce() does not hold a whole group in memory');
   }
   return {
-    ...result,
     status: 'warning',
     message: 'reduce() holds all values of a key in memory, so a frequent key can exhaust it',
     hint: 'Read the values in one for...of loop and keep only what the result needs, instead of copying them with [...values] or push(). To get them in order, set `sortValues: true`. If every group is small, ignore this.',

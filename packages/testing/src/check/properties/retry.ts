@@ -2,8 +2,8 @@
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import { withConditions, type Conditions, type Source } from '../instrument/conditions.ts';
 import type { InputRecord } from '../records.ts';
-import type { PropertyResult } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 /** Changes the year, month, day, weekday, hour, minute and second. */
@@ -69,8 +69,9 @@ function retriesAt(now: number): Retry[] {
   ];
 }
 
-export function retry(subject: Subject): PropertyResult {
-  const result = { name: 'retry', pass: subject.pass } as const;
+export const retry: Property = property('retry', test);
+
+function test(subject: Subject): Finding {
   const usual: Conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
   const run = (records: readonly InputRecord[], change: Retry['change']) =>
     withConditions({ ...usual, ...change }, (): Outcome =>
@@ -87,11 +88,11 @@ export function retry(subject: Subject): PropertyResult {
     if (counterexample === null) continue;
     if (each === UNCHANGED && subject.job.instantiate === undefined && !keepsTaskState(subject.job)) {
       const reason = "The attempts share the job's variables, and their outputs differ: see state";
-      return { ...result, status: 'skipped', message: reason };
+      return skipped(reason);
     }
     const where = source && subject.locate(whole.uses.get(source));
-    return { ...result, status: 'failed', message, hint, ...(where && { where }), counterexample };
+    return { status: 'failed', message, hint, ...(where && { where }), counterexample };
   }
   const message = 'A retry gives the same output with another clock, locale and random numbers';
-  return { ...result, status: 'passed', message };
+  return passed(message);
 }

@@ -1,8 +1,8 @@
 // Tasks write no files, open no sockets and start no processes. The harness blocks these in every
 // run, so this property reports what the runs of all others have observed.
 import type { Subject } from '../harness.ts';
-import type { PropertyResult } from '../result.ts';
 import { findCounterexample } from './counterexample.ts';
+import { passed, property, type Finding, type Property } from './invariance.ts';
 
 const HINTS = {
   'writes a file':
@@ -13,12 +13,13 @@ const HINTS = {
     'Do the work in JavaScript, or run the program before the job and pass its result with --input or --file NAME=PATH.',
 } as const;
 
-export function sideEffects(subject: Subject): PropertyResult {
-  const result = { name: 'side-effects', pass: subject.pass } as const;
+export const sideEffects: Property = property('side-effects', test);
+
+function test(subject: Subject): Finding {
   const { blocked } = subject.history;
   if (blocked === undefined) {
     const message = 'The job writes no files, opens no sockets and starts no processes';
-    return { ...result, status: 'passed', message };
+    return passed(message);
   }
   const counterexample = findCounterexample(
     subject,
@@ -28,7 +29,6 @@ export function sideEffects(subject: Subject): PropertyResult {
   const { action, call } = blocked.effect;
   const where = subject.locate(blocked.effect);
   return {
-    ...result,
     status: 'failed',
     code: 'LISPING_E_SIDE_EFFECT',
     message: `The job ${action} with ${call}, which every retry and speculative attempt would repeat`,

@@ -2,23 +2,25 @@
 import type { AnyJob } from '@lisping/core';
 import { keepsTaskState, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
-import type { Counterexample, PropertyResult } from '../result.ts';
+import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
+import { retry } from './retry.ts';
 
 /** Evaluating a job file can be slow, so only this many calls of a run get their own instance. */
 const FRESH_CALLS = 30;
 
-export function state(subject: Subject): PropertyResult {
-  const result = { name: 'state', pass: subject.pass } as const;
+export const state: Property = property('state', test, [retry]);
+
+function test(subject: Subject): Finding {
   if (keepsTaskState(subject.job)) {
-    return { ...result, status: 'skipped', message: 'The job declares setup or cleanup functions' };
+    return skipped('The job declares setup or cleanup functions');
   }
   const counterexample = betweenCalls(subject) ?? betweenTasks(subject) ?? sinceFirstRun(subject);
   if (counterexample === null) {
-    return { ...result, status: 'passed', message: 'No state leaks between records or tasks' };
+    return passed('No state leaks between records or tasks');
   }
   return {
-    ...result,
     status: 'failed',
     message: 'The output depends on state that the job keeps between records, keys or tasks',
     hint: 'Move the variables that map() or reduce() changes into that function. To count or deduplicate across records, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup().',

@@ -3,23 +3,24 @@ import { recordText, type AnyJob } from '@lisping/core';
 import type { Subject } from '../harness.ts';
 import { variantsOf, VERY_LONG } from '../instrument/variants.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
-import type { PropertyResult } from '../result.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 const MAX_ORIGINALS = 6;
 const MAX_VARIANTS = 1_000;
 /** A job that emits every pair or substring of a long record is stopped here. It is not stuck. */
 const MAX_PAIRS = 2_000;
 
-export function unusualRecords(subject: Subject): PropertyResult {
-  const result = { name: 'unusual-records', pass: subject.pass } as const;
+export const unusualRecords: Property = property('unusual-records', test);
+
+function test(subject: Subject): Finding {
   if (subject.pass > 0 || subject.job.source !== null) {
-    return { ...result, status: 'skipped', message: 'The job produces these records itself' };
+    return skipped('The job produces these records itself');
   }
   const variants = originalsOf(subject)
     .flatMap((record) => variantsOf(record.value).map((variant) => ({ record, variant })))
     .slice(0, MAX_VARIANTS);
   if (variants.length === 0) {
-    return { ...result, status: 'skipped', message: 'The records contain no text to vary' };
+    return skipped('The records contain no text to vary');
   }
   // Evaluating the job file for each variant would take most of the time.
   const instance = subject.instantiate();
@@ -34,7 +35,6 @@ export function unusualRecords(subject: Subject): PropertyResult {
     if (error?.code !== 'LISPING_E_TASK_STUCK' && error?.code !== 'LISPING_E_TASK_DIED') continue;
     const isStuck = error.code === 'LISPING_E_TASK_STUCK';
     return {
-      ...result,
       status: 'failed',
       code: error.code,
       message: `${isStuck ? 'The job hangs' : 'The job exits the process'} on a record that ${variant.change}`,
@@ -46,7 +46,7 @@ export function unusualRecords(subject: Subject): PropertyResult {
     };
   }
   const message = `${variants.length} empty, truncated, recased, Unicode and long records cause no hang or exit`;
-  return { ...result, status: 'passed', message };
+  return passed(message);
 }
 
 /** Picks records that differ in their punctuation, so that they take different paths in the job. */
