@@ -11,8 +11,6 @@ import type { CheckProgress, CheckResult } from './result.ts';
 /** A job file, and what to check it on. */
 export interface CheckRequest extends CheckSettings {
   readonly job: string;
-  /** The variables of `--env`. */
-  readonly env?: Readonly<Record<string, string>> | undefined;
   readonly running: RunningCopy;
 }
 

@@ -18,6 +18,7 @@ import type { InputBytes } from '@lisping/sim';
 import type { SubjectOptions } from './harness.ts';
 import { PROPERTIES } from './properties/index.ts';
 import { runs } from './properties/runs.ts';
+import { sideEffects } from './properties/side-effects.ts';
 import type { CheckResult, PropertyName, PropertyResult } from './result.ts';
 import { bytesOf, fileSize, type SampledFile } from './sample/read.ts';
 import { samplePass, type Sample } from './sample/sample.ts';
@@ -32,6 +33,8 @@ export interface CheckSettings {
   readonly seed: string;
   readonly reduces?: number | null | undefined;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** The variables of `--env`. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   /** The paths of the side files, by name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
 }
@@ -53,7 +56,7 @@ export async function checkJobs(
   settings: CheckSettings,
   { locate = () => undefined, progress = () => {}, onLate, warnings = [] }: CheckHost = {},
 ): Promise<CheckResult> {
-  const { seed, inputs, recursive = false, parameters = {} } = settings;
+  const { seed, inputs, recursive = false, env, parameters = {} } = settings;
   validateInputs(jobs[0], inputs, 'check');
   const files = Object.fromEntries(
     Object.entries(settings.files ?? {}).map(([name, at]) => [name, localSideFile(name, at).path]),
@@ -72,7 +75,8 @@ export async function checkJobs(
   for (const [pass, job] of jobs.entries()) {
     const reduces = reducesOf(job, settings.reduces ?? undefined, jobs.length > 1);
     const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate };
-    const sample = located(locate, () => samplePass(options, input, isWhole));
+    const history = { firstPairs: new Map() };
+    const sample = located(locate, () => samplePass({ ...options, env, history }, input, isWhole));
     const { records } = sample.selected;
     if (records.length === 0) throw noRecordsError(job);
     size ??= {
@@ -123,7 +127,9 @@ async function testPass(sample: Sample): Promise<PropertyResult[]> {
     results.push(result);
     progress({ kind: 'tested', result });
   };
-  await test('runs', () => runs(sample));
+  if (outcome.error?.code === 'LISPING_E_SIDE_EFFECT')
+    await test('side-effects', () => sideEffects(selected));
+  else await test('runs', () => runs(sample));
   if (outcome.error !== null) return results;
   for (const [name, property] of PROPERTIES) await test(name, () => property(selected));
   return results;

@@ -114,7 +114,7 @@ function run(subject: Subject, plan: Plan): Outcome {
   return { ...outcome, lines: outcome.lines.filter((line) => `${line}\n` !== header) };
 }
 
-function compare(left: Outcome, right: Outcome): Kind | null {
+export function compare(left: Outcome, right: Outcome): Kind | null {
   if (left.error !== null || right.error !== null)
     return left.error !== null && right.error !== null ? null : 'error';
   if (left.lines.length !== right.lines.length) return 'content';
@@ -152,13 +152,14 @@ function differByRounding(left: string, right: string): boolean {
   });
 }
 
-/** Returns the records and both outputs. Of long outputs, it keeps the lines that differ. */
-export function counterexampleOf({
-  kind,
-  records,
-  variants,
-  outcomes,
-}: Difference): Counterexample {
+/** Returns the records and both outputs. */
+export function counterexampleOf({ kind, records, variants, outcomes }: Difference): Counterexample {
+  const labels = [variants[0].label, variants[1].label] as const;
+  return { records: describeRecords(records), outputs: outputsOf(kind, labels, outcomes) };
+}
+
+/** Labels two outputs. Of long outputs, it keeps the lines that differ. */
+export function outputsOf(kind: Kind, labels: readonly [string, string], outcomes: Difference['outcomes']): Counterexample['outputs'] {
   const isShort = outcomes.every(({ lines }) => lines.length <= LINES_MAX);
   const linesOf = ({ lines, error }: Outcome, other: Outcome): readonly string[] => {
     if (error !== null) return [`error: ${error.message}`];
@@ -167,11 +168,8 @@ export function counterexampleOf({
     return without(lines, other.lines);
   };
   const [left, right] = outcomes;
-  return {
-    records: describeRecords(records),
-    outputs: [
-      { label: variants[0].label, lines: linesOf(left, right).slice(0, LINES_MAX) },
-      { label: variants[1].label, lines: linesOf(right, left).slice(0, LINES_MAX) },
-    ],
-  };
+  return [
+    { label: labels[0], lines: linesOf(left, right).slice(0, LINES_MAX) },
+    { label: labels[1], lines: linesOf(right, left).slice(0, LINES_MAX) },
+  ];
 }

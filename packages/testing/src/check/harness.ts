@@ -69,6 +69,14 @@ export interface Pair {
   readonly keyBytes: string;
 }
 
+/** What earlier runs of a pass have observed. */
+export interface History {
+  /** The number of pairs that each record gave when it was first mapped. */
+  readonly firstPairs: Map<InputRecord, number>;
+  /** The first side effect, and the run that had it. */
+  blocked?: { readonly plan: Plan; readonly effect: SideEffect };
+}
+
 export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' | 'onLate'> {
   readonly pass: number;
   /** Its `instantiate`, if present, evaluates the job file again. */
@@ -76,6 +84,8 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
   readonly records: readonly InputRecord[];
   readonly seed: string;
   readonly reduces: number;
+  /** Shared by the subjects of one pass. */
+  readonly history?: History;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Finds the place in the job's source at which an error was created. */
@@ -89,11 +99,7 @@ export interface Subject extends SubjectOptions {
   readonly instantiate: () => AnyJob;
   /** Runs the pass. A side effect is blocked, and is the error `LISPING_E_SIDE_EFFECT`. */
   readonly run: (plan: Plan) => Outcome;
-  /** The first run, and the first run that had a side effect. */
-  readonly history: {
-    first?: { readonly plan: Plan; readonly outcome: Outcome };
-    blocked?: { readonly plan: Plan; readonly effect: SideEffect };
-  };
+  readonly history: History;
   /** Returns the pairs that `map` emits for a record, up to any error. */
   readonly pairsOf: (record: InputRecord) => readonly Pair[];
 }
@@ -107,7 +113,7 @@ export function createSubject(options: SubjectOptions): Subject {
     // Only tasks are restricted. The top level of a job file may have side effects.
     instantiate: () => (job.instantiate ? blockSideEffects(null, job.instantiate) : job),
     run: (plan) => runWithoutSideEffects(subject, plan),
-    history: {},
+    history: options.history ?? { firstPairs: new Map() },
     pairsOf(record) {
       if (!hasMapped) collectPairs(subject, records, pairs);
       hasMapped = true;
@@ -160,7 +166,6 @@ function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
     (effect) => (effects[0] ??= effect),
     () => runPass(subject, plan),
   );
-  subject.history.first ??= { plan, outcome };
   const [effect] = effects;
   if (effect === undefined) return outcome;
   subject.history.blocked ??= { plan, effect };

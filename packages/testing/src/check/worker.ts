@@ -6,11 +6,13 @@ import { sharedStateWarning } from '../load.ts';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkJobs } from './check-jobs.ts';
 import { keepsTaskState } from './harness.ts';
+import { interceptSideEffects } from './instrument/side-effects.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 
 await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
   enterEnvironment(process, jobEnvironment(request.env, process.env));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
+  interceptSideEffects();
   const loaded = await loadJob(request.job, request.running);
   const isolated = await loaded.isolate();
   const { jobs, locator } = isolated ?? loaded;

@@ -1,4 +1,5 @@
 // Finds the fewest records for which two runs differ, or for which one run goes wrong.
+import { compare, outputsOf, shrinkable } from '../difference.ts';
 import type { Outcome, Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
@@ -11,12 +12,8 @@ const MAX_RECORDS = 5;
 /** Returns both outputs if they differ. A timeout depends on the machine, so it is no evidence. */
 export function differing(labels: readonly [string, string], one: Outcome, other: Outcome): Outputs | null {
   if ([one, other].some(({ error }) => error?.code === 'LISPING_E_TASK_STUCK')) return null;
-  const linesOf = ({ lines, error }: Outcome): readonly string[] => (error === null ? lines : [error.message]);
-  if (linesOf(one).join('\n') === linesOf(other).join('\n')) return null;
-  return [
-    { label: labels[0], lines: linesOf(one) },
-    { label: labels[1], lines: linesOf(other) },
-  ];
+  const kind = compare(one, other);
+  return kind && outputsOf(kind, labels, [one, other]);
 }
 
 /** Shrinks the records for which `test` returns outputs. Returns null if it passes on all of them. */
@@ -25,7 +22,6 @@ export function findCounterexample(
   test: (records: readonly InputRecord[]) => Outputs | null,
   records: readonly InputRecord[] = subject.records,
 ): Counterexample | null {
-  const onProgress = (left: number): void => subject.progress({ kind: 'shrinking', records: left });
-  const found = shrink({ records, onProgress }, test);
+  const found = shrink({ ...shrinkable(subject), records }, test);
   return found && { records: describeRecords(found.records.slice(0, MAX_RECORDS)), outputs: found.failure };
 }

@@ -1,7 +1,7 @@
 // No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
 import type { AnyJob } from '@lisping/core';
 import { keepsTaskState, type Subject } from '../harness.ts';
-import type { InputRecord } from '../records.ts';
+import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
@@ -60,14 +60,17 @@ function betweenTasks(subject: Subject): Counterexample | null {
 }
 
 /**
- * The variables of a job object cannot be reset. After its first run they may have stopped changing,
- * as a set of the records seen has, so that run is the only one to compare with.
+ * The variables of a job object cannot be reset. They may have stopped changing after its first run,
+ * as a set of the records seen has, so only a comparison with that run shows them.
  */
 function sinceFirstRun(subject: Subject): Counterexample | null {
-  const { first } = subject.history;
-  if (first === undefined || subject.job.instantiate !== undefined) return null;
-  const all = first.plan.splits.flat();
-  const test = (records: readonly InputRecord[]): Counterexample['outputs'] | null =>
-    records === all ? differing(RUNS, first.outcome, subject.run(first.plan)) : null;
-  return findCounterexample(subject, test, all);
+  const { job, records, history } = subject;
+  if (job.instantiate !== undefined || subject.run({ splits: [records] }).usesTaskContext) return null;
+  for (const record of records) {
+    const counts = [history.firstPairs.get(record), subject.pairsOf(record).length];
+    if (counts[0] === undefined || counts[0] === counts[1]) continue;
+    const outputs = RUNS.map((label, run) => ({ label, lines: [`pairs emitted: ${counts[run]}`] }));
+    return { records: describeRecords([record]), outputs };
+  }
+  return null;
 }

@@ -25,7 +25,7 @@ interface Survey {
 }
 
 /** Maps the subject's records without keeping their pairs. */
-export function survey({ records, run, seed, reduces }: Subject, pairsMax: number): Survey {
+export function survey({ records, run, seed, reduces, history }: Subject, pairsMax: number): Survey {
   const draws = new Draws(seed, 'sample');
   const hashes: number[] = [];
   let pairs = 0;
@@ -46,8 +46,13 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
     },
     adapt: (job) => ({
       ...job,
-      map: (record, _emit, context) =>
-        pairs > pairsMax ? undefined : job.map(record, emit, context),
+      map(value, _emit, context) {
+        if (pairs > pairsMax) return undefined;
+        const before = pairs;
+        const result: unknown = job.map(value, emit, context);
+        history.firstPairs.set(records[hashes.length - 1]!, pairs - before);
+        return result;
+      },
       mapCleanup: null,
     }),
   });
