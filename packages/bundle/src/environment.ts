@@ -63,7 +63,9 @@ function canonicalZone(timeZone: string): string {
 export function enterEnvironment(host: { env: Variables }, job: JobEnvironment): ReportReads {
   if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
   const unpassed = new Set(job.unpassed);
-  const { watched, reads } = watchReads(Object.assign(host.env, job.passed), (name) => unpassed.has(name));
+  const { watched, reads } = watchReads(Object.assign(host.env, job.passed), (name) =>
+    unpassed.has(name),
+  );
   host.env = watched;
   return (counters, locate) => {
     const found = [...reads].flatMap(([name, error]) => {
@@ -95,7 +97,8 @@ export function watchReads(
   const assigned = new Set<string | symbol>();
   const reads = new Map<string, Error>();
   const onRead = (name: string | symbol): void => {
-    if (typeof name !== 'string' || !isWatched(name) || assigned.has(name) || reads.has(name)) return;
+    if (typeof name !== 'string' || !isWatched(name) || assigned.has(name) || reads.has(name))
+      return;
     const error = new Error();
     const isReadByNode = /[ (]node:/.test(readerOf(error));
     if (!isReadByNode) reads.set(name, error);

@@ -153,13 +153,22 @@ function differByRounding(left: string, right: string): boolean {
 }
 
 /** Returns the records and both outputs. */
-export function counterexampleOf({ kind, records, variants, outcomes }: Difference): Counterexample {
+export function counterexampleOf({
+  kind,
+  records,
+  variants,
+  outcomes,
+}: Difference): Counterexample {
   const labels = [variants[0].label, variants[1].label] as const;
   return { records: describeRecords(records), outputs: outputsOf(kind, labels, outcomes) };
 }
 
 /** Labels two outputs. Of long outputs, it keeps the lines that differ. */
-export function outputsOf(kind: Kind, labels: readonly [string, string], outcomes: Difference['outcomes']): Counterexample['outputs'] {
+export function outputsOf(
+  kind: Kind,
+  labels: readonly [string, string],
+  outcomes: Difference['outcomes'],
+): Counterexample['outputs'] {
   const isShort = outcomes.every(({ lines }) => lines.length <= LINES_MAX);
   const linesOf = ({ lines, error }: Outcome, other: Outcome): readonly string[] => {
     if (error !== null) return [`error: ${error.message}`];

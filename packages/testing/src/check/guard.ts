@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { LispingError, type RecordRef } from '@lisping/core';
 import { processExitError } from '@lisping/runtime';
 import { runWithWatchdog, WatchdogTimeout } from '@lisping/sim';
+import { intercept } from './instrument/intercept.ts';
 
 /** How long the job may spend on one record or key. */
 export const CALL_TIMEOUT_MS = 5000;
@@ -17,16 +18,6 @@ export interface Tracker {
 }
 
 let onExit: ((code: number) => never) | null = null;
-let exitTrap: typeof process.exit | null = null;
-
-/** Replaces `process.exit` with a function that behaves the same outside `guarded`. */
-function trapExit(): void {
-  if (process.exit === exitTrap) return;
-  const exit = process.exit.bind(process);
-  exitTrap = (...code) => (onExit === null ? exit(...code) : onExit(Number(code[0] ?? 0)));
-  process.exit = exitTrap;
-  syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
-}
 
 /**
  * Runs `action`. If it is slow but makes progress, it is started again with more time.
@@ -35,7 +26,8 @@ function trapExit(): void {
  * calls `process.exit()`, even if it catches the resulting exception.
  */
 export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): T {
-  trapExit();
+  const restoreExit = intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0)));
+  syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
   const outer = onExit;
   const exits: LispingError[] = [];
   let steppedAt = performance.now();
@@ -64,6 +56,8 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): 
     }
   } finally {
     onExit = outer;
+    restoreExit();
+    syncBuiltinESMExports();
     for (const restore of unmute) restore();
   }
 }

@@ -169,7 +169,9 @@ function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
   const [effect] = effects;
   if (effect === undefined) return outcome;
   subject.history.blocked ??= { plan, effect };
-  const error = new LispingError('LISPING_E_SIDE_EFFECT', effect.message, { where: subject.locate(effect) });
+  const error = new LispingError('LISPING_E_SIDE_EFFECT', effect.message, {
+    where: subject.locate(effect),
+  });
   return { ...outcome, lines: [], parts: [], error };
 }
 

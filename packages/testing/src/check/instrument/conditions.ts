@@ -16,7 +16,13 @@ export interface Conditions {
 /** The results of `crypto` are observed, but not controlled. */
 export type Source = keyof Conditions | 'crypto';
 
-const CRYPTO_FUNCTIONS = ['randomUUID', 'randomBytes', 'randomInt', 'randomFillSync', 'getRandomValues'];
+const CRYPTO_FUNCTIONS = [
+  'randomUUID',
+  'randomBytes',
+  'randomInt',
+  'randomFillSync',
+  'getRandomValues',
+];
 const RANDOM_STEPS = 2 ** 30;
 
 /** Calls `work` under the conditions. `uses` has the stack of the first use of each source. */

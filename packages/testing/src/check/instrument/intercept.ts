@@ -1,7 +1,11 @@
 // Observes the calls of a built-in function.
 
 /** Calls `before` ahead of each call of `owner[name]`. Returns a function that undoes this. */
-export function intercept(owner: object, name: string, before: (args: unknown[]) => void): () => void {
+export function intercept(
+  owner: object,
+  name: string,
+  before: (args: unknown[]) => void,
+): () => void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return () => {};
   const isOwn = Object.hasOwn(owner, name);
@@ -9,6 +13,6 @@ export function intercept(owner: object, name: string, before: (args: unknown[])
     apply: (target, self, args): unknown => (before(args), Reflect.apply(target, self, args)),
   });
   Reflect.set(owner, name, wrapper);
-  return () => void (isOwn ? Reflect.set(owner, name, original) : Reflect.deleteProperty(owner, name));
+  return () =>
+    void (isOwn ? Reflect.set(owner, name, original) : Reflect.deleteProperty(owner, name));
 }
-

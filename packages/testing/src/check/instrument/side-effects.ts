@@ -53,13 +53,28 @@ const INTERCEPTIONS: readonly Interception[] = [
     { action: 'writes a file', owner, prefix: '', names: FILE_WRITES, isHarmless: isLog },
     { action: 'writes a file', owner, prefix: '', names: withSync('open'), isHarmless: isReadOnly },
   ]),
-  { action: 'writes a file', owner: fs.WriteStream.prototype, prefix: 'WriteStream.', names: ['write'] },
+  {
+    action: 'writes a file',
+    owner: fs.WriteStream.prototype,
+    prefix: 'WriteStream.',
+    names: ['write'],
+  },
   // HTTP and TLS clients all end in `Socket.connect`.
   { action: 'opens a socket', owner: net.Socket.prototype, prefix: 'Socket.', names: ['connect'] },
   { action: 'opens a socket', owner: net.Server.prototype, prefix: 'Server.', names: ['listen'] },
-  { action: 'opens a socket', owner: dgram.Socket.prototype, prefix: 'Socket.', names: ['bind', 'send'] },
+  {
+    action: 'opens a socket',
+    owner: dgram.Socket.prototype,
+    prefix: 'Socket.',
+    names: ['bind', 'send'],
+  },
   { action: 'opens a socket', owner: globalThis, prefix: '', names: ['fetch'] },
-  { action: 'starts a process', owner: childProcess, prefix: '', names: withSync('spawn exec execFile fork') },
+  {
+    action: 'starts a process',
+    owner: childProcess,
+    prefix: '',
+    names: withSync('spawn exec execFile fork'),
+  },
 ];
 
 /** Receives the blocked calls. While it is null, all calls are performed. */

@@ -33,12 +33,13 @@ function fieldVariants<Name>(
 ): Variant[] {
   return fields.slice(0, MAX_FIELDS).flatMap(([name, field]) =>
     // Only JSON nests arrays, and it allows empty ones.
-    [...(Array.isArray(field) ? [{ change: 'is empty', value: [] }] : []), ...variantsOf(field)].map(
-      ({ change, value }) => ({
-        change: `has a field ${JSON.stringify(name)} that ${change}`,
-        value: withField(name, value),
-      }),
-    ),
+    [
+      ...(Array.isArray(field) ? [{ change: 'is empty', value: [] }] : []),
+      ...variantsOf(field),
+    ].map(({ change, value }) => ({
+      change: `has a field ${JSON.stringify(name)} that ${change}`,
+      value: withField(name, value),
+    })),
   );
 }
 
@@ -68,16 +69,20 @@ function textVariants(whole: string): Variant<string>[] {
       text + other,
     ]),
     // A pattern backtracks when a long match is followed by a character that it rejects.
-    'has a long word': [...first, ...words.slice(MAX_WORDS).slice(-2)].flatMap(({ 0: word, index }) => {
-      // Leading zeros keep a number's value, which may bound a loop.
-      const long = word.padStart(LONG_WORD, /\d/.test(word) ? '0' : word);
-      const [before, after] = [text.slice(0, index) + long, text.slice(index + word.length)];
-      return [before, `${before}!${after}`, `${before}${after}!`, `${before}§${after}`];
-    }),
+    'has a long word': [...first, ...words.slice(MAX_WORDS).slice(-2)].flatMap(
+      ({ 0: word, index }) => {
+        // Leading zeros keep a number's value, which may bound a loop.
+        const long = word.padStart(LONG_WORD, /\d/.test(word) ? '0' : word);
+        const [before, after] = [text.slice(0, index) + long, text.slice(index + word.length)];
+        return [before, `${before}!${after}`, `${before}${after}!`, `${before}§${after}`];
+      },
+    ),
     [VERY_LONG]: ['', '!'].map((end) => text.padEnd(LONG_TEXT, ` ${text}`) + end),
   };
   const seen = new Set([whole]);
   return Object.entries(changes).flatMap(([change, values]) =>
-    values.filter((value) => !seen.has(value) && seen.add(value)).map((value) => ({ change, value })),
+    values
+      .filter((value) => !seen.has(value) && seen.add(value))
+      .map((value) => ({ change, value })),
   );
 }

@@ -10,7 +10,11 @@ type Outputs = Counterexample['outputs'];
 const MAX_RECORDS = 5;
 
 /** Returns both outputs if they differ. A timeout depends on the machine, so it is no evidence. */
-export function differing(labels: readonly [string, string], one: Outcome, other: Outcome): Outputs | null {
+export function differing(
+  labels: readonly [string, string],
+  one: Outcome,
+  other: Outcome,
+): Outputs | null {
   if ([one, other].some(({ error }) => error?.code === 'LISPING_E_TASK_STUCK')) return null;
   const kind = compare(one, other);
   return kind && outputsOf(kind, labels, [one, other]);
@@ -23,5 +27,10 @@ export function findCounterexample(
   records: readonly InputRecord[] = subject.records,
 ): Counterexample | null {
   const found = shrink({ ...shrinkable(subject), records }, test);
-  return found && { records: describeRecords(found.records.slice(0, MAX_RECORDS)), outputs: found.failure };
+  return (
+    found && {
+      records: describeRecords(found.records.slice(0, MAX_RECORDS)),
+      outputs: found.failure,
+    }
+  );
 }

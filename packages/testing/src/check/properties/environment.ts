@@ -56,7 +56,12 @@ function test(subject: Subject): Finding {
     runWith(subject, some, {}).reads.has(first.name) ? [] : null,
   );
   const message = `The job reads the environment variable ${first.name}, which was not passed`;
-  return { ...describe(first), status: 'warning', message, ...(counterexample && { counterexample }) };
+  return {
+    ...describe(first),
+    status: 'warning',
+    message,
+    ...(counterexample && { counterexample }),
+  };
 }
 
 /** Runs the pass with only the passed variables and `extra`. */

@@ -31,7 +31,8 @@ function test(subject: Subject): Finding {
   });
   const { error } = subject.run({ splits: [records], reduces: 1, adapt, timeoutMs: TIMEOUT_MS });
   const [before = 0, after] = sizes;
-  if (after === undefined && error !== null) return skipped('reduce() did not finish a group of repeated values');
+  if (after === undefined && error !== null)
+    return skipped('reduce() did not finish a group of repeated values');
   if (after === undefined || after - before < BYTES_PER_VALUE * (LAST - FIRST)) {
     return passed('reduce() does not hold a whole group in memory');
   }
@@ -57,8 +58,14 @@ function largestGroup(subject: Subject): readonly [string, InputRecord[]] | unde
 }
 
 /** Repeats each value in place, which keeps sorted values sorted. Adds the heap's sizes to `sizes`. */
-function* repeated({ value: codec }: AnyJob, values: readonly unknown[], sizes: number[]): Generator {
-  const encoded = values.map((value) => (value === undefined ? value : Buffer.from(codec.encode(value))));
+function* repeated(
+  { value: codec }: AnyJob,
+  values: readonly unknown[],
+  sizes: number[],
+): Generator {
+  const encoded = values.map((value) =>
+    value === undefined ? value : Buffer.from(codec.encode(value)),
+  );
   for (let count = 0; count < LAST; count++) {
     if (count === FIRST) sizes.push(liveHeapBytes());
     const bytes = encoded[Math.floor((count * encoded.length) / LAST)];

@@ -32,6 +32,11 @@ function ignoringErrors(action: () => void): void {
   }
 }
 
+const globals = (): unknown[] => [
+  ...[Date, Math.random, Intl.Collator, fetch, process.env, Reflect.get(process, 'exit')],
+  ...[fs.writeFileSync, appendFileSync, execSync, randomUUID],
+];
+const before = globals();
 let calls = 0;
 
 test.each<[string, RegExp, (line: string) => unknown]>([
@@ -76,11 +81,6 @@ test('detects state that stops changing after the first run', async () => {
 });
 
 test('restores the globals', async () => {
-  const globals = (): unknown[] => [
-    ...[Date, Math.random, Intl.Collator, fetch, process.env, Reflect.get(process, 'exit')],
-    ...[fs.writeFileSync, appendFileSync, execSync, randomUUID],
-  ];
-  const before = globals();
   expect(await problemOf(mapping((line) => line || process.exit(1)))).toMatch(/^unusual-records/);
   globals().forEach((value, index) => expect(value).toBe(before[index]));
 });

@@ -33,7 +33,12 @@ const UNCHANGED: Retry = {
 function retriesAt(now: number): Retry[] {
   const dateOf = (time: number): string => `on ${new Date(time).toISOString().slice(0, 10)}`;
   return [
-    { ...UNCHANGED, source: 'crypto', message: 'The output depends on random numbers from crypto', hint: RANDOM_HINT },
+    {
+      ...UNCHANGED,
+      source: 'crypto',
+      message: 'The output depends on random numbers from crypto',
+      hint: RANDOM_HINT,
+    },
     UNCHANGED,
     // The extremes make a rare branch, such as `Math.random() < 0.01`, show on a single record.
     ...[1e-9, 1 - 1e-9].map((random): Retry => ({
@@ -86,7 +91,11 @@ function test(subject: Subject): Finding {
       return differing(labels, first.result, run(records, change).result);
     });
     if (counterexample === null) continue;
-    if (each === UNCHANGED && subject.job.instantiate === undefined && !keepsTaskState(subject.job)) {
+    if (
+      each === UNCHANGED &&
+      subject.job.instantiate === undefined &&
+      !keepsTaskState(subject.job)
+    ) {
       const reason = "The attempts share the job's variables, and their outputs differ: see state";
       return skipped(reason);
     }

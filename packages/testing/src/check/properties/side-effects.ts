@@ -23,7 +23,8 @@ function test(subject: Subject): Finding {
   }
   const counterexample = findCounterexample(
     subject,
-    (records) => (subject.run({ splits: [records] }).error?.code === 'LISPING_E_SIDE_EFFECT' ? [] : null),
+    (records) =>
+      subject.run({ splits: [records] }).error?.code === 'LISPING_E_SIDE_EFFECT' ? [] : null,
     blocked.plan.splits.flat(),
   );
   const { action, call } = blocked.effect;

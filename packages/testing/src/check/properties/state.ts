@@ -32,7 +32,8 @@ function betweenCalls(subject: Subject): Counterexample | null {
   if (subject.job.instantiate === undefined) return null;
   const adapt = (job: AnyJob): AnyJob => {
     let [current, calls] = [job, 0];
-    const fresh = (): AnyJob => (calls++ < FRESH_CALLS ? (current = subject.instantiate()) : current);
+    const fresh = (): AnyJob =>
+      calls++ < FRESH_CALLS ? (current = subject.instantiate()) : current;
     return {
       ...job,
       map: (...args) => fresh().map(...args),
@@ -65,7 +66,8 @@ function betweenTasks(subject: Subject): Counterexample | null {
  */
 function sinceFirstRun(subject: Subject): Counterexample | null {
   const { job, records, history } = subject;
-  if (job.instantiate !== undefined || subject.run({ splits: [records] }).usesTaskContext) return null;
+  if (job.instantiate !== undefined || subject.run({ splits: [records] }).usesTaskContext)
+    return null;
   for (const record of records) {
     const counts = [history.firstPairs.get(record), subject.pairsOf(record).length];
     if (counts[0] === undefined || counts[0] === counts[1]) continue;

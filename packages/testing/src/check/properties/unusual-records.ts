@@ -55,7 +55,9 @@ function originalsOf(subject: Subject): InputRecord[] {
   // A record that emits nothing is often a header or a comment.
   const emitting = subject.records.find((record) => subject.pairsOf(record).length > 0);
   for (const record of [...(emitting ? [emitting] : []), ...subject.records]) {
-    const shape = [...new Set(recordText(record.value).replaceAll(/[\p{L}\d]/gu, ''))].sort().join('');
+    const shape = [...new Set(recordText(record.value).replaceAll(/[\p{L}\d]/gu, ''))]
+      .sort()
+      .join('');
     if (!byShape.has(shape)) byShape.set(shape, record);
     if (byShape.size === MAX_ORIGINALS) break;
   }

@@ -25,7 +25,10 @@ interface Survey {
 }
 
 /** Maps the subject's records without keeping their pairs. */
-export function survey({ records, run, seed, reduces, history }: Subject, pairsMax: number): Survey {
+export function survey(
+  { records, run, seed, reduces, history }: Subject,
+  pairsMax: number,
+): Survey {
   const draws = new Draws(seed, 'sample');
   const hashes: number[] = [];
   let pairs = 0;
