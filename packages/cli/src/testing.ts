@@ -1,6 +1,8 @@
 // The entry point `lisping/testing`: everything that a job's own tests need. It does not load vitest.
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';
+export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
+export { check, type CheckOptions } from './api/check.ts';
 export { matchers } from './api/matchers.ts';
 export { simulate, type BuiltInJob } from './api/simulate.ts';
 export type { SimulateOptions, SimulateProgress, SimulateResult } from './api/simulate-options.ts';

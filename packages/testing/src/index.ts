@@ -24,6 +24,6 @@ export {
 export { protocolFingerprint } from './replay/fingerprint.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';
-export { assertTestFileIsNew } from './replay/test-file.ts';
+export { assertTestFileIsNew, writeTest, type JobTest } from './replay/test-file.ts';
 export { simulateInThread } from './simulate-in-thread.ts';
 export { simulateInWorker } from './simulate-in-worker.ts';

@@ -2,6 +2,8 @@
 export { ERRORS, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
 export type { SubmitResult } from '@lisping/hadoop-bridge';
 export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/runtime';
+export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
+export { check, type CheckOptions } from './check.ts';
 export { run } from './run.ts';
 export { submit } from './submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit-options.ts';

@@ -1,8 +1,10 @@
 // The vitest matchers. A failure reads as it does in the command's output, without color.
 import type { Matchers as _ } from 'vitest';
+import { formatCheckFailures } from '../render/check/summary.ts';
 import { escapeControls } from '../render/escape.ts';
 import type { Output } from '../render/output.ts';
 import { formatSimFailure } from '../render/sim-failure.ts';
+import { check, type CheckOptions } from './check.ts';
 import type { SimulateOptions } from './simulate-options.ts';
 import { simulateJob } from './simulation.ts';
 
@@ -16,6 +18,13 @@ declare module 'vitest' {
      * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
      */
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
+    /**
+     * Asserts that `check()` passes for a job file, a job or a pipeline.
+     *
+     * @example
+     * await expect('word-count.ts').toPassCheck({ input: 'books' });
+     */
+    toPassCheck(options?: CheckOptions): Promise<void>;
   }
 }
 
@@ -49,6 +58,11 @@ async function toSurviveFaults(
   );
 }
 
+async function toPassCheck(...args: Parameters<typeof check>): Promise<MatcherResult> {
+  const result = await check(...args);
+  return matcherResult(result, 'pass the check', () => formatCheckFailures(result, PLAIN));
+}
+
 function matcherResult(
   { job, seed, verdict }: { job: string; seed: string; verdict: string },
   claim: string,
@@ -60,4 +74,4 @@ function matcherResult(
 }
 
 /** For `expect.extend(matchers)`, which is what `import 'lisping/vitest'` does. */
-export const matchers = { toSurviveFaults };
+export const matchers = { toSurviveFaults, toPassCheck };

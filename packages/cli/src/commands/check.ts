@@ -2,6 +2,7 @@
 import { Flags, type Interfaces } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import { inputFlag, jobArg, jobFlags, recursiveFlag } from '../flags/common.ts';
+import { nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
@@ -16,6 +17,10 @@ const checkFlags = {
   seed: Flags.string({
     helpValue: 'S',
     summary: 'Any string; the same seed repeats the same sample and tests [default: random]',
+  }),
+  'as-test': nonEmptyFlag({
+    helpValue: 'FILE',
+    summary: 'Write the check to this new file as a vitest regression test',
   }),
 };
 

@@ -1,8 +1,9 @@
 // Runs `lisping check`. Prints the header and the progress, and turns the result into an outcome.
-import { randomInt } from 'node:crypto';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { isLispingError, rejectWarnings } from '@lisping/core';
-import { checkInWorker, type CheckProgress } from '@lisping/testing';
+import { assertTestFileIsNew, writeTest, type CheckProgress } from '@lisping/testing';
+import { check } from '../api/check.ts';
+import { randomSeed } from '../api/test-options.ts';
 import type { CheckFlags } from '../commands/check.ts';
 import { toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -11,7 +12,7 @@ import { formatCheckHeader, formatCheckSummary } from '../render/check/summary.t
 import { shellQuote } from '../render/escape.ts';
 import { plural } from '../render/numbers.ts';
 import type { Progress } from '../render/progress.ts';
-import { RUNNING_COPY } from '../running-copy.ts';
+import { checkTest } from './check-test.ts';
 
 /** `argv` holds the arguments of the command, which are repeated with the seed. */
 export async function runCheck(
@@ -20,40 +21,59 @@ export async function runCheck(
   argv: readonly string[],
   io: CommandIO,
 ): Promise<Outcome> {
-  const seed = flags.seed ?? String(randomInt(1_000_000_000, 10_000_000_000));
-  const words = [...argv];
-  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const seed = flags.seed ?? randomSeed();
+  const asTest = flags['as-test'];
+  if (asTest !== undefined) assertTestFileIsNew(asTest);
+  const words = argv.filter(
+    (word, at) => !/^--as-test(=|$)/.test(word) && argv[at - 1] !== '--as-test',
+  );
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
   if (flags.seed === undefined) words.splice(end, 0, '--seed', seed);
   const rerunCommand = ['lisping', 'check', ...words].map(shellQuote).join(' ');
   const env = toRecord('env', flags.env);
+  const stop = new AbortController();
   const options = {
+    input: flags.input ?? [],
     recursive: flags.recursive,
     reduces: flags.reduces,
     parameters: toRecord('param', flags.param),
     files: toRecord('file', flags.file),
     env,
     seed,
+    signal: stop.signal,
+    onProgress: progressReporter(io.progress),
+    jobOutput: io.jobOutput,
   };
   process.env['TZ'] = jobEnvironment(env, {}).passed.TZ; // threads share their process's zone
   if (!io.json) io.stdout.write(formatCheckHeader(job, seed, io.stdout));
-  const worker = checkInWorker(
-    { ...options, job, inputs: flags.input ?? [], running: RUNNING_COPY },
-    { onProgress: progressReporter(io.progress), jobOutput: io.jobOutput },
+  // The check rejects once its worker has stopped, which gives the same outcome below.
+  const stopped = interrupted(
+    'while checking the job',
+    { seed },
+    `To repeat the run: ${rerunCommand}`,
   );
+  const checked = check(job, options).then(async (result) => {
+    if (asTest !== undefined)
+      writeTest(asTest, await checkTest(job, result, { ...options, strict: flags.strict }));
+    return result;
+  });
   io.onInterrupt(async () => {
-    await worker.stop();
-    return interrupted('while checking the job', { seed }, `To repeat the run: ${rerunCommand}`);
+    stop.abort();
+    await checked.catch(() => undefined);
+    return stopped;
   });
   try {
-    const result = await worker.result;
+    const result = await checked;
+    // Not left to `check()`, because --as-test also keeps a warning as a test.
     if (flags.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
     const wallMilliseconds = elapsedMilliseconds();
     return {
       exit: result.verdict === 'passed' ? 0 : 1,
       json: { ...result, wallMilliseconds },
-      text: formatCheckSummary(result, { wallMilliseconds, rerunCommand }, io.stdout),
+      text: formatCheckSummary(result, { wallMilliseconds, rerunCommand, asTest }, io.stdout),
     };
   } catch (error) {
+    if (stop.signal.aborted) return stopped;
     if (isLispingError(error)) return failure(error, { seed });
     throw error;
   }

@@ -1,4 +1,4 @@
-// The test that `lisping replay --as-test` writes must fail while the bug exists and pass once it is
+// The test that `--as-test` writes must fail while the bug exists and pass once it is
 // fixed, both for a bug in a job and for a bug in the protocol.
 // @module-tag long
 import { spawnSync } from 'node:child_process';
@@ -61,13 +61,15 @@ const SUM = 'job({ map: numbers, reduce: total })';
 const first = (map: string): string =>
   `job({ map: ${map}, reduce(key, values, emit) { for (const value of values) return emit(key, value); } })`;
 const twoPasses = (second: string): string =>
-  `pipeline(job({ name: 'one', map: (line, emit) => emit(line, 1), reduce: total }), ${second})`;
+  `pipeline([job({ name: 'one', map: (line, emit) => emit(line, 1), reduce: total }), ${second}])`;
 const SECOND_MAP = "(line, emit) => emit('all', Number(line.split('\\t')[0]))";
 
 interface Bug {
   readonly wrong: string;
   /** [default: `SUM`] */
   readonly fixed?: string;
+  /** [default: `sim`, followed by `replay`] */
+  readonly command?: 'check';
   readonly flags?: readonly string[];
   /** What the message of the failing test contains. */
   readonly says: RegExp;
@@ -115,6 +117,13 @@ const BUGS: Readonly<Record<string, Bug>> = {
     fixed: twoPasses(`job({ map: ${SECOND_MAP}, reduce: total })`),
     says: /order/,
   },
+  'check-order': { command: 'check', wrong: first('numbers'), says: /value-order/ },
+  'check-pipeline': {
+    command: 'check',
+    wrong: twoPasses(first(SECOND_MAP)),
+    fixed: twoPasses(`job({ map: ${SECOND_MAP}, reduce: total })`),
+    says: /pass 2/,
+  },
   // The faults fail a job only if it has a second reduce task.
   faults: {
     wrong: 'job({ map: numbers, reduce: total, reduces: 2 })',
@@ -140,13 +149,16 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
   mkdirSync(sandbox.file('wrong'));
   const source = (job: string): string => `${HEAD}export default ${job};\n`;
   await Promise.all(
-    Object.entries(BUGS).map(async ([name, { wrong, flags = [] }]) => {
+    Object.entries(BUGS).map(async ([name, { wrong, command, flags = [] }]) => {
       const [job, file] = [`wrong/${name}.ts`, `wrong/test/${name}.test.ts`];
       writeFileSync(sandbox.file(job), source(wrong));
-      const common = [job, '--input=in.txt', '--seed=s', '--json'];
-      const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', ...flags));
-      const id = replayOf(found['shrunk'] ?? found);
-      const written = await sandbox.lisping('replay', id, '--as-test', file);
+      const common = [job, '--input=in.txt', '--seed=s', ...flags];
+      const replay = async (): Promise<string[]> => {
+        const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', '--json'));
+        return ['replay', replayOf(found['shrunk'] ?? found)];
+      };
+      const words = command === undefined ? await replay() : [command, ...common];
+      const written = await sandbox.lisping(...words, '--as-test', file);
       expect(written.stdout, written.stderr).toContain(` Wrote  ${file}\n`);
     }),
   );

@@ -21,7 +21,12 @@ export function formatCheckSummary(
   {
     wallMilliseconds,
     rerunCommand,
-  }: { readonly wallMilliseconds: number; readonly rerunCommand: string },
+    asTest,
+  }: {
+    readonly wallMilliseconds: number;
+    readonly rerunCommand: string;
+    readonly asTest?: string | undefined;
+  },
   output: Output,
 ): string {
   const { properties, warnings, sample, skew } = result;
@@ -71,8 +76,26 @@ export function formatCheckSummary(
     totals,
     warningLines(ofJob, output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
-    [verdict],
+    [verdict, ...testRows(result, rerunCommand, asTest, output)],
   ])}\n`;
+}
+
+function testRows(
+  { properties }: CheckResult,
+  rerunCommand: string,
+  asTest: string | undefined,
+  output: Output,
+): string[] {
+  if (asTest !== undefined) return [unwrappedRow('Wrote', asTest, output)];
+  const failed = properties.find(({ status }) => status === 'failed');
+  if (failed === undefined) return [];
+  return [unwrappedRow('Save test', `${rerunCommand} --as-test ${failed.name}.test.ts`, output)];
+}
+
+/** States each failure, without the rest of the summary. */
+export function formatCheckFailures(result: CheckResult, output: Output): string {
+  const failures = distinctFindings(result).filter(({ status }) => status === 'failed');
+  return sections(failures.map((property) => [formatFinding(property, result, output)]));
 }
 
 /** Formats a property that failed or gave a warning, with its counterexample. */

@@ -1,0 +1,31 @@
+// Implements `check()`, and through it `lisping check`.
+import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
+import { processWarnings } from '@lisping/runtime';
+import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/testing';
+import { RUNNING_COPY } from '../running-copy.ts';
+import type { CheckOptions } from './check.ts';
+import { toJobPath } from './job-path.ts';
+import { inputsOf, randomSeed, TEST_RULES, untilStopped, validateTest } from './test-options.ts';
+
+export async function checkJob(
+  given: Job | Pipeline | string | URL,
+  options: CheckOptions,
+): Promise<CheckResult> {
+  const job = toJobPath(given);
+  validateTest('check', job, options, TEST_RULES);
+  const { recursive, reduces, parameters, files, env, seed = randomSeed() } = options;
+  const settings = { inputs: inputsOf(options.input), recursive, reduces, parameters, files, seed };
+  const ofProcess = processWarnings(job, { env });
+  const isInThread = typeof job !== 'string';
+  const result = await untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
+    isInThread
+      ? checkJobs(isPipeline(job) ? job.jobs : [job], settings, { progress })
+      : checkInWorker(
+          { ...settings, job, env, running: RUNNING_COPY },
+          { onProgress: progress, jobOutput: options.jobOutput ?? process.stdout },
+        ),
+  );
+  const warnings = [...ofProcess, ...result.warnings];
+  if (options.strict && result.verdict === 'passed') rejectWarnings(warnings);
+  return { ...result, warnings };
+}

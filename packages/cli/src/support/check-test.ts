@@ -1,0 +1,63 @@
+// Describes a check as a test, for `lisping check --as-test`.
+import { isLispingError } from '@lisping/core';
+import { localFiles } from '@lisping/runtime';
+import type { CheckResult, JobTest, PropertyResult } from '@lisping/testing';
+import { check, type CheckOptions } from '../api/check.ts';
+import { inputsOf, type InMemoryFile } from '../api/test-options.ts';
+
+/** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
+export async function checkTest(
+  job: string,
+  result: CheckResult,
+  options: CheckOptions & { readonly input: readonly string[] },
+): Promise<JobTest> {
+  const { input, recursive, reduces, parameters, files = {}, env = {}, strict, seed } = options;
+  const failed = result.properties.find(({ status }) => status === 'failed');
+  const embedded = failed === undefined ? null : await failingFiles(job, failed, options);
+  // A test makes each path relative to its own location, so it cannot hold a comma-separated list.
+  const paths = input.flatMap((path) =>
+    path.includes(',')
+      ? localFiles.resolve([path], { recursive: recursive ?? false }).map((file) => file.path)
+      : path,
+  );
+  return {
+    title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
+    matcher: 'toPassCheck',
+    job,
+    inputs: inputsOf(embedded ?? paths),
+    files,
+    env,
+    options: {
+      recursive: (recursive && embedded === null) || undefined,
+      reduces,
+      parameters,
+      // A few records can cause warnings that the whole input does not.
+      strict: (strict && embedded === null) || undefined,
+      seed,
+    },
+  };
+}
+
+/** Returns the counterexample as files, or null if they do not parse to it or do not fail alike. */
+async function failingFiles(
+  job: string,
+  { name, pass, code, counterexample }: PropertyResult,
+  options: CheckOptions,
+): Promise<InMemoryFile[] | null> {
+  const records = counterexample?.records ?? [];
+  if (pass > 0 || records.length === 0) return null;
+  const input = [...new Set(records.map(({ file }) => file))].map((path) => ({
+    name: path,
+    lines: records.filter(({ file }) => file === path).map(({ text }) => text),
+  }));
+  const again = await check(job, { ...options, input, strict: false }).catch((error: unknown) => {
+    if (isLispingError(error) && error.code !== 'LISPING_E_INTERRUPTED') return null;
+    throw error;
+  });
+  const failed = again?.properties.find(({ status }) => status === 'failed');
+  const isAlike =
+    failed?.name === name &&
+    failed.code === code &&
+    failed.counterexample?.records.every(({ text }) => records.some((old) => old.text === text));
+  return isAlike === true ? input : null;
+}
