@@ -133,6 +133,15 @@ describe('a job that does not run', () => {
   });
 });
 
+it('does not claim to have tested the order of single values', async () => {
+  const first = job({
+    map: (line: string, emit) => emit(line, line),
+    reduce: (key, [value], emit) => emit(key, value),
+  });
+  const { properties } = await check([first], fileOf('in', 3, String));
+  expect(properties.find(({ name }) => name === 'value-order')?.status).toBe('skipped');
+});
+
 describe('a pipeline', () => {
   const second = job({
     input: keyValue(),

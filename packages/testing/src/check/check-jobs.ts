@@ -15,7 +15,7 @@ import {
 } from '@lisping/core';
 import { localFiles, localSideFile, validateInputs } from '@lisping/runtime';
 import type { InputBytes } from '@lisping/sim';
-import type { SubjectOptions } from './harness.ts';
+import type { Subject, SubjectOptions } from './harness.ts';
 import { PROPERTIES } from './properties/index.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
@@ -131,8 +131,42 @@ async function testPass(sample: Sample): Promise<PropertyResult[]> {
     await test('side-effects', () => sideEffects(selected));
   else await test('runs', () => runs(sample));
   if (outcome.error !== null) return results;
-  for (const [name, property] of PROPERTIES) await test(name, () => property(selected));
+  const untested = untestedOn(selected);
+  for (const [name, property] of PROPERTIES) {
+    await test(name, () => {
+      const result = property(selected);
+      const message = result.status === 'passed' ? untested[name] : undefined;
+      return message === undefined ? result : { ...result, status: 'skipped', message };
+    });
+  }
   return results;
+}
+
+const NEED_PAIRS: readonly PropertyName[] = [
+  'value-order',
+  'splits',
+  'combiner',
+  'combiner-types',
+  'fold',
+  'partition',
+  'key-equality',
+  'string-order',
+  'group-memory',
+];
+
+/** Returns the properties that any job would pass on these records, with the reason. */
+function untestedOn({ job, records, run }: Subject): Partial<Record<PropertyName, string>> {
+  const { counters } = run({ splits: [records] });
+  const pairs = counters['lisping.map_output_records'];
+  if (pairs === 0) {
+    return Object.fromEntries(
+      NEED_PAIRS.map((name) => [name, 'Not tested: map() emitted nothing']),
+    );
+  }
+  // A cleanup function emits more values when there are more splits.
+  if (pairs !== counters['lisping.reduce_input_groups'] || job.mapCleanup !== null) return {};
+  const message = 'Not tested: no key in the sample has more than one value';
+  return { 'value-order': message, combiner: message };
 }
 
 /** Adds the place in the job's source to an error from its `source` or input format. */
