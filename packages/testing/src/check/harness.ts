@@ -70,7 +70,7 @@ export interface Pair {
 }
 
 /** What earlier runs of a pass have observed. */
-export interface History {
+interface History {
   /** The number of pairs that each record gave when it was first mapped. */
   readonly firstPairs: Map<InputRecord, number>;
   /** The first side effect, and the run that had it. */
