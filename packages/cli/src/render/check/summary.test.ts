@@ -1,0 +1,103 @@
+import type { CheckResult, PropertyResult } from '@lisping/testing';
+import stringWidth from 'string-width';
+import { expect, test } from 'vitest';
+import type { Output } from '../output.ts';
+import { formatCheckSummary } from './summary.ts';
+
+const PLAIN: Output = {
+  isTerminal: true,
+  hasColor: false,
+  width: 80,
+  style: (_format, text) => text,
+  write: () => undefined,
+};
+
+function summarize(...properties: PropertyResult[]): string {
+  const result: CheckResult = {
+    job: 'job',
+    seed: 's',
+    verdict: 'failed',
+    sample: { records: 9, bytes: 90, inputBytes: 90, isWhole: true },
+    properties,
+    skew: [],
+    warnings: [],
+  };
+  return formatCheckSummary(result, { wallMilliseconds: 1, rerunCommand: 'again' }, PLAIN);
+}
+
+function failure(left: string[], right: string[], text = 'record'): PropertyResult {
+  return {
+    name: 'splits',
+    pass: 0,
+    status: 'failed',
+    message: 'Output depends on the splits',
+    hint: 'Fix it.',
+    counterexample: {
+      records: [{ file: 'in.txt', offset: 0, text }],
+      outputs: [
+        { label: 'one split', lines: left },
+        { label: 'two splits', lines: right },
+      ],
+    },
+  };
+}
+
+function compare(left: string[], right: string[], text?: string): string {
+  const summary = summarize(failure(left, right, text));
+  return summary.slice(summary.indexOf('      Input'), summary.indexOf('\n        Fix'));
+}
+
+test('states a failure once, with the outputs aligned side by side', () => {
+  const same = ['a\t1', 'b\t1', 'c\t1'];
+  const splits = failure([...same, 'd\t1', 'e\t1', '日本語\t1'], [...same, 'e\t1', '日本語\t2']);
+  const combiner = { ...splits, name: 'combiner', message: 'The combiner changes it' } as const;
+  expect(summarize(splits, combiner)).toMatchInlineSnapshot(`
+    "  ✗ splits           Failed, see below
+      ✗ combiner         The combiner changes it
+
+         Sample  9 records | the whole input
+     Properties  2 failed
+       Duration  0.001s
+
+      FAILED  Output depends on the splits  splits
+
+          Input  1 record, from in.txt
+                 1  record
+
+         Output  one split │ two splits
+                 ──────────┼───────────
+                 …         │ …
+                 c\\t1      │ c\\t1
+                 d\\t1      │ (missing)
+                 e\\t1      │ e\\t1
+                 日本語\\t1 │ 日本語\\t2
+
+            Fix  Fix it.
+
+          Rerun  again
+    "
+  `);
+});
+
+test('shows the difference between long lines within the width', () => {
+  const line = (end: string): string => `key\t${'語x'.repeat(5000)}${end}${'y'.repeat(500)}`;
+  const text = compare([line('<1>')], [line('<2>')], line(''));
+  expect(text).toMatch(/key\\t.*│ key\\t[^]*<1>.*│.*<2>/);
+  expect(text.split('\n').length).toBeLessThan(14);
+  expect(Math.max(...text.split('\n').map((row) => stringWidth(row)))).toBeLessThanOrEqual(80);
+});
+
+test.each([
+  ['a\u001B[2J', 'a\r', /a\\x1b\[2J +│ a\\r/],
+  ['a', 'a ', /a +│ "a "/],
+  ['a', 'a\u200B', /a +│ a\\u\{200b\}/],
+  ['\u00E9', 'e\u0301', /\\xe9 +│ e\\u\{301\}/],
+  ['', 'a', /\(empty\) +│ a/],
+])('makes the difference between %j and %j visible', (left, right, expected) => {
+  expect(compare([left], [right])).toMatch(expected);
+});
+
+test('counts the differences that it omits', () => {
+  const lines = (value: number): string[] => Array.from({ length: 100 }, (_, i) => `${i}=${value}`);
+  expect(compare(lines(1), lines(2))).toMatch(/5=1 +│ 5=2\n +… 94 more differences\n$/);
+});
