@@ -1,7 +1,7 @@
 // Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
 // where, the smallest input, the two outputs, and the fix.
-import type { ErrorReport } from '@lisping/core';
-import type { Counterexample } from '@lisping/testing';
+import type { ErrorReport, Warning } from '@lisping/core';
+import type { Counterexample, PropertyResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { inputLines, outputLines, type FailingInput } from './counterexample.ts';
 import { describeRecord, stackLines } from './error.ts';
@@ -54,6 +54,26 @@ export function formatFailure(failure: Failure, output: Output): string {
     hint === '' ? [] : [row('Fix', hint, output)],
     stackLines(stack, output),
   ]);
+}
+
+/** Describes a property that failed or gave a warning. */
+export function propertyFailure(property: PropertyResult, inPipeline: boolean): Failure {
+  const { name, pass, status, message, hint, where, counterexample } = property;
+  const { records = [], outputs } = counterexample ?? {};
+  return {
+    verdict: status === 'failed' ? 'FAILED' : 'WARNING',
+    code: inPipeline ? `[${name}, pass ${pass + 1}]` : `[${name}]`,
+    message,
+    where,
+    input: records.length === 0 ? undefined : { records, count: records.length },
+    outputs,
+    hint,
+  };
+}
+
+/** Omits the warnings of properties, which are shown with their counterexamples. */
+export function otherWarnings(warnings: readonly Warning[]): Warning[] {
+  return warnings.filter(({ code }) => code !== 'LISPING_W_PROPERTY');
 }
 
 /** Joins groups of lines, with a blank line between those that are not empty. */

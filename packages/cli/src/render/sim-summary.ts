@@ -3,7 +3,7 @@ import type { ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
 import { escapeControls } from './escape.ts';
-import { sections } from './failure.ts';
+import { formatFailure, otherWarnings, propertyFailure, sections } from './failure.ts';
 import { unwrappedRow, header, row, wrapItems } from './layout.ts';
 import { formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
@@ -48,7 +48,10 @@ export function formatSimSummary(reply: SimReply, options: SummaryOptions, outpu
     dataflowLines(reply, output),
     checkLines(reply, request.allChecks, options.error?.message ?? '', output),
     statisticsRows(reply, options, output),
-    warningLines(reply.warnings, output),
+    warningLines(otherWarnings(reply.warnings), output),
+    ...reply.properties
+      .filter(({ status }) => status === 'warning')
+      .map((property) => [formatFailure(propertyFailure(property, reply.passes.length > 1), output)]),
     verdict,
     reply.written.map((path) => unwrappedRow('Wrote', path, output)),
   ];

@@ -2,7 +2,7 @@
 // warning and failure with its counterexample.
 import type { CheckResult, PropertyResult } from '@lisping/testing';
 import { escapeLine } from '../escape.ts';
-import { formatFailure, sections } from '../failure.ts';
+import { formatFailure, otherWarnings, propertyFailure, sections } from '../failure.ts';
 import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../layout.ts';
 import { formatBytes, formatDuration, plural } from '../numbers.ts';
 import type { Output } from '../output.ts';
@@ -57,12 +57,6 @@ export function formatCheckSummary(
     ),
     row('Duration', formatDuration(wallMilliseconds), output),
   ];
-  const ofJob = warnings.filter(
-    ({ message }) =>
-      !properties.some(
-        (property) => property.status === 'warning' && message.includes(property.message),
-      ),
-  );
   const verdict =
     result.verdict === 'passed'
       ? `${successBadge('PASSED', warnings, output)} Rerun with: ${rerunCommand}`
@@ -74,7 +68,7 @@ export function formatCheckSummary(
   return `${sections([
     ...passes.map((text) => [text]),
     totals,
-    warningLines(ofJob, output),
+    warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
     [verdict, ...testRows(result, rerunCommand, asTest, output)],
   ])}\n`;
@@ -100,22 +94,10 @@ export function formatCheckFailures(result: CheckResult, output: Output): string
 
 /** Formats a property that failed or gave a warning, with its counterexample. */
 function formatFinding(property: PropertyResult, result: CheckResult, output: Output): string {
-  const { name, pass, status, message, hint, where, counterexample } = property;
-  const { records = [], outputs = [] } = counterexample ?? {};
+  const failure = propertyFailure(property, isPipeline(result));
   const isFirst = property === result.properties.find((other) => other.status === 'failed');
-  return formatFailure(
-    {
-      verdict: status === 'failed' ? 'FAILED' : 'WARNING',
-      code: isPipeline(result) ? `${name}, pass ${pass + 1}` : name,
-      message,
-      where,
-      record: isFirst && outputs.length === 0 ? result.error?.record : undefined,
-      input: records.length === 0 ? undefined : { records, count: records.length },
-      outputs,
-      hint: hint ?? (isFirst ? result.error?.hint : undefined),
-    },
-    output,
-  );
+  const { record, hint = failure.hint } = (isFirst ? result.error : undefined) ?? {};
+  return formatFailure({ ...failure, record, hint }, output);
 }
 
 /** One bug often violates several properties that have the same fix. Only the first is shown. */
