@@ -18,7 +18,7 @@ const SEPARATOR = ' │ ';
 export interface FailingInput {
   readonly records: readonly { readonly file: string; readonly text: string }[];
   readonly count: number;
-  /** The number of records before minimization, if it is known. */
+  /** The number of lines before minimization, if the input was minimized by line. */
   readonly before?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export function inputLines({ records, count, before }: FailingInput, output: Out
   const amount =
     before === undefined || before <= count
       ? plural(count, 'record')
-      : `${formatCount(count)} of ${plural(before, 'record')}`;
+      : `${formatCount(count)} of ${plural(before, 'line')}`;
   const isOneFile = files.length === 1 && shown.length === count && files[0] !== '';
   const lines = [row('Input', isOneFile ? `${amount}, from ${files[0]}` : amount, output)];
   const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 3);
@@ -56,13 +56,10 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
   if (left === undefined) return [];
   const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 2);
   if (right === undefined) {
-    const rows = left.lines
-      .slice(0, MAX_DIFFERENCES)
-      .flatMap((line) => fit(escapeRecord(line), room));
-    return [
-      row('Output', left.label, output),
-      ...rows.map((text) => unwrappedRow('', text, output)),
-    ];
+    const rows = left.lines.slice(0, MAX_DIFFERENCES).flatMap((line) => fit(escapeRecord(line), room));
+    const omitted = left.lines.length - MAX_DIFFERENCES;
+    if (omitted > 0) rows.push(`… ${plural(omitted, 'more line')}`);
+    return [row('Output', left.label, output), ...rows.map((text) => unwrappedRow('', text, output))];
   }
 
   const pairs = alignLines(left.lines, right.lines);

@@ -5,6 +5,8 @@ import { encodedText, type Subject } from './harness.ts';
 /** The distribution of one pass's map output, on the sample. */
 export interface Skew {
   readonly pass: number;
+  /** The number of input records that were measured. */
+  readonly records: number;
   /** The number of pairs that `map` emitted, and of distinct keys among them. */
   readonly pairs: number;
   readonly keys: number;
@@ -40,6 +42,7 @@ export function measureSkew(subject: Subject): Skew | null {
   const heaviest = emitted.toSorted((a, b) => b.pairs - a.pairs).slice(0, HEAVIEST_KEYS);
   return {
     pass,
+    records: records.length,
     pairs: totalOf(emitted),
     keys: emitted.length,
     heaviest: heaviest.map(({ key, pairs }) => ({ key, pairs })),
