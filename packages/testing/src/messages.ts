@@ -161,6 +161,8 @@ export interface ShrunkReply {
   readonly reduces: number;
   /** The violated invariant, or `null` if the job itself fails. */
   readonly check: { readonly name: string; readonly title: string; readonly detail: string } | null;
+  /** The job's error in this schedule. The offset of its record refers to the minimized input. */
+  readonly error: ErrorReport | null;
   readonly timeline: readonly TimelineLine[];
   /** The minimized input, or `null` if none of the input was removed. */
   readonly input: ShrunkInput | null;

@@ -161,6 +161,7 @@ function replyOf(shrunk: ShrinkResult, { run, record, inPipeline }: ShrinkRun): 
     maps,
     reduces,
     check,
+    error: shrunk.error?.toJSON() ?? null,
     timeline,
     input: shrunk.inputReduced ? inputOf(shrunk, run) : null,
   };

@@ -56,10 +56,15 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
   if (left === undefined) return [];
   const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 2);
   if (right === undefined) {
-    const rows = left.lines.slice(0, MAX_DIFFERENCES).flatMap((line) => fit(escapeRecord(line), room));
+    const rows = left.lines
+      .slice(0, MAX_DIFFERENCES)
+      .flatMap((line) => fit(escapeRecord(line), room));
     const omitted = left.lines.length - MAX_DIFFERENCES;
     if (omitted > 0) rows.push(`… ${plural(omitted, 'more line')}`);
-    return [row('Output', left.label, output), ...rows.map((text) => unwrappedRow('', text, output))];
+    return [
+      row('Output', left.label, output),
+      ...rows.map((text) => unwrappedRow('', text, output)),
+    ];
   }
 
   const pairs = alignLines(left.lines, right.lines);

@@ -26,8 +26,10 @@ export function checkLines(
   headline: string,
   output: Output,
 ): string[] {
+  // The violations of a nondeterministic run are only symptoms.
   const isHeadline = ({ ok, title }: Check): boolean =>
-    !ok && (headline.startsWith(title) || title.endsWith(headline));
+    !ok &&
+    (reply.divergence !== undefined || headline.startsWith(title) || title.endsWith(headline));
   // A property with a warning appears among the warnings instead.
   const isAboutJob = ({ name, title }: Check): boolean =>
     JOB_CHECKS.has(name) ||

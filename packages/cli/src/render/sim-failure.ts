@@ -4,7 +4,8 @@ import type { ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import type { Counterexample, ShrunkReply, SimReply } from '@lisping/testing';
 import type { FailingInput } from './counterexample.ts';
-import { formatFailure } from './failure.ts';
+import { describeRecord } from './error.ts';
+import { formatFailure, type Failure } from './failure.ts';
 import { unwrappedRow, row, wrap } from './layout.ts';
 import { formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
@@ -27,9 +28,11 @@ export function formatSimFailure(
       code: '',
       message: 'The simulation did not pass',
       ...error,
+      ...minimizedError(reply, error),
       verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
       input: inputOf(reply),
       outputs: counterexampleOf(reply)?.outputs,
+      ...differingLines(error),
       details:
         divergence === undefined
           ? scheduleSections(reply, error, output)
@@ -56,6 +59,33 @@ export function failureLines(reply: SimReply, options: SummaryOptions, output: O
   // The file with the ID stays on this machine, so a CI log also needs the command itself.
   if (request.replay === null) lines.push(unwrappedRow('Rerun', rerunCommand, output));
   return lines;
+}
+
+/** The minimized input may fail on another key or record than the whole input did. */
+function minimizedError({ shrunk }: SimReply, error: ErrorReport | null): Partial<Failure> {
+  if (shrunk === null || shrunk.input === null || shrunk.error === null) return {};
+  const { code, message, record } = shrunk.error;
+  if (error === null || code !== error.code || record === undefined) return {};
+  // Only the original record has its position in the user's file.
+  if (record.text === error.record?.text) return {};
+  const isKey = describeRecord(record)[0] === 'key';
+  return { message, record: isKey ? record : undefined };
+}
+
+/** Moves the two lines that the output checker quotes from its message into columns. */
+function differingLines(error: ErrorReport | null): Partial<Failure> {
+  const match = /^(.*?): part (\d+) differs: line (\d+) is "(.*)", expected "(.*)"$/s.exec(
+    error?.message ?? '',
+  );
+  if (error?.code !== 'LISPING_E_OUTPUT_DIFFERS' || match === null) return {};
+  const [, title, part, line, found = '', expected = ''] = match;
+  return {
+    message: `${title} at line ${line} of part ${part}`,
+    outputs: [
+      { label: 'sequential run', lines: [expected] },
+      { label: 'simulated cluster', lines: [found] },
+    ],
+  };
 }
 
 function counterexampleOf({ properties }: SimReply): Counterexample | undefined {
@@ -107,7 +137,8 @@ function withoutMessage(timeline: Timeline, message: string): Timeline {
   });
 }
 
-function testName({ shrunk, checks, error }: SimReply): string {
+function testName({ shrunk, checks, error, divergence }: SimReply): string {
+  if (divergence !== undefined) return 'deterministic';
   return (
     shrunk?.check?.name ??
     checks.find((check) => !check.ok)?.name ??

@@ -57,10 +57,11 @@ const PASSED: SimReply = {
 function summarize(
   reply: Partial<SimReply>,
   request: Partial<SummaryOptions['request']> = {},
+  error: SummaryOptions['error'] = null,
 ): string {
   const options = {
     wallMilliseconds: 2000,
-    error: null,
+    error,
     request: { schedules: 1, allChecks: false, asTest: null, replay: null, ...request },
     rerunCommand: 'lisping sim --seed s',
   };
@@ -95,6 +96,32 @@ test('lists the files it wrote, and suggests --as-test only if no test was writt
     /Replay {2}lisping replay r1.abc\n +Rerun {2}lisping sim --seed s\n\n +Wrote {2}first.test.ts\n +Wrote {2}run.html\n$/,
   );
   expect(summarize({ verdict: 'failed' })).toContain('--as-test');
+});
+
+test.each([
+  [
+    'LISPING_E_INVARIANT',
+    'map-3 was committed twice',
+    /FAILED {2}Broken: map-3 was committed twice/,
+  ],
+  [
+    'LISPING_E_OUTPUT_DIFFERS',
+    'part 0 differs: line 2 is "a\t2", expected "a\t1"',
+    /at line 2 of part 0[^]*a\\t1 +│ a\\t2/,
+  ],
+] as const)('states %s once, and marks it in the timeline', (code, detail, expected) => {
+  const message = `Broken: ${detail}`;
+  const timeline = [{ at: 0, node: 'checker', text: message, isViolation: true }];
+  const fault = { at: 0, kind: 'cancel', target: 'client' } as const;
+  const reply = {
+    verdict: 'failed',
+    checks: [{ name: 'check', title: 'Broken', detail, ok: false }],
+    failing: { schedule: 0, seed: 's', faults: [fault], knobs: {}, scenarios: [], timeline },
+  } as const;
+  const text = summarize(reply, {}, { code, message, hint: 'Fix it.' });
+  expect(text.match(/Broken/g)).toHaveLength(1);
+  expect(text).toMatch(expected);
+  expect(text).toContain('checker  detects the violation');
 });
 
 test('notes when a passing run tested little', () => {

@@ -51,7 +51,9 @@ export function formatSimSummary(reply: SimReply, options: SummaryOptions, outpu
     warningLines(otherWarnings(reply.warnings), output),
     ...reply.properties
       .filter(({ status }) => status === 'warning')
-      .map((property) => [formatFailure(propertyFailure(property, reply.passes.length > 1), output)]),
+      .map((property) => [
+        formatFailure(propertyFailure(property, reply.passes.length > 1), output),
+      ]),
     verdict,
     reply.written.map((path) => unwrappedRow('Wrote', path, output)),
   ];

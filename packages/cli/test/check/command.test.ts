@@ -11,6 +11,7 @@ const sandbox = createSandbox({
     reduce(key, values, emit) { for (const value of values) return emit(key, value); },`),
   'skewed.ts': jobFile(`
     map(line, emit) { for (const word of line.split(' ')) emit(word, 1); },
+    reduces: 2,
     partition: (word) => (word === 'c' ? 1 : 0),
     combine(word, counts, emit) { emit(word, [...counts].reduce((a, b) => a + b)); },
     reduce(word, counts, emit) { emit(word, [...counts].reduce((a, b) => a + b)); },`),
@@ -21,7 +22,7 @@ afterAll(() => sandbox.remove());
 const ARGS = ['--input', 'in.txt', '--seed', 's'];
 
 it('measures the skew', async () => {
-  const result = await sandbox.lisping('check', 'skewed.ts', ...ARGS, '--reduces', '2', '--json');
+  const result = await sandbox.lisping('check', 'skewed.ts', ...ARGS, '--json');
   expect(result.code).toBe(0);
   expect(parseJson(result)['skew']).toEqual([
     {

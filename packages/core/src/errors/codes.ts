@@ -273,7 +273,7 @@ export const ERRORS = {
   LISPING_E_OUTPUT_DIFFERS: {
     exit: 1,
     title: 'The output differs from the sequential reference run',
-    hint: 'Reproduce it with `lisping replay` and the replay id. Check whether the job depends on the order of values, or on the block boundaries of lineBlocks().',
+    hint: 'Make the output independent of `context.attempt` and of the block boundaries of lineBlocks(). `lisping check` tests for other causes. If the job is correct, please report this as a bug in Lisping, with the replay id.',
   },
   LISPING_E_NO_CONVERGENCE: {
     exit: 3,

@@ -16,7 +16,9 @@ export function skewLines(
   output: Output,
 ): string[] {
   const { pairs, keys, combined, partitions } = skew;
-  const source = isWhole ? 'in the whole input' : `in a sample of ${plural(skew.records, 'record')}`;
+  const source = isWhole
+    ? 'in the whole input'
+    : `in a sample of ${plural(skew.records, 'record')}`;
   const lines = [
     row('Skew', `${plural(pairs, 'pair')} with ${plural(keys, 'key')} ${source}`, output),
     ...heaviestLines(skew, output),

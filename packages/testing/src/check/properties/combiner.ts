@@ -29,7 +29,7 @@ const search = once((subject) => {
 /** A combiner that changes the type is blamed only if the output changes too. */
 export const combinerTypes: Property = property('combiner-types', (subject) => {
   if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
-  const holds = passed('The combiner keeps keys, and its values can replace those of map()');
+  const holds = passed('The combiner keeps the keys and the type of the values');
   const difference = search(subject);
   if (difference === null || difference === 'unstable') return holds;
   const code = 'LISPING_E_COMBINE_KEY';

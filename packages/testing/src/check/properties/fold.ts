@@ -28,7 +28,7 @@ interface Law extends Wording {
 export const fold: Property = property('fold', (subject) => {
   const { combine } = subject.job;
   if (combine.kind !== 'fold') return skipped('The job has no fold');
-  const holds = passed('The fold is associative and commutative, with a neutral start');
+  const holds = passed('The fold is associative, commutative and starts neutral');
   if (typeof combine.fold === 'function') return holds; // built in
   let warning: Finding | undefined;
   for (const law of lawsOf(subject)) {

@@ -23,9 +23,7 @@ export const partition: Property = property('partition', (subject) => {
       counterexample: { records: describeRecords(shrunk.records), outputs },
     };
   }
-  return passed(
-    `partition() depends on the key alone, and is in range with --reduces ${counts.join(', ')}`,
-  );
+  return passed(`Depends on the key alone; in range for ${counts.join(', ')} parts`);
 });
 
 /** Maps the records in both directions, and calls `partition` twice for each pair. */

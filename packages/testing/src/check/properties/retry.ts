@@ -102,6 +102,6 @@ function test(subject: Subject): Finding {
     const where = source && subject.locate(whole.uses.get(source));
     return { status: 'failed', message, hint, ...(where && { where }), counterexample };
   }
-  const message = 'A retry gives the same output with another clock, locale and random numbers';
+  const message = 'Output survives a retry with another clock and locale';
   return passed(message);
 }

@@ -18,7 +18,7 @@ export const sideEffects: Property = property('side-effects', test);
 function test(subject: Subject): Finding {
   const { blocked } = subject.history;
   if (blocked === undefined) {
-    const message = 'The job writes no files, opens no sockets and starts no processes';
+    const message = 'The job writes no file, and opens no socket or process';
     return passed(message);
   }
   const counterexample = findCounterexample(

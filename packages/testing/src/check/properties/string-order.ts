@@ -9,7 +9,7 @@ import { passed, property, skipped, type Property } from './invariance.ts';
 export const stringOrder: Property = property('string-order', (subject) => {
   if (subject.reduces === 0) return skipped('The job is map-only');
   const { job } = subject;
-  const holds = passed("Nothing suggests that the job assumes JavaScript's string order");
+  const holds = passed("No sign that the job assumes JavaScript's string order");
   const pairs = subject.records.flatMap((record) => subject.pairsOf(record));
   const keys = [...new Map(pairs.map(({ key, keyBytes }) => [keyBytes, key])).values()];
   const values =

@@ -45,7 +45,7 @@ function test(subject: Subject): Finding {
       counterexample: { records: describeRecords(records), outputs: [] },
     };
   }
-  const message = `${variants.length} empty, truncated, recased, Unicode and long records cause no hang or exit`;
+  const message = `${variants.length} variants of the job's records cause no hang or exit`;
   return passed(message);
 }
 
