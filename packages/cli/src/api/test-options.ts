@@ -68,7 +68,7 @@ export const TEST_RULES = {
   seed: ['a string', (value) => typeof value === 'string'],
   signal: null,
   onProgress: null,
-  jobOutput: ['a writable stream', (value) => typeof Object(value).write === 'function'],
+  jobOutput: ['a writable stream', (value) => value instanceof Object && 'write' in value],
 } satisfies Record<keyof TestOptions<never>, Rule>;
 
 function isInput(value: unknown): boolean {

@@ -71,6 +71,8 @@ interface Bug {
   /** [default: `sim`, followed by `replay`] */
   readonly command?: 'check';
   readonly flags?: readonly string[];
+  /** Takes the replay id from a job without the bug, to wait for one timeout less. */
+  readonly isSlow?: true;
   /** What the message of the failing test contains. */
   readonly says: RegExp;
 }
@@ -109,7 +111,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
   },
   hang: {
     wrong: "job({ map(line, emit) { while (line === '7'); numbers(line, emit); }, reduce: total })",
-    flags: ['--no-shrink'],
+    isSlow: true,
     says: /LISPING_E_TASK_STUCK/,
   },
   pipeline: {
@@ -149,13 +151,14 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
   mkdirSync(sandbox.file('wrong'));
   const source = (job: string): string => `${HEAD}export default ${job};\n`;
   await Promise.all(
-    Object.entries(BUGS).map(async ([name, { wrong, command, flags = [] }]) => {
+    Object.entries(BUGS).map(async ([name, { wrong, command, isSlow, flags = [] }]) => {
       const [job, file] = [`wrong/${name}.ts`, `wrong/test/${name}.test.ts`];
-      writeFileSync(sandbox.file(job), source(wrong));
+      writeFileSync(sandbox.file(job), source(isSlow ? SUM : wrong));
       const common = [job, '--input=in.txt', '--seed=s', ...flags];
       const replay = async (): Promise<string[]> => {
         const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', '--json'));
-        return ['replay', replayOf(found['shrunk'] ?? found)];
+        writeFileSync(sandbox.file(job), source(wrong));
+        return ['replay', replayOf(found['shrunk'] ?? found), ...(isSlow ? ['--anyway'] : [])];
       };
       const words = command === undefined ? await replay() : [command, ...common];
       const written = await sandbox.lisping(...words, '--as-test', file);

@@ -70,14 +70,14 @@ describe.each([
     );
   });
 
-  test.each([
+  test.each<[object, RegExp]>([
     [{ inputs: 'a' }, /inputs/],
     [{ input: { lines: 'a' } }, /"input" must be a path, records/],
     [{ input, seed: 1 }, /"seed" must be a string/],
     [{ input, env: { A: 'b' } }, /requires a job file/],
     [{}, /input/],
   ])('rejects the options %j', async (options, message) => {
-    await expect(call(wordCount, options as object)).rejects.toMatchObject({
+    await expect(call(wordCount, options)).rejects.toMatchObject({
       code: 'LISPING_E_USAGE',
       message: expect.stringMatching(message),
     });

@@ -1,7 +1,7 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { existsSync } from 'node:fs';
-import { BLOCK_BYTES_DEFAULT, LispingError } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT, LispingError, reducesOf } from '@lisping/core';
 import { readWhole } from '@lisping/runtime';
 import type { InputBytes, SimulationResult } from '@lisping/sim';
 import type { LoadedSimulation } from '../load.ts';
@@ -26,7 +26,13 @@ export function regressionTest(
   const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
   const hasOwnInput = request.inputs.length + (request.replay?.record.inputs.length ?? 0) > 0;
   const isDefaultSplit = request.job !== null && loaded.splitBytes === BLOCK_BYTES_DEFAULT;
-  const name = (only === undefined ? loaded.jobs : [only.job]).map((job) => job.name).join(' + ');
+  const jobs = only === undefined ? loaded.jobs : [only.job];
+  const reduces = only?.reduces ?? request.reduces ?? undefined;
+  // A number that the job chose itself is left out, because changing it may be the fix.
+  const isOwnReduces =
+    request.job !== null &&
+    jobs.every((job) => reducesOf(job, undefined, jobs.length > 1) === reduces);
+  const name = jobs.map((job) => job.name).join(' + ');
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
     matcher: 'toSurviveFaults',
@@ -37,7 +43,7 @@ export function regressionTest(
     options: {
       pass: only === undefined ? request.pass : passOptions.length - 1,
       parameters: request.parameters,
-      reduces: only?.reduces ?? request.reduces ?? undefined,
+      reduces: isOwnReduces ? undefined : reduces,
       splitBytes: isDefaultSplit ? undefined : loaded.splitBytes,
       replicas: request.replicas,
       faults: hasFaults ? faults : [],
