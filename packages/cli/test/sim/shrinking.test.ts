@@ -58,7 +58,6 @@ interface Shrunk {
   readonly events: number;
   readonly replay: string;
   readonly schedule: readonly unknown[];
-  readonly timeline: readonly unknown[];
   readonly input: { readonly lines: number };
 }
 
@@ -94,7 +93,7 @@ describe('lisping sim', () => {
     expect(one).toMatchObject({
       verdict: 'failed',
       events: shrunk.events,
-      failing: { timeline: shrunk.timeline },
+      error: { code: 'LISPING_E_VALUE_ORDER' },
     });
     expect(one?.['traceHash']).toBe(two?.['traceHash']);
   });
@@ -180,7 +179,7 @@ describe('lisping sim', () => {
     const { stdout } = await sandbox.lisping('sim', 'first.ts', ...ARGS);
     expect(stdout.match(/Output depends on the order of values/g)).toHaveLength(1);
     expect(stdout).toMatch(
-      /FAILED {2}Output depends[^]*LISPING_E_VALUE_ORDER\n[^]*Input {2}2 [^]*Fix {2}\S/,
+      /FAILED {2}Output depends[^]*LISPING_E_VALUE_ORDER\n[^]*Input {2}2 [^]*values reversed[^]*Fix {2}\S/,
     );
     expect(stdout).toMatch(/\n +Replay {2}lisping replay \S+\.replay\n/);
     expect(stdout).toMatch(/\n +Save test {2}lisping replay \S+ --as-test \S+\.test\.ts\n/);
