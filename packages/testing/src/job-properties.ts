@@ -40,6 +40,7 @@ export function testProperties(
     files,
     onLate,
     locate,
+    allowsSideEffects: true,
     progress(event) {
       if (event.kind !== 'shrinking') return;
       // Shrinking mostly halves the records.

@@ -86,6 +86,8 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
   readonly reduces: number;
   /** Shared by the subjects of one pass. */
   readonly history?: History;
+  /** Lets the job write files and open sockets, as it may in a simulation. */
+  readonly allowsSideEffects?: boolean;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Finds the place in the job's source at which an error was created. */
@@ -112,7 +114,7 @@ export function createSubject(options: SubjectOptions): Subject {
     ...options,
     // Only tasks are restricted. The top level of a job file may have side effects.
     instantiate: () => (job.instantiate ? blockSideEffects(null, job.instantiate) : job),
-    run: (plan) => runWithoutSideEffects(subject, plan),
+    run: (plan) => (options.allowsSideEffects ? runPass : runWithoutSideEffects)(subject, plan),
     history: options.history ?? { firstPairs: new Map() },
     pairsOf(record) {
       if (!hasMapped) collectPairs(subject, records, pairs);
