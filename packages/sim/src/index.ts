@@ -53,11 +53,6 @@ export {
   checkDeterminism,
   describeDivergence,
 } from './search/determinism/divergence.ts';
-export {
-  detectRetainedState,
-  type RetainedStateOptions,
-  type FreshJobPair,
-} from './search/determinism/retained-state.ts';
 
 // Exhaustive search on a small cluster.
 export {

@@ -47,7 +47,12 @@ export interface LoadedSimulation {
   readonly sideFiles: Readonly<Record<string, HashedFile>>;
   readonly reportReads: ReportReads;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
-  readonly loadAnew: (() => Promise<readonly AnyJob[]>) | null;
+  readonly loadAnew: (() => Promise<FreshJobs>) | null;
+}
+
+interface FreshJobs {
+  readonly jobs: readonly AnyJob[];
+  readonly locator: SourceLocator | null;
 }
 
 /** Also gives the calling thread the job's environment. */
@@ -73,7 +78,7 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
     ...loaded,
     jobHash: null,
     places: null,
-    loadAnew: async () => loaded.jobs,
+    loadAnew: async () => ({ jobs: loaded.jobs, locator: null }),
     fingerprint: protocolFingerprint(),
     reportReads: (counters) => counters,
     sideFiles: sideFilesOf(request),
@@ -174,17 +179,17 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const warnings = [...loaded.warnings];
   if (needsIsolation && isolated === null) warnings.push(sharedStateWarning(path));
   const { jobs: passes, locator: places } = isolated ?? loaded;
-  // Other jobs share one instance, which is faster and lets `findLeakedState` detect their state.
-  const loadAnew = async (): Promise<readonly AnyJob[]> =>
-    (await reload()).map((job, pass) =>
-      keepsTaskState(job) ? (isolated?.jobs[pass] ?? job) : job,
-    );
+  // Other jobs share one instance, which is faster. `findLeakedState` detects their state.
+  const loadAnew = async (): Promise<FreshJobs> => {
+    const fresh = isolated ?? (await loaded.isolate());
+    return { jobs: passesOf(request, fresh?.jobs ?? (await reload())), locator: fresh?.locator ?? null };
+  };
   return {
     ...withInputs(request, passes),
     jobHash: hash.slice(0, 16),
     warnings,
     places,
-    loadAnew: async () => passesOf(request, await loadAnew()),
+    loadAnew,
   };
 }
 

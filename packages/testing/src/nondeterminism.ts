@@ -1,12 +1,19 @@
-// Detects nondeterministic jobs in two ways: by rerunning the job's tasks in another order, and by
+// Detects nondeterministic jobs in two ways: by testing the properties `retry` and `state`, and by
 // rerunning a whole schedule and comparing the traces.
 import { LispingError, type ErrorReport } from '@lisping/core';
 import {
   checkDeterminism,
   describeDivergence,
-  detectRetainedState,
+  readRecords,
   type SimulationResult,
 } from '@lisping/sim';
+import { createSubject } from './check/harness.ts';
+import { retry } from './check/properties/retry.ts';
+import { state } from './check/properties/state.ts';
+import type { PropertyResult } from './check/result.ts';
+import { spread } from './check/sample/read.ts';
+import { propertyError } from './check/verdict.ts';
+import { failedProperty } from './job-properties.ts';
 import type { PipelineResult } from './pipeline.ts';
 import type { LoadedSimulation } from './load.ts';
 
@@ -16,36 +23,40 @@ interface Nondeterminism {
   readonly stack: string;
   /** Both executions, starting at the last event on which they agree. */
   readonly divergence: readonly string[];
+  /** The property that failed, if any. */
+  readonly properties: readonly PropertyResult[];
 }
 
-/** Reports the first job whose output depends on state that it keeps between records. */
+/** State and the clock usually show within a few records, so larger input is thinned out. */
+const RECORDS_MAX = 20_000;
+
+/** Reports the first job that lacks the property `retry` or `state`. */
 export async function findLeakedState(
   { passOptions, results }: PipelineResult,
   { loadAnew }: LoadedSimulation,
 ): Promise<Nondeterminism | null> {
   if (loadAnew === null) return null;
+  const { jobs, locator } = await loadAnew();
   for (const [pass, options] of passOptions.entries()) {
     if (isStuck(results[pass])) continue; // A rerun would only time out again.
-    const [copy, other] = [(await loadAnew())[pass], (await loadAnew())[pass]];
-    if (copy === undefined || other === undefined)
-      throw new Error(`Pass ${pass} is missing after a reload`);
-    const difference = detectRetainedState([copy, other], options);
-    if (difference !== null) {
-      return asFailure(
-        new LispingError(
-          'LISPING_E_NONDETERMINISTIC',
-          `The job ${copy.name} is nondeterministic: its output changed when its tasks were rerun or reordered: ${difference}`,
-          { hint: STATE_HINT },
-        ),
-        [],
-      );
-    }
+    const { job, inputs, seed, reduces, parameters, files } = options;
+    const subject = createSubject({
+      pass,
+      job: jobs[pass] ?? job,
+      records: spread(readRecords(job, inputs), RECORDS_MAX),
+      seed,
+      reduces,
+      parameters,
+      files,
+      locate: (error) => locator?.find(error),
+      progress: () => {},
+    });
+    if (subject.records.length === 0) continue;
+    const failed = failedProperty([retry(subject), state(subject)]);
+    if (failed !== undefined) return { ...asFailure(propertyError(failed), []), properties: [failed] };
   }
   return null;
 }
-
-const STATE_HINT =
-  'Do not keep state between records: a process may run any number of tasks, in any order. State that lasts for one task belongs in mapSetup() or reduceSetup(). Also avoid the clock, the locale, Math.random() and files.';
 
 /** Reruns the reported schedule, and reports where the two executions diverge. */
 export async function findDivergence(
@@ -83,7 +94,7 @@ function isStuck(result: SimulationResult | undefined): boolean {
 }
 
 function asFailure(error: LispingError, divergence: readonly string[]): Nondeterminism {
-  return { verdict: 'failed', error: error.toJSON(), stack: error.stack ?? '', divergence };
+  return { verdict: 'failed', error: error.toJSON(), stack: error.stack ?? '', divergence, properties: [] };
 }
 
 /** Returns the task of an attempt: `map-3` for `map-3/1.0`. */

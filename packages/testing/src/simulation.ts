@@ -185,7 +185,7 @@ async function runSimulation(
   // It also voids the properties, which compare one run with another.
   if (nondeterminism !== null) {
     const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
-    return finished({ ...reply, ...nondeterminism, checks, properties: [] });
+    return finished({ ...reply, ...nondeterminism, checks });
   }
   if (!request.shrink || !hasFailed) return finished(reply);
   progress({ kind: 'failed', reply });

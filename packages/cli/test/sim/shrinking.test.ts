@@ -163,7 +163,7 @@ describe('lisping sim', () => {
       verdict: 'failed',
       error: {
         code: 'LISPING_E_NONDETERMINISTIC',
-        message: expect.stringContaining('when its tasks were rerun or reordered'),
+        message: expect.stringContaining('state that the job keeps between records'),
       },
     });
     expect(json).not.toHaveProperty('shrunk');

@@ -10,7 +10,7 @@ const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;
 
 /** Calls the synchronous function `work` with a shifted date and another default locale. */
 export function withOtherDateAndLocale<T>(work: () => T): T {
-  const { now } = Date;
+  const { now } = globalThis.Date;
   const restoreLocale = replaceDefaultLocale(otherLocale);
   const restoreClock = replaceClock(() => now() + DATE_SHIFT_MS);
   try {

@@ -40,34 +40,25 @@ class TaskFailure extends Error {
 }
 
 /**
- * `once` runs the tasks in order. `again` runs them in reverse order and each twice, as after a
- * lost output. The results are equal unless user code keeps state between records.
- */
-export type ExecutionMode = 'once' | 'again';
-
-/**
  * Returns the parts that the job must produce, or how it must fail.
  *
  * @throws LISPING_E_RECORD if an input file cannot be parsed.
  */
-export function expectedOutput(run: OracleInput, mode: ExecutionMode = 'once'): Expected {
+export function expectedOutput(run: OracleInput): Expected {
   const tasks = readTasks(run.job, run.inputs, run.splits);
   if (run.reduces === 0) {
     return collectParts(
       tasks.map((input, task) => () => mapOnlyTask(forTask(run), task, input)),
-      mode,
     );
   }
   const pairs = runTasks(
     tasks.map((input, task) => () => mapTask(forTask(run), task, input)),
-    mode,
   );
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
   return collectParts(
     groupAll(run, pairs.values).map(
       (groups, partition) => () => reduceTask(forTask(run), partition, groups),
     ),
-    mode,
   );
 }
 
@@ -133,7 +124,7 @@ export function recordsByKey(run: OracleInput): KeyGroup[] {
       else group.push({ file, offset });
     });
   });
-  runTasks(tasks, 'once');
+  runTasks(tasks);
   return [...groups.values()];
 }
 
@@ -317,45 +308,21 @@ function atRecord<T>(record: ExpectedFailure['record'], action: () => T): T {
 /** Runs every task, even after one has failed, and collects the results and failures. */
 function runTasks<T>(
   tasks: readonly (() => T)[],
-  mode: ExecutionMode,
 ): { values: T[]; failures: ExpectedFailure[] } {
   const values: T[] = [];
   const failures: ExpectedFailure[] = [];
-  for (const task of mode === 'once' ? tasks : tasks.toReversed()) {
+  for (const task of tasks) {
     try {
-      if (mode === 'again') task();
       values.push(task());
     } catch (error) {
       if (!(error instanceof TaskFailure)) throw error;
       failures.push(error.failure);
     }
   }
-  return { values: mode === 'once' ? values : values.toReversed(), failures };
+  return { values, failures };
 }
 
-function collectParts(tasks: readonly (() => Uint8Array)[], mode: ExecutionMode): Expected {
-  const { values, failures } = runTasks(tasks, mode);
+function collectParts(tasks: readonly (() => Uint8Array)[]): Expected {
+  const { values, failures } = runTasks(tasks);
   return failures.length > 0 ? { kind: 'error', failures } : { kind: 'parts', parts: values };
-}
-
-// -------------------------------------------------------------------- comparison
-
-/** Describes the first difference between two answers, or returns null if there is none. */
-export function describeDifference(a: Expected, b: Expected): string | null {
-  if (a.kind !== 'parts' || b.kind !== 'parts') {
-    if (a.kind === b.kind) return null;
-    return 'the job fails in one run and succeeds in another';
-  }
-  const part = a.parts.findIndex((bytes, i) => Buffer.compare(bytes, b.parts[i] ?? bytes) !== 0);
-  if (part < 0) return null;
-  const left = linesOf(a.parts[part]);
-  const right = linesOf(b.parts[part]);
-  const line = left.findIndex((text, i) => text !== right[i]);
-  return `part ${part}, line ${line + 1} is "${left[line] ?? ''}" or "${right[line] ?? ''}"`;
-}
-
-function linesOf(part: Uint8Array | undefined): string[] {
-  return Buffer.from(part ?? [])
-    .toString('utf8')
-    .split('\n');
 }

@@ -21,7 +21,8 @@ export function variantsOf(value: unknown): Variant[] {
   if (typeof value === 'string') return textVariants(value);
   if (value instanceof Uint8Array) return byteVariants(value);
   if (Array.isArray(value)) {
-    return fieldVariants([...value.entries()], (index, field) => value.with(index, field));
+    const items: readonly unknown[] = value;
+    return fieldVariants([...items.entries()], (index, field) => items.with(index, field));
   }
   if (typeof value !== 'object' || value === null) return [];
   return fieldVariants(Object.entries(value), (name, field) => ({ ...value, [name]: field }));

@@ -76,7 +76,7 @@ function* repeated(
   throw new RangeError('The group has been measured');
 }
 
-let collectGarbage: (() => void) | undefined = globalThis.gc;
+let collectGarbage: (() => unknown) | undefined = globalThis.gc;
 
 function liveHeapBytes(): number {
   if (collectGarbage === undefined) {

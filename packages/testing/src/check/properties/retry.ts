@@ -2,8 +2,9 @@
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import { withConditions, type Conditions, type Source } from '../instrument/conditions.ts';
 import type { InputRecord } from '../records.ts';
+import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
-import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
+import { once, passed, property, skipped, type Property } from './invariance.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 /** Changes the year, month, day, weekday, hour, minute and second. */
@@ -74,9 +75,23 @@ function retriesAt(now: number): Retry[] {
   ];
 }
 
-export const retry: Property = property('retry', test);
+export const retry: Property = property('retry', (subject) => {
+  const found = firstChange(subject);
+  if (found === null) return passed('Output survives a retry with another clock and locale');
+  if (stateSeenOnRetry(subject) !== null) return skipped('See the failure of state');
+  const { changed: { message, hint }, where, counterexample } = found;
+  return { status: 'failed', message, hint, ...(where && { where }), counterexample };
+});
 
-function test(subject: Subject): Finding {
+/** If the attempts share the job's variables, an unexplained change is blamed on these. */
+export function stateSeenOnRetry(subject: Subject): Counterexample | null {
+  const found = firstChange(subject);
+  const isShared = subject.job.instantiate === undefined && !keepsTaskState(subject.job);
+  return isShared && found?.changed === UNCHANGED ? found.counterexample : null;
+}
+
+/** Returns the first retry that changes the output. */
+const firstChange = once((subject) => {
   const usual: Conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
   const run = (records: readonly InputRecord[], change: Retry['change']) =>
     withConditions({ ...usual, ...change }, (): Outcome =>
@@ -84,24 +99,14 @@ function test(subject: Subject): Finding {
     );
   const whole = run(subject.records, {});
   for (const each of retriesAt(usual.now)) {
-    const { source, change, labels, message, hint } = each;
+    const { source, change, labels } = each;
     if (source !== undefined && !whole.uses.has(source)) continue;
     const counterexample = findCounterexample(subject, (records) => {
       const first = records === subject.records ? whole : run(records, {});
       return differing(labels, first.result, run(records, change).result);
     });
     if (counterexample === null) continue;
-    if (
-      each === UNCHANGED &&
-      subject.job.instantiate === undefined &&
-      !keepsTaskState(subject.job)
-    ) {
-      const reason = "The attempts share the job's variables, and their outputs differ: see state";
-      return skipped(reason);
-    }
-    const where = source && subject.locate(whole.uses.get(source));
-    return { status: 'failed', message, hint, ...(where && { where }), counterexample };
+    return { changed: each, where: source && subject.locate(whole.uses.get(source)), counterexample };
   }
-  const message = 'Output survives a retry with another clock and locale';
-  return passed(message);
-}
+  return null;
+});

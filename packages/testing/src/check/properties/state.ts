@@ -5,7 +5,7 @@ import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
-import { retry } from './retry.ts';
+import { retry, stateSeenOnRetry } from './retry.ts';
 
 /** Evaluating a job file can be slow, so only this many calls of a run get their own instance. */
 const FRESH_CALLS = 30;
@@ -16,7 +16,7 @@ function test(subject: Subject): Finding {
   if (keepsTaskState(subject.job)) {
     return skipped('The job declares setup or cleanup functions');
   }
-  const counterexample = betweenCalls(subject) ?? betweenTasks(subject) ?? sinceFirstRun(subject);
+  const counterexample = betweenCalls(subject) ?? betweenTasks(subject) ?? sinceFirstRun(subject) ?? stateSeenOnRetry(subject);
   if (counterexample === null) {
     return passed('No state leaks between records or tasks');
   }

@@ -55,9 +55,8 @@ function originalsOf(subject: Subject): InputRecord[] {
   // A record that emits nothing is often a header or a comment.
   const emitting = subject.records.find((record) => subject.pairsOf(record).length > 0);
   for (const record of [...(emitting ? [emitting] : []), ...subject.records]) {
-    const shape = [...new Set(recordText(record.value).replaceAll(/[\p{L}\d]/gu, ''))]
-      .sort()
-      .join('');
+    const marks = recordText(record.value).match(/[^\p{L}\d]/gu) ?? [];
+    const shape = [...new Set(marks)].sort((a, b) => a.charCodeAt(0) - b.charCodeAt(0)).join('');
     if (!byShape.has(shape)) byShape.set(shape, record);
     if (byShape.size === MAX_ORIGINALS) break;
   }
