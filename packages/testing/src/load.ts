@@ -182,7 +182,10 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   // Other jobs share one instance, which is faster. `findLeakedState` detects their state.
   const loadAnew = async (): Promise<FreshJobs> => {
     const fresh = isolated ?? (await loaded.isolate());
-    return { jobs: passesOf(request, fresh?.jobs ?? (await reload())), locator: fresh?.locator ?? null };
+    return {
+      jobs: passesOf(request, fresh?.jobs ?? (await reload())),
+      locator: fresh?.locator ?? null,
+    };
   };
   return {
     ...withInputs(request, passes),

@@ -53,7 +53,8 @@ export async function findLeakedState(
     });
     if (subject.records.length === 0) continue;
     const failed = failedProperty([retry(subject), state(subject)]);
-    if (failed !== undefined) return { ...asFailure(propertyError(failed), []), properties: [failed] };
+    if (failed !== undefined)
+      return { ...asFailure(propertyError(failed), []), properties: [failed] };
   }
   return null;
 }
@@ -94,7 +95,13 @@ function isStuck(result: SimulationResult | undefined): boolean {
 }
 
 function asFailure(error: LispingError, divergence: readonly string[]): Nondeterminism {
-  return { verdict: 'failed', error: error.toJSON(), stack: error.stack ?? '', divergence, properties: [] };
+  return {
+    verdict: 'failed',
+    error: error.toJSON(),
+    stack: error.stack ?? '',
+    divergence,
+    properties: [],
+  };
 }
 
 /** Returns the task of an attempt: `map-3` for `map-3/1.0`. */

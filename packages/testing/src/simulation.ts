@@ -185,7 +185,9 @@ async function runSimulation(
   // It also voids the properties, which compare one run with another.
   if (nondeterminism !== null) {
     const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
-    return finished({ ...reply, ...nondeterminism, checks });
+    // State that earlier runs have left can empty the output.
+    const warnings = reply.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT');
+    return finished({ ...reply, ...nondeterminism, checks, warnings });
   }
   if (!request.shrink || !hasFailed) return finished(reply);
   progress({ kind: 'failed', reply });

@@ -47,13 +47,9 @@ class TaskFailure extends Error {
 export function expectedOutput(run: OracleInput): Expected {
   const tasks = readTasks(run.job, run.inputs, run.splits);
   if (run.reduces === 0) {
-    return collectParts(
-      tasks.map((input, task) => () => mapOnlyTask(forTask(run), task, input)),
-    );
+    return collectParts(tasks.map((input, task) => () => mapOnlyTask(forTask(run), task, input)));
   }
-  const pairs = runTasks(
-    tasks.map((input, task) => () => mapTask(forTask(run), task, input)),
-  );
+  const pairs = runTasks(tasks.map((input, task) => () => mapTask(forTask(run), task, input)));
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
   return collectParts(
     groupAll(run, pairs.values).map(
@@ -306,9 +302,7 @@ function atRecord<T>(record: ExpectedFailure['record'], action: () => T): T {
 }
 
 /** Runs every task, even after one has failed, and collects the results and failures. */
-function runTasks<T>(
-  tasks: readonly (() => T)[],
-): { values: T[]; failures: ExpectedFailure[] } {
+function runTasks<T>(tasks: readonly (() => T)[]): { values: T[]; failures: ExpectedFailure[] } {
   const values: T[] = [];
   const failures: ExpectedFailure[] = [];
   for (const task of tasks) {

@@ -33,8 +33,16 @@ function ignoringErrors(action: () => void): void {
 }
 
 const globals = (): unknown[] => [
-  Date, Math.random, Intl.Collator, fetch, process.env, Reflect.get(process, 'exit'),
-  fs.writeFileSync, appendFileSync, execSync, randomUUID,
+  Date,
+  Math.random,
+  Intl.Collator,
+  fetch,
+  process.env,
+  Reflect.get(process, 'exit'),
+  fs.writeFileSync,
+  appendFileSync,
+  execSync,
+  randomUUID,
 ];
 const before = globals();
 let calls = 0;

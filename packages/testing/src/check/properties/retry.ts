@@ -63,7 +63,7 @@ function retriesAt(now: number): Retry[] {
       change: { locale },
       labels: ['in the locale en-US', `in the locale ${locale}`],
       message:
-        "The output depends on the default locale. Lisping starts its tasks in en-US, but a job that runs in your own process gets that process's locale",
+        "The output depends on the default locale, which is en-US in Lisping's tasks but may differ when the job runs in your own process",
       hint: "Name the locale, as in a.localeCompare(b, 'en-US') or n.toLocaleString('en-US'), or compare strings with <.",
     })),
     {
@@ -79,7 +79,11 @@ export const retry: Property = property('retry', (subject) => {
   const found = firstChange(subject);
   if (found === null) return passed('Output survives a retry with another clock and locale');
   if (stateSeenOnRetry(subject) !== null) return skipped('See the failure of state');
-  const { changed: { message, hint }, where, counterexample } = found;
+  const {
+    changed: { message, hint },
+    where,
+    counterexample,
+  } = found;
   return { status: 'failed', message, hint, ...(where && { where }), counterexample };
 });
 
@@ -106,7 +110,11 @@ const firstChange = once((subject) => {
       return differing(labels, first.result, run(records, change).result);
     });
     if (counterexample === null) continue;
-    return { changed: each, where: source && subject.locate(whole.uses.get(source)), counterexample };
+    return {
+      changed: each,
+      where: source && subject.locate(whole.uses.get(source)),
+      counterexample,
+    };
   }
   return null;
 });

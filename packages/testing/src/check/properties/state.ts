@@ -16,7 +16,11 @@ function test(subject: Subject): Finding {
   if (keepsTaskState(subject.job)) {
     return skipped('The job declares setup or cleanup functions');
   }
-  const counterexample = betweenCalls(subject) ?? betweenTasks(subject) ?? sinceFirstRun(subject) ?? stateSeenOnRetry(subject);
+  const counterexample =
+    betweenCalls(subject) ??
+    betweenTasks(subject) ??
+    sinceFirstRun(subject) ??
+    stateSeenOnRetry(subject);
   if (counterexample === null) {
     return passed('No state leaks between records or tasks');
   }
