@@ -16,7 +16,8 @@ import {
 import { localFiles, localSideFile, validateInputs } from '@lisping/runtime';
 import type { InputBytes } from '@lisping/sim';
 import type { Subject, SubjectOptions } from './harness.ts';
-import { PROPERTIES } from './properties/index.ts';
+import { PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
+import { blockedBy } from './properties/invariance.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
 import type { CheckResult, PropertyName, PropertyResult } from './result.ts';
@@ -134,6 +135,10 @@ async function testPass(sample: Sample): Promise<PropertyResult[]> {
   const untested = untestedOn(selected);
   for (const [name, property] of PROPERTIES) {
     await test(name, () => {
+      const cause = results.find(
+        (each) => each.status === 'failed' && ROOT_CAUSES[name]?.includes(each.name),
+      );
+      if (cause !== undefined) return { name, pass, ...blockedBy(cause) };
       const result = property(selected);
       const message = result.status === 'passed' ? untested[name] : undefined;
       return message === undefined ? result : { ...result, status: 'skipped', message };

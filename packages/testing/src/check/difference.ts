@@ -119,12 +119,17 @@ export function compare(left: Outcome, right: Outcome): Kind | null {
     return left.error !== null && right.error !== null ? null : 'error';
   if (left.lines.length !== right.lines.length) return 'content';
   if (left.lines.every((line, i) => line === right.lines[i])) return null;
-  const onlyLeft = without(left.lines, right.lines).sort();
+  const onlyLeft = without(left.lines, right.lines).sort(compareStrings);
   if (onlyLeft.length === 0) return 'order';
-  const onlyRight = without(right.lines, left.lines).sort();
+  const onlyRight = without(right.lines, left.lines).sort(compareStrings);
   return onlyLeft.every((line, i) => differByRounding(line, onlyRight[i]!))
     ? 'rounding'
     : 'content';
+}
+
+/** JavaScript's string order. For the strings of `encodedText`, it is byte order. */
+export function compareStrings(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
 }
 
 /** Removes one line for each of `others` that equals it. */

@@ -136,6 +136,11 @@ export function encodedText(codec: Codec<unknown>, item: unknown): string {
   return Buffer.from(codec.encode(item)).toString('latin1');
 }
 
+/** Returns a value as it arrives after the shuffle. */
+export function roundTrip(codec: Codec<unknown>, value: unknown): unknown {
+  return value === undefined ? value : codec.decode(Buffer.from(codec.encode(value)));
+}
+
 function collectPairs(
   subject: Subject,
   records: readonly InputRecord[],
@@ -278,8 +283,6 @@ function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {
   if (job.combine.kind !== 'function' || how === 'once') return job;
   if (how === 'never') return { ...job, combine: { kind: 'none' } };
   const { combine } = job.combine;
-  const roundTrip = (value: unknown): unknown =>
-    value === undefined ? value : job.value.decode(Buffer.from(job.value.encode(value)));
   const regrouped: typeof combine = (key, values, emit, context) => {
     const keyBytes = encodedText(job.key, key);
     const combineOnce = (group: readonly unknown[]): unknown[] => {
@@ -288,7 +291,7 @@ function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {
       const collect = (emitted: unknown, value?: unknown): void => {
         // The task rejects any other key.
         if (encodedText(job.key, emitted) !== keyBytes) emit(emitted, value);
-        combined.push(roundTrip(value));
+        combined.push(roundTrip(job.value, value));
       };
       combine(snapshot(key), group.map((value) => snapshot(value)).values(), collect, context);
       return combined;

@@ -124,8 +124,8 @@ function ranges(length: number, count: number): [start: number, end: number][] {
 }
 
 function* subsequences<R>(items: readonly R[], size: number): Generator<readonly R[]> {
-  if (size === 0) return yield [];
   for (const [index, item] of items.entries()) {
-    for (const rest of subsequences(items.slice(index + 1), size - 1)) yield [item, ...rest];
+    if (size === 1) yield [item];
+    else for (const rest of subsequences(items.slice(index + 1), size - 1)) yield [item, ...rest];
   }
 }

@@ -1,7 +1,14 @@
 // The properties of a combine function: it may run any number of times on any of a key's values,
 // and so it must keep their key and type. One search serves both properties.
 import { ERRORS, type AnyJob } from '@lisping/core';
-import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
+import {
+  compareStrings,
+  cut,
+  findDifference,
+  randomCuts,
+  type Difference,
+  type Variant,
+} from '../difference.ts';
 import { encodedText, type Regroup, type Subject } from '../harness.ts';
 import { once, passed, property, report, skipped, type Property } from './invariance.ts';
 
@@ -90,7 +97,7 @@ function sorted(
   if (!sortValues) return values;
   return values
     .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(codec, value) }))
-    .sort((a, b) => Number(a.bytes > b.bytes) - Number(a.bytes < b.bytes))
+    .sort((a, b) => compareStrings(a.bytes, b.bytes))
     .map(({ value }) => value);
 }
 

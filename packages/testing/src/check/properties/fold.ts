@@ -1,9 +1,10 @@
 // The laws of a custom fold: a neutral start, associativity and commutativity. They are judged by
 // the job's output, since accumulators may differ in ways that `reduce` ignores, as when it sorts a
 // list.
+import { isDeepStrictEqual } from 'node:util';
 import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
 import { cut, findDifference, randomCuts, type Variant } from '../difference.ts';
-import type { Subject } from '../harness.ts';
+import { roundTrip, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import {
   passed,
@@ -17,7 +18,10 @@ import {
 
 type AnyFold = FoldDefinition<unknown, unknown>;
 
-/** One way to fold all the values of a key into one accumulator. */
+/** Accumulators that `reduce` receives unmerged. */
+class Unmerged extends Array<unknown> {}
+
+/** One way to fold all the values of a key, into one accumulator or `Unmerged` ones. */
 type Evaluate = (fold: AnyFold, values: readonly unknown[]) => unknown;
 
 interface Law extends Wording {
@@ -75,6 +79,12 @@ function lawsOf(subject: Subject): Law[] {
           mergeAll(fold, totals(fold, values, cuts)),
         'groups merged from the right': (fold, values) =>
           totals(fold, values, cuts).reduceRight((right, left) => fold.merge(left, right)),
+        // If reduce() calls a faulty merge() too, that can hide the fault in a single accumulator.
+        'merged by reduce()': (fold, values) => {
+          const total = addAll(fold, values);
+          if (isDeepStrictEqual(total, mergeAll(fold, totals(fold, values, [0])))) return total;
+          return Unmerged.from(totals(fold, values, [0]));
+        },
       },
     },
     {
@@ -91,7 +101,7 @@ function lawsOf(subject: Subject): Law[] {
 }
 
 function addAll(fold: AnyFold, values: readonly unknown[]): unknown {
-  return values.reduce((total, value) => fold.add(total, value), fold.start());
+  return values.reduce((total, value) => fold.add(total, cloneValue(value)), fold.start());
 }
 
 function mergeAll(fold: AnyFold, totals: readonly unknown[]): unknown {
@@ -112,7 +122,7 @@ function valuesAreAccumulators(fold: AnyFold, values: readonly unknown[]): boole
 }
 
 /**
- * Folds each key's values just before `reduce`, which receives a single accumulator. The shuffle
+ * Folds each key's values just before `reduce`, however the input is split. The shuffle
  * carries indexes, because the job's codec encodes only accumulators.
  */
 function variant(records: readonly InputRecord[], label: string, evaluate: Evaluate): Variant {
@@ -137,9 +147,9 @@ function variant(records: readonly InputRecord[], label: string, evaluate: Evalu
           group[0]!.fold,
           group.map(({ value }) => value),
         );
-        const received =
-          total === undefined ? total : codec.decode(Buffer.from(codec.encode(total)));
-        reduce(key, [received].values(), emit, context);
+        const totals = total instanceof Unmerged ? [...total] : [total];
+        const received = totals.map((each) => roundTrip(codec, each));
+        reduce(key, received.values(), emit, context);
       },
     };
   };

@@ -15,9 +15,17 @@ import { stringOrder } from './string-order.ts';
 import { unusualRecords } from './unusual-records.ts';
 import { valueOrder } from './value-order.ts';
 
+/** Properties that `check` skips after another has failed, since the same bug would fail both. */
+export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>> = {
+  state: ['partition'],
+  splits: ['partition', 'retry', 'state'],
+  'value-order': ['partition', 'retry', 'state'],
+};
+
 /** In the order in which they are tested. The job runs without an error on `subject.records`. */
 export const PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   // Tasks depend on nothing but their input.
+  ['partition', partition],
   ['retry', retry],
   ['state', state],
   ['environment', environment],
@@ -27,7 +35,6 @@ export const PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   ['fold', fold],
   ['splits', splits],
   ['value-order', valueOrder],
-  ['partition', partition],
   ['key-equality', keyEquality],
   ['string-order', stringOrder],
   // Tasks end, in bounded memory, and change nothing but their output.

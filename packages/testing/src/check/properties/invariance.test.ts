@@ -40,8 +40,9 @@ function mapping<V>(toValue: (reading: number) => V) {
 }
 
 function reducing<V, T>(toResult: (values: V[]) => T) {
-  return (key: string, values: Iterable<V>, emit: (key: string, value: T) => void): undefined =>
-    void emit(key, toResult([...values]));
+  return (key: string, values: Iterable<V>, emit: (key: string, value: T) => void): undefined => {
+    emit(key, toResult([...values]));
+  };
 }
 
 const map = mapping((n) => n);

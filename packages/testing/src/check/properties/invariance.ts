@@ -40,7 +40,7 @@ export function property(
   return once((subject) => {
     const others = moreSpecific.map((other) => other(subject));
     const failed = others.find(({ status }) => status === 'failed');
-    let finding = failed ? skipped(`Fix the failure of ${failed.name} first`) : test(subject);
+    let finding = failed ? blockedBy(failed) : test(subject);
     const warned = others.find(({ status, hint }) => status === 'warning' && hint === finding.hint);
     if (warned) finding = skipped(`See the warning of ${warned.name}`);
     return { name, pass: subject.pass, ...finding };
@@ -53,6 +53,11 @@ export function passed(message: string): Finding {
 
 export function skipped(message: string): Finding {
   return { status: 'skipped', message };
+}
+
+/** Skips a property that the same bug would fail. */
+export function blockedBy({ name }: PropertyResult): Finding {
+  return skipped(`Fix the failure of ${name} first`);
 }
 
 /** Reports a difference: as a warning if only the order of lines differs, and else as a failure. */

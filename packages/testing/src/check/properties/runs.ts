@@ -1,13 +1,20 @@
 // The job runs on its own input without an error. The other properties depend on this one.
-import type { LispingError } from '@lisping/core';
+import type { ErrorCode, LispingError } from '@lisping/core';
 import type { Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
-import type { PropertyResult } from '../result.ts';
+import type { PropertyName, PropertyResult } from '../result.ts';
 import type { Sample } from '../sample/sample.ts';
 import { shrink } from '../shrink.ts';
 
 /** A counterexample that is not shrunk shows at most this many records. */
 const SHOWN_MAX = 5;
+
+/** Errors that violate a more specific property. */
+const PROPERTY_OF_ERROR: Partial<Record<ErrorCode, PropertyName>> = {
+  LISPING_E_COMBINE_KEY: 'combiner-types',
+  LISPING_E_PARTITION: 'partition',
+  LISPING_E_PARTITION_THREW: 'partition',
+};
 
 /** @throws The job's error if the command is at fault, as with a missing parameter. */
 export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyResult {
@@ -23,6 +30,7 @@ export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyR
   const mayBeIncomplete = !isWhole && (code === 'LISPING_E_REDUCE_THREW' || scanned.pass > 0);
   return {
     ...base,
+    name: PROPERTY_OF_ERROR[code] ?? base.name,
     status: outcome.error === null ? 'warning' : 'failed',
     code,
     message,

@@ -2,7 +2,12 @@
 // numbers by value. What a job assumes cannot be decided, so this warns if its lines change when it
 // receives keys and sorted values in JavaScript's order.
 import type { AnyJob } from '@lisping/core';
-import { counterexampleOf, findDifference, type Difference } from '../difference.ts';
+import {
+  compareStrings,
+  counterexampleOf,
+  findDifference,
+  type Difference,
+} from '../difference.ts';
 import { encodedText, type Outcome } from '../harness.ts';
 import { passed, property, skipped, type Property } from './invariance.ts';
 
@@ -49,13 +54,13 @@ export const stringOrder: Property = property('string-order', (subject) => {
 });
 
 function sortedCharacters({ lines }: Outcome): string {
-  return lines.join('').split('').sort().join('');
+  return lines.join('').split('').sort(compareStrings).join('');
 }
 
 type Order = (a: unknown, b: unknown) => number;
 
 const byNumber: Order = (a, b) => Number(a) - Number(b);
-const byString: Order = (a, b) => Number(String(a) > String(b)) - Number(String(a) < String(b));
+const byString: Order = (a, b) => compareStrings(String(a), String(b));
 
 /** Returns JavaScript's order for the items, or null if there is none or their bytes agree with it. */
 function otherOrder(codec: AnyJob['key'], items: readonly unknown[]): Order | null {
