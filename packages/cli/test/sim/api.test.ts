@@ -1,4 +1,5 @@
 // The public `simulate()` and `check()` and their matchers, as a job's own tests call them.
+// @module-tag long
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
