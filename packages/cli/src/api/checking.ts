@@ -14,14 +14,22 @@ export async function checkJob(
   const job = toJobPath(given);
   validateTest('check', job, options, TEST_RULES);
   const { recursive, reduces, parameters, files, env, seed = randomSeed() } = options;
-  const settings = { inputs: inputsOf(options.input), recursive, reduces, parameters, files, seed };
+  const settings = {
+    inputs: inputsOf(options.input),
+    recursive,
+    reduces,
+    parameters,
+    files,
+    env,
+    seed,
+  };
   const ofProcess = processWarnings(job, { env });
   const isInThread = typeof job !== 'string';
   const result = await untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
     isInThread
       ? checkJobs(isPipeline(job) ? job.jobs : [job], settings, { progress })
       : checkInWorker(
-          { ...settings, job, env, running: RUNNING_COPY },
+          { ...settings, job, running: RUNNING_COPY },
           { onProgress: progress, jobOutput: options.jobOutput ?? process.stdout },
         ),
   );
