@@ -8,6 +8,16 @@ export const mutants: readonly Mutant[] = [
     name: 'partial-results-overwrite',
     description:
       'A reduce keeps only the last value of a key, so partial counts overwrite each other',
-    edits: [{ file, anchor: 'values.push(value);', replacement: 'values[0] = value;' }],
+    edits: [
+      {
+        file,
+        anchor: 'return () => pull;',
+        replacement: `return () => {
+          const last: unknown[] = [];
+          for (let value = pull(); value !== NO_VALUE; value = pull()) last[0] = value;
+          return () => (last.length > 0 ? last.pop() : NO_VALUE);
+        };`,
+      },
+    ],
   },
 ];
