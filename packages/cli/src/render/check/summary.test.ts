@@ -75,6 +75,7 @@ test('states a failure once, with the outputs aligned side by side', () => {
             Fix  Fix it.
 
           Rerun  again
+      Save test  again --as-test splits.test.ts
     "
   `);
 });
