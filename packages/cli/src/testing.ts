@@ -4,6 +4,11 @@ export { faultsArbitrary } from '@lisping/sim/arbitraries';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
 export { check, type CheckOptions } from './api/check.ts';
 export { matchers } from './api/matchers.ts';
-export { simulate, type BuiltInJob } from './api/simulate.ts';
-export type { SimulateOptions, SimulateProgress, SimulateResult } from './api/simulate-options.ts';
+export { simulate } from './api/simulate.ts';
+export type {
+  BuiltInJob,
+  SimulateOptions,
+  SimulateProgress,
+  SimulateResult,
+} from './api/simulate-options.ts';
 export type { InMemoryFile, TestInput } from './api/test-options.ts';

@@ -3,13 +3,13 @@ import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/co
 import { processWarnings } from '@lisping/runtime';
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/testing';
 import { RUNNING_COPY } from '../running-copy.ts';
-import type { CheckOptions } from './check.ts';
 import { toJobPath } from './job-path.ts';
 import { inputsOf, randomSeed, TEST_RULES, untilStopped, validateTest } from './test-options.ts';
+import type { TestOptions } from './test-options.ts';
 
 export async function checkJob(
   given: Job | Pipeline | string | URL,
-  options: CheckOptions,
+  options: TestOptions<CheckProgress>,
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateTest('check', job, options, TEST_RULES);

@@ -8,6 +8,11 @@ import { RUNNING_COPY } from '../running-copy.ts';
 import { BOOLEAN, inputsOf, randomSeed, TEST_RULES, validateTest } from './test-options.ts';
 import type { Rule, TestOptions } from './test-options.ts';
 
+/** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
+export interface BuiltInJob {
+  readonly builtIn: string;
+}
+
 /** The options of `simulate()`. They have the defaults of `lisping sim`. */
 export interface SimulateOptions extends TestOptions<SimulateProgress> {
   /** The number of replicas (worker nodes). [default: 50] */

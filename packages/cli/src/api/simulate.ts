@@ -1,11 +1,6 @@
 // The public `simulate()`, which simulation.ts implements.
 import type { Job, Pipeline } from '@lisping/core';
-import type { SimulateOptions, SimulateResult } from './simulate-options.ts';
-
-/** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
-export interface BuiltInJob {
-  readonly builtIn: string;
-}
+import type { BuiltInJob, SimulateOptions, SimulateResult } from './simulate-options.ts';
 
 /**
  * Tests a job or a pipeline on a simulated cluster as `lisping sim` does, and resolves to what

@@ -8,7 +8,7 @@ import { lispingVersion } from '../version.ts';
 import { toJobPath } from './job-path.ts';
 import { simulationRequest, validateSimulation } from './simulate-options.ts';
 import type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate-options.ts';
-import type { BuiltInJob } from './simulate.ts';
+import type { BuiltInJob } from './simulate-options.ts';
 import { untilStopped } from './test-options.ts';
 
 /** Also returns the reply, from which a failure is rendered. */
