@@ -163,7 +163,8 @@ async function runSimulation(
   // Detect timers and promises left behind by the job before writing any output.
   await late.check(settled);
   const hasFailed = run.total.verdict !== 'passed';
-  const shouldRerun = request.checkDeterminism || hasFailed;
+  // A failed property has already repeated its own runs.
+  const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
   const nondeterminism =
     (shouldRerun ? await findDivergence(run, loaded) : null) ??
     (await findLeakedState(run, loaded));
