@@ -17,7 +17,7 @@ const sim = built('sim');
 const formats = built('formats');
 const bundle = '^packages/bundle/dist/(index|environment|native-code|source-map)\\.';
 const builtin =
-  '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
+  '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
 
 /** The folders of packages/sim/src, each with the other folders that it may import. */
@@ -128,6 +128,7 @@ module.exports = {
       formats,
       bundle,
       sim,
+      '^packages/bundle/dist/default-locale\\.',
       built('runtime'),
       built('report'),
       builtin,

@@ -1,30 +1,9 @@
 // `lisping check`: tests the properties that a job needs to give one result on any cluster.
-import { Flags, type Interfaces } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { inputFlag, jobArg, jobFlags, recursiveFlag } from '../flags/common.ts';
-import { nonEmptyFlag } from '../flags/types.ts';
+import { checkFlags } from '../flags/check.ts';
+import { jobArg } from '../flags/common.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-
-const checkFlags = {
-  input: inputFlag('Local input file, directory, glob or comma-separated list'),
-  recursive: recursiveFlag,
-  reduces: jobFlags.reduces,
-  param: jobFlags.param,
-  file: jobFlags.file,
-  env: jobFlags.env,
-  strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
-  seed: Flags.string({
-    helpValue: 'S',
-    summary: 'Any string; the same seed repeats the same sample and tests [default: random]',
-  }),
-  'as-test': nonEmptyFlag({
-    helpValue: 'FILE',
-    summary: 'Write the check to this new file as a vitest regression test',
-  }),
-};
-
-export type CheckFlags = Omit<Interfaces.InferredFlags<typeof checkFlags>, 'json'>;
 
 export class CheckCommand extends BaseCommand {
   static override summary = 'Find bugs in a job that would only show on a cluster';

@@ -2,14 +2,13 @@
 // that reproduce it.
 import type { ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
-import type { Counterexample, ShrunkReply, SimReply } from '@lisping/testing';
+import type { Counterexample, ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
 import type { FailingInput } from './counterexample.ts';
 import { describeRecord } from './error.ts';
 import { formatFailure, type Failure } from './failure.ts';
 import { unwrappedRow, row, wrap } from './layout.ts';
 import { formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
-import type { SummaryOptions } from './sim-summary.ts';
 
 type Timeline = NonNullable<SimReply['failing']>['timeline'];
 
@@ -43,8 +42,14 @@ export function formatSimFailure(
   );
 }
 
+interface FailureOptions {
+  readonly error: ErrorReport | null;
+  readonly request: Pick<SimRequest, 'asTest' | 'replay'>;
+  readonly rerunCommand: string;
+}
+
 /** The replay ID in `reply` must be in its printable form. */
-export function failureLines(reply: SimReply, options: SummaryOptions, output: Output): string[] {
+export function failureLines(reply: SimReply, options: FailureOptions, output: Output): string[] {
   const { error, request, rerunCommand } = options;
   const replay = `lisping replay ${reply.shrunk?.replay ?? reply.replay}`;
   const lines = [

@@ -4,7 +4,7 @@ import { isLispingError, rejectWarnings } from '@lisping/core';
 import { assertTestFileIsNew, writeTest, type CheckProgress } from '@lisping/testing';
 import { check } from '../api/check.ts';
 import { randomSeed } from '../api/test-options.ts';
-import type { CheckFlags } from '../commands/check.ts';
+import type { CheckFlags } from '../flags/check.ts';
 import { toRecord } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, type Outcome } from '../outcome.ts';

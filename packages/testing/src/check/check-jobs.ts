@@ -20,10 +20,10 @@ import { PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
 import { blockedBy } from './properties/invariance.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
-import type { CheckResult, PropertyName, PropertyResult } from './result.ts';
+import type { CheckResult, PropertyName, PropertyResult, Skew } from './result.ts';
 import { bytesOf, fileSize, type SampledFile } from './sample/read.ts';
 import { samplePass, type Sample } from './sample/sample.ts';
-import { measureSkew, type Skew } from './skew.ts';
+import { measureSkew } from './skew.ts';
 import { propertyError, propertyWarnings } from './verdict.ts';
 
 /** What to check a job on. It is plain data. */

@@ -1,6 +1,5 @@
 // The result of checking a job. It is plain data, because it crosses threads and is the `--json`.
 import type { ErrorCode, ErrorReport, SourceRef, Warning } from '@lisping/core';
-import type { Skew } from './skew.ts';
 
 /** A property that a correct job has. */
 export type PropertyName =
@@ -44,6 +43,26 @@ export interface PropertyResult {
   readonly hint?: string;
   readonly where?: SourceRef;
   readonly counterexample?: Counterexample;
+}
+
+/** The distribution of one pass's map output, on the sample. */
+export interface Skew {
+  readonly pass: number;
+  /** The number of input records that were measured. */
+  readonly records: number;
+  /** The number of pairs that `map` emitted, and of distinct keys among them. */
+  readonly pairs: number;
+  readonly keys: number;
+  /** The keys with the most pairs before combining, heaviest first. */
+  readonly heaviest: readonly { readonly key: string; readonly pairs: number }[];
+  /** The number of pairs left by the combiner, with one map task per file. Null without one. */
+  readonly combined: number | null;
+  /** The pairs that reach the reduce tasks. Null if the job must have a single reduce task. */
+  readonly partitions: {
+    readonly count: number;
+    readonly largest: number;
+    readonly mean: number;
+  } | null;
 }
 
 /** The outcome of `lisping check`. */

@@ -1,26 +1,7 @@
 // Measures how evenly a pass spreads its sample over keys and reduce tasks.
 import { recordText } from '@lisping/core';
 import { encodedText, type Subject } from './harness.ts';
-
-/** The distribution of one pass's map output, on the sample. */
-export interface Skew {
-  readonly pass: number;
-  /** The number of input records that were measured. */
-  readonly records: number;
-  /** The number of pairs that `map` emitted, and of distinct keys among them. */
-  readonly pairs: number;
-  readonly keys: number;
-  /** The keys with the most pairs before combining, heaviest first. */
-  readonly heaviest: readonly { readonly key: string; readonly pairs: number }[];
-  /** The number of pairs left by the combiner, with one map task per file. Null without one. */
-  readonly combined: number | null;
-  /** The pairs that reach the reduce tasks. Null if the job must have a single reduce task. */
-  readonly partitions: {
-    readonly count: number;
-    readonly largest: number;
-    readonly mean: number;
-  } | null;
-}
+import type { Skew } from './result.ts';
 
 const HEAVIEST_KEYS = 5;
 /** Stands in for the default of one reduce task, which cannot be unbalanced. */

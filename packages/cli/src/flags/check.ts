@@ -1,0 +1,24 @@
+// The flags of `lisping check`.
+import { Flags, type Interfaces } from '@oclif/core';
+import { inputFlag, jobFlags, recursiveFlag } from './common.ts';
+import { nonEmptyFlag } from './types.ts';
+
+export const checkFlags = {
+  input: inputFlag('Local input file, directory, glob or comma-separated list'),
+  recursive: recursiveFlag,
+  reduces: jobFlags.reduces,
+  param: jobFlags.param,
+  file: jobFlags.file,
+  env: jobFlags.env,
+  strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
+  seed: Flags.string({
+    helpValue: 'S',
+    summary: 'Any string; the same seed repeats the same sample and tests [default: random]',
+  }),
+  'as-test': nonEmptyFlag({
+    helpValue: 'FILE',
+    summary: 'Write the check to this new file as a vitest regression test',
+  }),
+};
+
+export type CheckFlags = Omit<Interfaces.InferredFlags<typeof checkFlags>, 'json'>;
