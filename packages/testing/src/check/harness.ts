@@ -37,7 +37,7 @@ export interface Plan {
   /** How a combine function is applied in each map task. A fold is not affected. [default: once] */
   readonly combine?: 'never' | 'once' | Regroup;
   /** The order of each key's values, unless the job sorts them. [default: by task, as emitted] */
-  readonly valueOrder?: 'reversed' | { readonly seed: string };
+  readonly valueOrder?: 'reversed' | 'ascending' | 'descending' | { readonly seed: string };
   readonly attempt?: number;
   /** One instance of the job for all tasks. [default: `subject.instantiate()` for each task] */
   readonly instance?: AnyJob;
@@ -271,11 +271,20 @@ function drawsOf(seed: string): (limit: number) => number {
 
 function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
   const { reduce } = job;
-  if (order !== 'reversed' || reduce === null || job.sortValues) return job;
+  if (typeof order !== 'string' || reduce === null || job.sortValues) return job;
+  const sorted = (values: readonly unknown[]): unknown[] =>
+    values
+      .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(job.value, value) }))
+      .sort((a, b) => Number(a.bytes > b.bytes) - Number(a.bytes < b.bytes))
+      .map(({ value }) => value);
+  const reordered = (values: unknown[]): unknown[] => {
+    if (order === 'reversed') return values.reverse();
+    return order === 'ascending' ? sorted(values) : sorted(values).reverse();
+  };
   return {
     ...job,
     reduce: (key, values, emit, context) =>
-      reduce(key, [...values].reverse().values(), emit, context),
+      reduce(key, reordered([...values]).values(), emit, context),
   };
 }
 

@@ -26,6 +26,9 @@ export const valueOrder: Property = property(
       };
       const others: Variant[] = [
         { ...inOrder, label: 'values reversed', valueOrder: 'reversed' },
+        // One of these changes the first value, and one the last, unless all values are equal.
+        { ...inOrder, label: 'values ascending', valueOrder: 'ascending' },
+        { ...inOrder, label: 'values descending', valueOrder: 'descending' },
         ...seeds.map((seed) => ({
           ...inOrder,
           label: 'values shuffled',
