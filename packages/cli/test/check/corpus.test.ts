@@ -1,0 +1,109 @@
+// Checks a corpus of jobs: common mistakes in wrong/, and correct jobs that resemble them in right/.
+// LISPING_CORPUS_SEED selects another seed.
+// @module-tag long
+import { existsSync, readdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type * as Lisping from 'lisping';
+import { afterAll, expect, test } from 'vitest';
+import { createSandbox } from '../support/lisping.ts';
+
+// Worker threads need the built package, whereas vitest would resolve an import to the sources.
+const { check } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+
+type Options = NonNullable<Parameters<typeof check>[1]>;
+type Property = Awaited<ReturnType<typeof check>>['properties'][number];
+
+const seed = process.env['LISPING_CORPUS_SEED'] ?? 'corpus';
+const here = (...names: string[]): string => join(import.meta.dirname, ...names);
+const sandbox = createSandbox({});
+afterAll(() => sandbox.remove());
+
+const LOG = { input: here('testdata/access.log') };
+const EVENTS = { input: here('testdata/events.jsonl') };
+const REVIEWS = { input: here('testdata/reviews.txt') };
+const ORDERS = { input: here('testdata/shop/orders.csv') };
+const SHOP = { input: here('testdata/shop') };
+
+const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
+  ['split-on-commas', 'runs', 'failed', ORDERS],
+  ['landing-page', 'value-order', 'failed', LOG],
+  ['unsorted-join', 'value-order', 'failed', SHOP],
+  ['float-revenue', 'value-order', 'failed', ORDERS],
+  ['count-after-fold', 'splits', 'failed', LOG],
+  ['skip-header', 'splits', 'warning', ORDERS],
+  ['mean-of-means', 'combiner', 'failed', ORDERS],
+  ['threshold-in-combiner', 'combiner', 'failed', REVIEWS],
+  ['fee-in-start', 'fold', 'failed', ORDERS],
+  ['merge-counts-one', 'fold', 'failed', LOG],
+  ['formatting-combiner', 'combiner-types', 'failed', LOG],
+  ['random-sample', 'retry', 'failed', LOG],
+  ['days-since-visit', 'retry', 'failed', LOG],
+  ['local-number-format', 'retry', 'failed', ORDERS],
+  ['threshold-from-shell', 'environment', 'failed', LOG],
+  ['distinct-in-map', 'state', 'failed', LOG],
+  ['surrogate-keys', 'state', 'failed', LOG],
+  ['negative-hash', 'partition', 'failed', LOG],
+  ['round-robin', 'partition', 'failed', LOG],
+  ['stringified-key', 'key-equality', 'warning', EVENTS],
+  ['distinct-by-comparison', 'string-order', 'warning', REVIEWS],
+  ['unclosed-quote', 'unusual-records', 'failed', REVIEWS],
+  ['exit-on-bad-line', 'unusual-records', 'failed', LOG],
+  ['median-in-memory', 'group-memory', 'warning', LOG],
+  ['error-log', 'side-effects', 'failed', { ...LOG, parameters: { log: sandbox.file('log') } }],
+  ['push-metrics', 'side-effects', 'failed', LOG],
+];
+
+/** A right job gets no warnings other than those listed. */
+const RIGHT: [job: string, Options, warnings?: Property['name'][]][] = [
+  ['memoized', LOG],
+  ['mean', ORDERS],
+  ['landing-page', LOG],
+  ['slowest-three', LOG],
+  ['visitors', LOG],
+  ['in-mapper-combining', LOG],
+  ['random-sample', LOG, ['splits']],
+  ['buffered-join', SHOP, ['value-order', 'group-memory']],
+  ['side-file', { ...ORDERS, files: { rates: here('testdata/rates.json') } }],
+  ['strict-parser', LOG],
+  ['folded-words', REVIEWS],
+  ['timed', { ...EVENTS, env: { REGION: 'eu' } }],
+];
+
+const example = (...names: string[]): string => here('../../../../examples', ...names);
+const EXAMPLES = readdirSync(example()).filter((name) => existsSync(example(name, 'job.ts')));
+
+test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
+  const { verdict, properties } = await check(here('wrong', `${job}.ts`), { ...options, seed });
+  const found = properties.find((property) => property.name === name);
+  expect(found?.status, JSON.stringify(properties, null, 2)).toBe(status);
+  if (status === 'failed') {
+    expect(verdict).toBe('failed');
+    expect(found?.counterexample?.records.length).toBeGreaterThan(0);
+  }
+  for (const { counterexample } of properties) {
+    expect(counterexample?.records.length ?? 0).toBeLessThanOrEqual(5);
+  }
+});
+
+test.each(RIGHT)('right/%s passes', async (job, options, warnings = []) => {
+  const { verdict, properties } = await check(here('right', `${job}.ts`), { ...options, seed });
+  const unexpected = properties.filter(
+    ({ name, status }) => status === 'failed' || (status === 'warning' && !warnings.includes(name)),
+  );
+  expect(unexpected).toEqual([]);
+  expect(verdict).toBe('passed');
+});
+
+test.each(EXAMPLES)('examples/%s passes', async (name) => {
+  const result = await check(example(name, 'job.ts'), { input: example(name, 'input'), seed });
+  expect(result.error).toBeUndefined();
+  expect(result.verdict).toBe('passed');
+});
+
+test('the tables list every job of the corpus', () => {
+  const filesOf = (table: readonly (readonly [string, ...unknown[]])[]): Set<string> =>
+    new Set(table.map(([job]) => `${job}.ts`));
+  expect(filesOf(WRONG)).toEqual(new Set(readdirSync(here('wrong'))));
+  expect(filesOf(RIGHT)).toEqual(new Set(readdirSync(here('right'))));
+});
