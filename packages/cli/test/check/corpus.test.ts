@@ -74,7 +74,10 @@ const example = (...names: string[]): string => here('../../../../examples', ...
 const EXAMPLES = readdirSync(example()).filter((name) => existsSync(example(name, 'job.ts')));
 
 test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
-  const { verdict, properties } = await check(here('wrong', `${job}.ts`), { ...options, seed });
+  const { verdict, properties } = await check(here('wrong', status, `${job}.ts`), {
+    ...options,
+    seed,
+  });
   const found = properties.find((property) => property.name === name);
   expect(found?.status, JSON.stringify(properties, null, 2)).toBe(status);
   if (status === 'failed') {
@@ -102,8 +105,11 @@ test.each(EXAMPLES)('examples/%s passes', async (name) => {
 });
 
 test('the tables list every job of the corpus', () => {
-  const filesOf = (table: readonly (readonly [string, ...unknown[]])[]): Set<string> =>
-    new Set(table.map(([job]) => `${job}.ts`));
-  expect(filesOf(WRONG)).toEqual(new Set(readdirSync(here('wrong'))));
-  expect(filesOf(RIGHT)).toEqual(new Set(readdirSync(here('right'))));
+  const listed = [
+    ...WRONG.map(([job, , status]) => join('wrong', status, `${job}.ts`)),
+    ...RIGHT.map(([job]) => join('right', `${job}.ts`)),
+  ];
+  const files = readdirSync(here(), { recursive: true, encoding: 'utf8' });
+  const jobs = files.filter((file) => /^(wrong|right)\b.*\.ts$/.test(file));
+  expect(new Set(listed)).toEqual(new Set(jobs));
 });

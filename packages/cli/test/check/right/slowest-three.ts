@@ -1,4 +1,4 @@
-// Collects values in an array, but never more than three. Its fold changes the accumulator in place.
+// Collects values in an array, but at most three. Its fold changes the accumulator in place.
 import { job } from 'lisping';
 
 function keep(top: number[], ...times: number[]): number[] {

@@ -1,4 +1,4 @@
-// Groups by `JSON.stringify`, which differs for equal objects whose properties are in another order.
+// Groups by `JSON.stringify`, which differs for equal objects with another order of properties.
 import { job, jsonLines, sum } from 'lisping';
 
 export default job({
