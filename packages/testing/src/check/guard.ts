@@ -20,12 +20,13 @@ export interface Tracker {
 let onExit: ((code: number) => never) | null = null;
 
 /**
- * Runs `action`. If it is slow but makes progress, it is started again with more time.
+ * Runs `action`. If it is slow but makes progress, it is started again with more time. An
+ * `expectedMs` for the whole action avoids that.
  *
  * @throws `LISPING_E_TASK_STUCK` if one step takes `timeoutMs`, and `LISPING_E_TASK_DIED` if the job
  * calls `process.exit()`, even if it catches the resulting exception.
  */
-export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): T {
+export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, expectedMs = 0): T {
   const restoreExit = intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0)));
   syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
   const outer = onExit;
@@ -41,7 +42,7 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number): 
   };
   const unmute = [mute(process.stdout), mute(process.stderr)];
   try {
-    for (let limitMs = Math.ceil(timeoutMs * 1.2); ; limitMs *= 4) {
+    for (let limitMs = Math.ceil(timeoutMs * 1.2 + expectedMs * 2); ; limitMs *= 4) {
       try {
         tracker.step();
         const result = runWithWatchdog(() => action(tracker), limitMs);

@@ -43,8 +43,10 @@ export interface Plan {
   readonly instance?: AnyJob;
   /** Changes the job of each task, for example to observe its functions. */
   readonly adapt?: (job: AnyJob) => AnyJob;
-  /** Called before each record is mapped. A slow run may start over. */
+  /** Called before each record is mapped. */
   readonly onRecord?: (record: InputRecord) => void;
+  /** Called when a slow run starts over with more time. */
+  readonly onRestart?: () => void;
   /** How long the job may spend on one record or key. [default: 5,000] */
   readonly timeoutMs?: number;
 }
@@ -73,6 +75,8 @@ export interface Pair {
 interface History {
   /** The number of pairs that each record gave when it was first mapped. */
   readonly firstPairs: Map<InputRecord, number>;
+  /** The slowest of the largest runs so far, from which the next run's duration is estimated. */
+  slowest?: { readonly records: number; readonly ms: number };
   /** The first side effect, and the run that had it. */
   blocked?: { readonly plan: Plan; readonly effect: SideEffect };
 }
@@ -191,11 +195,22 @@ function runPass(subject: Subject, plan: Plan): Outcome {
     const adapted = withCombining(plan.adapt?.(job) ?? job, plan.combine ?? 'once');
     return observed(adapted, tracker, () => (usesTaskContext = true));
   };
+  const { history } = subject;
+  const { slowest = { records: 1, ms: 0 } } = history;
+  const records = plan.splits.reduce((sum, { length }) => sum + length, 0);
+  let began: number | undefined;
   try {
     const { parts, counters } = guarded(
-      (tracker) => runTasks(subject, plan, tracker, () => jobOfTask(tracker)),
+      (tracker) => {
+        if (began !== undefined) plan.onRestart?.();
+        began = performance.now();
+        return runTasks(subject, plan, tracker, () => jobOfTask(tracker));
+      },
       plan.timeoutMs ?? CALL_TIMEOUT_MS,
+      slowest.ms * Math.min(1, records / slowest.records),
     );
+    const ms = performance.now() - began!;
+    if (ms > slowest.ms && records >= slowest.records) history.slowest = { records, ms };
     return { lines: parts.flatMap(linesOf), parts, counters, error: null, usesTaskContext };
   } catch (thrown) {
     if (!isLispingError(thrown)) throw thrown;

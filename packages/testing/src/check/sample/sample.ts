@@ -1,6 +1,6 @@
 // Samples the input of a pass in two steps. It scans a bounded part of the input, on which the job
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
-import { sumCounters, type LispingError } from '@lisping/core';
+import { sumCounters, type Counters, type LispingError } from '@lisping/core';
 import {
   createSubject,
   encodedText,
@@ -8,9 +8,8 @@ import {
   type Subject,
   type SubjectOptions,
 } from '../harness.ts';
-import type { InputRecord } from '../records.ts';
 import { readRecords, spread, type SampledFile } from './read.ts';
-import { select, survey } from './select.ts';
+import { select, survey, type Survey } from './select.ts';
 
 /** The limits of the scan. */
 const SCAN = { records: 100_000, bytes: 2 * 1024 * 1024, pairs: 500_000 };
@@ -30,40 +29,38 @@ export interface Sample {
   readonly selected: Subject;
 }
 
+/** The records that were read, and what `map` emits for them. */
+interface Scan {
+  readonly subject: Subject;
+  readonly survey: Survey;
+  /** The counters of the input format. */
+  readonly counters: Counters;
+  /** Whether any record of the files was left out. */
+  readonly hasGaps: boolean;
+}
+
 /** `isInputWhole` is false if the files are the output of a pass that ran on part of its input. */
 export function samplePass(
   options: Omit<SubjectOptions, 'records'>,
   files: readonly SampledFile[],
   isInputWhole: boolean,
 ): Sample {
-  const subjectOf = (records: readonly InputRecord[]): Subject =>
-    createSubject({ ...options, records });
-  const reading = readRecords(options.job, files, SCAN, (share) =>
-    options.progress({ kind: 'sampling', share }),
-  );
-  let scanned = subjectOf(reading.records);
-  let surveyed = survey(scanned, SCAN.pairs);
-  if (surveyed.error === null && surveyed.pairs > SCAN.pairs) {
-    const count = Math.ceil((reading.records.length * SCAN.pairs) / surveyed.pairs);
-    scanned = subjectOf(spread(reading.records, count));
-    surveyed = survey(scanned, Infinity);
-  }
-  const isWhole = isInputWhole && reading.isWhole && scanned.records === reading.records;
+  const scan = scanFiles(options, files);
+  const scanned = scan.subject;
+  const isWhole = isInputWhole && !scan.hasGaps;
   const failed = (error: LispingError): Sample => {
     const outcome = { parts: [], counters: {}, error };
     return { scanned, isWhole, outcome, rejected: null, selected: scanned };
   };
-  if (surveyed.error !== null) return failed(surveyed.error);
+  if (scan.survey.error !== null) return failed(scan.survey.error);
 
-  const strict = scanned.run({ splits: [scanned.records] });
-  const rejected = !isWhole && isReduceError(strict.error) ? strict.error : null;
-  const outcome = rejected === null ? strict : runLeniently(scanned).outcome;
+  const { outcome, rejected } = runScanned(scanned, isWhole);
   if (outcome.error !== null) return failed(outcome.error);
-  const chosen = select(scanned.records, surveyed);
-  const selected =
-    chosen === scanned.records && rejected === null ? scanned : prune(subjectOf(chosen));
+
+  const selected = selectRunnable(scan, rejected !== null);
+  // If `reduce` rejects every key, nothing is left to test.
   if (selected === null && rejected !== null) return failed(rejected);
-  const counters = sumCounters([reading.counters, outcome.counters]);
+  const counters = sumCounters([scan.counters, outcome.counters]);
   return {
     scanned,
     isWhole,
@@ -73,8 +70,39 @@ export function samplePass(
   };
 }
 
-function isReduceError(error: LispingError | null): boolean {
-  return error?.code === 'LISPING_E_REDUCE_THREW';
+/** Reads records within the limits of the scan, and thins them out if they give too many pairs. */
+function scanFiles(options: Omit<SubjectOptions, 'records'>, files: readonly SampledFile[]): Scan {
+  const { records, counters, isWhole } = readRecords(options.job, files, SCAN, (share) =>
+    options.progress({ kind: 'sampling', share }),
+  );
+  const subject = createSubject({ ...options, records });
+  const first = survey(subject, SCAN.pairs);
+  // This was the job's first run, with which the property `state` compares later ones.
+  for (const { record, pairs } of first.mapped) subject.history.firstPairs.set(record, pairs);
+  if (first.error !== null || first.pairs <= SCAN.pairs)
+    return { subject, survey: first, counters, hasGaps: !isWhole };
+  const count = Math.ceil((records.length * SCAN.pairs) / first.pairs);
+  const thinned = createSubject({ ...subject, records: spread(records, count) });
+  const hasGaps = !isWhole || count < records.length;
+  return { subject: thinned, survey: survey(thinned, Infinity), counters, hasGaps };
+}
+
+/** Runs the pass. On part of its input, `reduce` may reject keys that lack some of their records. */
+function runScanned(
+  subject: Subject,
+  isWhole: boolean,
+): { outcome: Outcome; rejected: LispingError | null } {
+  const outcome = subject.run({ splits: [subject.records] });
+  if (isWhole || outcome.error?.code !== 'LISPING_E_REDUCE_THREW')
+    return { outcome, rejected: null };
+  return { outcome: runLeniently(subject).outcome, rejected: outcome.error };
+}
+
+/** Selects the records for the properties. Returns null if the pass runs on none of them. */
+function selectRunnable({ subject, ...scan }: Scan, hasRejectedKeys: boolean): Subject | null {
+  const records = select(subject.records, scan.survey);
+  if (records === subject.records && !hasRejectedKeys) return subject;
+  return prune(createSubject({ ...subject, records }));
 }
 
 /** Runs the pass, and skips the keys for which `reduce` throws. */

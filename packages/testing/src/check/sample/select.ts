@@ -16,55 +16,57 @@ const GROUP_SHARE = 1 / 10;
 const KEYS_MAX = 4;
 
 /** What `map` emits for the records of a subject. */
-interface Survey {
+export interface Survey {
   /** The records by their key of lowest hash, so that records with a common key tend to meet. */
   readonly groups: ReadonlyMap<number, readonly InputRecord[]>;
   /** The number of pairs. It is extrapolated above `pairsMax`. */
   readonly pairs: number;
+  /** The records that were mapped, which stops above `pairsMax`. */
+  readonly mapped: readonly MappedRecord[];
   readonly error: LispingError | null;
 }
 
+interface MappedRecord {
+  readonly record: InputRecord;
+  pairs: number;
+  /** The lowest hash of its keys. A record without a key has a hash of its own. */
+  hash: number;
+}
+
 /** Maps the subject's records without keeping their pairs. */
-export function survey(
-  { records, run, seed, reduces, history }: Subject,
-  pairsMax: number,
-): Survey {
+export function survey({ records, run, seed, reduces }: Subject, pairsMax: number): Survey {
   const draws = new Draws(seed, 'sample');
-  const hashes: number[] = [];
+  let mapped: MappedRecord[] = [];
   let pairs = 0;
-  let keys = 0;
   const emit = (key: unknown): void => {
+    const current = mapped.at(-1)!;
     pairs++;
-    if (reduces === 0 || keys++ >= KEYS_MAX) return;
+    current.pairs++;
+    if (reduces === 0 || current.pairs > KEYS_MAX) return;
     const hash = draws.bits(textKey(recordText(key)));
-    hashes[hashes.length - 1] = keys === 1 ? hash : Math.min(hashes.at(-1)!, hash);
+    current.hash = current.pairs === 1 ? hash : Math.min(current.hash, hash);
   };
   const { error } = run({
     splits: [records],
+    onRestart() {
+      mapped = [];
+      pairs = 0;
+    },
     onRecord(record) {
-      if (record === records[0]) hashes.length = pairs = 0;
-      if (pairs > pairsMax) return;
-      keys = 0;
-      hashes.push(draws.bits(hashes.length)); // without a key, a record is a group by itself
+      if (pairs <= pairsMax) mapped.push({ record, pairs: 0, hash: draws.bits(mapped.length) });
     },
     adapt: (job) => ({
       ...job,
-      map(value, _emit, context) {
-        if (pairs > pairsMax) return undefined;
-        const before = pairs;
-        const result: unknown = job.map(value, emit, context);
-        history.firstPairs.set(records[hashes.length - 1]!, pairs - before);
-        return result;
-      },
+      map: (value, _emit, context) => (pairs > pairsMax ? undefined : job.map(value, emit, context)),
       mapCleanup: null,
     }),
   });
   const groups = new Map<number, InputRecord[]>();
-  for (const [index, hash] of hashes.entries()) {
+  for (const { record, hash } of mapped) {
     if (!groups.has(hash)) groups.set(hash, []);
-    groups.get(hash)!.push(records[index]!);
+    groups.get(hash)!.push(record);
   }
-  return { groups, pairs: (pairs * records.length) / Math.max(1, hashes.length), error };
+  return { groups, pairs: (pairs * records.length) / Math.max(1, mapped.length), mapped, error };
 }
 
 /** Returns the surveyed records if they are few, or else those of some keys, in input order. */
