@@ -1,6 +1,6 @@
 // Tests how a check samples its input, and what it reports when the job does not run.
 import { gzipSync } from 'node:zlib';
-import { job, pipeline, type AnyJob } from '@lisping/core';
+import { job, pipeline, type AnyJob, type Emit } from '@lisping/core';
 import { csv, keyValue } from '@lisping/formats';
 import type { InputBytes } from '@lisping/sim';
 import { describe, expect, it } from 'vitest';
@@ -142,6 +142,20 @@ it('does not claim to have tested the order of single values', async () => {
   expect(properties.find(({ name }) => name === 'value-order')?.status).toBe('skipped');
 });
 
+it.each([
+  ['warning', (emit: Emit<string, number>) => emit('total', 1)],
+  ['skipped', () => {}],
+])('compares the lines of three reduce tasks with those of one: %s', async (status, cleanup) => {
+  const counts = job({
+    map: (line: string, emit) => emit(line, 1),
+    reduce: (key, _ones, emit: Emit<string, number>) => emit(key, 1),
+    reduceCleanup: cleanup,
+    reduces: 3,
+  });
+  const { properties } = await check([counts], fileOf('in', 9, String));
+  expect(properties.find(({ name }) => name === 'partition')?.status).toBe(status);
+});
+
 describe('a pipeline', () => {
   const second = job({
     input: keyValue(),
@@ -159,6 +173,23 @@ describe('a pipeline', () => {
     const { properties, error } = await check(pipeline([first, second]).jobs, three);
     expect(properties.at(-1)).toMatchObject({ name: 'runs', pass: 1, status: 'failed' });
     expect(error?.record).toEqual({ input: 'pass-0/part-00000', offset: 0, text: '["a","2"]' });
+  });
+
+  it.each([
+    [true, 'failed'],
+    [false, 'warning'],
+  ])('with whole input %s, an error in a later pass is reported as %s', (isWhole, status) => {
+    const total = job({
+      map: (_line: string, emit) => emit('rows', 1),
+      reduce() {
+        throw new Error('Lost rows');
+      },
+    });
+    for (const later of [total, second]) {
+      const input = [fileOf('part', 1, () => 'a\t2')];
+      const sample = samplePass({ ...OPTIONS, pass: 1, job: later }, input, isWhole);
+      expect(runs(sample).status).toBe(status);
+    }
   });
 
   it('says that later passes were not tested', async () => {

@@ -76,16 +76,11 @@ export async function checkJobs(
   for (const [pass, job] of jobs.entries()) {
     const reduces = reducesOf(job, settings.reduces ?? undefined, jobs.length > 1);
     const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate };
-    const history = { firstPairs: new Map() };
-    const sample = located(locate, () => samplePass({ ...options, env, history }, input, isWhole));
+    const sample = located(locate, () => samplePass({ ...options, env }, input, isWhole));
     const { records } = sample.selected;
     if (records.length === 0) throw noRecordsError(job);
-    size ??= {
-      records: records.length,
-      bytes: bytesOf(records),
-      inputBytes,
-      isWhole: sample.isWhole && records === sample.scanned.records,
-    };
+    size ??= { records: records.length, bytes: bytesOf(records), inputBytes, isWhole: true };
+    if (!sample.isWhole || records !== sample.scanned.records) size = { ...size, isWhole: false };
     isWhole = sample.isWhole;
     properties.push(...(await testPass(sample)));
     const { error, parts } = sample.outcome;

@@ -75,7 +75,7 @@ export interface CheckResult {
     readonly records: number;
     readonly bytes: number;
     readonly inputBytes: number;
-    /** Whether the sample is the whole input. */
+    /** Whether every pass was tested on its whole input. */
     readonly isWhole: boolean;
   };
   readonly properties: readonly PropertyResult[];

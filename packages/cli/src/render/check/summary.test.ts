@@ -98,6 +98,16 @@ test.each([
   expect(compare([left], [right])).toMatch(expected);
 });
 
+test.each([
+  [true, /PASSED +Rerun with: again\n$/],
+  [false, /PASSED +On a sample only.*`lisping sim`.\n +Rerun +again\n$/],
+])('says whether a pass is on a sample: whole input %s', (isWhole, expected) => {
+  const sample = { records: 9, bytes: 90, inputBytes: 900, isWhole };
+  const empty = { job: 'job', seed: 's', properties: [], skew: [], warnings: [] };
+  const run = { wallMilliseconds: 1, rerunCommand: 'again' };
+  expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, PLAIN)).toMatch(expected);
+});
+
 test('counts the differences that it omits', () => {
   const lines = (value: number): string[] => Array.from({ length: 100 }, (_, i) => `${i}=${value}`);
   expect(compare(lines(1), lines(2))).toMatch(/5=1 +│ 5=2\n +… 94 more differences\n$/);

@@ -57,10 +57,6 @@ export function formatCheckSummary(
     ),
     row('Duration', formatDuration(wallMilliseconds), output),
   ];
-  const verdict =
-    result.verdict === 'passed'
-      ? `${successBadge('PASSED', warnings, output)} Rerun with: ${rerunCommand}`
-      : unwrappedRow('Rerun', rerunCommand, output);
   // The failures come last, where the reader looks first.
   const findings = ['warning', 'failed'].flatMap((status) =>
     shown.filter((property) => property.status === status),
@@ -70,8 +66,20 @@ export function formatCheckSummary(
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
-    [verdict, ...testRows(result, rerunCommand, asTest, output)],
+    [...verdictRows(result, rerunCommand, output), ...testRows(result, rerunCommand, asTest, output)],
   ])}\n`;
+}
+
+function verdictRows(
+  { verdict, warnings, sample }: CheckResult,
+  rerunCommand: string,
+  output: Output,
+): string[] {
+  const rerun = unwrappedRow('Rerun', rerunCommand, output);
+  if (verdict !== 'passed') return [rerun];
+  const badge = successBadge('PASSED', warnings, output);
+  if (sample.isWhole) return [`${badge} Rerun with: ${rerunCommand}`];
+  return [`${badge} On a sample only. To test every record, use \`lisping sim\`.`, rerun];
 }
 
 function testRows(

@@ -1,6 +1,7 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
+// The output lines should also be those of a single reduce task.
 import { recordText, type AnyJob } from '@lisping/core';
-import { shrinkable } from '../difference.ts';
+import { counterexampleOf, findDifference, shrinkable } from '../difference.ts';
 import { encodedText, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import { shrink } from '../shrink.ts';
@@ -10,7 +11,8 @@ const REDUCE_COUNTS = [1, 2, 3, 7, 16];
 
 export const partition: Property = property('partition', (subject) => {
   const { job } = subject;
-  if (job.partition === null) return skipped('The job has no partition function');
+  if (job.partition === null)
+    return againstOneReduce(subject) ?? skipped('The job has no partition function');
   // A job that sets `reduces` may rely on that number.
   const others = job.reduces === null ? REDUCE_COUNTS : [];
   const counts = [...new Set([subject.reduces, ...others])].sort((a, b) => a - b);
@@ -23,8 +25,32 @@ export const partition: Property = property('partition', (subject) => {
       counterexample: { records: describeRecords(shrunk.records), outputs },
     };
   }
-  return passed(`Depends on the key alone; in range for ${counts.join(', ')} parts`);
+  const message = `Depends on the key alone; in range for ${counts.join(', ')} parts`;
+  return againstOneReduce(subject) ?? passed(message);
 });
+
+/** Warns of a result for each reduce task, such as a maximum, where one for the job may be meant. */
+function againstOneReduce(subject: Subject): Finding | null {
+  if (subject.reduces <= 1) return null;
+  const adapt = (job: AnyJob): AnyJob => ({ ...job, partition: null });
+  const difference = findDifference(
+    subject,
+    (records) => [
+      [
+        { label: 'with 1 reduce task', splits: [records], reduces: 1, adapt },
+        { label: `with ${subject.reduces} reduce tasks`, splits: [records] },
+      ],
+    ],
+    ({ kind }) => kind === 'content',
+  );
+  if (difference === null || difference === 'unstable') return null;
+  return {
+    status: 'warning',
+    message: 'Output depends on the number of reduce tasks',
+    hint: 'Each reduce task sees only its own keys. For a result over all keys, such as a maximum, set `reduces: 1`, or merge the results of the tasks in a second pass.',
+    counterexample: counterexampleOf(difference),
+  };
+}
 
 /** Maps the records in both directions, and calls `partition` twice for each pair. */
 function violation(

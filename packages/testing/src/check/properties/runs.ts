@@ -27,15 +27,20 @@ export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyR
   if (error.exit !== 1) throw error;
   const { code, message, hint, where } = error;
   const records = describeRecords(causeOf(error, scanned));
-  const mayBeIncomplete = !isWhole && (code === 'LISPING_E_REDUCE_THREW' || scanned.pass > 0);
+  // The input of a later pass is then not what a real run would give it: its totals are too low.
+  const isLaterOnSample = !isWhole && scanned.pass > 0;
+  const mayBeIncomplete = isLaterOnSample || (!isWhole && code === 'LISPING_E_REDUCE_THREW');
+  const status = outcome.error === null || isLaterOnSample ? 'warning' : 'failed';
+  const untested =
+    status === 'warning' && outcome.error !== null ? ' The check stopped at this error.' : '';
   return {
     ...base,
     name: PROPERTY_OF_ERROR[code] ?? base.name,
-    status: outcome.error === null ? 'warning' : 'failed',
+    status,
     code,
     message,
     hint: mayBeIncomplete
-      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete.`
+      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete, or use \`lisping sim\`.${untested}`
       : hint,
     ...(where && { where }),
     ...(records.length > 0 && { counterexample: { records, outputs: [] } }),
