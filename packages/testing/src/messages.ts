@@ -86,8 +86,12 @@ export type SimProgress =
   | { readonly kind: 'schedules'; readonly done: number }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */
   | ({ readonly kind: 'tasks' } & TaskProgress)
+  /** A long fault-free run has ended, and the sequential run follows. */
+  | { readonly kind: 'oracle' }
   /** The job's own properties are being tested. */
   | { readonly kind: 'properties'; readonly done: number; readonly total: number }
+  /** The job or a schedule is being repeated, to see whether it gives the same result. */
+  | { readonly kind: 'determinism'; readonly done: number; readonly total: number }
   /** A schedule failed and is being minimized. `reply` is the best result so far. */
   | { readonly kind: 'failed'; readonly reply: SimReply }
   /** The progress of minimization, from 0 to 1. */

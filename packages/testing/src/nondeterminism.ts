@@ -10,6 +10,7 @@ import {
 import { createSubject } from './check/harness.ts';
 import { retry } from './check/properties/retry.ts';
 import { state } from './check/properties/state.ts';
+import type { InputRecord } from './check/records.ts';
 import type { PropertyResult } from './check/result.ts';
 import { spread } from './check/sample/read.ts';
 import { propertyError } from './check/verdict.ts';
@@ -29,21 +30,30 @@ interface Nondeterminism {
 
 /** State and the clock usually show within a few records, so larger input is thinned out. */
 const RECORDS_MAX = 20_000;
+/** Once a property has failed, the only question is whether its counterexample has this cause. */
+const RECORDS_AFTER_FAILURE_MAX = 1000;
+
+type OnRerun = (done: number, total: number) => void;
 
 /** Reports the first job that lacks the property `retry` or `state`. */
 export async function findLeakedState(
-  { passOptions, results }: PipelineResult,
+  { passOptions, results, properties }: PipelineResult,
   { loadAnew }: LoadedSimulation,
+  onRerun: OnRerun,
 ): Promise<Nondeterminism | null> {
   if (loadAnew === null) return null;
   const { jobs, locator } = await loadAnew();
   for (const [pass, options] of passOptions.entries()) {
     if (isStuck(results[pass])) continue; // A rerun would only time out again.
+    onRerun(pass, passOptions.length);
     const { job, inputs, seed, reduces, parameters, files } = options;
     const subject = createSubject({
       pass,
       job: jobs[pass] ?? job,
-      records: spread(readRecords(job, inputs), RECORDS_MAX),
+      records: thinned(
+        readRecords(job, inputs),
+        failedProperty(properties.filter((each) => each.pass === pass)),
+      ),
       seed,
       reduces,
       parameters,
@@ -59,10 +69,21 @@ export async function findLeakedState(
   return null;
 }
 
+function thinned(
+  records: readonly InputRecord[],
+  failed: PropertyResult | undefined,
+): readonly InputRecord[] {
+  if (failed?.counterexample === undefined) return spread(records, RECORDS_MAX);
+  const kept = new Set(spread(records, RECORDS_AFTER_FAILURE_MAX));
+  const offsets = new Set(failed.counterexample.records.map(({ offset }) => offset));
+  return records.filter((record) => kept.has(record) || offsets.has(record.offset));
+}
+
 /** Reruns the reported schedule, and reports where the two executions diverge. */
 export async function findDivergence(
   { passOptions, results }: PipelineResult,
   { jobs }: LoadedSimulation,
+  onRerun: OnRerun,
 ): Promise<Nondeterminism | null> {
   const result = results.at(-1);
   // A stuck task is stopped by a wall-clock timeout, so a rerun would diverge anyway.
@@ -70,7 +91,7 @@ export async function findDivergence(
   const last = passOptions.at(-1);
   if (last === undefined) return null;
   const { trace: _, observe: __, onSchedule: ___, ...options } = last;
-  const divergence = await checkDeterminism(options, result.resolved);
+  const divergence = await checkDeterminism(options, result.resolved, onRerun);
   if (divergence === null) return null;
   const { first, inUserCode } = divergence;
   const task = first?.event.event === 'executed' ? nameOf(first.event.attempt) : 'a task';

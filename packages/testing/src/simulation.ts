@@ -165,9 +165,11 @@ async function runSimulation(
   const hasFailed = run.total.verdict !== 'passed';
   // A failed property has already repeated its own runs.
   const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
+  const onRerun = (done: number, total: number): void =>
+    progress({ kind: 'determinism', done, total });
   const nondeterminism =
-    (shouldRerun ? await findDivergence(run, loaded) : null) ??
-    (await findLeakedState(run, loaded));
+    (shouldRerun ? await findDivergence(run, loaded, onRerun) : null) ??
+    (await findLeakedState(run, loaded, onRerun));
   const plan = nondeterminism === null ? request.plan : null;
   const reply = {
     ...replyOf({ ...request, plan }, loaded, faults, title, run),
@@ -513,10 +515,14 @@ function progressReporters(progress: (progress: SimProgress) => void): Required<
       send(scheduleBegan, { kind: 'schedules', done });
       return true; // On Ctrl-C the main thread terminates this worker.
     },
-    onProperty: (what) => send(performance.now(), what),
+    // The start of a long step is never dropped.
+    onProperty: (what) =>
+      what.kind === 'shrinking' ? send(performance.now(), what) : progress(what),
     onTasks: (tasks) => {
       const now = performance.now();
-      if (now - scheduleBegan >= LONG_SCHEDULE_MS) send(now, { kind: 'tasks', ...tasks });
+      if (now - scheduleBegan < LONG_SCHEDULE_MS) return;
+      if (tasks.schedule === null && tasks.done === tasks.total) progress({ kind: 'oracle' });
+      else send(now, { kind: 'tasks', ...tasks });
     },
   };
 }

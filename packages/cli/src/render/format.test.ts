@@ -1,11 +1,11 @@
 import stringWidth from 'string-width';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { formatError } from './error.ts';
 import { shellQuote } from './escape.ts';
 import { wrap, wrapItems } from './layout.ts';
 import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
-import { createProgress } from './progress.ts';
+import { createProgress, keepAlive, NO_PROGRESS } from './progress.ts';
 
 const PLAIN: Output = {
   isTerminal: false,
@@ -86,4 +86,20 @@ test.each([
   ['', "''"],
 ])('shellQuote(%j)', (text, expected) => {
   expect(shellQuote(text)).toBe(expected);
+});
+
+test('progress repeats the last update with its age until it is stopped', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const shown: string[] = [];
+  const progress = keepAlive({
+    ...NO_PROGRESS,
+    update: ({ label, details = [] }) => shown.push([label, ...details].join(' ')),
+  });
+  progress.update({ label: 'a', done: 0, total: 1 });
+  progress.update({ label: 'b', done: 0, total: 1 });
+  vi.advanceTimersByTime(2000);
+  progress.stop();
+  vi.advanceTimersByTime(2000);
+  expect(shown).toEqual(['a', 'b', 'b for 1s', 'b for 2s']);
 });

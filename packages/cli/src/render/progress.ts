@@ -32,9 +32,29 @@ const BAR_WIDTH = 24;
 /** Leaves room for the details in 80 columns. */
 const NARROW_BAR_WIDTH = 12;
 const LOG_INTERVAL_MS = 2000;
+const REPEAT_INTERVAL_MS = 1000;
 
 export function createProgress(output: Output): Progress {
   return output.isTerminal ? progressBar(output) : progressLog(output);
+}
+
+/** Repeats the last update with its age until `stop`, so that a long step does not look stuck. */
+export function keepAlive(progress: Progress): Progress & { readonly stop: () => void } {
+  let timer: NodeJS.Timeout | undefined;
+  const stop = (): void => clearInterval(timer);
+  return {
+    ...progress,
+    stop,
+    update(update) {
+      stop();
+      progress.update(update);
+      const began = performance.now();
+      timer = setInterval(() => {
+        const age = `for ${Math.round((performance.now() - began) / 1000)}s`;
+        progress.update({ ...update, details: [...(update.details ?? []), age] });
+      }, REPEAT_INTERVAL_MS).unref();
+    },
+  };
 }
 
 function progressBar({ style, width, write }: Output): Progress {

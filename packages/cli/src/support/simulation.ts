@@ -8,6 +8,7 @@ import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
 import type { CommandIO } from '../lifecycle.ts';
 import { failure, interrupted, type Outcome } from '../outcome.ts';
 import { formatCount } from '../render/numbers.ts';
+import { keepAlive } from '../render/progress.ts';
 import { formatSimHeader } from '../render/sim-summary.ts';
 import { lispingVersion } from '../version.ts';
 import { simOutcome } from './sim-outcome.ts';
@@ -40,11 +41,16 @@ export async function runSimulation(
     schedules: state.schedules,
   });
   process.env['TZ'] = jobEnvironment(request.env, {}).passed.TZ; // threads share their process's zone
+  const progress = keepAlive(io.progress);
   const worker = simulateInWorker(
     { ...request, rerunCommand, version: lispingVersion() },
-    { onProgress: (event) => showProgress(event, request, state, io), jobOutput: io.jobOutput },
+    {
+      onProgress: (event) => showProgress(event, request, state, { ...io, progress }),
+      jobOutput: io.jobOutput,
+    },
   );
   io.onInterrupt(async () => {
+    progress.stop();
     await worker.stop();
     discardPartialFiles(request);
     if (state.failure !== null) {
@@ -63,6 +69,8 @@ export async function runSimulation(
     discardPartialFiles(request); // A worker that crashed could not clean up.
     if (isLispingError(error)) return failure(error, partialJson());
     throw error;
+  } finally {
+    progress.stop();
   }
 }
 
@@ -88,6 +96,10 @@ function showProgress(
     }
     case 'properties':
       return progress.update({ label: 'Properties', done: event.done, total: event.total });
+    case 'oracle':
+      return progress.update({ label: 'Sequential run', done: 0, total: 1 });
+    case 'determinism':
+      return progress.update({ label: 'Determinism', done: event.done, total: event.total });
     case 'failed':
       if (state.failure === null) state.announceAt = performance.now() + ANNOUNCE_AFTER_MS;
       state.failure = event.reply;

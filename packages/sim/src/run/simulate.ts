@@ -337,19 +337,21 @@ export class Simulation {
   }
 
   /**
-   * Runs the oracle under the watchdog, since it calls user code too. If it exceeds the task
-   * timeout, a fault-free run finds the stuck task and its record. If no task is stuck, the input
-   * is merely large, and the oracle gets more time.
+   * Runs the oracle under the watchdog, since it calls user code too. A fault-free run finds a stuck
+   * task and its record. If there has been none, it follows once the oracle exceeds the task
+   * timeout. If no task is stuck, the input is merely large, and the oracle gets more time.
    */
   private runOracle(): Expected {
     const { workload } = this;
-    if (workload.firstTimeout !== null) return expectError(workload.firstTimeout);
-    try {
-      return this.oracleWithin(this.taskTimeoutMs);
-    } catch (error) {
-      if (!(error instanceof WatchdogTimeout)) throw error;
+    const hasRunWithoutFaults = this.options.makespan === undefined;
+    if (!hasRunWithoutFaults && workload.firstTimeout === null) {
+      try {
+        return this.oracleWithin(this.taskTimeoutMs);
+      } catch (error) {
+        if (!(error instanceof WatchdogTimeout)) throw error;
+      }
+      this.measureMakespan();
     }
-    this.measureMakespan();
     if (workload.firstTimeout !== null) return expectError(workload.firstTimeout);
     try {
       return this.oracleWithin(ORACLE_TIMEOUT_MS);

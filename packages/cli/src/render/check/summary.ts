@@ -66,7 +66,10 @@ export function formatCheckSummary(
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
-    [...verdictRows(result, rerunCommand, output), ...testRows(result, rerunCommand, asTest, output)],
+    [
+      ...verdictRows(result, rerunCommand, output),
+      ...testRows(result, rerunCommand, asTest, output),
+    ],
   ])}\n`;
 }
 

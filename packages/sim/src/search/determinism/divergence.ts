@@ -22,7 +22,7 @@ export interface Divergence {
  * Runs a schedule twice and returns the first difference, or `null` if the runs are identical.
  *
  * To expose hidden dependencies, another schedule and pending microtasks run in between, and the
- * second run sees a different date and locale.
+ * second run sees a different date and locale. `onRun` is called before each of the three runs.
  *
  * @example
  * const { resolved } = simulate(options);
@@ -32,10 +32,14 @@ export interface Divergence {
 export async function checkDeterminism(
   options: SimulationOptions,
   schedule: ScheduleToRecord,
+  onRun: (done: number, total: number) => void = () => {},
 ): Promise<Divergence | null> {
+  onRun(0, 3);
   const first = recordRun(options, schedule);
+  onRun(1, 3);
   recordRun(options, { ...schedule, seed: `${schedule.seed} and another`, faults: [] });
   await Promise.resolve();
+  onRun(2, 3);
   const second = withOtherDateAndLocale(() => recordRun(options, schedule));
   return compareRuns(first, second);
 }

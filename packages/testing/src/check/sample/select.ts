@@ -57,7 +57,8 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
     },
     adapt: (job) => ({
       ...job,
-      map: (value, _emit, context) => (pairs > pairsMax ? undefined : job.map(value, emit, context)),
+      map: (value, _emit, context) =>
+        pairs > pairsMax ? undefined : job.map(value, emit, context),
       mapCleanup: null,
     }),
   });
