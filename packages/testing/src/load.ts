@@ -174,19 +174,16 @@ function loadReference(request: SimRequest): Loaded {
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running);
   const { hash, reload } = loaded;
-  const needsIsolation = loaded.jobs.some(keepsTaskState);
-  const isolated = needsIsolation ? await loaded.isolate() : null;
+  // As in a real run, each task gets its own module-level variables.
+  const isolated = await loaded.isolate();
   const warnings = [...loaded.warnings];
-  if (needsIsolation && isolated === null) warnings.push(sharedStateWarning(path));
+  if (isolated === null && loaded.jobs.some(keepsTaskState))
+    warnings.push(sharedStateWarning(path));
   const { jobs: passes, locator: places } = isolated ?? loaded;
-  // Other jobs share one instance, which is faster. `findLeakedState` detects their state.
-  const loadAnew = async (): Promise<FreshJobs> => {
-    const fresh = isolated ?? (await loaded.isolate());
-    return {
-      jobs: passesOf(request, fresh?.jobs ?? (await reload())),
-      locator: fresh?.locator ?? null,
-    };
-  };
+  const loadAnew = async (): Promise<FreshJobs> => ({
+    jobs: passesOf(request, isolated?.jobs ?? (await reload())),
+    locator: isolated?.locator ?? null,
+  });
   return {
     ...withInputs(request, passes),
     jobHash: hash.slice(0, 16),

@@ -99,7 +99,7 @@ export async function findDivergence(
   const error = inUserCode
     ? new LispingError(
         'LISPING_E_NONDETERMINISTIC',
-        `The job ${name} is nondeterministic: the output of ${task} changed when the same schedule was rerun`,
+        `Job "${name}" is nondeterministic: the output of ${task} changed when the same schedule was rerun`,
       )
     : new LispingError(
         'LISPING_E_NONDETERMINISTIC',

@@ -167,9 +167,11 @@ async function runSimulation(
   const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
   const onRerun = (done: number, total: number): void =>
     progress({ kind: 'determinism', done, total });
-  const nondeterminism =
-    (shouldRerun ? await findDivergence(run, loaded, onRerun) : null) ??
-    (await findLeakedState(run, loaded, onRerun));
+  const leaked = await findLeakedState(run, loaded, onRerun);
+  // Leaked state would make the rerun diverge too, and its records say more than two events.
+  const isState = leaked?.properties[0]?.name === 'state';
+  const divergence = shouldRerun && !isState ? await findDivergence(run, loaded, onRerun) : null;
+  const nondeterminism = divergence ?? leaked;
   const plan = nondeterminism === null ? request.plan : null;
   const reply = {
     ...replyOf({ ...request, plan }, loaded, faults, title, run),

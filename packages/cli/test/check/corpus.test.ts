@@ -19,7 +19,7 @@ const here = (...names: string[]): string => join(import.meta.dirname, ...names)
 const sandbox = createSandbox({});
 afterAll(() => sandbox.remove());
 
-const LOG = { input: here('testdata/access.log') };
+const LOG = { input: here('testdata/access.txt') };
 const EVENTS = { input: here('testdata/events.jsonl') };
 const REVIEWS = { input: here('testdata/reviews.txt') };
 const ORDERS = { input: here('testdata/shop/orders.csv') };
@@ -31,6 +31,7 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
   ['unsorted-join', 'value-order', 'failed', SHOP],
   ['float-revenue', 'value-order', 'failed', ORDERS],
   ['count-after-fold', 'splits', 'failed', LOG],
+  ['count-with-setup', 'splits', 'failed', LOG],
   ['skip-header', 'splits', 'warning', ORDERS],
   ['mean-of-means', 'combiner', 'failed', ORDERS],
   ['threshold-in-combiner', 'combiner', 'failed', REVIEWS],
@@ -43,6 +44,8 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
   ['threshold-from-shell', 'environment', 'failed', LOG],
   ['distinct-in-map', 'state', 'failed', LOG],
   ['surrogate-keys', 'state', 'failed', LOG],
+  ['previous-line', 'state', 'failed', LOG],
+  ['total-from-map', 'state', 'failed', LOG],
   ['negative-hash', 'partition', 'failed', LOG],
   ['round-robin', 'partition', 'failed', LOG],
   ['stringified-key', 'key-equality', 'warning', EVENTS],
@@ -57,6 +60,7 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
 /** A right job gets no warnings other than those listed. */
 const RIGHT: [job: string, Options, warnings?: Property['name'][]][] = [
   ['memoized', LOG],
+  ['deduplicated-early', LOG, ['state']],
   ['mean', ORDERS],
   ['landing-page', LOG],
   ['slowest-three', LOG],

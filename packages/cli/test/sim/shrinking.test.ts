@@ -137,7 +137,7 @@ describe('lisping sim', () => {
       error: { code: 'LISPING_E_NONDETERMINISTIC' },
     });
     expect(json['divergence']).toEqual([
-      expect.stringMatching(/^The two runs diverge at event \d/),
+      'The two runs diverge at this event:',
       expect.stringMatching(/^first .* executed map-\d+/),
       expect.stringMatching(/^second .* executed map-\d+/),
     ]);
@@ -146,16 +146,19 @@ describe('lisping sim', () => {
     expect(parseJson(await sandbox.lisping('sim', ...twice, '--json'))['verdict']).toBe('passed');
   });
 
-  it('fails a job that keeps state between records, even if all schedules agree', async () => {
-    writeFileSync(
-      sandbox.file('seen.ts'),
+  it('fails a job that keeps state between records only if that changes the output', async () => {
+    const deduplicating = (result: string): string =>
       jobFile(
         `
   map(line, emit) { const word = line.split(' ')[2]; if (!seen.has(word)) emit(word, 1); seen.add(word); },
-  reduce(key, values, emit) { emit(key); },`,
+  reduce(key, values, emit) { emit(key, ${result}); },`,
         'const seen = new Set();',
-      ),
-    );
+      );
+    writeFileSync(sandbox.file('harmless.ts'), deduplicating('1'));
+    const harmless = parseJson(await sandbox.lisping('sim', 'harmless.ts', ...ARGS, '--json'));
+    expect(harmless['verdict']).toBe('passed');
+    expect(harmless).not.toMatchObject({ output: { records: 0 } });
+    writeFileSync(sandbox.file('seen.ts'), deduplicating('[...values].length'));
     const json = parseJson(
       await sandbox.lisping('sim', 'seen.ts', ...ARGS, '--output', 'o', '--json'),
     );
@@ -165,6 +168,7 @@ describe('lisping sim', () => {
         code: 'LISPING_E_NONDETERMINISTIC',
         message: expect.stringContaining('state that the job keeps between records'),
       },
+      divergence: [],
     });
     expect(json).not.toHaveProperty('shrunk');
     expect(existsSync(sandbox.file('o'))).toBe(false);

@@ -162,7 +162,17 @@ export const ERRORS = {
   LISPING_E_VALUE_ORDER: {
     exit: 1,
     title: 'Output depends on the order of values',
-    hint: 'A cluster guarantees neither the order of values nor how often the combiner runs. Sort the values in reduce() or set `sortValues: true`, and make the combiner associative and commutative.',
+    hint: 'The values of a key arrive in any order. Sort them in reduce(), or set `sortValues: true`.',
+  },
+  LISPING_E_SPLIT_BOUNDARIES: {
+    exit: 1,
+    title: 'Output depends on split boundaries',
+    hint: 'Each map task sees only its own split. Keep no variables between calls of map(), and merge the results of all map tasks in reduce().',
+  },
+  LISPING_E_COMBINE_RESULT: {
+    exit: 1,
+    title: 'Output depends on how the combiner or fold is applied',
+    hint: 'A combiner or fold may run on any grouping of the values. Make it associative and commutative, and finish its partial results only in reduce().',
   },
   LISPING_E_HADOOP_ORDER: {
     exit: 1,

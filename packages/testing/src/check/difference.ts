@@ -10,6 +10,11 @@ import { generate, shrink, type Shrinkable } from './shrink.ts';
 const LINES_MAX = 8;
 /** Once a run has timed out, the runs that shrink its input get only this long for a record. */
 const SHRINK_TIMEOUT_MS = 250;
+/**
+ * The sides of a difference to run again before it is believed. The left one also runs last, in case
+ * the right one has changed state that the runs share.
+ */
+const RERUNS = [0, 1, 0] as const;
 const NUMBER = /-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/g;
 const ROUNDING_ERROR_MAX = 1e-9;
 
@@ -77,9 +82,9 @@ export function findDifference(
   const { kind, variants, outcomes } = worst;
   const isStuck = outcomes.some(({ error }) => error?.code === 'LISPING_E_TASK_STUCK');
   const limit = isStuck ? { timeoutMs: SHRINK_TIMEOUT_MS } : {};
-  const changes = (i: 0 | 1): boolean =>
-    compare(outcomes[i], run(subject, { ...variants[i], ...limit })) !== null;
-  if (changes(0) || changes(1) || changes(0)) return 'unstable';
+  const isRepeatable = (side: 0 | 1): boolean =>
+    compare(outcomes[side], run(subject, { ...variants[side], ...limit })) === null;
+  if (!RERUNS.every(isRepeatable)) return 'unstable';
   const shrunk = shrink(shrinkable(subject), (records) => {
     if (records === subject.records) return worst;
     for (const difference of differences(subject, records, comparisons, limit))

@@ -145,7 +145,8 @@ export function roundTrip(codec: Codec<unknown>, value: unknown): unknown {
   return value === undefined ? value : codec.decode(Buffer.from(codec.encode(value)));
 }
 
-function collectPairs(
+/** Maps the records in the given order, up to any error, and stores the pairs of each. */
+export function collectPairs(
   subject: Subject,
   records: readonly InputRecord[],
   into: WeakMap<InputRecord, Pair[]>,

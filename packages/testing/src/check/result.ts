@@ -40,6 +40,8 @@ export interface PropertyResult {
   readonly message: string;
   /** The code of a failure. [default: `LISPING_E_NONDETERMINISTIC`] */
   readonly code?: ErrorCode;
+  /** Set for a warning about outputs that have the same lines in another order. */
+  readonly isLineOrder?: true;
   readonly hint?: string;
   readonly where?: SourceRef;
   readonly counterexample?: Counterexample;

@@ -77,10 +77,10 @@ function isExecution(step: RecordedStep | null): boolean {
 }
 
 /** Formats a divergence as three lines: a heading, and the differing event of each run. */
-export function describeDivergence({ commonEvents, first, second }: Divergence): readonly string[] {
+export function describeDivergence({ first, second }: Divergence): readonly string[] {
   const excerpts = excerptsAtDifference(first?.output ?? '', second?.output ?? '');
   return [
-    `The two runs diverge at event ${(commonEvents + 1).toLocaleString('en-US')}:`,
+    'The two runs diverge at this event:',
     `first   ${describeStep(first)}${excerpts === null ? '' : `  ${excerpts[0]}`}`,
     `second  ${describeStep(second)}${excerpts === null ? '' : `  ${excerpts[1]}`}`,
   ];

@@ -42,11 +42,11 @@ export const combinerTypes: Property = property('combiner-types', (subject) => {
   const code = 'LISPING_E_COMBINE_KEY';
   if (difference.outcomes.some(({ error }) => error?.code === code)) {
     const message = 'The combiner changes the key';
-    return { ...report(difference, { cause: CAUSE, message, hint: ERRORS[code].hint }), code };
+    return report(difference, code, { cause: CAUSE, message, hint: ERRORS[code].hint });
   }
   const change = difference.kind === 'order' ? null : typeChange(subject, difference);
   if (change === null) return holds;
-  return report(difference, {
+  return report(difference, 'LISPING_E_COMBINE_RESULT', {
     cause: CAUSE,
     message: `The combiner changes the type of values from ${change.from} to ${change.to}`,
     hint: `The combiner may run zero times, or again on its own output. Make map() emit the same ${change.to} as combine() does, and read only that type in combine() and reduce(). Or use a fold, \`combine: { start, add, merge }\`, whose accumulator may have another type.`,
@@ -59,7 +59,7 @@ export const combiner: Property = property(
     if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
     const difference = search(subject);
     if (difference === null) return passed('The combiner may run zero, one or many times');
-    return report(difference, {
+    return report(difference, 'LISPING_E_COMBINE_RESULT', {
       cause: CAUSE,
       hint: 'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.',
     });

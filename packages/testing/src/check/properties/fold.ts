@@ -41,7 +41,7 @@ export const fold: Property = property('fold', (subject) => {
       return Object.entries(law.evaluations).map((each) => [inOrder, variant(records, ...each)]);
     });
     if (difference === null) continue;
-    const finding = report(difference, law);
+    const finding = report(difference, 'LISPING_E_COMBINE_RESULT', law);
     if (finding.status !== 'warning') return finding;
     warning ??= finding;
   }
@@ -98,6 +98,11 @@ function lawsOf(subject: Subject): Law[] {
       },
     },
   ];
+}
+
+/** Folds all the values of each key into one accumulator, although several tasks map them. */
+export function foldedOnce(splits: Variant['splits']): Variant {
+  return { ...variant([], 'folded into one accumulator', addAll), splits };
 }
 
 function addAll(fold: AnyFold, values: readonly unknown[]): unknown {

@@ -1,5 +1,6 @@
 // What the properties of the form "the output does not depend on X" have in common: how a difference
 // becomes a result, and which property is blamed for a bug that violates several.
+import type { ErrorCode } from '@lisping/core';
 import { counterexampleOf, type Difference } from '../difference.ts';
 import type { Subject } from '../harness.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
@@ -29,8 +30,8 @@ export function once<T>(test: (subject: Subject) => T): (subject: Subject) => T 
 }
 
 /**
- * Defines a property. It is skipped if one of the `moreSpecific` properties fails, or has the same
- * warning, so a caller must report those too.
+ * Defines a property. It is skipped if one of the `moreSpecific` properties fails, or if both
+ * warn about the order of lines, so a caller must report those too.
  */
 export function property(
   name: PropertyName,
@@ -41,8 +42,8 @@ export function property(
     const others = moreSpecific.map((other) => other(subject));
     const failed = others.find(({ status }) => status === 'failed');
     let finding = failed ? blockedBy(failed) : test(subject);
-    const warned = others.find(({ status, hint }) => status === 'warning' && hint === finding.hint);
-    if (warned) finding = skipped(`See the warning of ${warned.name}`);
+    const warned = others.find(({ isLineOrder }) => isLineOrder);
+    if (warned && finding.isLineOrder) finding = skipped(`See the warning of ${warned.name}`);
     return { name, pass: subject.pass, ...finding };
   });
 }
@@ -61,19 +62,24 @@ export function blockedBy({ name }: PropertyResult): Finding {
 }
 
 /** Reports a difference: as a warning if only the order of lines differs, and else as a failure. */
-export function report(difference: Difference | 'unstable', wording: Wording): Finding {
+export function report(
+  difference: Difference | 'unstable',
+  code: ErrorCode,
+  wording: Wording,
+): Finding {
   if (difference === 'unstable') return skipped('The output differs even between identical runs');
   const { cause, message = `Output depends on ${cause}`, hint } = wording;
   const counterexample = counterexampleOf(difference);
   if (difference.kind === 'order') {
     return {
       status: 'warning',
+      isLineOrder: true,
       message: `The order of output lines depends on ${cause}`,
       hint: 'The lines themselves are the same. If their order matters, set `sortValues: true`, or sort the values in reduce() before emitting them.',
       counterexample,
     };
   }
-  const failure = { status: 'failed', code: 'LISPING_E_VALUE_ORDER', counterexample } as const;
+  const failure = { status: 'failed', code, counterexample } as const;
   if (difference.kind === 'rounding') {
     return {
       ...failure,

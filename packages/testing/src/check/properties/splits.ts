@@ -1,51 +1,90 @@
 // The output does not depend on where the input is split. The combine function is turned off, so
 // that it is not blamed here.
-import { cut, findDifference, randomCuts, type Variant } from '../difference.ts';
+import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
 import type { Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
+import { dependOnPredecessors } from './carried-state.ts';
 import { combiner, combinerTypes } from './combiner.ts';
-import { fold } from './fold.ts';
-import { passed, property, report, type Property } from './invariance.ts';
+import { fold, foldedOnce } from './fold.ts';
+import { passed, property, report, type Finding, type Property } from './invariance.ts';
+
+type Splitting = Variant['splits'];
 
 /** Up to this many records, each one also gets a split of its own. */
 const SINGLES_MAX = 32;
+const CODE = 'LISPING_E_SPLIT_BOUNDARIES';
+const CAUSE = 'split boundaries';
+const FOLD_HINT =
+  'reduce() receives one accumulator from each map task, not the values that map() emitted. Merge all of them: after `combine: sum`, call sum(values), not count(values).';
 
-export const splits: Property = property(
-  'splits',
-  (subject) => {
-    const difference = findDifference(subject, (records) => {
-      const whole: Variant = { label: 'as one split', splits: [records], combine: 'never' };
-      return splittings(subject, records).map((splits) => {
-        const label =
-          splits.length === 2
-            ? `split after record ${splits[0]!.length}`
-            : `as ${splits.length} splits`;
-        return [whole, { ...whole, label, splits }];
-      });
-    });
-    if (difference === null) return passed('Output does not depend on split boundaries');
-    const finding = report(difference, {
-      cause: 'split boundaries',
-      hint:
-        subject.job.combine.kind === 'fold'
-          ? 'reduce() receives one accumulator from each map task, not the values that map() emitted. Merge all of them: after `combine: sum`, call sum(values), not count(values). Also keep no variables between calls of map().'
-          : 'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.',
-    });
-    if (difference === 'unstable' || !difference.outcomes.some((run) => run.usesTaskContext))
-      return finding;
-    const { code: _, ...warning } = finding;
-    return {
-      ...warning,
-      status: 'warning',
-      hint: 'This can be intended in a job that uses context.random(), context.task, or setup or cleanup functions. To get the same output for any split size, derive random choices and ids from the record, and merge the results of map tasks in reduce().',
-    };
-  },
-  [combinerTypes, combiner, fold],
-);
+export const splits: Property = property('splits', test, [combinerTypes, combiner, fold]);
 
-/** Returns ways to divide the records into consecutive splits, starting with the fewest splits. */
-export function splittings(subject: Subject, records: readonly InputRecord[]): InputRecord[][][] {
+function test(subject: Subject): Finding {
+  const difference = findDifference(subject, (records) => {
+    const whole: Variant = { label: 'as one split', splits: [records], combine: 'never' };
+    return splittings(subject, records).map((splits) => [
+      whole,
+      { ...whole, label: labelOf(splits), splits },
+    ]);
+  });
+  if (difference === null) return passed('Output does not depend on split boundaries');
+  const hasFold = subject.job.combine.kind === 'fold';
+  const finding = report(difference, CODE, {
+    cause: CAUSE,
+    hint: hasFold
+      ? `${FOLD_HINT} Also keep no variables between calls of map().`
+      : 'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.',
+  });
+  if (difference === 'unstable' || !difference.outcomes.some((run) => run.usesTaskContext))
+    return finding;
+  const ofFold = hasFold ? foldDifference(subject) : null;
+  if (ofFold !== null && ofFold !== 'unstable')
+    return report(ofFold, CODE, { cause: CAUSE, hint: FOLD_HINT });
+  const { code: _, isLineOrder: __, ...warning } = finding;
+  return {
+    ...warning,
+    status: 'warning',
+    hint: 'This can be intended in a job that uses context.random(), context.task, or setup or cleanup functions. To get the same output for any split size, derive random choices and ids from the record, and merge the results of map tasks in reduce().',
+  };
+}
+
+/** Both runs have the same map tasks, so a job's use of its task does not excuse a difference. */
+function foldDifference(subject: Subject): Difference | 'unstable' | null {
+  return findDifference(
+    subject,
+    (records) =>
+      splittings(subject, records).map((splits) => [
+        foldedOnce(splits),
+        { label: labelOf(splits), splits },
+      ]),
+    ({ kind }) => kind !== 'order',
+  );
+}
+
+function labelOf(splits: Splitting): string {
+  return splits.length === 2
+    ? `split after record ${splits[0]!.length}`
+    : `as ${splits.length} splits`;
+}
+
+/** Returns ways to divide the records into two or more consecutive splits. */
+function splittings(subject: Subject, records: readonly InputRecord[]): Splitting[] {
   if (records.length < 2) return [];
-  const [two, few, many] = [1, 4, 24].map((count) => cut(records, randomCuts(subject, count)));
-  return [two!, few!, records.length > SINGLES_MAX ? many! : records.map((record) => [record])];
+  return [
+    cut(records, randomCuts(subject, 1)),
+    cut(records, randomCuts(subject, 4)),
+    finestSplitting(subject, records),
+    cutBefore(records, dependOnPredecessors(subject)),
+  ].filter(({ length }) => length > 1);
+}
+
+/** Divides the records into as many splits as a run can afford. */
+export function finestSplitting(subject: Subject, records: readonly InputRecord[]): Splitting {
+  if (records.length > SINGLES_MAX) return cut(records, randomCuts(subject, 24));
+  return records.map((record) => [record]);
+}
+
+function cutBefore(records: readonly InputRecord[], firsts: ReadonlySet<InputRecord>): Splitting {
+  const starts = records.flatMap((record, i) => (i === 0 || firsts.has(record) ? [i] : []));
+  return starts.map((start, i) => records.slice(start, starts[i + 1]));
 }

@@ -1,14 +1,20 @@
 // No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
 import type { AnyJob } from '@lisping/core';
-import { keepsTaskState, type Subject } from '../harness.ts';
+import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
+import { dependOnPredecessors } from './carried-state.ts';
 import { differing, findCounterexample } from './counterexample.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 import { retry, stateSeenOnRetry } from './retry.ts';
 
-/** Evaluating a job file can be slow, so only this many calls of a run get their own instance. */
+/**
+ * Evaluating a job file can be slow, so only the first calls of a task get their own instance, and
+ * those for the records that depend on their predecessors.
+ */
 const FRESH_CALLS = 30;
+/** The limit for a `reduce` that is known to keep state. */
+const FRESH_KEYS = 2000;
 
 export const state: Property = property('state', test, [retry]);
 
@@ -16,13 +22,20 @@ function test(subject: Subject): Finding {
   if (keepsTaskState(subject.job)) {
     return skipped('The job declares setup or cleanup functions');
   }
-  const counterexample =
-    betweenCalls(subject) ??
-    betweenTasks(subject) ??
-    sinceFirstRun(subject) ??
-    stateSeenOnRetry(subject);
+  // Each attempt evaluates a job file anew, but all attempts share the variables of a job object.
+  const isFile = subject.job.instantiate !== undefined;
+  const counterexample = isFile
+    ? (betweenCalls(subject) ?? betweenPhases(subject))
+    : (betweenRuns(subject) ?? sinceFirstRun(subject) ?? stateSeenOnRetry(subject));
   if (counterexample === null) {
-    return passed('No state leaks between records or tasks');
+    const harmless = isFile ? betweenRuns(subject) : null;
+    if (harmless === null) return passed('No state leaks between records or tasks');
+    return {
+      status: 'warning',
+      message: 'The job keeps state that would change the output if its tasks shared variables',
+      hint: 'Each task of a job file starts with fresh variables, but the tasks of a job object share them. To be safe in both, initialize the state in mapSetup() or reduceSetup().',
+      counterexample: harmless,
+    };
   }
   return {
     status: 'failed',
@@ -33,29 +46,55 @@ function test(subject: Subject): Finding {
 }
 
 function betweenCalls(subject: Subject): Counterexample | null {
-  if (subject.job.instantiate === undefined) return null;
+  const suspects = dependOnPredecessors(subject);
+  const keysMax = reduceKeepsState(subject) ? FRESH_KEYS : FRESH_CALLS;
+  let isSuspect = false;
+  const onRecord = (record: InputRecord): void => void (isSuspect = suspects.has(record));
   const adapt = (job: AnyJob): AnyJob => {
     let [current, calls] = [job, 0];
-    const fresh = (): AnyJob =>
-      calls++ < FRESH_CALLS ? (current = subject.instantiate()) : current;
+    const fresh = (isDue: boolean): AnyJob =>
+      calls++ < FRESH_CALLS || isDue ? (current = subject.instantiate()) : current;
     return {
       ...job,
-      map: (...args) => fresh().map(...args),
-      reduce: job.reduce && ((...args) => fresh().reduce?.(...args)),
+      map: (...args) => fresh(isSuspect).map(...args),
+      reduce: job.reduce && ((...args) => fresh(calls < keysMax).reduce?.(...args)),
     };
   };
   return findCounterexample(subject, (records) =>
     differing(
       ['with fresh variables for each call', 'with shared variables'],
-      subject.run({ splits: [records], reduces: 1, adapt }),
+      subject.run({ splits: [records], reduces: 1, adapt, onRecord }),
       subject.run({ splits: [records], reduces: 1 }),
     ),
   );
 }
 
+function reduceKeepsState(subject: Subject): boolean {
+  if (subject.reduces === 0) return false;
+  const { reduce } = subject.instantiate();
+  const run = (): Outcome =>
+    subject.run({ splits: [subject.records], reduces: 1, adapt: (job) => ({ ...job, reduce }) });
+  return differing(RUNS, run(), run()) !== null;
+}
+
+/** Finds a `reduce` that reads what `map` has stored, which it never sees in a real run. */
+function betweenPhases(subject: Subject): Counterexample | null {
+  if (subject.reduces === 0) return null;
+  return findCounterexample(subject, (records) => {
+    const [mapper, shared] = [subject.instantiate(), subject.instantiate()];
+    // In both runs all map tasks share their variables, so that only `reduce` makes a difference.
+    const adapt = (job: AnyJob): AnyJob => ({ ...mapper, reduce: job.reduce });
+    return differing(
+      ['with fresh variables for reduce()', 'with the variables of map()'],
+      subject.run({ splits: [records], reduces: 1, adapt }),
+      subject.run({ splits: [records], reduces: 1, instance: shared }),
+    );
+  });
+}
+
 const RUNS = ['first run', 'second run in the same process'] as const;
 
-function betweenTasks(subject: Subject): Counterexample | null {
+function betweenRuns(subject: Subject): Counterexample | null {
   return findCounterexample(subject, (records: readonly InputRecord[]) => {
     const first = subject.run({ splits: [records] });
     const instance = subject.instantiate();
@@ -69,9 +108,8 @@ function betweenTasks(subject: Subject): Counterexample | null {
  * as a set of the records seen has, so only a comparison with that run shows them.
  */
 function sinceFirstRun(subject: Subject): Counterexample | null {
-  const { job, records, history } = subject;
-  if (job.instantiate !== undefined || subject.run({ splits: [records] }).usesTaskContext)
-    return null;
+  const { records, history } = subject;
+  if (subject.run({ splits: [records] }).usesTaskContext) return null;
   for (const record of records) {
     const counts = [history.firstPairs.get(record), subject.pairsOf(record).length];
     if (counts[0] === undefined || counts[0] === counts[1]) continue;

@@ -5,7 +5,7 @@ import { generate } from '../shrink.ts';
 import { combiner, combinerTypes } from './combiner.ts';
 import { fold } from './fold.ts';
 import { passed, property, report, skipped, type Property } from './invariance.ts';
-import { splits, splittings } from './splits.ts';
+import { finestSplitting, splits } from './splits.ts';
 
 const SHUFFLES = 3;
 
@@ -21,7 +21,7 @@ export const valueOrder: Property = property(
     const difference = findDifference(subject, (records) => {
       const inOrder: Variant = {
         label: 'values in input order',
-        splits: (emitsPerTask ? splittings(subject, records).at(-1) : undefined) ?? [records],
+        splits: emitsPerTask ? finestSplitting(subject, records) : [records],
         combine: 'never',
       };
       const others: Variant[] = [
@@ -46,7 +46,7 @@ export const valueOrder: Property = property(
       return others.map((other) => [inOrder, other]);
     });
     if (difference === null) return passed('Output does not depend on the order of values');
-    return report(difference, {
+    return report(difference, 'LISPING_E_VALUE_ORDER', {
       cause: 'the order of values',
       hint: 'The values of a key arrive in any order. Set `sortValues: true`, or sort them in reduce(). To pick one value, break ties by comparing the values themselves.',
     });

@@ -1,0 +1,25 @@
+// Finds the records at which a split boundary is likely to matter. A bug may show at only one of
+// thousands of boundaries, and evaluating the job file anew for each of them would be too slow.
+import { isDeepStrictEqual } from 'node:util';
+import { collectPairs, type Pair, type Subject } from '../harness.ts';
+import type { InputRecord } from '../records.ts';
+import { spread } from '../sample/read.ts';
+import { once } from './invariance.ts';
+
+const SUSPECTS_MAX = 24;
+
+/**
+ * Returns some of the records for which `map` emits other pairs when the input is reversed, which
+ * gives every record other predecessors. Only a run that changes the output proves a bug.
+ */
+export const dependOnPredecessors: (subject: Subject) => ReadonlySet<InputRecord> = once(
+  (subject) => {
+    const reversed = new WeakMap<InputRecord, Pair[]>();
+    collectPairs(subject, subject.records.toReversed(), reversed);
+    const suspects = subject.records.filter(
+      (record) =>
+        reversed.has(record) && !isDeepStrictEqual(reversed.get(record), subject.pairsOf(record)),
+    );
+    return new Set(spread(suspects, SUSPECTS_MAX));
+  },
+);
