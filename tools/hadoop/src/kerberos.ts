@@ -59,7 +59,7 @@ export async function createRealm(directory: string, port: number): Promise<Real
   return realm;
 }
 
-/** The environment of the KDC and the daemons. It hides the ticket of whoever starts them. */
+/** The environment of the KDC and the daemons. It hides the ticket of the user who starts them. */
 export function realmEnvironment({ config, directory }: Realm): NodeJS.ProcessEnv {
   return {
     ...process.env,
