@@ -1,6 +1,7 @@
 // Runs the reference workload over a matrix of cluster sizes, fail rates and reduce counts. In every
 // cell the job must finish with the same output as a sequential run.
 // @module-tag long
+import { writeFileSync } from 'node:fs';
 import { referenceWorkload, simulate } from '@lisping/sim';
 import type { SimulationOptions, SimulationResult } from '@lisping/sim';
 import { describe, expect, test } from 'vitest';
@@ -67,10 +68,12 @@ describe('without input', () => {
     expect(output.parts.map((part) => part.length)).toEqual(new Array(cell.reduces).fill(0));
   });
 
-  test('the command line writes empty parts', () => {
+  test('the command line writes empty parts for an empty file', () => {
+    const input = `${scratch()}/empty.txt`;
     const output = `${scratch()}/empty`;
+    writeFileSync(input, '');
     const flags = '--replicas 5 --fail-rate 0.5 --reduces 3 --seed nothing'.split(' ');
-    lispingJson('sim', 'examples/word-count', ...flags, '--output', output);
+    lispingJson('sim', 'examples/word-count', ...flags, '--input', input, '--output', output);
     expect([...partsIn(output)]).toEqual([
       ['part-00000', ''],
       ['part-00001', ''],
