@@ -179,7 +179,11 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const warnings = [...loaded.warnings];
   if (isolated === null && loaded.jobs.some(keepsTaskState))
     warnings.push(sharedStateWarning(path));
-  const { jobs: passes, locator: places } = isolated ?? loaded;
+  const { jobs: passes, locator } = isolated ?? loaded;
+  // Top-level code has run in the first import too, so that is where it first read the environment.
+  const places: SourceLocator = {
+    find: (error) => locator.find(error) ?? loaded.locator.find(error),
+  };
   const loadAnew = async (): Promise<FreshJobs> => ({
     jobs: passesOf(request, isolated?.jobs ?? (await reload())),
     locator: isolated?.locator ?? null,

@@ -17,7 +17,6 @@ export const ENVIRONMENT_JOB = {
   source: `import { env } from 'node:process';
 import { job } from 'lisping';
 const { NEEDLE, UNSET } = env;
-// Computed on load, because the simulator reruns tasks in another locale.
 const local = [new Date(0).getHours(), (1234.5).toLocaleString(), 'ä'.localeCompare('z')];
 export default job({
   map(line, emit) { emit(line, NEEDLE ?? UNSET ?? ''); },
