@@ -7,7 +7,10 @@ import { createSandbox, parseJson } from '../support/lisping.ts';
 // `sim` rejects output that depends on the default locale (ADR 28). So its job formats in Swedish if
 // the machine's locale has reached it, and otherwise in English.
 const SIMULATED_JOB = ENVIRONMENT_JOB.source
-  .replace('const local =', "const locale = Intl.Collator().resolvedOptions().locale === 'sv-SE' ? 'sv' : 'en'; $&")
+  .replace(
+    'const local =',
+    "const locale = Intl.Collator().resolvedOptions().locale === 'sv-SE' ? 'sv' : 'en'; $&",
+  )
   .replace('toLocaleString()', 'toLocaleString(locale)')
   .replace("localeCompare('z')", "localeCompare('z', locale)");
 
