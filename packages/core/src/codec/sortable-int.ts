@@ -1,11 +1,11 @@
 // An order-preserving codec for integers. The first letter encodes the sign and the digit count:
 // a..p for 1..16 digits, or Y..J for negative numbers, whose digits are in nines' complement.
 //   -10 X89   -9 Y0   -1 Y8   0 a0   9 a9   10 b10
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
-import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
+import { asciiCodec } from './ascii.ts';
+import type { BuiltInCodec } from './codec.ts';
 import { parseInteger, safeInteger } from './int.ts';
 
 const BEFORE_A = 0x60;
@@ -40,24 +40,7 @@ function complement(digits: string): string {
   return result;
 }
 
-const wire: Wire = {
-  name: 'sortableInt',
-  missing: 'empty',
-  write(out, value) {
-    out.writeAscii(encodeSortable(value));
-  },
-  read(bytes, start, end) {
-    return decodeSortable(decodeUtf8(bytes, start, end));
-  },
-};
-
-const SORTABLE_INT: BuiltInCodec<number> = builtIn(
-  {
-    encode: (value) => encodeSortable(value),
-    decode: (bytes) => decodeSortable(decodeUtf8(bytes)),
-  },
-  wire,
-);
+const SORTABLE_INT = asciiCodec('sortableInt', encodeSortable, decodeSortable);
 
 /**
  * A codec for safe integers that sort numerically: -1, 0, 9, 10. Use it for numeric keys, or for

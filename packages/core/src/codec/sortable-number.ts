@@ -1,11 +1,11 @@
 // An order-preserving codec for doubles: the IEEE 754 bits as 16 hexadecimal digits, with the sign
 // bit of a positive number flipped, and all bits of a negative one.
 //   -1 400fffffffffffff   0 8000000000000000   1 bff0000000000000
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
-import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
+import { asciiCodec } from './ascii.ts';
+import type { BuiltInCodec } from './codec.ts';
 
 const SIGN = 0x8000_0000;
 const bits = new DataView(new ArrayBuffer(8));
@@ -41,20 +41,7 @@ function decodeSortable(encoded: string): number {
   return bits.getFloat64(0);
 }
 
-const wire: Wire = {
-  name: 'sortableNumber',
-  missing: 'empty',
-  write: (out, value) => out.writeAscii(encodeSortable(value)),
-  read: (bytes, start, end) => decodeSortable(decodeUtf8(bytes, start, end)),
-};
-
-const SORTABLE_NUMBER: BuiltInCodec<number> = builtIn(
-  {
-    encode: (value) => encodeSortable(value),
-    decode: (bytes) => decodeSortable(decodeUtf8(bytes)),
-  },
-  wire,
-);
+const SORTABLE_NUMBER = asciiCodec('sortableNumber', encodeSortable, decodeSortable);
 
 /**
  * A codec for numbers, including fractions and infinities, that sort numerically: -1.5, 9.5, 10.25.
