@@ -2,7 +2,7 @@
 import type { Matchers as _ } from 'vitest';
 import { formatCheckFailures } from '../render/check/summary.ts';
 import { escapeControls } from '../render/escape.ts';
-import type { Output } from '../render/output.ts';
+import { PLAIN, type Output } from '../render/output.ts';
 import { formatSimFailure } from '../render/sim-failure.ts';
 import { check, type CheckOptions } from './check.ts';
 import type { SimulateOptions } from './simulate-options.ts';
@@ -36,13 +36,7 @@ interface MatcherResult {
 /** `simulate()` injects no faults by default, and surviving none would prove nothing. */
 const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
 
-const PLAIN: Output = {
-  isTerminal: false,
-  hasColor: false,
-  width: 100,
-  style: (_format, text) => text,
-  write: () => undefined,
-};
+const MESSAGE_FORMAT: Output = { ...PLAIN, width: 100 };
 
 async function toSurviveFaults(
   job: Parameters<typeof simulateJob>[0],
@@ -54,13 +48,13 @@ async function toSurviveFaults(
     hasFaults ? options : { ...DEFAULT_FAULTS, ...options, faults: DEFAULT_FAULTS.faults },
   );
   return matcherResult(result, 'survive faults', () =>
-    formatSimFailure(reply, result.error ?? null, PLAIN),
+    formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT),
   );
 }
 
 async function toPassCheck(...args: Parameters<typeof check>): Promise<MatcherResult> {
   const result = await check(...args);
-  return matcherResult(result, 'pass the check', () => formatCheckFailures(result, PLAIN));
+  return matcherResult(result, 'pass the check', () => formatCheckFailures(result, MESSAGE_FORMAT));
 }
 
 function matcherResult(

@@ -4,16 +4,8 @@ import { formatError } from './error.ts';
 import { shellQuote } from './escape.ts';
 import { wrap, wrapItems } from './layout.ts';
 import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import { PLAIN } from './output.ts';
 import { createProgress, keepAlive, NO_PROGRESS } from './progress.ts';
-
-const PLAIN: Output = {
-  isTerminal: false,
-  hasColor: false,
-  width: 80,
-  style: (_format, text) => text,
-  write: () => undefined,
-};
 
 test.each([
   ['999', formatCount(999)],

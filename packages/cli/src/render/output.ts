@@ -15,6 +15,15 @@ export interface Output {
 
 const DEFAULT_WIDTH = 80;
 
+/** An output without color that discards its writes, for formatting text as a string. */
+export const PLAIN: Output = {
+  isTerminal: false,
+  hasColor: false,
+  width: DEFAULT_WIDTH,
+  style: (_format, text) => text,
+  write: () => undefined,
+};
+
 export function createOutput(stream: NodeJS.WriteStream): Output {
   const isTerminal = stream.isTTY === true;
   const hasColor = shouldUseColor(isTerminal);

@@ -1,16 +1,10 @@
 import type { SimReply } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import type { Output } from './output.ts';
+import { PLAIN, type Output } from './output.ts';
 import { formatSimSummary, type SummaryOptions } from './sim-summary.ts';
 
-const PLAIN: Output = {
-  isTerminal: true,
-  hasColor: false,
-  width: 80,
-  style: (_format, text) => text,
-  write: () => undefined,
-};
+const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
 const PASSED: SimReply = {
   title: {
@@ -65,7 +59,7 @@ function summarize(
     request: { schedules: 1, allChecks: false, asTest: null, replay: null, ...request },
     rerunCommand: 'lisping sim --seed s',
   };
-  return formatSimSummary({ ...PASSED, ...reply }, options, PLAIN);
+  return formatSimSummary({ ...PASSED, ...reply }, options, TERMINAL);
 }
 
 /** Returns the width of the widest line, ignoring commands, which are never wrapped. */

@@ -1,16 +1,10 @@
 import type { CheckResult, PropertyResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import type { Output } from '../output.ts';
+import { PLAIN, type Output } from '../output.ts';
 import { formatCheckSummary } from './summary.ts';
 
-const PLAIN: Output = {
-  isTerminal: true,
-  hasColor: false,
-  width: 80,
-  style: (_format, text) => text,
-  write: () => undefined,
-};
+const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
 function summarize(...properties: PropertyResult[]): string {
   const result: CheckResult = {
@@ -22,7 +16,7 @@ function summarize(...properties: PropertyResult[]): string {
     skew: [],
     warnings: [],
   };
-  return formatCheckSummary(result, { wallMilliseconds: 1, rerunCommand: 'again' }, PLAIN);
+  return formatCheckSummary(result, { wallMilliseconds: 1, rerunCommand: 'again' }, TERMINAL);
 }
 
 function failure(left: string[], right: string[], text = 'record'): PropertyResult {
@@ -105,7 +99,9 @@ test.each([
   const sample = { records: 9, bytes: 90, inputBytes: 900, isWhole };
   const empty = { job: 'job', seed: 's', properties: [], skew: [], warnings: [] };
   const run = { wallMilliseconds: 1, rerunCommand: 'again' };
-  expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, PLAIN)).toMatch(expected);
+  expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, TERMINAL)).toMatch(
+    expected,
+  );
 });
 
 test('counts the differences that it omits', () => {

@@ -35,7 +35,9 @@ export function formatCheckSummary(
     const lines = properties
       .filter((property) => property.pass === pass)
       .map((property) => propertyLine(property, shown.includes(property), output));
-    const title = isPipeline(result) ? [`  ${output.style('bold', passTitle(result, pass))}`] : [];
+    const title = hasSeveralPasses(result)
+      ? [`  ${output.style('bold', passTitle(result, pass))}`]
+      : [];
     const measured = skew.filter((entry) => entry.pass === pass);
     return sections([
       [...title, ...lines],
@@ -105,7 +107,7 @@ export function formatCheckFailures(result: CheckResult, output: Output): string
 
 /** Formats a property that failed or gave a warning, with its counterexample. */
 function formatFinding(property: PropertyResult, result: CheckResult, output: Output): string {
-  const failure = propertyFailure(property, isPipeline(result));
+  const failure = propertyFailure(property, hasSeveralPasses(result));
   const isFirst = property === result.properties.find((other) => other.status === 'failed');
   const { record, hint = failure.hint } = (isFirst ? result.error : undefined) ?? {};
   return formatFailure({ ...failure, record, hint }, output);
@@ -138,7 +140,7 @@ function propertyLine(
   return `  ${mark(status, output)} ${color === null ? line : output.style(color, line)}`;
 }
 
-function isPipeline({ properties }: CheckResult): boolean {
+function hasSeveralPasses({ properties }: CheckResult): boolean {
   return properties.some(({ pass }) => pass > 0);
 }
 
