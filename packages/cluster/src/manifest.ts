@@ -40,7 +40,7 @@ export interface Manifest {
   readonly nameNode?: string;
 }
 
-const File = v.object({
+const FileSchema = v.object({
   path: v.string(),
   size: Count,
   blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
@@ -56,8 +56,8 @@ const File = v.object({
 });
 
 const ManifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
-  files: v.array(File),
-  sideFiles: v.exactOptional(v.array(v.object({ ...File.entries, suffix: v.string() }))),
+  files: v.array(FileSchema),
+  sideFiles: v.exactOptional(v.array(v.object({ ...FileSchema.entries, suffix: v.string() }))),
   isSplittable: v.boolean(),
   hasSource: v.boolean(),
   capturesResults: v.boolean(),

@@ -8,7 +8,7 @@ import {
   applicationFields,
   type ApplicationFields,
 } from './http/application-fields.ts';
-import type { ShippedArchive } from './streaming-job.ts';
+import type { CacheEntry } from './streaming-job.ts';
 
 export interface ClusterConfig {
   /** The prefix of file URIs: `hdfs://host:port`, or `hdfs://` for the nodes' default. */
@@ -26,7 +26,7 @@ export interface ClusterConfig {
   /** Variables to add to the application master's environment, in order. */
   readonly masterEnvironment: readonly Variable[];
   /** The MapReduce framework archive, or null if Hadoop is installed on the nodes. */
-  readonly framework: ShippedArchive | null;
+  readonly framework: CacheEntry | null;
   readonly applicationFields: ApplicationFields;
   /** Application ACLs, as pairs of access type and principals. */
   readonly acls: readonly Variable[];
@@ -112,7 +112,7 @@ function parseVariables(
 }
 
 /** Parses `hdfs:///apps/hadoop.tar.gz#NAME`. The name defaults to the file name. */
-function parseArchive(location: string): ShippedArchive | null {
+function parseArchive(location: string): CacheEntry | null {
   if (location === '') return null;
   const [path = '', name] = pathOf(location).split('#');
   return { path, name: name ?? path.slice(path.lastIndexOf('/') + 1) };

@@ -8,7 +8,7 @@ import { isLispingError, LispingError } from '@lisping/core';
 import { exists } from '../hdfs/exists.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import { homeOf } from '../hdfs/hdfs-path.ts';
-import type { ShippedArchive } from './streaming-job.ts';
+import type { CacheEntry } from './streaming-job.ts';
 
 const NAME = 'lisping-node';
 /** The path of the binary in a task's working directory. */
@@ -20,11 +20,7 @@ const BLOCK = 512;
  *
  * @throws LISPING_E_INTERRUPTED if `stop` is aborted during the upload.
  */
-export async function shipNode(
-  hdfs: Hdfs,
-  user: string,
-  stop: AbortSignal,
-): Promise<ShippedArchive> {
+export async function shipNode(hdfs: Hdfs, user: string, stop: AbortSignal): Promise<CacheEntry> {
   const program = await readFile(process.execPath);
   const hash = createHash('sha256').update(program).digest('hex').slice(0, 16);
   const { version, platform, arch } = process;

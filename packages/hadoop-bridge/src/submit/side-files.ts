@@ -4,13 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { checkSideFileName, isLispingError, sideFileError, sideFileSuffix } from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
-import type { ShippedArchive, ShippedFile } from './streaming-job.ts';
+import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
 export interface SideFiles {
   /** For each name, the file name in a task's working directory. */
   readonly linkNames: Readonly<Record<string, string>>;
   readonly files: readonly ShippedFile[];
-  readonly links: readonly ShippedArchive[];
+  readonly links: readonly CacheEntry[];
 }
 
 const URL_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
@@ -24,7 +24,7 @@ export async function prepareSideFiles(
   home: PathContext,
 ): Promise<SideFiles> {
   const files: ShippedFile[] = [];
-  const links: ShippedArchive[] = [];
+  const links: CacheEntry[] = [];
   const linkNames: Record<string, string> = {};
   for (const [index, [name, given]] of Object.entries(paths).entries()) {
     checkSideFileName(name);

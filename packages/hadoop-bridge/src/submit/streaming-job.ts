@@ -8,8 +8,8 @@ export interface ShippedFile {
   readonly bytes: Uint8Array;
 }
 
-/** An archive in HDFS, to unpack into the directory `name` in every task's working directory. */
-export interface ShippedArchive {
+/** A file or archive in HDFS that the distributed cache links as `name` in each task's directory. */
+export interface CacheEntry {
   readonly name: string;
   /** An absolute HDFS path. */
   readonly path: string;
@@ -24,8 +24,8 @@ export interface StreamingJob {
   readonly properties: Properties;
   readonly files: readonly ShippedFile[];
   /** Files that are in HDFS already, to link into every task's working directory. */
-  readonly links?: readonly ShippedArchive[];
-  readonly archives: readonly ShippedArchive[];
+  readonly links?: readonly CacheEntry[];
+  readonly archives: readonly CacheEntry[];
   /** The YARN queue, or null to let the cluster choose. */
   readonly queue: string | null;
   /** Null to split at the block boundaries of the input files. */

@@ -62,7 +62,7 @@ import {
   type Via,
 } from './route.ts';
 import { prepareSideFiles, type SideFiles } from './side-files.ts';
-import { countMaps, type ShippedArchive, type StreamingJob } from './streaming-job.ts';
+import { countMaps, type CacheEntry, type StreamingJob } from './streaming-job.ts';
 
 /** One job of a pipeline. */
 export interface Pass {
@@ -543,7 +543,7 @@ interface PassTarget {
   readonly index: number;
   readonly output: string;
   readonly files: readonly InputFile[];
-  readonly archives: readonly ShippedArchive[];
+  readonly archives: readonly CacheEntry[];
 }
 
 /** The input of a pass. */

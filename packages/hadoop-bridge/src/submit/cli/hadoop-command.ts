@@ -15,7 +15,7 @@ import { readCommandOutput, type CommandOutput } from './command-output.ts';
 import { lostContactError, killedError } from '../http/poll.ts';
 import type { HadoopCounter } from '../output/counters.ts';
 import type { Properties } from '../http/job-xml.ts';
-import type { ShippedArchive, StreamingJob } from '../streaming-job.ts';
+import type { CacheEntry, StreamingJob } from '../streaming-job.ts';
 
 export interface CommandSubmission {
   readonly job: StreamingJob;
@@ -273,8 +273,7 @@ function argumentsOf(
     ...ON_YARN,
   };
   // A path without a scheme would refer to a local file.
-  const uriOf = ({ name, path }: ShippedArchive): string =>
-    `${fileSystem}${encodeURI(path)}#${name}`;
+  const uriOf = ({ name, path }: CacheEntry): string => `${fileSystem}${encodeURI(path)}#${name}`;
   const archives = job.archives.map(uriOf);
   return [
     ...definitions(properties),

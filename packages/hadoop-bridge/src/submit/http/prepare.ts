@@ -11,7 +11,7 @@ import { jobXml } from './job-xml.ts';
 import { buildJobProperties } from './job-properties.ts';
 import { encodeSplitFiles, type FileSplit } from './split-files.ts';
 import { openStaging, resourceOf, upload, type Resource, type Staging } from './staging.ts';
-import type { ShippedArchive, ShippedFile, StreamingJob } from '../streaming-job.ts';
+import type { CacheEntry, ShippedFile, StreamingJob } from '../streaming-job.ts';
 
 export interface HttpSubmission {
   readonly job: StreamingJob;
@@ -73,9 +73,7 @@ async function uploadAll(
   staging: Staging,
 ): Promise<object> {
   const { job, cluster, user, application, token } = submission;
-  const links = await Promise.all(
-    (job.links ?? []).map((link) => archiveResource(submission, link)),
-  );
+  const links = await Promise.all((job.links ?? []).map((link) => cacheResource(submission, link)));
   const files = [...job.files.map((file) => resourceOf(staging, file)), ...links];
   const properties = buildJobProperties({
     job,
@@ -133,12 +131,12 @@ async function hostsOf(hdfs: Hdfs, { path }: InputFile): Promise<HostsAt> {
 async function archiveResources(submission: HttpSubmission): Promise<Resource[]> {
   const { job, cluster } = submission;
   const archives = [...job.archives, ...(cluster.framework === null ? [] : [cluster.framework])];
-  return await Promise.all(archives.map((each) => archiveResource(submission, each)));
+  return await Promise.all(archives.map((each) => cacheResource(submission, each)));
 }
 
-async function archiveResource(
+async function cacheResource(
   { hdfs, cluster }: HttpSubmission,
-  { name, path }: ShippedArchive,
+  { name, path }: CacheEntry,
 ): Promise<Resource> {
   const { length, modificationTimeMs } = await hdfs.status(path);
   const uri = cluster.fileSystem + encodeURI(path);
