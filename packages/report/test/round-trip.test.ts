@@ -32,6 +32,8 @@ const encoded = encodeRun({
   events,
   checks: result.checks,
   timeline: result.resolved.timeline,
+  counters: result.counters,
+  partitions: [],
 });
 const run = decodeRun(JSON.parse(JSON.stringify(encoded)));
 const last = run.count - 1;

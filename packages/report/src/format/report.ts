@@ -15,16 +15,43 @@ export interface Report {
   readonly command: string;
   /** Short facts for the header, such as `seed 7` and `12 replicas`. */
   readonly facts: readonly string[];
-  readonly error: ReportedError | null;
+  /** Why the run did not pass. The report opens on it. */
+  readonly failure: ReportedProblem | null;
+  readonly warnings: readonly ReportedProblem[];
   readonly lease: number;
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
 }
 
-export interface ReportedError {
+/** A failure or a warning, as the terminal states it. Records and output lines are escaped. */
+export interface ReportedProblem {
   readonly code: string;
   readonly message: string;
+  /** Labeled facts, such as the source location and the key. */
+  readonly facts?: readonly LabeledText[];
+  /** The smallest input that shows the problem. */
+  readonly input?: ReportedInput | undefined;
+  readonly outputs?: ReportedOutputs | undefined;
   readonly hint: string;
+}
+
+export type LabeledText = readonly [label: string, text: string];
+
+export interface ReportedInput {
+  /** Such as `2 of 200 lines`. */
+  readonly amount: string;
+  /** The first few records. A position is a file, with the line number where it is known. */
+  readonly records: readonly { readonly position: string; readonly text: string }[];
+  readonly omitted: number;
+}
+
+/** One output, or two that differ. */
+export interface ReportedOutputs {
+  readonly labels: readonly string[];
+  /** One cell per label. */
+  readonly rows: readonly { readonly cells: readonly string[]; readonly differs: boolean }[];
+  /** Such as `3 more differences`. Empty if nothing was left out. */
+  readonly omitted: string;
 }
 
 interface ReportedCheck {
@@ -71,6 +98,16 @@ export interface EncodedRun {
    */
   readonly barRows: string;
   readonly faults: readonly ReportedFault[];
+  /** The job's counters, including the built-in `lisping.*` ones. */
+  readonly counters: Readonly<Record<string, number>>;
+  /** The input of each reduce, by partition. Empty for a map-only job. */
+  readonly partitions: readonly PartitionSize[];
+}
+
+export interface PartitionSize {
+  readonly bytes: number;
+  /** `null` if it is not known. */
+  readonly records: number | null;
 }
 
 /** The event type, the message, effect or state that it concerns, and the fate of a message. */

@@ -1,6 +1,6 @@
 /** The summary tab: the error, the checks, the key events and the faults. */
 import { h } from '../page/dom.ts';
-import type { Report, ReportedError } from '../format/report.ts';
+import type { Report, ReportedProblem } from '../format/report.ts';
 import type { Run } from './model.ts';
 import { timeText } from './text.ts';
 
@@ -12,12 +12,12 @@ export function summaryView(report: Report, run: Run, events: SummaryEvents): HT
   return h(
     'div',
     { class: 'summary' },
-    h('div', { class: 'column' }, ...errorPart(report.error), checksPart(run, events)),
+    h('div', { class: 'column' }, ...errorPart(report.failure), checksPart(run, events)),
     h('div', { class: 'column' }, keyEventsPart(run, events), faultsPart(run, events)),
   );
 }
 
-function errorPart(error: ReportedError | null): HTMLElement[] {
+function errorPart(error: ReportedProblem | null): HTMLElement[] {
   if (error === null) return [];
   const { code, message, hint } = error;
   return [

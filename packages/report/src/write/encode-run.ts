@@ -15,7 +15,7 @@ import { Varints } from './varints.ts';
 /** A run to include in a report. */
 export interface ReportRun extends Pick<
   EncodedRun,
-  'role' | 'title' | 'command' | 'facts' | 'slots'
+  'role' | 'title' | 'command' | 'facts' | 'slots' | 'counters' | 'partitions'
 > {
   readonly events: readonly TraceEvent[];
   readonly checks: readonly Check[];
@@ -24,7 +24,7 @@ export interface ReportRun extends Pick<
 
 /** Encodes a run for `Report.runs`, in roughly a tenth of the size of its JSON trace. */
 export function encodeRun(run: ReportRun): EncodedRun {
-  const { events, checks, timeline, role, title, command, facts, slots } = run;
+  const { events, ...unchanged } = run;
   const names = new Names(nodesOf(events));
   const records = new Varints();
   const ends = arrowEnds(events);
@@ -53,13 +53,7 @@ export function encodeRun(run: ReportRun): EncodedRun {
     before = start;
   }
   return {
-    role,
-    title,
-    command,
-    facts,
-    checks,
-    timeline,
-    slots,
+    ...unchanged,
     nodes: names.nodes,
     shapes: names.shapes,
     records: events.length,

@@ -57,6 +57,8 @@ export class ReportFile {
       events,
       checks: shrunk.checks,
       timeline: shrunk.timeline,
+      counters: {},
+      partitions: [],
     };
   }
 
@@ -70,6 +72,8 @@ export class ReportFile {
       events: this.passes[pass] ?? [],
       checks: result.checks,
       timeline: result.resolved.timeline,
+      counters: result.counters,
+      partitions: [],
     }));
     if (this.minimal !== null) runs.push(this.minimal);
     const { title, verdict, error } = reply;
@@ -84,7 +88,8 @@ export class ReportFile {
           ? request.rerunCommand
           : `lisping replay ${printableReplayId(reply.replay, ID_CHARACTERS_MAX)}`,
         facts: [...factsOf(title, this.passes), ...scheduleFact(request, reply)],
-        error:
+        warnings: [],
+        failure:
           error === null
             ? null
             : { code: error.code, message: error.message, hint: error.hint ?? '' },
