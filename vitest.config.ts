@@ -20,7 +20,7 @@ export default defineConfig({
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
       { find: /^lisping$/, replacement: source('cli/src/index') },
-      { find: /^lisping\/job$/, replacement: source('cli/src/job') },
+      { find: /^lisping\/(job|sim)$/, replacement: source('cli/src/$1') },
     ],
   },
   test: {

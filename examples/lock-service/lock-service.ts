@@ -1,6 +1,6 @@
 // Three state machines: a lock server, a store that holds a counter, and a worker that increments
 // the counter under the lock by reading it, adding one and writing it back.
-import type { Machine, MachineEffect, NodeContext } from '@lisping/sim';
+import type { Machine, MachineEffect, NodeContext } from 'lisping/sim';
 
 /** Each grant carries a fencing token, which is higher than that of every earlier grant. */
 type Message =

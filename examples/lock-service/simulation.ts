@@ -1,6 +1,6 @@
 // The simulation of the lock service: its nodes, its faults and its checks.
-import { simulateMachines } from '@lisping/sim';
-import type { BaseFault, MachinesResult } from '@lisping/sim';
+import { simulateMachines } from 'lisping/sim';
+import type { BaseFault, MachinesResult } from 'lisping/sim';
 import { GOAL, lockServer, store, worker } from './lock-service.ts';
 import type { Fence, Context } from './lock-service.ts';
 

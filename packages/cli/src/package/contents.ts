@@ -1,0 +1,90 @@
+// Collects the files of the tarball from the running copy of Lisping, which is either the workspace
+// or an installed tarball. Both give the same files.
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Manifest, ownDependencies, withBundled, withoutDependencies } from './manifest.ts';
+
+interface Package {
+  readonly directory: string;
+  readonly manifest: Manifest;
+}
+
+/** A path in the package, with forward slashes, and the file's contents. */
+type PackedFile = readonly [path: string, contents: Buffer];
+
+/** These lie at the root of the workspace, and next to `package.json` in the tarball. */
+const DOCUMENTS = ['CHANGELOG.md', 'LICENSE', 'README.md', 'docs'];
+
+/** Build output that esbuild writes from scratch. The rest of `dist` is the compiler's. */
+const BUNDLED = /^dist\/(assets|bundle)\//;
+const COMPILED = /^dist\/(.*)\.(?:js|d\.ts)$/;
+const SOURCE_MAP_COMMENT = /(?<=\n)\/\/# sourceMappingURL=\S+$/;
+
+/** Returns the files of the package `lisping`, sorted by path. */
+export function packageContents(): PackedFile[] {
+  const main = locate('lisping');
+  const bundled = bundledPackages(main);
+  const root = hasSources(main) ? join(main.directory, '../..') : main.directory;
+  const manifests = bundled.map(({ manifest }) => manifest);
+  return [
+    ...listFiles(root, DOCUMENTS).map((path): PackedFile => [path, readFileSync(join(root, path))]),
+    ...filesOf(main, withBundled(main.manifest, manifests), '.'),
+    ...bundled.flatMap((each) =>
+      filesOf(each, withoutDependencies(each.manifest), `node_modules/${each.manifest.name}`),
+    ),
+  ].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** Every package has its entry point directly in `dist`. */
+function locate(name: string): Package {
+  const directory = fileURLToPath(new URL('..', import.meta.resolve(name)));
+  const text = readFileSync(join(directory, 'package.json'), 'utf8');
+  return { directory, manifest: JSON.parse(text) as Manifest }; // one of our own manifests
+}
+
+/** Returns Lisping's packages that `main` depends on, directly or not. */
+function bundledPackages(main: Package): Package[] {
+  const names = new Set(ownDependencies(main.manifest));
+  const packages: Package[] = [];
+  for (const name of names) {
+    const found = locate(name);
+    packages.push(found);
+    for (const dependency of ownDependencies(found.manifest)) names.add(dependency);
+  }
+  return packages;
+}
+
+function hasSources({ directory }: Package): boolean {
+  return existsSync(join(directory, 'src'));
+}
+
+function filesOf(source: Package, manifest: Manifest, prefix: string): PackedFile[] {
+  const files = listFiles(source.directory, manifest.files)
+    .filter((path) => isShipped(source, path))
+    .map((path): PackedFile => [posix.join(prefix, path), read(source, path)]);
+  const text = `${JSON.stringify(manifest, null, 2)}\n`;
+  return [...files, [posix.join(prefix, 'package.json'), Buffer.from(text)]];
+}
+
+/** Leaves out source maps, build state, and what the compiler left behind for deleted sources. */
+function isShipped(source: Package, path: string): boolean {
+  if (!path.startsWith('dist/') || BUNDLED.test(path) || !hasSources(source)) return true;
+  const module = COMPILED.exec(path)?.[1];
+  return module !== undefined && existsSync(join(source.directory, 'src', `${module}.ts`));
+}
+
+function read({ directory }: Package, path: string): Buffer {
+  const contents = readFileSync(join(directory, path));
+  if (!COMPILED.test(path)) return contents;
+  return Buffer.from(contents.toString().replace(SOURCE_MAP_COMMENT, ''));
+}
+
+/** Expands the folders among `paths`, which are relative to `root`. */
+function listFiles(root: string, paths: readonly string[]): string[] {
+  return paths.flatMap((path) => {
+    if (!statSync(join(root, path)).isDirectory()) return [path];
+    const children = readdirSync(join(root, path)).map((name) => `${path}/${name}`);
+    return listFiles(root, children);
+  });
+}

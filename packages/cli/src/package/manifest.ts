@@ -1,0 +1,60 @@
+// Rewrites the manifests of Lisping's packages for the tarball, in which `lisping` bundles the others.
+import { assert } from '@lisping/core';
+
+/** Version ranges by package name. */
+type Ranges = Readonly<Record<string, string>>;
+
+/** The fields of `package.json` that packing reads or changes. Other fields are passed through. */
+export interface Manifest {
+  readonly name: string;
+  readonly files: readonly string[];
+  readonly dependencies?: Ranges | undefined;
+  readonly devDependencies?: Ranges | undefined;
+  readonly optionalDependencies?: Ranges | undefined;
+  readonly peerDependencies?: Ranges | undefined;
+  readonly peerDependenciesMeta?: Readonly<Record<string, { optional: boolean }>> | undefined;
+  readonly bundleDependencies?: readonly string[];
+}
+
+/** Returns the manifest's dependencies that are Lisping's own packages. */
+export function ownDependencies({ dependencies = {} }: Manifest): string[] {
+  return Object.keys(dependencies).filter((name) => name.startsWith('@lisping/'));
+}
+
+/** Returns the manifest of a bundled package. npm would expect its dependencies in the bundle. */
+export function withoutDependencies(manifest: Manifest): Manifest {
+  return {
+    ...manifest,
+    dependencies: undefined,
+    devDependencies: undefined,
+    optionalDependencies: undefined,
+    peerDependencies: undefined,
+    peerDependenciesMeta: undefined,
+  };
+}
+
+/** Returns the manifest of `lisping`, with the dependencies of the bundled packages as its own. */
+export function withBundled(main: Manifest, bundled: readonly Manifest[]): Manifest {
+  const all = [main, ...bundled];
+  const dependencies = union(all.map((each) => each.dependencies));
+  const allPeers = Object.entries(union(all.map((each) => each.peerDependencies)));
+  const peers = allPeers.filter(([name]) => !(name in dependencies));
+  return {
+    ...main,
+    dependencies,
+    devDependencies: undefined,
+    optionalDependencies: union(all.map((each) => each.optionalDependencies)),
+    peerDependencies: Object.fromEntries(peers),
+    peerDependenciesMeta: Object.fromEntries(peers.map(([name]) => [name, { optional: true }])),
+    bundleDependencies: bundled.map(({ name }) => name).sort(),
+  };
+}
+
+function union(lists: readonly (Ranges | undefined)[]): Ranges {
+  const ranges = new Map<string, string>();
+  for (const [name, range] of lists.flatMap((list) => Object.entries(list ?? {}))) {
+    assert((ranges.get(name) ?? range) === range, `all packages want the same version of ${name}`);
+    ranges.set(name, range);
+  }
+  return Object.fromEntries([...ranges].sort(([a], [b]) => (a < b ? -1 : 1)));
+}

@@ -1,0 +1,19 @@
+// The entry point `lisping/sim`: the deterministic simulator, for testing a protocol of your own.
+// Start with `simulateMachines()`. To simulate a MapReduce job, use `lisping/testing` instead.
+export { faultScript, linearizable, simulateMachines } from '@lisping/sim';
+export type {
+  BaseFault,
+  ClientOperation,
+  FaultScript,
+  Machine,
+  MachineChecks,
+  MachineEffect,
+  MachineEffectResult,
+  MachineFailure,
+  MachineOutput,
+  MachinesOptions,
+  MachinesResult,
+  MachineWorld,
+  NodeContext,
+  SequentialModel,
+} from '@lisping/sim';
