@@ -8,6 +8,7 @@ import { LsCommand } from './hdfs/ls.ts';
 import { MkdirCommand } from './hdfs/mkdir.ts';
 import { PutCommand } from './hdfs/put.ts';
 import { RmCommand } from './hdfs/rm.ts';
+import { InitCommand } from './init.ts';
 import { PrimaryCommand } from './primary.ts';
 import { ReplayCommand } from './replay.ts';
 import { ReplicaCommand } from './replica.ts';
@@ -18,6 +19,7 @@ import { SubmitCommand } from './submit.ts';
 import { VersionCommand } from './version.ts';
 
 export const COMMANDS = {
+  init: InitCommand,
   check: CheckCommand,
   sim: SimCommand,
   replay: ReplayCommand,

@@ -1,0 +1,42 @@
+// `lisping init`: creates a project with a job, sample input and tests.
+import { Flags } from '@oclif/core';
+import { BaseCommand } from '../base-command.ts';
+import { stringArg } from '../flags/types.ts';
+import type { CommandIO } from '../lifecycle.ts';
+import type { Outcome } from '../outcome.ts';
+
+export class InitCommand extends BaseCommand {
+  static override summary = 'Create a project with a job, sample input and tests';
+  static override usage = 'init DIR [--template NAME] [FLAGS]';
+  static override description = `The project depends on vendor/lisping.tgz, a copy of this Lisping, so anyone can install it with "npm install". The templates are:
+
+word-count: counts the words in text files
+csv: aggregates a CSV file, and writes CSV
+join: joins two tables that may be larger than memory
+
+Exit codes: 0 created, 2 invalid usage or DIR is not empty, 4 disk error, 130 interrupted.`;
+
+  static override examples = [
+    { description: 'Create a word count in a new directory', command: 'lisping init my-job' },
+    {
+      description: 'Create a join in the current directory, which must be empty',
+      command: 'lisping init . --template join',
+    },
+  ];
+
+  static override args = {
+    dir: stringArg({ description: 'A new or empty directory', required: true }),
+  };
+
+  static override flags = {
+    template: Flags.option({ options: ['word-count', 'csv', 'join'] as const })({
+      summary: 'The job to start from [default: word-count]',
+    }),
+  };
+
+  protected async execute(io: CommandIO): Promise<Outcome> {
+    const { args, flags } = await this.parse(InitCommand);
+    const { runInit } = await import('../support/init.ts');
+    return await runInit(args.dir, flags.template ?? 'word-count', io);
+  }
+}

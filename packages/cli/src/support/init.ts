@@ -1,0 +1,121 @@
+// Runs `lisping init`. A project is the files of templates/shared, those of one template, and a
+// tarball of the running copy of Lisping.
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { LispingError } from '@lisping/core';
+import { withWriteErrors, writeError } from '@lisping/runtime';
+import { usageError } from '../flags/usage-error.ts';
+import type { CommandIO } from '../lifecycle.ts';
+import { interrupted, success, type Outcome } from '../outcome.ts';
+import { packTarball } from '../package/tarball.ts';
+import { escapeControls, shellQuote } from '../render/escape.ts';
+import { badge, header } from '../render/layout.ts';
+import type { Output } from '../render/output.ts';
+
+const TEMPLATES = fileURLToPath(new URL('../../templates', import.meta.url));
+/** npm's limit on the length of a package name. */
+const MAX_NAME_LENGTH = 214;
+
+/** File contents by relative path. */
+type Files = Map<string, Buffer | string>;
+
+export async function runInit(path: string, template: string, io: CommandIO): Promise<Outcome> {
+  if (path === '') throw usageError('DIR is empty', 'Check for an unset shell variable.');
+  requireEmpty(path);
+  const directory = resolve(path);
+  const name = packageName(directory);
+  const files = projectFiles(template, name);
+
+  // Only packing can be interrupted. The project is written synchronously after it.
+  const interruption = interrupted('before the project was written');
+  let isInterrupted = false;
+  io.onInterrupt(async () => {
+    isInterrupted = true;
+    return interruption;
+  });
+  files.set('vendor/lisping.tgz', await packTarball());
+  if (isInterrupted) return interruption;
+  writeProject(path, files);
+
+  const json = { directory, name, template, files: [...files.keys()].sort() };
+  return success(json, formatSummary(directory, path, template, io.stdout));
+}
+
+/** @throws LISPING_E_FILE unless `path` is missing or an empty directory. */
+function requireEmpty(path: string): void {
+  if (!existsSync(path)) return;
+  const entries = withWriteErrors(path, () =>
+    statSync(path).isDirectory() ? readdirSync(path) : null,
+  );
+  if (entries?.length === 0) return;
+  const problem = entries === null ? 'is not a directory' : `is not empty: it has ${entries[0]}`;
+  const example = entries === null ? 'my-job' : shellQuote(join(path, 'my-job'));
+  throw new LispingError('LISPING_E_FILE', `"${path}" ${problem}`, {
+    hint: `Pass a new or empty directory, as in \`lisping init ${example}\`.`,
+  });
+}
+
+/** Derives a valid npm package name, such as `sales-2026` from `Sales (2026)`. */
+function packageName(directory: string): string {
+  const unaccented = basename(directory).normalize('NFKD').replaceAll(/\p{M}/gu, '');
+  const words = unaccented.toLowerCase().match(/[a-z\d]+/g) ?? ['job'];
+  return words.join('-').slice(0, MAX_NAME_LENGTH);
+}
+
+function projectFiles(template: string, name: string): Files {
+  const files: Files = new Map();
+  for (const root of [join(TEMPLATES, 'shared'), join(TEMPLATES, template)]) {
+    for (const file of readdirSync(root, { recursive: true, encoding: 'utf8' })) {
+      if (statSync(join(root, file)).isDirectory()) continue;
+      const text = readFileSync(join(root, file), 'utf8').replaceAll('project-name', name);
+      // npm drops or renames a .gitignore in a package, so the template's has no dot.
+      files.set(file === 'gitignore' ? '.gitignore' : file, text);
+    }
+  }
+  return files;
+}
+
+/** Writes all files, or removes what it created. It never replaces a file. */
+function writeProject(directory: string, files: Files): void {
+  const created: string[] = [];
+  try {
+    for (const [name, content] of files) {
+      const file = join(directory, name);
+      const outermost = mkdirSync(dirname(file), { recursive: true });
+      if (outermost !== undefined) created.push(outermost);
+      // Create the file first, so that it is also removed if the disk fills up.
+      writeFileSync(file, '', { flag: 'wx' });
+      created.push(file);
+      writeFileSync(file, content);
+    }
+  } catch (error) {
+    for (const path of created) rmSync(path, { recursive: true, force: true });
+    throw writeError(directory, error);
+  }
+}
+
+function formatSummary(directory: string, path: string, template: string, output: Output): string {
+  const step = (command: string, purpose: string): string =>
+    `    ${command.padEnd(15)}${output.style('dim', `# ${purpose}`)}`;
+  const cd = `    cd ${escapeControls(shellQuote(path.startsWith('-') ? `./${path}` : path))}`;
+  return [
+    `${header('lisping init', [template], output)}${badge('green', 'DONE', output)} Created ${escapeControls(directory)}`,
+    '',
+    '  The job is in job.ts, and its sample input in input/. Next:',
+    '',
+    ...(directory === process.cwd() ? [] : [cd]),
+    '    npm install',
+    step('npm start', 'run the job, and write output/'),
+    step('npm test', 'test its output, also under simulated faults'),
+    '',
+  ].join('\n');
+}

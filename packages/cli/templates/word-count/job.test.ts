@@ -1,0 +1,39 @@
+// Tests the job's output, and that it stays the same on a cluster and under faults.
+import { join } from 'node:path';
+import { run } from 'lisping';
+import 'lisping/vitest';
+import { expect, test } from 'vitest';
+
+const job = join(import.meta.dirname, 'job.ts');
+const input = join(import.meta.dirname, 'input');
+
+test('counts the words', async () => {
+  const counts: string[] = [];
+  for await (const [word, count] of await run(job, { input })) {
+    if (Number(count) > 1) counts.push(`${String(word)} ${String(count)}`);
+  }
+  expect(counts).toMatchInlineSnapshot(`
+    [
+      "a 2",
+      "and 3",
+      "boils 2",
+      "but 2",
+      "doesn't 2",
+      "fast 4",
+      "in 2",
+      "it 3",
+      "kettle 4",
+      "the 9",
+      "was 2",
+    ]
+  `);
+});
+
+test('does not depend on splits, retries or the order of values', async () => {
+  await expect(job).toPassCheck({ input, strict: true });
+});
+
+test('gives the same output under crashes, network partitions and full disks', async () => {
+  // Small splits turn the small input into several tasks.
+  await expect(job).toSurviveFaults({ input, splitBytes: 200, reduces: 3 });
+});
