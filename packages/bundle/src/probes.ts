@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { errorCode } from '@lisping/core';
+import { compareStrings, errorCode } from '@lisping/core';
 import type { Metafile } from 'esbuild';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
 
@@ -45,7 +45,7 @@ export function probesOf({ inputs }: Metafile, directory: string): Probe[] {
       }
     }
   }
-  return [...probes].sort((a, b) => (a < b ? -1 : 1));
+  return [...probes].sort(compareStrings);
 }
 
 /** Returns the paths at which esbuild looks for an import. `ancestors` starts at the importer. */

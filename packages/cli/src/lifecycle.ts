@@ -1,6 +1,6 @@
 // Runs a command to its exit and prints the outcome. Under --json, every exit prints exactly one
 // object on stdout, whether the command succeeds, throws or is interrupted.
-import { internalError, isLispingError, type LispingError } from '@lisping/core';
+import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
 import { failure, interrupted, type Outcome } from './outcome.ts';
 import { formatError } from './render/error.ts';
 import { createOutput, type Output } from './render/output.ts';
@@ -74,7 +74,7 @@ export function beforeDoubleDash(argv: readonly string[]): readonly string[] {
 /** Any exception other than a LispingError is a bug. Its stack is kept for LISPING_DEBUG. */
 function toFailure(error: unknown): Outcome {
   if (isLispingError(error)) return failure(error);
-  const bug = internalError(error);
+  const bug = toLispingError(error);
   if (error instanceof Error && error.stack !== undefined) bug.stack = error.stack;
   return failure(bug);
 }

@@ -1,9 +1,8 @@
 // The manifest describes the input of one pass. The client uploads it as a blob, whose SHA-256 is
 // the job's `input`. The primary plans the splits from it, and replicas find their input in it.
-import { LispingError } from '@lisping/core';
+import { LispingError, parseJson } from '@lisping/core';
 import { jobIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
-import { parseJson } from './transport/http.ts';
 import { Count, PartName, Sha256 } from './transport/primary-api.ts';
 
 /** Where the bytes of an input file are. */

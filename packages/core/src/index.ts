@@ -23,17 +23,17 @@ export { isPipeline, pipeline, type Pipeline } from './job/pipeline.ts';
 
 export { codecName } from './codec/wire.ts';
 export { checksum, type Checksum, type Checksummer, createChecksummer } from './bytes/checksum.ts';
-export { compareBytes } from './bytes/compare.ts';
 export { copyOf } from './bytes/copy-of.ts';
 export { hashKey } from './bytes/hash.ts';
 export { type Decoder, decodeUtf8, firstInvalidByte, isValidUtf8 } from './bytes/utf8-decode.ts';
 export { type Encoder, encodeUtf8 } from './bytes/utf8-encode.ts';
+export { compareStrings, groupDigits, parseJson, shorten } from './strings.ts';
 export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';
 export { describeThrown, recordText } from './errors/describe.ts';
-export { errorCode, hasErrorCode } from './errors/error-code.ts';
+export { errorCode, errorMessage, hasErrorCode } from './errors/error-code.ts';
 export { type ErrorCode, type ErrorEntry, ERRORS, isInfrastructureError } from './errors/codes.ts';
-export { internalError } from './errors/internal-error.ts';
+export { toLispingError } from './errors/internal-error.ts';
 export {
   type ErrorReport,
   isLispingError,
@@ -41,7 +41,7 @@ export {
   type RecordRef,
   type SourceRef,
 } from './errors/lisping-error.ts';
-export { nearestName, suggestName } from './errors/nearest.ts';
+export { nearestName } from './errors/nearest.ts';
 export { assertKnownOptions } from './errors/known-options.ts';
 export { MAX_PARTS } from './job/validate.ts';
 export { requireInteger } from './errors/require-integer.ts';
@@ -71,7 +71,7 @@ export {
   runParser,
   SOURCE_FILE,
 } from './task/runner.ts';
-export { MemoryScratchFile, type ScratchFile } from './task/spill/scratch-file.ts';
+export type { ScratchFile } from './task/spill/scratch-file.ts';
 export type { SegmentInfo, StoredSegment } from './task/spill/stored-segment.ts';
 export { pendingWorkError, drainTimeoutMs } from './task/pending-work.ts';
 export { cloneValue } from './task/map/clone-value.ts';
@@ -113,7 +113,7 @@ export {
 } from './input/paths/input-walk.ts';
 export { escapeName } from './input/paths/name-pattern.ts';
 export { HEADER_BYTES_MAX, headerOf } from './input/header.ts';
-export { splitPathList } from './input/paths/path-list.ts';
+export { isUrl, splitPathList } from './input/paths/path-list.ts';
 export {
   BLOCK_BYTES_DEFAULT,
   type InputFile,

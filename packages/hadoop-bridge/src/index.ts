@@ -33,7 +33,7 @@ export {
 } from './streaming/plan.ts';
 export { readHeaders } from './submit/headers.ts';
 export { buildProgram } from './streaming/program.ts';
-export { CHECK_GROUP, parseFailureLine, type TaskFailure } from './streaming/reporter.ts';
+export type { TaskFailure } from './streaming/reporter.ts';
 export { runDelegatedTask, type DelegatedTask } from './streaming/task.ts';
 export { jobCounters } from './submit/output/counters.ts';
 export { submit } from './submit/submit.ts';

@@ -1,5 +1,4 @@
 // The exports of @lisping/runtime: job loading, local files, the local engine and worker threads.
-export { findJobFile } from './load/job-file.ts';
 export { displayPath } from './load/display-path.ts';
 export { resultsFileName } from './task/result-capture.ts';
 export { loadJob, type LoadedJob } from './load/load-job.ts';

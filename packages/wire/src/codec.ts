@@ -1,4 +1,5 @@
 // Converts control messages to and from JSON text.
+import { parseJson } from '@lisping/core';
 import type { Message } from '@lisping/core';
 import * as v from 'valibot';
 import {
@@ -33,12 +34,6 @@ export function encodeMessage(message: Message): string {
  * on `route`. Never throws. The transport must bound the length of `text`.
  */
 export function decodeMessage(text: string, route: Route): Message | null {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return null;
-  }
-  const result = v.safeParse(SCHEMAS[route], json, { abortEarly: true });
+  const result = v.safeParse(SCHEMAS[route], parseJson(text), { abortEarly: true });
   return result.success ? result.output : null;
 }

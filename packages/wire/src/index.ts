@@ -7,6 +7,5 @@ export {
   countersSchema,
   jobIdSchema,
   nodeIdSchema,
-  partIdentitySchema,
   taskErrorSchema,
 } from './values.ts';

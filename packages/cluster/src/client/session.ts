@@ -6,6 +6,7 @@ import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
   checkJobLimits,
+  compareStrings,
   isLispingError,
   LispingError,
   sideFileSuffix,
@@ -139,7 +140,7 @@ class Session implements ClusterSession {
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
     if (index === 0) {
       const sorted = [parameters, environment.passed].map((values) =>
-        Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1)),
+        Object.entries(values).sort(([a], [b]) => compareStrings(a, b)),
       );
       // Without an output directory, the last pass also captures its pairs for `run()` to return.
       // `input` covers only the first pass's manifest, so it does not show that for a pipeline.

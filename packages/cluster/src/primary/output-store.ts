@@ -11,12 +11,11 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readSync } fro
 import { renameSync, rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode, isLispingError, partName, unreachable } from '@lisping/core';
+import { errorCode, isLispingError, parseJson, partName, unreachable } from '@lisping/core';
 import type { LispingError, PartIdentity, StoreOperation, StoreStatus } from '@lisping/core';
 import { identityOf, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
 import { syncDirectory } from '../transport/data-directory.ts';
-import { parseJson } from '../transport/http.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import { attemptFileName, PartName, UploadSchema } from '../transport/primary-api.ts';
 import type { StoredFile, StoredPart, Upload } from '../transport/primary-api.ts';

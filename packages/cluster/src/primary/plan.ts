@@ -1,5 +1,5 @@
 // Plans a job from its manifest. The primary never runs user code, and never reads the input.
-import { BLOCK_BYTES_DEFAULT, compressionOf, internalError, isLispingError } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT, compressionOf, groupDigits, toLispingError } from '@lisping/core';
 import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
 import type { EffectResult, JobSpec, Split } from '@lisping/core';
 import * as v from 'valibot';
@@ -24,7 +24,7 @@ export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResu
     const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
     return { kind: 'planned', plan };
   } catch (cause) {
-    const { code, message, hint } = isLispingError(cause) ? cause : internalError(cause);
+    const { code, message, hint } = toLispingError(cause);
     return { kind: 'plan-failed', error: { code, message, hint } };
   }
 }
@@ -53,9 +53,8 @@ function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[]
   const { files, isSplittable, hasSource } = manifest;
   const checkSize = (maps: number): void => {
     if (maps <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
-    const [m, r] = [maps, reduces].map((count) => count.toLocaleString('en-US'));
     throw tooLarge(
-      `${m} map tasks and ${r} reduce tasks`,
+      `${groupDigits(maps)} map tasks and ${groupDigits(reduces)} reduce tasks`,
       'Raise --split-bytes or lower --reduces, or run the job on Hadoop.',
     );
   };

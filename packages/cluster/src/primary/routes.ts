@@ -2,9 +2,9 @@
 // names that are safe in a path.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
+import { parseJson } from '@lisping/core';
 import type { JobSpec } from '@lisping/core';
 import * as v from 'valibot';
-import { parseJson } from '../transport/http.ts';
 import { UPLOAD_HEADER, UploadSchema } from '../transport/primary-api.ts';
 import {
   badRequest,

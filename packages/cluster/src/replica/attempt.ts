@@ -7,11 +7,11 @@ import {
   assert,
   attemptName,
   isInfrastructureError,
-  internalError,
   isLispingError,
   LispingError,
   partName,
   sideFileSuffix,
+  toLispingError,
   type AttemptId,
   type EffectResult,
   type Fetch,
@@ -260,7 +260,7 @@ export class Attempt {
 
   #explain(cause: unknown): LispingError {
     const error = writeError(this.#host.directory, cause);
-    if (!isLispingError(error)) return internalError(cause);
+    if (!isLispingError(error)) return toLispingError(cause);
     if (!isSpawnError(cause)) return error;
     return new LispingError(
       'LISPING_E_TASK_DIED',

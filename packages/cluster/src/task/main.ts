@@ -10,10 +10,9 @@ import {
   assert,
   causesOf,
   compressionOf,
-  internalError,
-  isLispingError,
   LispingError,
   shortenError,
+  toLispingError,
   type AnyJob,
   type RecordRef,
 } from '@lisping/core';
@@ -89,7 +88,7 @@ export async function main(
     if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
     else send({ kind: 'mapped', segments: segmentsOf(order), counters });
   } catch (error) {
-    sendFailure(explainSandbox(isLispingError(error) ? error : internalError(error)));
+    sendFailure(explainSandbox(toLispingError(error)));
   }
   process.off('exit', onExit);
   process.exit(0); // do not wait for timers that the job left running

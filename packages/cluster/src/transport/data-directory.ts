@@ -9,10 +9,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { open, rename, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, LispingError, parseJson } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
-import { parseJson } from './http.ts';
 
 const LOCK = /^lock-(\d+)-[0-9a-f]{8}$/;
 /** A socket's path is limited to 103 bytes on macOS and 107 on Linux. */

@@ -1,5 +1,5 @@
 // Classifies the errors of Node's file system and network calls.
-import { errorCode, isLispingError, LispingError } from '@lisping/core';
+import { errorCode, errorMessage, isLispingError, LispingError } from '@lisping/core';
 
 /** The TLS alerts with which OpenSSL versions reject a different pre-shared key. */
 const WRONG_KEY = /alert (illegal parameter|decrypt error)/;
@@ -12,7 +12,7 @@ const CERTIFICATE = /CERT|UNABLE_TO_VERIFY/;
  */
 export function connectionError(endpoint: string, cause: unknown): LispingError {
   if (isLispingError(cause)) return cause;
-  const text = cause instanceof Error ? cause.message : String(cause);
+  const text = errorMessage(cause);
   const code = errorCode(cause);
   if (WRONG_KEY.test(text) || CERTIFICATE.test(code)) {
     const message = `The server at ${endpoint} does not have the same secret`;

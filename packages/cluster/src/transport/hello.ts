@@ -1,10 +1,9 @@
 // The hello, with which both ends of a control link identify themselves. It travels in a header of
 // the WebSocket handshake.
-import { LispingError } from '@lisping/core';
+import { LispingError, parseJson } from '@lisping/core';
 import { PROTOCOL_VERSION } from '@lisping/wire';
 import * as v from 'valibot';
 import { PRIMARY } from './address.ts';
-import { parseJson } from './http.ts';
 import { badRequest } from './server.ts';
 
 export const HELLO_HEADER = 'lisping-hello';

@@ -2,7 +2,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { Readable } from 'node:stream';
-import { ERRORS, LispingError, type ErrorCode } from '@lisping/core';
+import { ERRORS, LispingError, parseJson, type ErrorCode } from '@lisping/core';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
 import { connectionError } from './errors.ts';
@@ -120,13 +120,4 @@ export async function readJson(body: AsyncIterable<Uint8Array>): Promise<unknown
     chunks.push(chunk);
   }
   return parseJson(Buffer.concat(chunks).toString());
-}
-
-/** Returns undefined unless `text` is a string of valid JSON. */
-export function parseJson(text: unknown): unknown {
-  try {
-    return typeof text === 'string' ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -5,13 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server as HttpsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import {
-  errorCode,
-  internalError,
-  isLispingError,
-  LispingError,
-  type ErrorCode,
-} from '@lisping/core';
+import { errorCode, LispingError, toLispingError, type ErrorCode } from '@lisping/core';
 import * as v from 'valibot';
 import { formatEndpoint, parseEndpoint } from './address.ts';
 import { IDLE_TIMEOUT_MS, readJson } from './http.ts';
@@ -71,7 +65,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   server.on('request', (request, response) => {
     const handled = dispatch(options.routes, request, response)
       .catch((cause: unknown) => {
-        const error = isLispingError(cause) ? cause : internalError(cause);
+        const error = toLispingError(cause);
         // A transfer that the peer has cut is routine.
         if (response.headersSent || response.destroyed) return void response.destroy();
         const status = STATUS[error.code] ?? 500;

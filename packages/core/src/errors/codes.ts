@@ -290,11 +290,6 @@ export const ERRORS = {
     title: 'The job did not finish within the time bound',
     hint: 'The summary lists the unfinished tasks and what they wait for. Reproduce the run with `lisping replay` and the replay id.',
   },
-  LISPING_E_NONREPEATABLE: {
-    exit: 1,
-    title: 'A protocol under simulateMachines() produced a different trace from the same seed',
-    hint: 'Look for the source of nondeterminism at the first event that differs.',
-  },
   LISPING_E_REPLAY_FORMAT: {
     exit: 2,
     title: 'Invalid replay id',
@@ -503,11 +498,6 @@ export const ERRORS = {
     exit: 1,
     title: 'The job has warnings, and --strict is set',
     hint: 'Fix the cause of each warning, or remove --strict.',
-  },
-  LISPING_E_NOT_BUILT: {
-    exit: 2,
-    title: 'Lisping has not been built',
-    hint: 'Run `npm run build` in the checkout.',
   },
   LISPING_E_INTERRUPTED: {
     exit: 130,

@@ -1,13 +1,9 @@
 // Reports an unexpected exception as a bug in Lisping.
-import { LispingError } from './lisping-error.ts';
+import { errorMessage } from './error-code.ts';
+import { isLispingError, LispingError } from './lisping-error.ts';
 
-/**
- * Wraps any thrown value in a `LISPING_E_INTERNAL` error.
- *
- * @example
- * const error = isLispingError(thrown) ? thrown : internalError(thrown);
- */
-export function internalError(cause: unknown): LispingError {
-  const message = cause instanceof Error ? cause.message : String(cause);
-  return new LispingError('LISPING_E_INTERNAL', message, { cause });
+/** Returns a `LispingError` as it is, and wraps any other thrown value in `LISPING_E_INTERNAL`. */
+export function toLispingError(cause: unknown): LispingError {
+  if (isLispingError(cause)) return cause;
+  return new LispingError('LISPING_E_INTERNAL', errorMessage(cause), { cause });
 }

@@ -1,5 +1,6 @@
 // Lisping's error class. It is recognized by a registered symbol rather than `instanceof`, because a
 // job file and its host may each load their own copy of this module.
+import { shorten } from '../strings.ts';
 import { ERRORS, type ErrorCode } from './codes.ts';
 
 const BRAND = Symbol.for('lisping.error');
@@ -101,5 +102,5 @@ export function isLispingError(error: unknown): error is LispingError {
 /** Truncates the text of a record, which can be gigabytes long. */
 function truncateRecord(record: RecordRef): RecordRef {
   if (record.text.length <= TEXT_LENGTH_MAX) return record;
-  return { ...record, text: `${record.text.slice(0, TEXT_LENGTH_MAX - 1)}…` };
+  return { ...record, text: shorten(record.text, TEXT_LENGTH_MAX) };
 }

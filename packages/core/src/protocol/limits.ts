@@ -4,6 +4,7 @@
  */
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
+import { groupDigits, shorten } from '../strings.ts';
 import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
 
 /** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
@@ -26,12 +27,12 @@ export function checkJobLimits({
   parameters,
 }: Pick<JobSpec, 'reduces' | 'parameters'>): void {
   if (reduces > MAX_REDUCES) {
-    const message = `The job has ${format(reduces)} reduce tasks, and the limit is ${format(MAX_REDUCES)}`;
+    const message = `The job has ${groupDigits(reduces)} reduce tasks, and the limit is ${groupDigits(MAX_REDUCES)}`;
     throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint: 'Lower --reduces.' });
   }
   const bytes = jsonBytes(parameters);
   if (bytes > MAX_PARAMETER_BYTES) {
-    const message = `The job's parameters take ${format(bytes)} bytes, and the limit is ${format(MAX_PARAMETER_BYTES)}`;
+    const message = `The job's parameters take ${groupDigits(bytes)} bytes, and the limit is ${groupDigits(MAX_PARAMETER_BYTES)}`;
     const hint = 'Put large values into a module that the job imports.';
     throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
   }
@@ -43,7 +44,7 @@ export function counterLimitError(counters: TaskCounters): TaskError | null {
   if (bytes <= MAX_COUNTER_BYTES) return null;
   return {
     code: 'LISPING_E_CLUSTER_LIMIT',
-    message: `The job's counters take at least ${format(bytes)} bytes, and the limit is ${format(MAX_COUNTER_BYTES)}`,
+    message: `The job's counters take at least ${groupDigits(bytes)} bytes, and the limit is ${groupDigits(MAX_COUNTER_BYTES)}`,
     hint: 'Use fewer counter names. To count by key, emit the key and sum in reduce.',
   };
 }
@@ -64,16 +65,7 @@ export function shortenError(
   };
 }
 
-/** Truncates a text to `maxLength` UTF-16 code units, and marks the cut with an ellipsis. */
-export function shorten(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
-}
-
 /** Returns the length of a value's JSON in UTF-8. */
 export function jsonBytes(value: unknown): number {
   return encodeUtf8(JSON.stringify(value)).length;
-}
-
-function format(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }

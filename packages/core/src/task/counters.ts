@@ -5,6 +5,7 @@
 // first description of each code, so its size does not grow with the number of tasks.
 import { WARNINGS } from '../errors/warnings.ts';
 import type { DescribeWarning, Warning, WarningCode } from '../errors/warnings.ts';
+import { compareStrings } from '../strings.ts';
 
 /** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
 export type Counters = Readonly<Record<string, number>>;
@@ -53,7 +54,7 @@ export class CounterSet {
   /** Closes the set and returns the totals. Sorting makes them independent of the update order. */
   snapshot(): Counters {
     this.isClosed = true;
-    const names = [...this.#totals.keys()].sort((a, b) => (a < b ? -1 : 1));
+    const names = [...this.#totals.keys()].sort(compareStrings);
     return Object.fromEntries(names.map((name) => [name, this.#totals.get(name)!]));
   }
 }

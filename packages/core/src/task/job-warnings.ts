@@ -1,6 +1,7 @@
 // Collects the warnings of a finished job from its counters, in the same way on every host.
 import { LispingError } from '../errors/lisping-error.ts';
 import { WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
+import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
 /** Parameters or side files, by name. */
@@ -19,9 +20,7 @@ type TrackedFlag = keyof typeof TRACKED;
 const MAX_TRACKED = 128;
 
 function trackedNames(given: Named): string[] {
-  return Object.keys(given)
-    .sort((a, b) => (a < b ? -1 : 1))
-    .slice(0, MAX_TRACKED);
+  return Object.keys(given).sort(compareStrings).slice(0, MAX_TRACKED);
 }
 
 /** Returns a function that records in `counters` that a task has read one of the `given` names. */

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { runRecords, taskConfigOf } from '../../test/support/run-records.ts';
+import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';
@@ -16,8 +17,27 @@ import { createMapTask } from './map/map-task.ts';
 import { executeReduce } from './reduce/reduce-task.ts';
 import { runBoundedMapTask, runBoundedReduceTask, runMapTask, type MapInput } from './runner.ts';
 import { segmentSource } from './segment/segment.ts';
-import { MemoryScratchFile, type ScratchFile } from './spill/scratch-file.ts';
+import type { ScratchFile } from './spill/scratch-file.ts';
 import type { StoredSegment } from './spill/stored-segment.ts';
+
+class MemoryScratchFile implements ScratchFile {
+  readonly #contents = new ByteWriter();
+
+  /** The bytes appended so far. */
+  get bytes(): Uint8Array {
+    return this.#contents.bytes.subarray(0, this.#contents.length);
+  }
+
+  append(bytes: Uint8Array): void {
+    this.#contents.writeBytes(bytes);
+  }
+
+  read(buffer: Uint8Array, position: number): number {
+    const found = this.bytes.subarray(position, position + buffer.length);
+    buffer.set(found);
+    return found.length;
+  }
+}
 
 /** A split with one chunk per record, at the same offsets as in `runRecords`. */
 function inputOf(records: readonly string[]): MapInput {

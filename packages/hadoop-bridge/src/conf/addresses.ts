@@ -74,7 +74,7 @@ function resolveLocalhost(host: string): string {
 }
 
 /** The `host:port` or nameservice of `fs.defaultFS`, or null if that is not an `hdfs://` URI. */
-function defaultAuthority(configuration: Configuration | null): string | null {
+export function defaultAuthority(configuration: Configuration | null): string | null {
   return /^hdfs:\/\/([^/]+)/.exec(configuration?.get('fs.defaultFS') ?? '')?.[1] ?? null;
 }
 

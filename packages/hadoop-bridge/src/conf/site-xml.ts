@@ -3,7 +3,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LispingError } from '@lisping/core';
+import { errorMessage, LispingError } from '@lisping/core';
 import type * as FastXml from 'fast-xml-parser';
 
 /** One `<property>` of a configuration file. */
@@ -65,7 +65,7 @@ function parse(xml: string, file: string): XmlNode[] {
   try {
     return parser.parse(xml) as XmlNode[]; // the options above determine this shape
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new LispingError('LISPING_E_CONFIG', `Cannot parse ${file}: ${reason}`, {
       hint: 'Fix the XML, or point HADOOP_CONF_DIR at another directory.',
       cause,

@@ -1,7 +1,7 @@
 // Checks the quota and write permission of a directory before a job is submitted. These operations
 // are not part of the Hdfs interface: only the preflight needs them, and old clusters lack them.
+import { parseJson } from '@lisping/core';
 import * as v from 'valibot';
-import { parseJson } from './http/body.ts';
 import { createClient, type Client } from './http/client.ts';
 import { HdfsFailure } from './failure.ts';
 import type { HdfsOptions } from './options.ts';

@@ -1,8 +1,13 @@
 // Lets a local run read its input from HDFS. Files are found as for `submit` and read by range.
-import { isLispingError, LispingError, type InputFile, type WalkOptions } from '@lisping/core';
+import {
+  isLispingError,
+  LispingError,
+  parseJson,
+  type InputFile,
+  type WalkOptions,
+} from '@lisping/core';
 import * as v from 'valibot';
 import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
-import { parseJson } from '../hdfs/http/body.ts';
 import type { HdfsOptions } from '../hdfs/options.ts';
 import { createHdfsResolver, type ResolvedHdfsPath } from '../hdfs/resolve.ts';
 import { isSameFile } from '../hdfs/http/schemas.ts';

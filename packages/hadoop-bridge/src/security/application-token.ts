@@ -2,7 +2,7 @@
 // ticket, so they use one HDFS delegation token, which the ResourceManager renews and cancels.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { stripDefaultRpcPort } from '../conf/addresses.ts';
+import { defaultAuthority, stripDefaultRpcPort } from '../conf/addresses.ts';
 import type { Configuration } from '../conf/configuration.ts';
 import type { HdfsOptions } from '../hdfs/options.ts';
 import { principalAt } from './authenticate.ts';
@@ -36,9 +36,7 @@ export async function getApplicationToken(
       hint: `Set HADOOP_CONF_DIR to the cluster's configuration, or pass --property ${PRINCIPAL}=PRINCIPAL.`,
     });
   }
-  const [, authority = ''] =
-    /^hdfs:\/\/([^/]+)/.exec(configuration.get('fs.defaultFS') ?? '') ?? [];
-  const nameservice = stripDefaultRpcPort(authority);
+  const nameservice = stripDefaultRpcPort(defaultAuthority(configuration) ?? '');
   return await getToken(hdfs, {
     kind: 'HDFS_DELEGATION_TOKEN', // the default kind is valid only for WebHDFS
     renewer: principal.replace('_HOST', new URL(resourceManager).hostname),

@@ -1,9 +1,9 @@
 // HDFS delegation tokens. A token lets a process without a Kerberos ticket act as the token's owner:
 // a DataNode, a YARN container or a replica. It is valid until it is canceled or expires.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, parseJson } from '@lisping/core';
 import * as v from 'valibot';
 import { invalidResponse, RejectedToken } from '../hdfs/failure.ts';
-import { parseJson, type TextResponse } from '../hdfs/http/body.ts';
+import { type TextResponse } from '../hdfs/http/body.ts';
 import { createClient, type Client, type Operation } from '../hdfs/http/client.ts';
 import type { DataLocation } from '../hdfs/http/redirect.ts';
 import type { HdfsOptions, RetryConfig } from '../hdfs/options.ts';

@@ -6,13 +6,13 @@ import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import {
-  internalError,
   isJob,
   isLispingError,
   isPipeline,
   pendingWorkError,
   LispingError,
   drainTimeoutMs,
+  toLispingError,
   type AnyJob,
   type ErrorCode,
   type RecordRef,
@@ -72,7 +72,7 @@ export async function runChild(exported: unknown): Promise<void> {
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
   } catch (error) {
-    fail(isLispingError(error) ? error : internalError(error));
+    fail(toLispingError(error));
   }
 }
 

@@ -1,6 +1,6 @@
 // Carries warnings through Hadoop's counters, of which a job may have only 120, with short names.
 // Every task reports its counts. Only the first mapper and reducer add their descriptions, in pieces.
-import { warningCodeOf, type Counters } from '@lisping/core';
+import { compareStrings, warningCodeOf, type Counters } from '@lisping/core';
 
 const PIECE = /^lisping\.text\.(map|reduce)\.(\w+)\.\d+\.([\w-]+)$/;
 /** With its prefix, a piece fits the 182 characters of a counter's group and name. */
@@ -35,7 +35,7 @@ export function packWarnings(
 /** Reverses {@link packWarnings} for the totals of a job. A warning may lack its description. */
 export function unpackWarnings(totals: Counters): Counters {
   const texts = new Map<string, string>();
-  for (const name of Object.keys(totals).sort((a, b) => (a < b ? -1 : 1))) {
+  for (const name of Object.keys(totals).sort(compareStrings)) {
     const [, kind, code, piece] = PIECE.exec(name) ?? [];
     if (piece !== undefined)
       texts.set(`${kind} ${code}`, (texts.get(`${kind} ${code}`) ?? '') + piece);

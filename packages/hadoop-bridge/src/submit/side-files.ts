@@ -1,7 +1,13 @@
 // Prepares side files for Hadoop's distributed cache. A local file is uploaded with the job, and a
 // file in HDFS is referenced where it is.
 import { readFile } from 'node:fs/promises';
-import { checkSideFileName, isLispingError, sideFileError, sideFileSuffix } from '@lisping/core';
+import {
+  checkSideFileName,
+  isLispingError,
+  isUrl,
+  sideFileError,
+  sideFileSuffix,
+} from '@lisping/core';
 import type { Hdfs } from '../hdfs/hdfs.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
 import type { CacheEntry, ShippedFile } from './streaming-job.ts';
@@ -13,7 +19,6 @@ export interface SideFiles {
   readonly links: readonly CacheEntry[];
 }
 
-const URL_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
 /** Hadoop keeps the cache as a comma-separated list of URIs, which it does not escape reliably. */
 const SAFE_PATH = /^[\w./=@-]+$/;
 
@@ -33,7 +38,7 @@ export async function prepareSideFiles(
     const refuse = (problem: string): never => {
       throw sideFileError(name, given, problem);
     };
-    if (!URL_SCHEME.test(given)) {
+    if (!isUrl(given)) {
       const bytes = await readFile(given).catch(({ code }: NodeJS.ErrnoException) =>
         refuse(code === 'ENOENT' ? 'does not exist on this machine' : `cannot be read (${code})`),
       );

@@ -1,7 +1,7 @@
 // Sends JSON requests to YARN's web servers and the history server, without retries.
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { errorCode, isLispingError, LispingError } from '@lisping/core';
+import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
 import * as v from 'valibot';
 import { redactUrl } from '../conf/redact-url.ts';
 import { sendAuthenticated } from '../security/authenticate.ts';
@@ -101,12 +101,8 @@ export function parseResponse<T>(
   schema: v.GenericSchema<unknown, T>,
   { text }: RestResponse,
 ): T | null {
-  try {
-    const parsed = v.safeParse(schema, JSON.parse(text));
-    return parsed.success ? parsed.output : null;
-  } catch {
-    return null;
-  }
+  const parsed = v.safeParse(schema, parseJson(text));
+  return parsed.success ? parsed.output : null;
 }
 
 /** The message of an error response on one line: Hadoop's exception, or the start of the body. */

@@ -1,6 +1,6 @@
 // Streaming decompression of inputs. A file is any number of complete members, each of which may be
 // followed by zero padding. Memory use does not depend on the compression ratio.
-import { LispingError, type Compression, type RecordParser } from '@lisping/core';
+import { errorMessage, LispingError, type Compression, type RecordParser } from '@lisping/core';
 import { createBzip2Decoder } from './bzip2.ts';
 import { ByteQueue, type MemberDecoder, type Reading } from './decoder.ts';
 import { createInflater } from './inflate.ts';
@@ -75,7 +75,7 @@ export function decompressAll(
 }
 
 function corruptInputError(path: string, cause: unknown): LispingError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = errorMessage(cause);
   return new LispingError('LISPING_E_INPUT_READ', `Cannot decompress ${path}: ${reason}`, {
     hint: 'Copy or compress the file again, or correct its extension if it is in another format.',
   });

@@ -32,8 +32,3 @@ export interface InputPort {
   /** Opens a file. At least `range` will be read, so a remote source can prefetch it. */
   open(file: ResolvedFile, range: ByteRange): OpenInput;
 }
-
-/** Returns whether `path` starts with a URL scheme, such as `hdfs://`. */
-export function isUrl(path: string): boolean {
-  return /^[a-z][a-z0-9+.-]*:\/\//i.test(path);
-}

@@ -1,6 +1,6 @@
 // Serves remote input to a worker thread that blocks on its reads. The server needs a free event
 // loop, so `lisping run` runs it on the main thread.
-import { internalError, isLispingError } from '@lisping/core';
+import { toLispingError } from '@lisping/core';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { createRingMemory, ringWriter, type RingWriter } from './byte-ring.ts';
 import type {
@@ -61,7 +61,7 @@ class InputServer {
     } catch (error) {
       this.#send(id, {
         kind: 'failed',
-        error: (isLispingError(error) ? error : internalError(error)).toJSON(),
+        error: toLispingError(error).toJSON(),
       });
     }
   }

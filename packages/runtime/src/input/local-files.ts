@@ -5,6 +5,7 @@ import {
   errorCode,
   fallbackResponse,
   isLispingError,
+  isUrl,
   LispingError,
   splitPathList,
   walkInputs,
@@ -12,7 +13,7 @@ import {
   type InputEntry,
   type WalkRequest,
 } from '@lisping/core';
-import { isUrl, type InputPort, type OpenInput } from './input-port.ts';
+import { type InputPort, type OpenInput } from './input-port.ts';
 
 /** Resolves and reads local files. URLs are rejected with `LISPING_E_USAGE`. */
 export const localFiles: InputPort = {

@@ -1,8 +1,7 @@
 // Checks the side files that are on this machine.
 import { accessSync, constants, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { checkSideFileName, sideFileError, type InputFile } from '@lisping/core';
-import { isUrl } from './input-port.ts';
+import { checkSideFileName, errorCode, isUrl, sideFileError, type InputFile } from '@lisping/core';
 
 /**
  * Returns a side file with its absolute path. `path` is literal, and not a glob.
@@ -15,7 +14,7 @@ export function localSideFile(name: string, path: string): InputFile {
   try {
     accessSync(path, constants.R_OK);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+    const code = errorCode(error);
     throw sideFileError(
       name,
       path,

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { buildModule, encodingWarnings, sourcesOf, type BuiltModule } from '@lisping/bundle';
-import { isLispingError, LispingError, type Warning } from '@lisping/core';
+import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import { displayPath } from './display-path.ts';
 
 /** The file URLs of the running Lisping installation, by import specifier. */
@@ -81,6 +81,6 @@ function hashOfSources(result: BuiltModule): string {
   const hashes = sourcesOf(result).map((path) =>
     createHash('sha256').update(readFileSync(path)).digest('hex'),
   );
-  hashes.sort((a, b) => (a < b ? -1 : 1));
+  hashes.sort(compareStrings);
   return createHash('sha256').update(hashes.join('\n')).digest('hex');
 }

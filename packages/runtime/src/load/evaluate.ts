@@ -1,6 +1,13 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
 import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
-import { isJob, isLispingError, isPipeline, LispingError, type AnyJob } from '@lisping/core';
+import {
+  errorMessage,
+  isJob,
+  isLispingError,
+  isPipeline,
+  LispingError,
+  type AnyJob,
+} from '@lisping/core';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 import type { SourceLocator } from './source-locator.ts';
@@ -22,7 +29,7 @@ export async function evaluateJobFile(
   } catch (error) {
     const where = locator.find(error);
     if (isLispingError(error)) throw error.with({ where });
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     if (/(Dynamic require of|Cannot find module) ["'][^"']*\.node["']/.test(reason)) {
       throw new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
         where,

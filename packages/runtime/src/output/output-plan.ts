@@ -7,8 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { LispingError } from '@lisping/core';
-import { isUrl } from '../input/input-port.ts';
+import { isUrl, LispingError } from '@lisping/core';
 import { hostId, isAlive } from './owner.ts';
 import { withWriteErrors } from './write-errors.ts';
 

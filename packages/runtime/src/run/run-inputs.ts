@@ -5,6 +5,8 @@ import { addAbortSignal } from 'node:stream';
 import {
   assert,
   checkSideFileName,
+  compareStrings,
+  isUrl,
   LispingError,
   sideFileError,
   sideFileSuffix,
@@ -12,7 +14,7 @@ import {
   type InputFile,
   type WalkOptions,
 } from '@lisping/core';
-import { isUrl, type ResolvedFile } from '../input/input-port.ts';
+import { type ResolvedFile } from '../input/input-port.ts';
 import { localFiles, withReadErrors } from '../input/local-files.ts';
 import { inputChangedError } from '../input/read-split.ts';
 import type { RemoteFiles, RemoteInput, RemoteLocation } from '../input/remote-input.ts';
@@ -61,7 +63,7 @@ export class RunInputs implements RemoteFiles {
     paths: Readonly<Record<string, string>>,
   ): Promise<Map<string, ResolvedFile>> {
     const files = new Map<string, ResolvedFile>();
-    for (const [name, path] of Object.entries(paths).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    for (const [name, path] of Object.entries(paths).sort(([a], [b]) => compareStrings(a, b))) {
       if (isUrl(path) && this.#connect !== undefined) {
         checkSideFileName(name);
         const [file, ...others] = await this.#find(path, { recursive: false });

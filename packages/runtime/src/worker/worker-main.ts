@@ -1,6 +1,6 @@
 // The worker thread's side of `supervise`.
 import { parentPort, workerData } from 'node:worker_threads';
-import { internalError, isLispingError, type LispingError } from '@lisping/core';
+import { toLispingError, type LispingError } from '@lisping/core';
 import { listenForAsyncErrors } from '../run/async-work.ts';
 import type { WorkerMessage } from './supervise.ts';
 
@@ -45,7 +45,7 @@ export async function workerMain<Task, Progress, Result>(
     send({ kind: 'done', result });
   } catch (error) {
     process.off('exit', onProcessExit);
-    fail(isLispingError(error) ? error : internalError(error));
+    fail(toLispingError(error));
   }
 }
 

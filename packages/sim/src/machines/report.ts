@@ -1,4 +1,5 @@
 /** The result of `simulateMachines`, and its plain-text report. */
+import { groupDigits } from '@lisping/core';
 import type { Microseconds } from '@lisping/core';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { TimelineLine } from '../kernel/timeline.ts';
@@ -52,13 +53,13 @@ export function formatReport(
   twice: boolean,
 ): string {
   const { schedules, events, failure, simulatedMicroseconds, traceHash } = result;
-  const run = `${formatCount(schedules)} ${schedules === 1 ? 'schedule' : 'schedules'}`;
+  const run = `${groupDigits(schedules)} ${schedules === 1 ? 'schedule' : 'schedules'}`;
   const faultCounts = Object.entries(result.faults).map(([kind, count]) => `${count} × ${kind}`);
   if (result.ineffectiveFaults > 0)
-    faultCounts.push(`${formatCount(result.ineffectiveFaults)} with no effect`);
+    faultCounts.push(`${groupDigits(result.ineffectiveFaults)} with no effect`);
   const lines = [
     `  ran       ${run}${twice ? ', twice each' : ''}`,
-    `  events    ${formatCount(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
+    `  events    ${groupDigits(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
     ...wrapList('  faults    ', faultCounts.length === 0 ? ['none'] : faultCounts),
     '',
     ...(failure === null ? checks.map((name) => `  ✓ ${name}`) : [violationLine(failure)]),
@@ -80,7 +81,7 @@ function failureLines(failure: MachineFailure): string[] {
     return `${time}  ${node.padEnd(width)}  ${text}${isViolation ? '  ← violation' : ''}`;
   });
   return [
-    `  FAILED    in schedule ${schedule}, shrunk from ${formatFaultCount(original.faults)} and ${formatCount(original.events)} events to ${formatFaultCount(faults.length)} and ${formatCount(events)} events`,
+    `  FAILED    in schedule ${schedule}, shrunk from ${formatFaultCount(original.faults)} and ${groupDigits(original.events)} events to ${formatFaultCount(faults.length)} and ${groupDigits(events)} events`,
     ...lines,
     '',
     `  replay    seed: ${JSON.stringify(seed)}, faults: ${faults.length === 0 ? '[]' : '['}`,
@@ -107,8 +108,4 @@ function wrapList(head: string, words: readonly string[]): string[] {
 
 function seconds(time: Microseconds): string {
   return `${(time / 1_000_000).toFixed(3)}s`;
-}
-
-function formatCount(count: number): string {
-  return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 }

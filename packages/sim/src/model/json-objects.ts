@@ -1,4 +1,5 @@
 /** Splits a text into its top-level JSON objects, keeping the line number of each. */
+import { errorMessage } from '@lisping/core';
 import type { Fail } from './parse-error.ts';
 
 export interface LocatedValue {
@@ -40,7 +41,7 @@ function parseObject(text: string, line: number, fail: Fail): unknown {
     const value: unknown = JSON.parse(text);
     return value;
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     const offset = Number(/at position (\d+)/.exec(message)?.[1] ?? 0);
     return fail(`line ${line + countNewlines(text, 0, offset)}: Invalid JSON: ${message}`);
   }

@@ -1,5 +1,5 @@
 // Compares runs of a job that must have the same output, and shrinks the input on which they differ.
-import { isOutputFormat } from '@lisping/core';
+import { compareStrings, isOutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import type { Outcome, Plan, Subject } from './harness.ts';
 import { describeRecords, type InputRecord } from './records.ts';
@@ -130,11 +130,6 @@ export function compare(left: Outcome, right: Outcome): Kind | null {
   return onlyLeft.every((line, i) => differByRounding(line, onlyRight[i]!))
     ? 'rounding'
     : 'content';
-}
-
-/** JavaScript's string order. For the strings of `encodedText`, it is byte order. */
-export function compareStrings(a: string, b: string): number {
-  return Number(a > b) - Number(a < b);
 }
 
 /** Removes one line for each of `others` that equals it. */

@@ -1,6 +1,6 @@
 // Reads the JSON of `--faults FILE`. The simulator validates the entries.
 import { readFileSync } from 'node:fs';
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, errorMessage, LispingError } from '@lisping/core';
 
 /** Returns the parsed JSON, ignoring a byte order mark. @throws LISPING_E_FAULTS_FILE */
 export function readFaultsFile(path: string): unknown {
@@ -18,7 +18,7 @@ export function readFaultsFile(path: string): unknown {
     const json: unknown = JSON.parse(text);
     return json;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     const message = `Invalid JSON ${locate(path, text, reason)}: ${reason}`;
     throw new LispingError('LISPING_E_FAULTS_FILE', message, { cause: error });
   }

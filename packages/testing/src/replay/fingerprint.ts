@@ -5,6 +5,7 @@
 // stale build output and source maps do not affect it.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { compareStrings } from '@lisping/core';
 
 const PACKAGES = ['@lisping/core', '@lisping/formats', '@lisping/sim', '@lisping/wire'];
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.{1,2}\/[^'"]+)['"]/g;
@@ -42,5 +43,5 @@ function modulesFrom(entry: URL): Module[] {
   }
   return [...modules]
     .map(([url, code]) => ({ url, code }))
-    .sort((a, b) => (a.url < b.url ? -1 : 1));
+    .sort((a, b) => compareStrings(a.url, b.url));
 }

@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { evict, privateDirectory } from '@lisping/bundle';
-import { errorCode, isLispingError, LispingError } from '@lisping/core';
+import { errorCode, isLispingError, LispingError, shorten } from '@lisping/core';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';
@@ -117,5 +117,5 @@ function checksumOf(bytes: Uint8Array): Buffer {
 
 /** Truncates and escapes untrusted text for an error message. */
 function shortened(text: string): string {
-  return JSON.stringify(text.length <= 40 ? text : `${text.slice(0, 39)}…`);
+  return JSON.stringify(shorten(text, 40));
 }

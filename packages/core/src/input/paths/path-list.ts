@@ -1,5 +1,5 @@
-// Splits a comma-separated list of inputs as Hadoop does. Commas inside braces do not split. There
-// is no escape, so a name that contains a comma must be written as a glob: `a{\,}b`.
+// Interprets the paths that users type. A comma-separated list is split as Hadoop does: commas inside
+// braces do not split. There is no escape, so a name with a comma must be a glob: `a{\,}b`.
 import { LispingError } from '../../errors/lisping-error.ts';
 
 /** Splits `a,{b,c}/d` into `a` and `{b,c}/d`. Throws `LISPING_E_USAGE` for an empty path. */
@@ -25,4 +25,9 @@ export function splitPathList(list: string): string[] {
   throw new LispingError('LISPING_E_USAGE', `Empty path in the input list "${list}"`, {
     hint: 'Remove the extra comma, or add the missing path.',
   });
+}
+
+/** Returns whether `path` starts with a URL scheme, such as `hdfs://`. */
+export function isUrl(path: string): boolean {
+  return /^[a-z][a-z0-9+.-]*:\/\//i.test(path);
 }

@@ -1,11 +1,12 @@
 /**
  * Reports the status of a job, or of the whole cluster, to clients.
  */
+import { shorten } from '../../strings.ts';
 import { warningCodeOf } from '../../task/counters.ts';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation } from '../ids.ts';
 import type { JobId, Microseconds, NodeId } from '../ids.ts';
-import { jsonBytes, shorten, shortenError } from '../limits.ts';
+import { jsonBytes, shortenError } from '../limits.ts';
 import { NO_PROGRESS } from '../plan.ts';
 import type { TaskCounters, TaskError } from '../plan.ts';
 import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';

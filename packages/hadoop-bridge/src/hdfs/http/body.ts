@@ -67,15 +67,6 @@ export async function readText(response: HttpResponse, idleTimeoutMs: number): P
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Returns undefined if the text is not valid JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Quotes the first 80 characters of a text on one line, for an error message. */
 export function excerpt(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();

@@ -1,8 +1,9 @@
 // The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode,
 // and turns every error response into an HdfsFailure.
+import { parseJson } from '@lisping/core';
 import { sendAuthenticated } from '../../security/authenticate.ts';
 import { redactTokens } from '../../conf/redact-url.ts';
-import { excerpt, parseJson, readText, type TextResponse } from './body.ts';
+import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import { encodePath, encodeQueryValue } from '../hdfs-path.ts';

@@ -1,7 +1,8 @@
 // Validates and converts the JSON responses of WebHDFS and HttpFS. Unknown fields are ignored,
 // because every Hadoop version adds some.
+import { parseJson } from '@lisping/core';
 import * as v from 'valibot';
-import { excerpt, parseJson, type TextResponse } from './body.ts';
+import { excerpt, type TextResponse } from './body.ts';
 import { invalidResponse } from '../failure.ts';
 import type { BlockLocation, FileChecksum, FileStatus } from '../hdfs.ts';
 import { childOf } from '../hdfs-path.ts';

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { LispingError } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import { readCommandOutput, type CommandOutput } from './command-output.ts';
 import { lostContactError, killedError } from '../http/poll.ts';
@@ -357,7 +357,7 @@ async function classPath(command: string): Promise<string> {
 
 function namesIn(directory: string): string[] {
   try {
-    return readdirSync(directory).sort((a, b) => (a < b ? -1 : 1));
+    return readdirSync(directory).sort(compareStrings);
   } catch {
     return [];
   }

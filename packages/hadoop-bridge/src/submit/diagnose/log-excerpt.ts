@@ -1,5 +1,6 @@
 // Extracts the informative lines from Hadoop's logs, without stack traces, boilerplate or
 // timestamps.
+import { shorten } from '@lisping/core';
 
 const LINES_SHOWN = 3;
 const LINE_MAX = 300;
@@ -27,7 +28,7 @@ export function summarizeLog(lines: readonly string[]): string {
     .filter((line) => line !== '' && !NOISE.some((each) => each.test(line)))
     .slice(0, LINES_SHOWN)
     .join(' / ');
-  return text.length > LINE_MAX ? `${text.slice(0, LINE_MAX - 1)}…` : text;
+  return shorten(text, LINE_MAX);
 }
 
 /**

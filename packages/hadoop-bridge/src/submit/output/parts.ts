@@ -16,7 +16,13 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { isLispingError, LispingError, type AnyJob, type ErrorCode } from '@lisping/core';
+import {
+  compareStrings,
+  isLispingError,
+  LispingError,
+  type AnyJob,
+  type ErrorCode,
+} from '@lisping/core';
 import type { FileStatus, Hdfs } from '../../hdfs/hdfs.ts';
 import { toWriteError } from '../../hdfs/transfer.ts';
 import { inParallel } from '../in-parallel.ts';
@@ -83,7 +89,7 @@ async function readAllParts(
 ): Promise<Part[]> {
   const files = (await hdfs.list(output)).filter(({ kind }) => kind === 'file');
   const parts = files.filter(({ path }) => basename(path).startsWith('part-'));
-  parts.sort((a, b) => (a.path < b.path ? -1 : 1));
+  parts.sort((a, b) => compareStrings(a.path, b.path));
   assertPartCount(output, parts, count);
   assertCompression(parts, compress);
   const readAll = async (copies: string | null): Promise<Part[]> =>

@@ -1,14 +1,7 @@
 // The properties of a combine function: it may run any number of times on any of a key's values,
 // and so it must keep their key and type. One search serves both properties.
-import { ERRORS, type AnyJob } from '@lisping/core';
-import {
-  compareStrings,
-  cut,
-  findDifference,
-  randomCuts,
-  type Difference,
-  type Variant,
-} from '../difference.ts';
+import { compareStrings, ERRORS, type AnyJob } from '@lisping/core';
+import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
 import { encodedText, type Regroup, type Subject } from '../harness.ts';
 import { once, passed, property, report, skipped, type Property } from './invariance.ts';
 

@@ -1,5 +1,6 @@
 // Keys that are equal in meaning should be equal in bytes. Meaning cannot be decided, so this warns
 // of two keys that have the same canonical form.
+import { compareStrings, parseJson } from '@lisping/core';
 import type { Pair } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import { passed, property, skipped, type Property } from './invariance.ts';
@@ -17,7 +18,7 @@ const RULES: readonly Rule[] = [
   {
     differsIn: 'the order of properties',
     fix: 'Set `key: json()`, which sorts properties, and emit the object itself',
-    apply: (text) => (text.includes('":') ? canonical(parseJson(text), String) : text),
+    apply: (text) => (text.includes('":') ? canonical(parseJson(text) ?? text, String) : text),
   },
   {
     differsIn: 'Unicode normalization',
@@ -83,7 +84,7 @@ function canonical(key: unknown, apply: Rule['apply']): string {
   return JSON.stringify(key, (_name, item: unknown) => {
     if (typeof item === 'string') return apply(item);
     if (typeof item !== 'object' || item === null || Array.isArray(item)) return item;
-    return Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries(Object.entries(item).sort(([a], [b]) => compareStrings(a, b)));
   });
 }
 
@@ -94,12 +95,4 @@ function isData(key: unknown): boolean {
   if (key === null) return true;
   const isPlain = Array.isArray(key) || Object.getPrototypeOf(key) === Object.prototype;
   return isPlain && Object.values(key).every(isData);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
 }
