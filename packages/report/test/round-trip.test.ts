@@ -30,7 +30,6 @@ const encoded = encodeRun({
   facts: null,
   slots: 2,
   events,
-  checks: result.checks,
   timeline: result.resolved.timeline,
   counters: result.counters,
   partitions: [],
@@ -85,7 +84,7 @@ test('names the job of every bar and record when several jobs run', () => {
     );
     expect(committed).toHaveLength(map.total + reduce.total);
   }
-  const both = decodeRun(encodeRun({ ...encoded, ...two, checks: [], timeline: [] }));
+  const both = decodeRun(encodeRun({ ...encoded, ...two, timeline: [] }));
   const found = search(both, 'map-7 word-count-again').matches ?? [];
   expect(recordText(both, found[0] ?? 0)).toMatch(/assign map-7\/1\.0 of word-count-again/);
   const primary = new NodeStates(both, 3 * second).after(both.nodes.indexOf('primary'), both.count);
@@ -111,9 +110,7 @@ describe('a report opens', () => {
     );
     const failed = tracedRun({ replicas: 6, faults: full });
     expect(failed.result.verdict).toBe('failed');
-    const shown = decodeRun(
-      encodeRun({ ...encoded, events: failed.events, checks: [], timeline: [] }),
-    );
+    const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
     expect(recordText(shown, firstView(shown).record)).toBe('job-completed failed');
   });
 });

@@ -13,7 +13,9 @@ export {
   type ExhaustiveResult,
   type VariantCounts,
 } from './exhaustive/search.ts';
+export { createAtomicFile } from './files/atomic-file.ts';
 export { discardRecordings } from './files/recorder.ts';
+export type { Recording } from './files/recording.ts';
 export {
   type ShrunkReply,
   type SimHeader,

@@ -11,6 +11,7 @@ import type {
 } from '@lisping/sim';
 import type { ErrorReport, Warning } from '@lisping/core';
 import type { PropertyResult } from './check/result.ts';
+import type { Recording } from './files/recording.ts';
 import type { ReplayRecord } from './replay/record.ts';
 
 /** What to simulate, for a new run or for a replay. */
@@ -70,14 +71,6 @@ export interface SimRequest {
   readonly compress?: 'gzip' | undefined;
   /** Set for a replay. `anyway` replays even if Lisping, the job or the input has changed. */
   readonly replay: { readonly record: ReplayRecord; readonly anyway: boolean } | null;
-}
-
-/** A request together with the details that the HTML report shows. */
-export interface WorkerRequest extends SimRequest {
-  /** The command that repeats the whole run. */
-  readonly rerunCommand: string;
-  /** The version of Lisping. */
-  readonly version: string;
 }
 
 /** A progress message from the worker. */
@@ -140,6 +133,8 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly replay: string;
   /** Whether `--split-bytes` affects the number of splits. */
   readonly isSplittable: boolean;
+  /** Present in the final reply if the request names a report, which the caller writes. */
+  readonly recording?: Recording;
 }
 
 /** The smallest schedule found that fails in the same way. */

@@ -1,13 +1,13 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { AnyJob } from '@lisping/core';
 import { loadJobObjects } from './load.ts';
-import type { SimProgress, SimReply, WorkerRequest } from './messages.ts';
+import type { SimProgress, SimReply, SimRequest } from './messages.ts';
 import { simulateLoaded } from './simulation.ts';
 
 /** Runs on the calling thread. An exception in `onProgress` ends the simulation. */
 export async function simulateInThread(
   jobs: readonly AnyJob[],
-  request: WorkerRequest,
+  request: SimRequest,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
   return await simulateLoaded(

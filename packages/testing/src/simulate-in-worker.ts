@@ -3,14 +3,14 @@ import { Writable } from 'node:stream';
 import { MessageChannel } from 'node:worker_threads';
 import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
 import { SIMULATION_LIMITS } from '@lisping/sim';
-import type { SimProgress, SimReply, WorkerProgress, WorkerRequest } from './messages.ts';
+import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messages.ts';
 
 /**
  * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
  * After `stop()`, the caller must discard the output and call `discardRecordings`.
  */
 export function simulateInWorker(
-  request: WorkerRequest,
+  request: SimRequest,
   options: SupervisorOptions<SimProgress>,
 ): Supervised<SimReply> {
   const threads = Math.min(request.workers, request.schedules);

@@ -41,7 +41,7 @@ import { parseKnobs, type ReplayRecord } from './replay/record.ts';
 import { regressionTest } from './replay/regression-test.ts';
 import { writeTest } from './replay/test-file.ts';
 import { readFaultsFile } from './files/faults.ts';
-import { SLOTS } from './files/report.ts';
+import { SLOTS } from './files/recording.ts';
 import {
   hasOutput,
   simulatePipeline,
@@ -57,18 +57,11 @@ import { findLeakedState, findDivergence } from './nondeterminism.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { contentHash } from './files/content-hash.ts';
 import type { LoadedSimulation } from './load.ts';
-import type {
-  SimProgress,
-  SimReply,
-  SimRequest,
-  SimHeader,
-  WorkerProgress,
-  WorkerRequest,
-} from './messages.ts';
+import type { SimProgress, SimReply, SimRequest, SimHeader, WorkerProgress } from './messages.ts';
 import { poolOf } from './pool/pool.ts';
 import { discardRecordings, Recorder } from './files/recorder.ts';
 
-export interface WorkerTask extends WorkerRequest {
+export interface WorkerTask extends SimRequest {
   /** One port for each helper thread that the worker may ask for. */
   readonly ports: readonly MessagePort[];
 }
@@ -182,10 +175,7 @@ async function runSimulation(
     if (nondeterminism === null) assertSameTrace(request, run);
     writeTest(request.asTest, regressionTest(request, loaded, run, nondeterminism !== null));
   }
-  const finished = (last: SimReply): SimReply => {
-    recorder.finishReport(last, run.results);
-    return request.report === null ? last : { ...last, written: [...last.written, request.report] };
-  };
+  const finished = (last: SimReply): SimReply => recorder.withRecording(last, run);
   // A nondeterministic failure can be neither replayed nor minimized.
   // It also voids the properties, which compare one run with another.
   if (nondeterminism !== null) {
@@ -204,7 +194,8 @@ async function runSimulation(
     onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
   });
   const last = run.passOptions.at(-1);
-  if (found !== null && last !== undefined) {
+  // A property fails without any schedule, so there is no minimal one to draw.
+  if (found !== null && last !== undefined && reply.failing !== undefined) {
     recorder.addMinimal(last, found.shrunk, found.reply.replay);
   }
   return finished({ ...reply, shrunk: found?.reply ?? null });

@@ -4,7 +4,6 @@ import { processWarnings } from '@lisping/runtime';
 import { simulateInThread, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply } from '@lisping/testing';
 import { simError, simResult } from '../support/sim-outcome.ts';
-import { lispingVersion } from '../version.ts';
 import { toJobPath } from './job-path.ts';
 import { simulationRequest, validateSimulation } from './simulate-options.ts';
 import type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate-options.ts';
@@ -26,8 +25,6 @@ export async function simulateJob(
       job: null,
       variant: given.builtIn === 'word-count' ? null : given.builtIn,
     }),
-    rerunCommand: '',
-    version: lispingVersion(),
   };
   const ofProcess = processWarnings(job, { env: options.env });
   const finished = await untilStopped<SimulateProgress, SimReply>(options, isInThread, (report) => {

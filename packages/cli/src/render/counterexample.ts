@@ -16,20 +16,37 @@ const SEPARATOR = ' │ ';
 
 /** The records of a counterexample. `records` may be only the first few of `count`. */
 export interface FailingInput {
-  readonly records: readonly { readonly file: string; readonly text: string }[];
+  readonly records: readonly {
+    readonly file: string;
+    readonly offset?: number;
+    readonly text: string;
+  }[];
   readonly count: number;
   /** The number of lines before minimization, if the input was minimized by line. */
   readonly before?: number | undefined;
+  /** Whether the terminal prints the offset after the name of the file. */
+  readonly showsOffset?: boolean;
 }
 
-export function inputLines({ records, count, before }: FailingInput, output: Output): string[] {
+export function shownRecords({ records }: FailingInput): FailingInput['records'] {
+  return records.slice(0, MAX_RECORDS);
+}
+
+export function describeAmount({ count, before }: FailingInput): string {
+  return before === undefined || before <= count
+    ? plural(count, 'record')
+    : `${formatCount(count)} of ${plural(before, 'line')}`;
+}
+
+export function inputLines(input: FailingInput, output: Output): string[] {
   const { style, width } = output;
-  const shown = records.slice(0, MAX_RECORDS);
+  const { count, showsOffset = false } = input;
+  const shown = shownRecords(input).map(({ file, offset, text }) => ({
+    file: showsOffset ? `${file} at byte ${offset}` : file,
+    text,
+  }));
   const files = [...new Set(shown.map(({ file }) => file))];
-  const amount =
-    before === undefined || before <= count
-      ? plural(count, 'record')
-      : `${formatCount(count)} of ${plural(before, 'line')}`;
+  const amount = describeAmount(input);
   const isOneFile = files.length === 1 && shown.length === count && files[0] !== '';
   const lines = [row('Input', isOneFile ? `${amount}, from ${files[0]}` : amount, output)];
   const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 3);
@@ -50,44 +67,71 @@ export function inputLines({ records, count, before }: FailingInput, output: Out
 /** One line of each output. A side is undefined if only the other output has the line. */
 type LinePair = readonly [left: string | undefined, right: string | undefined];
 
+/** The lines to show of one output, or of two that differ. */
+interface OutputTable {
+  readonly rows: readonly {
+    /** One escaped line per output, or a placeholder such as `(missing)`. */
+    readonly cells: readonly { readonly text: string; readonly isPlaceholder?: true }[];
+    readonly differs: boolean;
+  }[];
+  /** Such as `3 more differences`, or empty. */
+  readonly omitted: string;
+}
+
+/** `width` is that of a column. Long lines are shortened so that their first difference fits. */
+export function tabulateOutputs(outputs: Counterexample['outputs'], width: number): OutputTable {
+  const [left = [], right] = outputs.map(({ lines }) => lines);
+  if (right === undefined) {
+    const shown = left.slice(0, MAX_DIFFERENCES);
+    return {
+      rows: shown.map((line) => ({ cells: [{ text: escapeRecord(line) }], differs: false })),
+      omitted: shown.length < left.length ? plural(left.length - shown.length, 'more line') : '',
+    };
+  }
+  const { shown, hidden } = selectDifferences(alignLines(left, right));
+  const gap = { text: '…', isPlaceholder: true } as const;
+  const rows = shown.map((pair): OutputTable['rows'][number] => {
+    if (pair === null) return { cells: [gap, gap], differs: false };
+    const cells = describePair(pair, width).map((text, side) => {
+      if (text !== undefined) return { text };
+      const isEmpty = outputs[side]?.lines.length === 0;
+      return { text: isEmpty ? '(no output)' : '(missing)', isPlaceholder: true } as const;
+    });
+    return { cells, differs: pair[0] !== pair[1] };
+  });
+  return { rows, omitted: hidden > 0 ? plural(hidden, 'more difference') : '' };
+}
+
 export function outputLines(outputs: Counterexample['outputs'], output: Output): string[] {
   const { style, width } = output;
   const [left, right] = outputs;
   if (left === undefined) return [];
-  const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 2);
-  if (right === undefined) {
-    const rows = left.lines
-      .slice(0, MAX_DIFFERENCES)
-      .flatMap((line) => fit(escapeRecord(line), room));
-    const omitted = left.lines.length - MAX_DIFFERENCES;
-    if (omitted > 0) rows.push(`… ${plural(omitted, 'more line')}`);
-    return [
-      row('Output', left.label, output),
-      ...rows.map((text) => unwrappedRow('', text, output)),
-    ];
-  }
-
-  const pairs = alignLines(left.lines, right.lines);
-  const { shown, hidden } = selectDifferences(pairs);
   const half = Math.max(
     MIN_COLUMN_WIDTH,
     Math.floor((width - VALUE_COLUMN - SEPARATOR.length) / 2),
   );
+  const { rows, omitted } = tabulateOutputs(outputs, half);
+  const footer = omitted === '' ? [] : [`… ${omitted}`];
+  if (right === undefined) {
+    const room = Math.max(MIN_COLUMN_WIDTH, width - VALUE_COLUMN - 2);
+    const lines = rows.flatMap(({ cells }) => cells.flatMap(({ text }) => fit(text, room)));
+    return [
+      row('Output', left.label, output),
+      ...[...lines, ...footer].map((text) => unwrappedRow('', text, output)),
+    ];
+  }
+
   const heading = [left, right].map(({ label }) =>
     wrapAnsi(escapeLine(label), half, { hard: true })
       .split('\n')
       .map((text) => style('bold', text)),
   );
-  const body = shown.map((pair) => {
-    if (pair === null) return [[style('dim', '…')], [style('dim', '…')]];
-    return describePair(pair, half).map((text, side) => {
-      if (text === undefined) {
-        return [style('dim', outputs[side]?.lines.length === 0 ? '(no output)' : '(missing)')];
-      }
-      const color = pair[0] === pair[1] ? 'dim' : side === 0 ? 'green' : 'red';
+  const body = rows.map(({ cells, differs }) =>
+    cells.map(({ text, isPlaceholder = false }, side) => {
+      const color = isPlaceholder || !differs ? 'dim' : side === 0 ? 'green' : 'red';
       return fit(text, half).map((part) => style(color, part));
-    });
-  });
+    }),
+  );
 
   const widthOf = (side: number): number =>
     Math.max(
@@ -100,8 +144,7 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
       return `${a[index] ?? ''}${padding}${style('dim', SEPARATOR)}${b[index] ?? ''}`.trimEnd();
     });
   const rule = style('dim', `${'─'.repeat(leftWidth + 1)}┼${'─'.repeat(rightWidth + 1)}`);
-  const lines = [...join(heading), rule, ...body.flatMap(join)];
-  if (hidden > 0) lines.push(`… ${plural(hidden, 'more difference')}`);
+  const lines = [...join(heading), rule, ...body.flatMap(join), ...footer];
   return lines.map((line, index) => unwrappedRow(index === 0 ? 'Output' : '', line, output));
 }
 

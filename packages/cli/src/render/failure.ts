@@ -23,29 +23,37 @@ export interface Failure extends Pick<ErrorReport, 'message'> {
   readonly stack?: string;
 }
 
-export function formatFailure(failure: Failure, output: Output): string {
-  const { where, record, input, outputs = [], details = [], hint = '', stack = '' } = failure;
-  const facts: string[] = [];
-  if (where !== undefined) {
-    facts.push(
-      unwrappedRow('At', `${escapeLine(where.file)}:${where.line}:${where.column}`, output),
-    );
-  }
+/** Where a failure happened, and on which input. */
+interface Evidence {
+  /** The source location. */
+  readonly location: string | undefined;
+  /** The key or record, unless `input` shows it. */
+  readonly record?: readonly [label: string, text: string] | undefined;
+  readonly input?: FailingInput | undefined;
+}
+
+export function evidenceOf({ where, record, input }: Failure): Evidence {
+  const location = where && `${escapeLine(where.file)}:${where.line}:${where.column}`;
+  const shown = input?.count === 0 ? undefined : input;
+  if (record === undefined) return { location, input: shown };
+  const [kind, description] = describeRecord(record);
   const [only] = input?.count === 1 ? input.records : [];
-  const [kind, description] = record === undefined ? [] : describeRecord(record);
-  if (
-    kind === 'record' &&
-    record !== undefined &&
-    (input === undefined || only?.text === record.text)
-  ) {
-    // The record is the whole counterexample. Its position lets the user find it in the file.
-    const records = [{ file: `${record.input} at byte ${record.offset}`, text: record.text }];
-    facts.push(...inputLines({ ...input, records, count: 1 }, output));
-  } else {
-    if (description !== undefined)
-      facts.push(row(kind === 'key' ? 'Key' : 'Record', description, output));
-    if (input !== undefined && input.count > 0) facts.push(...inputLines(input, output));
+  if (kind === 'key' || (input !== undefined && only?.text !== record.text)) {
+    return { location, record: [kind === 'key' ? 'Key' : 'Record', description], input: shown };
   }
+  // The record is the whole counterexample. Its position lets the user find it in the file.
+  const records = [{ file: record.input, offset: record.offset, text: record.text }];
+  return { location, input: { ...input, records, count: 1, showsOffset: true } };
+}
+
+export function formatFailure(failure: Failure, output: Output): string {
+  const { outputs = [], details = [], hint = '', stack = '' } = failure;
+  const { location, record, input } = evidenceOf(failure);
+  const facts = [
+    ...(location === undefined ? [] : [unwrappedRow('At', location, output)]),
+    ...(record === undefined ? [] : [row(...record, output)]),
+    ...(input === undefined ? [] : inputLines(input, output)),
+  ];
   return sections([
     [headline(failure, output)],
     facts,

@@ -54,7 +54,7 @@ export function checkCounts({ checks }: SimReply, output: Output): string[] {
   return statusCounts(checks.map(statusOf), output);
 }
 
-function statusOf({ ok, skipped }: Check): 'passed' | 'failed' | 'skipped' {
+export function statusOf({ ok, skipped }: Check): 'passed' | 'failed' | 'skipped' {
   if (skipped === true) return 'skipped';
   return ok ? 'passed' : 'failed';
 }

@@ -15,31 +15,45 @@ type Timeline = NonNullable<SimReply['failing']>['timeline'];
 const TIME_WIDTH = 11;
 const MAX_TIMELINE_LINES = 60;
 
+/** The schedule that led to a failure. */
+interface FailingSchedule {
+  readonly rows: readonly (readonly [label: string, value: string | readonly string[]])[];
+  readonly timeline: Timeline;
+}
+
+/** Describes a failure for the terminal and for the HTML report. */
+export function simFailure(
+  reply: SimReply,
+  error: ErrorReport | null,
+): Failure & { readonly schedule: FailingSchedule | undefined } {
+  return {
+    code: '',
+    message: 'The simulation did not pass',
+    ...error,
+    ...minimizedError(reply, error),
+    verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
+    input: inputOf(reply),
+    outputs: counterexampleOf(reply)?.outputs,
+    ...differingLines(error),
+    schedule: reply.divergence === undefined ? scheduleOf(reply, error) : undefined,
+    stack: reply.stack,
+  };
+}
+
 /** States the failure, without the commands that reproduce it. */
 export function formatSimFailure(
   reply: SimReply,
   error: ErrorReport | null,
   output: Output,
 ): string {
-  const { divergence, stack } = reply;
-  return formatFailure(
-    {
-      code: '',
-      message: 'The simulation did not pass',
-      ...error,
-      ...minimizedError(reply, error),
-      verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
-      input: inputOf(reply),
-      outputs: counterexampleOf(reply)?.outputs,
-      ...differingLines(error),
-      details:
-        divergence === undefined
-          ? scheduleSections(reply, error, output)
-          : [divergence.map((line) => `  ${wrap(line, 10, output.width)}`)],
-      stack,
-    },
-    output,
-  );
+  const { schedule, ...failure } = simFailure(reply, error);
+  const { rows = [], timeline = [] } = schedule ?? {};
+  const details = [
+    (reply.divergence ?? []).map((line) => `  ${wrap(line, 10, output.width)}`),
+    rows.map(([label, value]) => row(label, value, output)),
+    timelineLines(timeline, output),
+  ];
+  return formatFailure({ ...failure, details }, output);
 }
 
 interface FailureOptions {
@@ -50,20 +64,28 @@ interface FailureOptions {
 
 /** The replay ID in `reply` must be in its printable form. */
 export function failureLines(reply: SimReply, options: FailureOptions, output: Output): string[] {
-  const { error, request, rerunCommand } = options;
   const replay = `lisping replay ${reply.shrunk?.replay ?? reply.replay}`;
-  const lines = [
-    formatSimFailure(reply, error, output),
+  return [
+    formatSimFailure(reply, options.error, output),
     '',
-    unwrappedRow('Replay', replay, output),
+    ...reproduceCommands(reply, replay, options).map((command) => unwrappedRow(...command, output)),
   ];
+}
+
+/** `replay` is the command that replays the failure. */
+export function reproduceCommands(
+  reply: SimReply,
+  replay: string,
+  { request, rerunCommand }: Omit<FailureOptions, 'error'>,
+): [label: string, command: string][] {
+  const commands: [string, string][] = [['Replay', replay]];
   // A workload model has no job to test.
   if (reply.model === null && request.asTest === null) {
-    lines.push(unwrappedRow('Save test', `${replay} --as-test ${testName(reply)}.test.ts`, output));
+    commands.push(['Save test', `${replay} --as-test ${testName(reply)}.test.ts`]);
   }
   // The file with the ID stays on this machine, so a CI log also needs the command itself.
-  if (request.replay === null) lines.push(unwrappedRow('Rerun', rerunCommand, output));
-  return lines;
+  if (request.replay === null) commands.push(['Rerun', rerunCommand]);
+  return commands;
 }
 
 /** The minimized input may fail on another key or record than the whole input did. */
@@ -108,28 +130,28 @@ function inputOf(reply: SimReply): FailingInput | undefined {
 }
 
 /** Describes the schedule, unless the job fails by itself, whatever the cluster does. */
-function scheduleSections(reply: SimReply, error: ErrorReport | null, output: Output): string[][] {
+function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule | undefined {
   const { failing, shrunk } = reply;
-  if (failing === undefined) return [];
+  if (failing === undefined) return undefined;
   const faults = shrunk?.faults ?? failing.faults.length;
   const isClusterFailure = reply.verdict !== 'failed' || error?.code === 'LISPING_E_INVARIANT';
-  if (faults === 0 && !isClusterFailure) return [];
+  if (faults === 0 && !isClusterFailure) return undefined;
 
-  const origin = `${failing.schedule + 1} (seed ${failing.seed})`;
-  const rows = [row('Schedule', origin, output)];
-  if (failing.scenarios.length > 0) rows.push(row('Scenario', failing.scenarios, output));
+  const rows: FailingSchedule['rows'][number][] = [
+    ['Schedule', `${failing.schedule + 1} (seed ${failing.seed})`],
+  ];
+  if (failing.scenarios.length > 0) rows.push(['Scenario', failing.scenarios]);
   if (shrunk === null) {
-    rows.push(row('Setup', [plural(faults, 'fault'), ...describeKnobs(failing.knobs)], output));
+    rows.push(['Setup', [plural(faults, 'fault'), ...describeKnobs(failing.knobs)]]);
   } else {
     const { replicas, maps, reduces, knobs } = shrunk;
     const setup = [plural(replicas, 'replica'), plural(maps, 'map'), plural(reduces, 'reduce')];
     rows.push(
-      row('Minimized', describeReduction(shrunk), output),
-      row('Setup', [...setup, ...describeKnobs(knobs)], output),
+      ['Minimized', describeReduction(shrunk)],
+      ['Setup', [...setup, ...describeKnobs(knobs)]],
     );
   }
-  const timeline = withoutMessage((shrunk ?? failing).timeline, error?.message ?? '');
-  return [rows, timelineLines(timeline, output)];
+  return { rows, timeline: withoutMessage((shrunk ?? failing).timeline, error?.message ?? '') };
 }
 
 /** The headline states the failure, so the timeline only marks when it happened. */

@@ -3,14 +3,14 @@
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { isLispingError, LispingError } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
-import { discardRecordings, simulateInWorker } from '@lisping/testing';
+import { createAtomicFile, discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
 import type { CommandIO } from '../lifecycle.ts';
 import { failure, interrupted, type Outcome } from '../outcome.ts';
 import { formatCount } from '../render/numbers.ts';
 import { keepAlive } from '../render/progress.ts';
 import { formatSimHeader } from '../render/sim-summary.ts';
-import { lispingVersion } from '../version.ts';
+import { simulationReport } from '../report/simulation.ts';
 import { simOutcome } from './sim-outcome.ts';
 
 /** If minimizing takes this long, the failure is announced without waiting for the result. */
@@ -41,14 +41,12 @@ export async function runSimulation(
     schedules: state.schedules,
   });
   process.env['TZ'] = jobEnvironment(request.env, {}).passed.TZ; // threads share their process's zone
+  const writeReport = openReport(request, rerunCommand);
   const progress = keepAlive(io.progress);
-  const worker = simulateInWorker(
-    { ...request, rerunCommand, version: lispingVersion() },
-    {
-      onProgress: (event) => showProgress(event, request, state, { ...io, progress }),
-      jobOutput: io.jobOutput,
-    },
-  );
+  const worker = simulateInWorker(request, {
+    onProgress: (event) => showProgress(event, request, state, { ...io, progress }),
+    jobOutput: io.jobOutput,
+  });
   io.onInterrupt(async () => {
     progress.stop();
     await worker.stop();
@@ -64,7 +62,7 @@ export async function runSimulation(
     return interrupted(`after ${done}`, partialJson(), hint);
   });
   try {
-    return simOutcome(await worker.result, request, rerunCommand, io);
+    return simOutcome(writeReport(await worker.result), request, rerunCommand, io);
   } catch (error) {
     discardPartialFiles(request); // A worker that crashed could not clean up.
     if (isLispingError(error)) return failure(error, partialJson());
@@ -72,6 +70,22 @@ export async function runSimulation(
   } finally {
     progress.stop();
   }
+}
+
+/**
+ * Opens the file of `--report`, so that an unwritable path fails before the simulation starts.
+ * Returns a function that writes it, and adds it to the files that the reply lists.
+ */
+function openReport(request: SimRequest, rerunCommand: string): (reply: SimReply) => SimReply {
+  const { report: path } = request;
+  if (path === null) return (reply) => reply;
+  const file = createAtomicFile(path, 'report');
+  return ({ recording, ...reply }) => {
+    if (recording === undefined) throw new Error('The worker did not record the run');
+    file.write(simulationReport(reply, recording, request, rerunCommand));
+    file.finish();
+    return { ...reply, written: [...reply.written, path] };
+  };
 }
 
 function showProgress(

@@ -18,6 +18,8 @@ export interface Report {
   /** Why the run did not pass. The report opens on it. */
   readonly failure: ReportedProblem | null;
   readonly warnings: readonly ReportedProblem[];
+  /** The checks of all passes, as the terminal counts them. */
+  readonly checks: readonly ReportedCheck[];
   readonly lease: number;
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
@@ -32,7 +34,19 @@ export interface ReportedProblem {
   /** The smallest input that shows the problem. */
   readonly input?: ReportedInput | undefined;
   readonly outputs?: ReportedOutputs | undefined;
+  /** Where two executions of the same schedule diverge. */
+  readonly divergence?: readonly string[] | undefined;
+  /** Absent if the job fails by itself, whatever the cluster does. */
+  readonly schedule?: ReportedSchedule | undefined;
   readonly hint: string;
+  /** The commands that reproduce the problem. */
+  readonly commands?: readonly LabeledText[];
+}
+
+export interface ReportedSchedule {
+  readonly facts: readonly LabeledText[];
+  readonly faults: readonly string[];
+  readonly timeline: readonly ReportedLine[];
 }
 
 export type LabeledText = readonly [label: string, text: string];
@@ -54,16 +68,14 @@ export interface ReportedOutputs {
   readonly omitted: string;
 }
 
-interface ReportedCheck {
-  readonly name: string;
+export interface ReportedCheck {
+  readonly status: 'passed' | 'failed' | 'skipped';
   readonly title: string;
-  readonly ok: boolean;
-  readonly skipped?: boolean;
-  readonly detail?: string;
-  readonly at?: number;
+  /** May be empty. */
+  readonly detail: string;
 }
 
-interface ReportedLine {
+export interface ReportedLine {
   readonly at: number;
   readonly node: string;
   readonly text: string;
@@ -77,7 +89,6 @@ export interface EncodedRun {
   readonly command: string | null;
   /** Overrides the report's `facts` for this run. */
   readonly facts: readonly string[] | null;
-  readonly checks: readonly ReportedCheck[];
   readonly timeline: readonly ReportedLine[];
   /** Node names by index. Index 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];

@@ -1,6 +1,7 @@
 /** The viewer's root component. It owns the `View` state and repaints the page when that changes. */
 import { fillHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './chrome.ts';
 import { compareView } from './compare.ts';
+import { countersView } from './counters.ts';
 import { Diagram } from './diagram.ts';
 import { button, h } from '../page/dom.ts';
 import type { Layers } from './draw-work.ts';
@@ -12,11 +13,12 @@ import type { Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
 import { nodePanel, recordPanel } from './panel.ts';
+import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
 import { search } from './search.ts';
 import { summaryView } from './summary.ts';
-import { DARK, LIGHT } from './theme.ts';
-import { firstRun, firstView, hashOf, spanWithin, TABS, viewOfHash } from './view.ts';
+import { readPalette } from './theme.ts';
+import { firstRun, firstView, hashOf, spanWithin, tabsOf, viewOfHash } from './view.ts';
 import type { Tab, View } from './view.ts';
 import { counted } from '../page/numbers.ts';
 
@@ -33,6 +35,7 @@ export class App {
   private waiting = false;
 
   private readonly tabs: HTMLElement;
+  private readonly banner = h('div', { class: 'banner' });
   private readonly stage = h('main', {});
   private readonly side = h('aside', { 'aria-label': 'Selected event' });
   private readonly details = h('div', { class: 'details' });
@@ -52,20 +55,18 @@ export class App {
     const index = firstRun(runs, report.verdict);
     const first = runs[index];
     if (first === undefined) throw new Error('a report has at least one run');
-    this.view = viewOfHash(location.hash, { ...firstView(first), run: index }, runs);
+    const tabs = tabsOf(report);
+    const view = { ...firstView(first), run: index, tab: tabs[0] ?? 'timeline' };
+    this.view = viewOfHash(location.hash, view, runs, tabs);
     this.list = new RecordList((record) => this.select(record));
     const keys = this.keys();
     this.help = helpDialog(keys);
-    const hasBoth = runs.some(({ role }) => role === 'minimal');
-    this.tabs = tabBar(
-      TABS.filter((tab) => tab !== 'compare' || hasBoth),
-      (tab) => this.change({ tab }),
-    );
+    this.tabs = tabBar(report, tabs, (tab) => this.change({ tab }));
     this.input.addEventListener('input', () => this.change({ query: this.input.value }));
     listenToKeys(keys);
     addEventListener('hashchange', () => {
       if (location.hash !== hashOf(this.view, this.run)) {
-        this.change(viewOfHash(location.hash, this.view, this.runs));
+        this.change(viewOfHash(location.hash, this.view, this.runs, tabs));
       }
     });
     for (const media of ['(prefers-color-scheme: dark)', 'print']) {
@@ -91,6 +92,7 @@ export class App {
         ...(picker === null ? [] : [picker]),
         h('label', { class: 'search' }, input, found),
       ),
+      this.banner,
       this.stage,
       side,
       help,
@@ -144,7 +146,8 @@ export class App {
     for (const select of document.querySelectorAll('nav select')) {
       if (select instanceof HTMLSelectElement) select.value = String(view.run);
     }
-    fillHeader(this.report, run);
+    // These two tabs describe the whole report, not the selected run.
+    fillHeader(this.report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
     this.stagePart();
     this.sidePart();
     this.printPart();
@@ -166,6 +169,9 @@ export class App {
       onSpan,
     });
     this.overview = new Overview(run, onSpan);
+    this.banner.replaceChildren(
+      ...failureBanner(report, run, () => this.change({ tab: 'problems' })),
+    );
     this.stage.replaceChildren();
   }
 
@@ -181,19 +187,19 @@ export class App {
     for (const box of stage.querySelectorAll('input')) {
       box.checked = isLayer(box.name) ? view.layers[box.name] : view.isTall;
     }
-    const palette = isDark() ? DARK : LIGHT;
+    const palette = readPalette();
     const { from, to, record, node, layers, isTall } = view;
     const mode = view.tab === 'timeline' ? 'work' : 'scoreboard';
     diagram.show({ mode, from, to, record, node, layers, isTall, matches, palette });
     diagram.reveal(node);
     overview.show({ from, to, record, matches, palette });
-    if (diagram.element.dataset['run'] === undefined) diagram.element.dataset['run'] = run.title;
   }
 
   private stageContent(): HTMLElement[] {
-    const { view, run, report, diagram, overview } = this;
+    const { view, report, diagram, overview } = this;
     const events = {
       onTime: (at: number, name: string): void => {
+        const { run } = this;
         const record = Math.min(
           run.count - 1,
           lowerBound(run.count, (i) => run.at[i] ?? 0, at),
@@ -204,8 +210,16 @@ export class App {
         this.select(record, node > 0 ? node : undefined);
       },
     };
-    if (view.tab === 'summary') return [summaryView(report, run, events)];
-    if (view.tab === 'compare') return [compareView(this.runs, isDark() ? DARK : LIGHT)];
+    if (view.tab === 'problems') {
+      const onTime = (at: number, name: string): void => {
+        this.change({ run: firstRun(this.runs, report.verdict) });
+        events.onTime(at, name);
+      };
+      return [problemsView(report, { onTime })];
+    }
+    if (view.tab === 'counters') return [countersView(this.runs)];
+    if (view.tab === 'summary') return [summaryView(report, this.run, events)];
+    if (view.tab === 'compare') return [compareView(this.runs, readPalette())];
     if (diagram === null || overview === null) return [];
     return [overview.element, diagram.element, this.toolBar(view.tab)];
   }
@@ -285,13 +299,14 @@ export class App {
     if (record !== null) this.select(record);
   }
 
-  /** A printout has no tabs, so it shows the summary below the diagram. */
+  /** A printout has no tabs, so it shows the problems and the summary below the diagram. */
   private printPart(): void {
     document.querySelector('.print-only')?.remove();
     const isDiagram = this.view.tab === 'timeline' || this.view.tab === 'scoreboard';
     if (!isDiagram || !matchMedia('print').matches) return;
-    const found = summaryView(this.report, this.run, { onTime: () => {} });
-    document.body.append(h('div', { class: 'print-only' }, found));
+    const events = { onTime: () => {} };
+    const views = [problemsView(this.report, events), summaryView(this.report, this.run, events)];
+    document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
   private zoom(factor: number): void {
@@ -345,6 +360,7 @@ export class App {
 
   private selectFailure(): void {
     const { record, node } = firstView(this.run);
+    this.change({ tab: 'timeline' });
     this.select(record, node);
   }
 
@@ -379,7 +395,7 @@ export class App {
       key('+ =', '+', 'zoom in', () => this.zoom(0.5)),
       key('-', '−', 'zoom out', () => this.zoom(2)),
       key('0', '0', 'whole run', () => this.zoom(Infinity)),
-      key('1 2 3 4', '1 2 3 4', 'switch tabs', ({ key: name }) => this.toTab(Number(name) - 1)),
+      key('1 2 3 4 5 6', '1–6', 'switch tabs', ({ key: name }) => this.toTab(Number(name) - 1)),
       key('t', 't', 'theme', () => this.cycleTheme()),
       key('?', '?', 'this help', () => this.help.showModal()),
       key('Escape', 'Esc', 'leave the search', () => this.input.blur()),

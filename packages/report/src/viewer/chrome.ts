@@ -1,5 +1,6 @@
 /** The controls around the views: header, tabs, run picker, legend and theme. */
 import { button, h } from '../page/dom.ts';
+import { counted } from '../page/numbers.ts';
 import type { Report } from '../format/report.ts';
 import type { Run } from './model.ts';
 import type { Tab } from './view.ts';
@@ -11,16 +12,7 @@ const VERDICTS = {
 } as const;
 
 export function header(report: Report, onHelp: () => void, onTheme: () => void): HTMLElement {
-  const { verdict, job } = report;
-  const copy = button('Copy', 'Copy the command', () => {
-    // Some browsers deny clipboard access to file: URLs. Select the text instead.
-    const copied = navigator.clipboard?.writeText(code.innerText) ?? Promise.reject(new Error());
-    copied.then(
-      () => void (copy.textContent = 'Copied'),
-      () => getSelection()?.selectAllChildren(code),
-    );
-  });
-  const code = h('code', { class: 'command' });
+  const { verdict, job, warnings } = report;
   return h(
     'header',
     {},
@@ -28,10 +20,18 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       'div',
       { class: 'title' },
       h('span', { class: `verdict ${verdict}` }, VERDICTS[verdict]),
+      warnings.length === 0
+        ? ''
+        : h('span', { class: 'verdict warning' }, counted(warnings.length, 'warning')),
       h('h1', {}, job),
       h('span', { class: 'facts' }),
     ),
-    h('div', { class: 'reproduce' }, h('span', { class: 'faint' }, 'reproduce'), code, copy),
+    h(
+      'div',
+      { class: 'reproduce' },
+      h('span', { class: 'faint' }, 'reproduce'),
+      ...copyableCommand(''),
+    ),
     h(
       'div',
       { class: 'buttons' },
@@ -41,11 +41,25 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
   );
 }
 
-/** Updates the header for the selected run. */
-export function fillHeader(report: Report, run: Run): void {
+/** Returns a command and the button that copies it. */
+export function copyableCommand(command: string): HTMLElement[] {
+  const code = h('code', { class: 'command' }, command);
+  const copy = button('Copy', 'Copy the command', () => {
+    // Some browsers deny clipboard access to file: URLs. Select the text instead.
+    const copied = navigator.clipboard?.writeText(code.innerText) ?? Promise.reject(new Error());
+    copied.then(
+      () => void (copy.textContent = 'Copied'),
+      () => getSelection()?.selectAllChildren(code),
+    );
+  });
+  return [code, copy];
+}
+
+/** Updates the header for the selected run, or for the whole report if `run` is `null`. */
+export function fillHeader(report: Report, run: Run | null): void {
   const texts = {
-    'header .facts': (run.facts ?? report.facts).join(' · '),
-    'header .command': run.command ?? report.command,
+    'header .facts': (run?.facts ?? report.facts).join(' · '),
+    'header .command': run?.command ?? report.command,
   };
   for (const [selector, text] of Object.entries(texts)) {
     const element = document.querySelector(selector);
@@ -55,15 +69,22 @@ export function fillHeader(report: Report, run: Run): void {
 }
 
 const NAMES: Readonly<Record<Tab, string>> = {
+  problems: 'Failure',
   timeline: 'Timeline',
   scoreboard: 'Scoreboard',
   summary: 'Summary',
+  counters: 'Counters',
   compare: 'Minimal vs. original',
 };
 
-export function tabBar(tabs: readonly Tab[], onTab: (tab: Tab) => void): HTMLElement {
+export function tabBar(
+  report: Report,
+  tabs: readonly Tab[],
+  onTab: (tab: Tab) => void,
+): HTMLElement {
   const buttons = tabs.map((tab, index) => {
-    const element = button(NAMES[tab], `${NAMES[tab]} (${index + 1})`, () => onTab(tab));
+    const name = tab === 'problems' && report.failure === null ? 'Warnings' : NAMES[tab];
+    const element = button(name, `${name} (${index + 1})`, () => onTab(tab));
     element.setAttribute('role', 'tab');
     element.dataset['tab'] = tab;
     return element;

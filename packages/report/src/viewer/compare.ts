@@ -52,7 +52,7 @@ function half(run: Run, palette: Palette): HTMLElement {
     h('h2', {}, run.title, h('small', {}, facts.join(', '))),
     ...(run.command === null ? [] : [h('code', { class: 'command' }, run.command)]),
     diagram.element,
-    keyEventsPart(run, events),
+    keyEventsPart(run.timeline, events),
     faultsPart(run, events),
   );
 }

@@ -17,7 +17,7 @@ export interface Bars {
 
 export interface Run extends Pick<
   EncodedRun,
-  'role' | 'title' | 'command' | 'facts' | 'checks' | 'timeline'
+  'role' | 'title' | 'command' | 'facts' | 'timeline' | 'counters' | 'partitions'
 > {
   readonly nodes: readonly string[];
   readonly slots: number;

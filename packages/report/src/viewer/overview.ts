@@ -64,8 +64,8 @@ export class Overview {
       context.fillRect(x(at), HEIGHT - 5, Math.max(2, x(until ?? at) - x(at)), 4);
     }
     if (shown.matches !== null) this.marks(context, shown.matches, x, palette.match);
-    for (const { ok, at } of run.checks)
-      if (!ok && at !== undefined) context.fillRect(x(at) - 1, 0, 2, HEIGHT);
+    for (const { at, isViolation } of run.timeline)
+      if (isViolation) context.fillRect(x(at) - 1, 0, 2, HEIGHT);
     context.fillStyle = palette.accent;
     context.fillRect(x(run.at[shown.record] ?? 0) - 0.75, 0, 1.5, HEIGHT);
     const [left, right] = [x(shown.from), x(shown.to)];

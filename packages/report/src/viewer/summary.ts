@@ -1,6 +1,6 @@
-/** The summary tab: the error, the checks, the key events and the faults. */
+/** The summary tab: the checks, the key events and the faults. */
 import { h } from '../page/dom.ts';
-import type { Report, ReportedProblem } from '../format/report.ts';
+import type { Report, ReportedCheck, ReportedLine } from '../format/report.ts';
 import type { Run } from './model.ts';
 import { timeText } from './text.ts';
 
@@ -12,55 +12,52 @@ export function summaryView(report: Report, run: Run, events: SummaryEvents): HT
   return h(
     'div',
     { class: 'summary' },
-    h('div', { class: 'column' }, ...errorPart(report.failure), checksPart(run, events)),
-    h('div', { class: 'column' }, keyEventsPart(run, events), faultsPart(run, events)),
+    h('div', { class: 'column' }, checksPart(report)),
+    h('div', { class: 'column' }, keyEventsPart(run.timeline, events), faultsPart(run, events)),
   );
 }
 
-function errorPart(error: ReportedProblem | null): HTMLElement[] {
-  if (error === null) return [];
-  const { code, message, hint } = error;
-  return [
-    h('section', { class: 'error' }, h('h2', {}, code), h('pre', {}, message), h('p', {}, hint)),
-  ];
-}
+const MARKS = { failed: '✗', passed: '✓', skipped: '–' } as const;
 
-function checksPart(run: Run, events: SummaryEvents): HTMLElement {
-  const rows = run.checks.map(({ ok, skipped = false, title, detail, at }) => {
-    const [mark, meaning] = skipped ? ['–', 'skipped'] : ok ? ['✓', 'passed'] : ['✗', 'failed'];
-    return h(
-      'li',
-      { class: ok ? 'ok' : 'broken' },
-      h('span', { class: 'mark', 'aria-label': meaning }, mark),
-      h(
-        'div',
-        {},
-        title,
-        detail === undefined ? '' : h('span', { class: 'faint' }, `: ${detail}`),
-        ...(at === undefined || ok
-          ? []
-          : [h('div', {}, timeLink(at, '', events, 'Go to the violation'))]),
-      ),
-    );
-  });
-  const broken = run.checks.filter(({ ok }) => !ok).length;
-  const all = `${run.checks.length} checks, ${broken} failed`;
+function checksPart({ checks, failure }: Report): HTMLElement {
+  const groups = (['failed', 'passed', 'skipped'] as const).map((status) => ({
+    status,
+    members: checks.filter((check) => check.status === status),
+  }));
+  const counts = groups
+    .filter(({ members }) => members.length > 0)
+    .map(({ status, members }) => `${members.length} ${status}`);
+  const isUnexplained = failure !== null && checks.every(({ status }) => status !== 'failed');
+  const note = 'The failure is not one of these checks. They passed in spite of it.';
   return h(
     'section',
     {},
-    h('h2', {}, 'Checks', h('small', {}, all)),
-    h('ul', { class: 'checks' }, ...rows),
+    h('h2', {}, 'Checks', h('small', {}, counts.join(', '))),
+    isUnexplained ? h('p', {}, note) : '',
+    h('ul', { class: 'checks' }, ...groups.flatMap(({ members }) => members.map(checkItem))),
   );
 }
 
-export function keyEventsPart(run: Run, events: SummaryEvents): HTMLElement {
-  const rows = run.timeline.map(({ at, node, text, isViolation }) =>
+function checkItem({ status, title, detail }: ReportedCheck): HTMLElement {
+  return h(
+    'li',
+    { class: status },
+    h('span', { class: 'mark', 'aria-label': status }, MARKS[status]),
+    h('div', {}, title, detail === '' ? '' : h('span', { class: 'faint' }, `: ${detail}`)),
+  );
+}
+
+export function keyEventsPart(
+  timeline: readonly ReportedLine[],
+  events: SummaryEvents,
+): HTMLElement {
+  const rows = timeline.map(({ at, node, text, isViolation }) =>
     h(
       'tr',
-      isViolation ? { class: 'broken' } : {},
+      isViolation ? { class: 'violation' } : {},
       h('td', {}, timeLink(at, node, events)),
       h('th', { scope: 'row' }, node),
-      h('td', {}, text, isViolation ? h('b', {}, ' ← violation') : ''),
+      h('td', {}, text),
     ),
   );
   const body =
@@ -97,8 +94,8 @@ export function faultsPart(run: Run, events: SummaryEvents): HTMLElement {
   );
 }
 
-function timeLink(at: number, node: string, events: SummaryEvents, label?: string): HTMLElement {
-  const link = h('a', { href: '#' }, label ?? timeText(at));
+function timeLink(at: number, node: string, events: SummaryEvents): HTMLElement {
+  const link = h('a', { href: '#' }, timeText(at));
   link.addEventListener('click', (event) => {
     event.preventDefault();
     events.onTime(at, node);

@@ -1,80 +1,55 @@
-/** Canvas colors for both themes. They avoid red-green contrasts, for color-blind readers. */
+/** The colors of the canvases. They come from the style sheet, which defines both themes. */
+import { h } from '../page/dom.ts';
 
-export interface Palette {
-  readonly background: string;
-  readonly band: string;
-  readonly line: string;
-  readonly text: string;
-  readonly faint: string;
-  readonly map: string;
-  readonly shuffle: string;
-  readonly reduce: string;
-  readonly assign: string;
-  readonly report: string;
-  readonly other: string;
-  readonly heartbeat: string;
-  readonly lost: string;
-  readonly fault: string;
-  readonly faultBackground: string;
-  readonly accent: string;
-  readonly match: string;
+/** The custom property of each color. */
+const COLORS = {
+  background: 'background',
+  band: 'band',
+  line: 'line',
+  text: 'text',
+  faint: 'faint',
+  map: 'map',
+  shuffle: 'shuffle',
+  reduce: 'reduce',
+  assign: 'map',
+  report: 'report',
+  other: 'other',
+  heartbeat: 'heartbeat',
+  lost: 'fault',
+  fault: 'fault',
+  faultBackground: 'fault-background',
+  accent: 'selection',
+  match: 'match',
+} as const;
+
+const STATE_COLORS = {
+  joining: 'joining',
+  idle: 'idle',
+  mapping: 'map',
+  shuffling: 'shuffle',
+  reducing: 'reduce',
+  suspect: 'suspect',
+  lost: 'fault',
+} as const;
+
+export interface Palette extends Readonly<Record<keyof typeof COLORS, string>> {
+  /** By a replica's state on the scoreboard. */
   readonly states: Readonly<Record<string, string>>;
 }
 
-export const LIGHT: Palette = {
-  background: '#ffffff',
-  band: '#f6f7f9',
-  line: '#dfe3e8',
-  text: '#1c2127',
-  faint: '#5f6b7a',
-  map: '#4477aa',
-  shuffle: '#7cc7e8',
-  reduce: '#aa3377',
-  assign: '#4477aa',
-  report: '#7a5195',
-  other: '#8a94a3',
-  heartbeat: '#c4cad2',
-  lost: '#c2410c',
-  fault: '#c2410c',
-  faultBackground: 'rgba(234, 88, 12, 0.13)',
-  accent: '#111827',
-  match: '#b58900',
-  states: {
-    joining: '#e5d9a5',
-    idle: '#e3e7ec',
-    mapping: '#4477aa',
-    shuffling: '#7cc7e8',
-    reducing: '#aa3377',
-    suspect: '#e6a817',
-    lost: '#c2410c',
-  },
-};
+/** Returns the colors of the active theme. */
+export function readPalette(): Palette {
+  return { ...resolve(COLORS), states: resolve(STATE_COLORS) };
+}
 
-export const DARK: Palette = {
-  background: '#14181d',
-  band: '#191e24',
-  line: '#2b323b',
-  text: '#e7eaee',
-  faint: '#98a3b1',
-  map: '#6699cc',
-  shuffle: '#3f8fb0',
-  reduce: '#d16ba5',
-  assign: '#6699cc',
-  report: '#b48ad6',
-  other: '#76818f',
-  heartbeat: '#3b444f',
-  lost: '#fb923c',
-  fault: '#fb923c',
-  faultBackground: 'rgba(251, 146, 60, 0.16)',
-  accent: '#ffffff',
-  match: '#facc15',
-  states: {
-    joining: '#6b6337',
-    idle: '#2e363f',
-    mapping: '#6699cc',
-    shuffling: '#3f8fb0',
-    reducing: '#d16ba5',
-    suspect: '#e6a817',
-    lost: '#fb923c',
-  },
-};
+/** A canvas cannot evaluate `light-dark()`, so an element does. */
+function resolve<Name extends string>(properties: Record<Name, string>): Record<Name, string> {
+  const probe = document.head.appendChild(h('meta'));
+  const colors = { ...properties };
+  for (const name in properties) {
+    probe.style.color = `var(--${properties[name]})`;
+    colors[name] = getComputedStyle(probe).color;
+  }
+  probe.remove();
+  return colors;
+}

@@ -3,9 +3,26 @@ import type { Layers } from './draw-work.ts';
 import type { Report } from '../format/report.ts';
 import { lowerBound, nodeName, textOf } from './model.ts';
 import type { Run } from './model.ts';
+import { recordText } from './text.ts';
 
-export const TABS = ['timeline', 'scoreboard', 'summary', 'compare'] as const;
+const TABS = ['problems', 'timeline', 'scoreboard', 'summary', 'counters', 'compare'] as const;
 export type Tab = (typeof TABS)[number];
+
+/** Above this many replicas, message lines would hide the tasks, so they start out hidden. */
+const MESSAGE_LINES_REPLICAS_MAX = 10;
+
+/** Returns the tabs that have something to show. The report opens on the first. */
+export function tabsOf({ failure, warnings, runs }: Report): Tab[] {
+  const isShown: Readonly<Record<Tab, boolean>> = {
+    problems: failure !== null || warnings.length > 0,
+    timeline: true,
+    scoreboard: true,
+    summary: true,
+    counters: runs.some(({ counters }) => Object.keys(counters).length > 0),
+    compare: runs.some(({ role }) => role === 'minimal'),
+  };
+  return TABS.filter((tab) => isShown[tab]);
+}
 
 export interface View {
   readonly run: number;
@@ -37,7 +54,12 @@ export function hashOf(view: View, run: Run): string {
 }
 
 /** Applies a URL fragment to `view`, ignoring invalid values. */
-export function viewOfHash(hash: string, view: View, runs: readonly Run[]): View {
+export function viewOfHash(
+  hash: string,
+  view: View,
+  runs: readonly Run[],
+  tabs: readonly Tab[],
+): View {
   const fields = new Map<string, string>();
   for (const part of hash.replace(/^#/, '').split('&')) {
     const equals = part.indexOf('=');
@@ -57,7 +79,7 @@ export function viewOfHash(hash: string, view: View, runs: readonly Run[]): View
   return {
     ...view,
     run: number,
-    tab: TABS.find((tab) => tab === fields.get('v')) ?? view.tab,
+    tab: tabs.find((tab) => tab === fields.get('v')) ?? view.tab,
     record: whole('e', run.count) ?? Math.min(view.record, run.count - 1),
     node: node > 0 ? node : view.node,
     ...(hasSpan ? { from, to } : {}),
@@ -93,31 +115,37 @@ export function firstRun(runs: readonly Run[], verdict: Report['verdict']): numb
 /** Returns the initial view: the whole run, with the failure selected if there is one. */
 export function firstView(run: Run): View {
   const primary = Math.max(1, run.nodes.indexOf('primary'));
-  const broken = failureRecord(run);
-  const record = broken ?? run.ofNode[primary]?.[0] ?? 0;
+  const failure = failureRecord(run);
+  const replicas = run.nodes.filter((name) => name.startsWith('replica-')).length;
+  const record = failure ?? run.ofNode[primary]?.[0] ?? 0;
   const own = run.node[record] ?? 0;
   return {
     run: 0,
     tab: 'timeline',
     record,
-    node: broken !== null && own > 0 ? own : primary,
+    node: failure !== null && own > 0 ? own : primary,
     from: 0,
     to: Math.max(1000, run.end * 1.02),
     query: '',
-    layers: { tasks: true, messages: true, heartbeats: false, fetches: false },
+    layers: {
+      tasks: true,
+      messages: replicas <= MESSAGE_LINES_REPLICAS_MAX,
+      heartbeats: false,
+      fetches: false,
+    },
     isTall: false,
     list: 'all',
   };
 }
 
 /** Returns the record of the violation, or else the one where the client learned that the job failed. */
-function failureRecord(run: Run): number | null {
-  const broken =
-    run.checks.find(({ ok, at }) => !ok && at !== undefined)?.at ??
-    run.timeline.find((line) => line.isViolation)?.at; // A check of the final output has no time.
-  if (broken !== undefined) {
-    const after = lowerBound(run.count, (record) => run.at[record] ?? 0, broken + 1);
-    return Math.max(0, after - 1);
+export function failureRecord(run: Run): number | null {
+  const violation = run.timeline.find(({ isViolation }) => isViolation);
+  if (violation !== undefined) {
+    let record = lowerBound(run.count, (index) => run.at[index] ?? 0, violation.at + 1) - 1;
+    // Wrong output is detected when the job reports success. Select the event before that.
+    while (record > 0 && /succeed|converged/.test(recordText(run, record))) record--;
+    return Math.max(0, record);
   }
   const isCompletion = run.shapes.map(([event]) => event === 'job-completed');
   const completion = run.shape.findIndex(

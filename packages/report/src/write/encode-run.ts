@@ -1,11 +1,5 @@
 // Encodes a trace in the compact format that the viewer reads.
-import {
-  describeFaultEnd,
-  describeFault,
-  type Check,
-  type TimelineLine,
-  type TraceEvent,
-} from '@lisping/sim';
+import { describeFaultEnd, describeFault, type TraceEvent } from '@lisping/sim';
 import { OUTCOMES, type EncodedRun, type ReportedFault, type Shape } from '../format/report.ts';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars } from '../timeline/bars.ts';
@@ -15,11 +9,9 @@ import { Varints } from './varints.ts';
 /** A run to include in a report. */
 export interface ReportRun extends Pick<
   EncodedRun,
-  'role' | 'title' | 'command' | 'facts' | 'slots' | 'counters' | 'partitions'
+  'role' | 'title' | 'command' | 'facts' | 'slots' | 'timeline' | 'counters' | 'partitions'
 > {
   readonly events: readonly TraceEvent[];
-  readonly checks: readonly Check[];
-  readonly timeline: readonly TimelineLine[];
 }
 
 /** Encodes a run for `Report.runs`, in roughly a tenth of the size of its JSON trace. */

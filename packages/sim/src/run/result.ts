@@ -8,6 +8,7 @@ import type { PartContent } from '../cluster/task-result.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import type { TimelineLine } from '../kernel/timeline.ts';
+import type { CommittedTotals } from '../trace/committed-totals.ts';
 
 /** Counts for one kind of task, summed over all schedules. */
 export interface TaskTotals {
@@ -89,6 +90,8 @@ export interface SimulationResult extends Totals {
     readonly traceHash: string;
     /** Empty if the schedule passed and the `trace` option was not given. */
     readonly timeline: readonly TimelineLine[];
+    /** Present if the `trace` option was given. */
+    readonly committed?: CommittedTotals;
   };
 }
 

@@ -29,6 +29,7 @@ import { taskFaultHint } from '../cluster/replica/task-faults.ts';
 import type { Schedule, ScheduleOutcome } from '../cluster/cluster.ts';
 import { progressObservers } from '../trace/progress.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
+import { CommitCollector } from '../trace/committed-totals.ts';
 import { tracer } from '../trace/tracer.ts';
 import { JobWorkload } from '../workload/job-workload.ts';
 import { validateOptions } from './options.ts';
@@ -144,8 +145,10 @@ export class Simulation {
     const { options } = this;
     const { totals, reported, succeeded, memo } = runSchedules(this, options, pool);
     const failing = reported.verdict === 'passed' ? null : reported;
+    const isTraced = options.trace !== undefined;
+    const commits = new CommitCollector(this.factory.spec.job);
     const timeline =
-      failing === null && options.trace === undefined ? [] : this.replayForTimeline(reported);
+      failing === null && !isTraced ? [] : this.replayForTimeline(reported, [commits]);
     return {
       verdict: reported.verdict,
       ...totals.totals(this.maps, options.reduces),
@@ -173,6 +176,7 @@ export class Simulation {
         knobs: reported.knobs,
         traceHash: combinedHash([reported.outcome.hash]),
         timeline,
+        ...(isTraced && { committed: commits.totals(this.maps, options.reduces) }),
       },
     };
   }
@@ -235,7 +239,10 @@ export class Simulation {
   /**
    * Runs a schedule again to record its timeline and trace, which are too costly to always keep.
    */
-  replayForTimeline(checked: CheckedSchedule): readonly TimelineLine[] {
+  replayForTimeline(
+    checked: CheckedSchedule,
+    others: readonly Observer[] = [],
+  ): readonly TimelineLine[] {
     const { factory } = this;
     const work = new RecordingWorkload(factory.work(checked, false), checked.work);
     const timeline = new Timeline(work.jobs.length);
@@ -243,7 +250,7 @@ export class Simulation {
     const { observers } = factory.checks(schedule, checked);
     const { trace } = this.options;
     const tracers = trace === undefined ? [] : [tracer(trace, work.jobs.length)];
-    schedule.run([...observers, timeline, ...tracers]);
+    schedule.run([...observers, timeline, ...tracers, ...others]);
     return timeline.lines(checked.checks);
   }
 

@@ -1,21 +1,21 @@
-// Routes trace events to the files of `--trace` and `--report`.
-import type { ShrinkResult, SimulationOptions, SimulationResult } from '@lisping/sim';
-import { ReportFile } from './report.ts';
-import type { TraceOfPass } from '../pipeline.ts';
-import type { SimReply, WorkerRequest } from '../messages.ts';
+// Routes trace events to the file of `--trace` and to the recording for `--report`.
+import type { ShrinkResult, SimulationOptions } from '@lisping/sim';
+import { RunCollector } from './recording.ts';
+import type { PipelineResult, TraceOfPass } from '../pipeline.ts';
+import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
 import { discardTemporary } from './atomic-file.ts';
 
 export class Recorder {
-  private readonly request: WorkerRequest;
+  private readonly request: SimRequest;
   private readonly trace: TraceFile | null;
-  private readonly report: ReportFile | null;
+  private readonly report: RunCollector | null;
 
-  /** Opens the files immediately, so that an unwritable path fails before the simulation starts. */
-  constructor(request: WorkerRequest) {
+  /** Opens the trace immediately, so that an unwritable path fails before the simulation starts. */
+  constructor(request: SimRequest) {
     this.request = request;
     this.trace = request.trace === null ? null : createTraceFile(request.trace);
-    this.report = request.report === null ? null : new ReportFile(request.report);
+    this.report = request.report === null ? null : new RunCollector();
   }
 
   readonly traceOf: TraceOfPass = (pass) => {
@@ -37,16 +37,14 @@ export class Recorder {
     this.report?.addMinimal(options, shrunk, replay);
   }
 
-  finishReport(reply: SimReply, results: readonly SimulationResult[]): void {
-    this.report?.finish(this.request, reply, results);
+  withRecording(reply: SimReply, run: PipelineResult): SimReply {
+    const { report, request } = this;
+    return report === null ? reply : { ...reply, recording: report.finish(request, reply, run) };
   }
 }
 
 /** Removes the partial trace and report files of an interrupted run. */
-export function discardRecordings({
-  trace,
-  report,
-}: Pick<WorkerRequest, 'trace' | 'report'>): void {
+export function discardRecordings({ trace, report }: Pick<SimRequest, 'trace' | 'report'>): void {
   if (trace !== null) discardTemporary(trace);
   if (report !== null) discardTemporary(report);
 }

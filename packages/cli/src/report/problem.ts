@@ -1,0 +1,80 @@
+// Lays out a failure or a warning for the HTML report, from the data that the terminal prints.
+import type { Warning } from '@lisping/core';
+import type { LabeledText, ReportedProblem } from '@lisping/report';
+import type { InputBytes } from '@lisping/sim';
+import {
+  describeAmount,
+  fit,
+  shownRecords,
+  tabulateOutputs,
+  type FailingInput,
+} from '../render/counterexample.ts';
+import { escapeControls, escapeLine, escapeRecord } from '../render/escape.ts';
+import { evidenceOf, type Failure } from '../render/failure.ts';
+import { formatCount } from '../render/numbers.ts';
+
+/** The characters that fit in a row of the page, for a record and for one of two outputs. */
+const RECORD_WIDTH = 70;
+const OUTPUT_WIDTH = 44;
+const RECORD_ROWS = 2;
+const LF = 0x0a;
+
+/** `inputs` are the files in which to look up the line numbers of records. */
+export function reportedProblem(failure: Failure, inputs: readonly InputBytes[]): ReportedProblem {
+  const { code, message, hint = '', outputs = [] } = failure;
+  const { location, record, input } = evidenceOf(failure);
+  const facts: LabeledText[] = location === undefined ? [] : [['At', location]];
+  return {
+    code,
+    message: escapeControls(message),
+    facts: record === undefined ? facts : [...facts, record],
+    input: input === undefined ? undefined : reportedInput(input, inputs),
+    outputs: outputs.length === 0 ? undefined : reportedOutputs(outputs),
+    hint,
+  };
+}
+
+export function reportedWarning({ code, message, hint, count }: Warning): ReportedProblem {
+  return { code, message: escapeControls(message), facts: [['Count', formatCount(count)]], hint };
+}
+
+function reportedInput(
+  input: FailingInput,
+  inputs: readonly InputBytes[],
+): ReportedProblem['input'] {
+  const records = shownRecords(input).map((record) => ({
+    position: escapeLine(positionOf(record, input, inputs)),
+    text: fit(escapeRecord(record.text), RECORD_WIDTH, RECORD_ROWS).join(''),
+  }));
+  return { amount: describeAmount(input), records, omitted: input.count - records.length };
+}
+
+function reportedOutputs(outputs: NonNullable<Failure['outputs']>): ReportedProblem['outputs'] {
+  const { rows, omitted } = tabulateOutputs(outputs, OUTPUT_WIDTH);
+  return {
+    labels: outputs.map(({ label }) => label),
+    rows: rows.map(({ cells, differs }) => ({
+      cells: cells.map(({ text }) => fit(text, OUTPUT_WIDTH).join('')),
+      differs,
+    })),
+    omitted,
+  };
+}
+
+/** Returns `file:line`. A record without an offset is placed at the first line with its text. */
+function positionOf(
+  { file, offset, text }: FailingInput['records'][number],
+  { showsOffset = false }: FailingInput,
+  inputs: readonly InputBytes[],
+): string {
+  const bytes = inputs.find(({ path }) => path === file)?.bytes;
+  // A compressed or binary file has no lines.
+  if (bytes === undefined || bytes.includes(0)) {
+    return showsOffset ? `${file} at byte ${offset}` : file;
+  }
+  const line =
+    offset === undefined
+      ? new TextDecoder().decode(bytes).split('\n').indexOf(text) + 1
+      : bytes.subarray(0, offset).filter((byte) => byte === LF).length + 1;
+  return line === 0 ? file : `${file}:${line}`;
+}

@@ -1,0 +1,73 @@
+// Builds the HTML report of `lisping sim` and `lisping replay`.
+import { DEFAULT_TIMING } from '@lisping/core';
+import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
+import { describeFault } from '@lisping/sim';
+import type { Recording, SimReply, SimRequest } from '@lisping/testing';
+import { otherWarnings, propertyFailure } from '../render/failure.ts';
+import { statusOf } from '../render/sim-checks.ts';
+import { reproduceCommands, simFailure } from '../render/sim-failure.ts';
+import { simError } from '../support/sim-outcome.ts';
+import { lispingVersion } from '../version.ts';
+import { reportedProblem, reportedWarning } from './problem.ts';
+
+/** Returns the HTML. `rerunCommand` repeats the whole run. */
+export function simulationReport(
+  reply: SimReply,
+  { replayCommands, facts, runs, inputs }: Recording,
+  request: SimRequest,
+  rerunCommand: string,
+): string {
+  const { title, verdict, checks, properties, warnings } = reply;
+  const commands = reproduceCommands(reply, replayCommands.minimal, { request, rerunCommand });
+  // Only a replay id can select one schedule out of many.
+  const isOnlySchedule = verdict === 'passed' && request.schedules === 1;
+  return renderReport({
+    version: lispingVersion(),
+    job: title.job,
+    verdict,
+    command: isOnlySchedule ? rerunCommand : replayCommands.original,
+    facts,
+    failure: verdict === 'passed' ? null : { ...reportedFailure(reply, request, inputs), commands },
+    warnings: [
+      ...properties
+        .filter(({ status }) => status === 'warning')
+        .map((property) => propertyFailure(property, reply.passes.length > 1))
+        .map((warning) => reportedProblem(warning, inputs)),
+      ...otherWarnings(warnings).map(reportedWarning),
+    ],
+    checks: checks.map((check) => ({
+      status: statusOf(check),
+      title: check.title,
+      detail: check.detail ?? '',
+    })),
+    lease: DEFAULT_TIMING.leaseDuration,
+    runs,
+  });
+}
+
+function reportedFailure(
+  reply: SimReply,
+  request: SimRequest,
+  inputs: Recording['inputs'],
+): ReportedProblem {
+  const { title, passes, shrunk, failing, divergence } = reply;
+  const { schedule, ...failure } = simFailure(reply, simError(reply));
+  const problem = reportedProblem(failure, inputs);
+  const facts: LabeledText[] = [];
+  if (failure.where === undefined && request.job !== null) facts.push(['Job', request.job]);
+  // A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards.
+  if (title.passes.length > 1 && divergence === undefined) {
+    const job = title.passes[passes.length - 1]?.job;
+    facts.push(['Pass', `${passes.length} of ${title.passes.length}: ${job}`]);
+  }
+  return {
+    ...problem,
+    facts: [...facts, ...(problem.facts ?? [])],
+    divergence,
+    schedule: schedule && {
+      facts: schedule.rows.map(([label, items]) => [label, [items].flat().join(', ')]),
+      faults: (shrunk?.schedule ?? failing?.faults ?? []).map((fault) => describeFault(fault)),
+      timeline: schedule.timeline,
+    },
+  };
+}

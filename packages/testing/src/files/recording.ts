@@ -1,0 +1,137 @@
+// Collects the runs that the page of `--report` draws.
+import { jobWarnings } from '@lisping/core';
+import { encodeRun, type EncodedRun, type ReportRun } from '@lisping/report';
+import {
+  simulate,
+  type InputBytes,
+  type ShrinkResult,
+  type SimulationOptions,
+  type SimulationResult,
+  type TraceEvent,
+} from '@lisping/sim';
+import type { SimReply, SimRequest } from '../messages.ts';
+import type { PipelineResult } from '../pipeline.ts';
+import { printableReplayId } from '../replay/id.ts';
+
+/** The number of tasks that a simulated replica runs at once. */
+export const SLOTS = 2;
+
+/** A report is often opened on another machine, so it embeds any id that fits a command line. */
+const ID_CHARACTERS_MAX = 2000;
+
+/** What a report needs besides the rest of the reply. */
+export interface Recording {
+  /** The command that replays the original schedule, and the one for the minimized failure. */
+  readonly replayCommands: { readonly original: string; readonly minimal: string };
+  /** Short facts about the original schedule, such as `seed 7`. */
+  readonly facts: readonly string[];
+  readonly runs: readonly EncodedRun[];
+  /** The input of every pass, in which the report looks up the line numbers of records. */
+  readonly inputs: readonly InputBytes[];
+}
+
+export class RunCollector {
+  private readonly passes: TraceEvent[][] = [];
+  private minimal: ReportRun | null = null;
+
+  /** Starts collecting the events of the next pipeline pass. */
+  nextPass(): void {
+    this.passes.push([]);
+  }
+
+  write(event: TraceEvent): void {
+    this.passes.at(-1)?.push(event);
+  }
+
+  /** Reruns the minimized schedule to record its trace. `options` are those of the original run. */
+  addMinimal(options: SimulationOptions, shrunk: ShrinkResult, replay: string): void {
+    const events: TraceEvent[] = [];
+    const { seed, faults, knobs, replicas, reduces, splitBytes, inputs } = shrunk;
+    const result = simulate({
+      ...options,
+      seed,
+      faults,
+      knobs,
+      replicas,
+      reduces,
+      splitBytes,
+      inputs,
+      schedules: 1,
+      makespan: 0,
+      trace: (event) => events.push(event),
+    });
+    this.minimal = {
+      role: 'minimal',
+      title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
+      command: replayCommand(replay),
+      facts: factsOf({ seed, replicas }, [events]),
+      slots: options.slots,
+      events,
+      timeline: shrunk.timeline,
+      ...totalsOf(result),
+    };
+  }
+
+  finish(request: SimRequest, reply: SimReply, run: PipelineResult): Recording {
+    const { results, passOptions } = run;
+    const runs = results.map((result, pass): ReportRun => ({
+      role: 'original',
+      title: this.titleOf(reply, pass),
+      command: null,
+      facts: null,
+      slots: SLOTS,
+      events: this.passes[pass] ?? [],
+      timeline: result.resolved.timeline,
+      ...totalsOf(result),
+    }));
+    if (this.minimal !== null) runs.push(this.minimal);
+    // An embedded input is minimized, so its line numbers are not those of the user's file.
+    const isEmbedded = request.replay?.record.inputs.some(({ content }) => content !== undefined);
+    const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
+    return {
+      replayCommands: {
+        original: replayCommand(reply.replay),
+        minimal: replayCommand(reply.shrunk?.replay ?? reply.replay),
+      },
+      facts: [...factsOf(reply.title, this.passes), ...scheduleFact(request, reply)],
+      runs: runs.map(encodeRun),
+      inputs: hasProblem && isEmbedded !== true ? passOptions.flatMap(({ inputs }) => inputs) : [],
+    };
+  }
+
+  private titleOf({ title: { passes } }: SimReply, pass: number): string {
+    if (passes.length > 1) return `Pass ${pass + 1} of ${passes.length}: ${passes[pass]?.job}`;
+    return this.minimal === null ? 'Schedule' : 'Original schedule';
+  }
+}
+
+function replayCommand(id: string): string {
+  return `lisping replay ${printableReplayId(id, ID_CHARACTERS_MAX)}`;
+}
+
+function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 'partitions'> {
+  const { counters = {}, partitions = [] } = resolved.committed ?? {};
+  // Some counters only carry warnings.
+  return {
+    counters: jobWarnings(counters, { parameters: {}, isEmpty: false }).counters,
+    partitions,
+  };
+}
+
+function factsOf(
+  { seed, replicas }: { readonly seed: string; readonly replicas: number },
+  passes: readonly (readonly TraceEvent[])[],
+): string[] {
+  const microseconds = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
+  return [
+    `seed ${seed}`,
+    `${replicas.toLocaleString('en-US')} ${replicas === 1 ? 'replica' : 'replicas'}`,
+    `${(microseconds / 1e6).toFixed(1)} s simulated`,
+  ];
+}
+
+/** Says which schedule the report shows, if several ran. */
+function scheduleFact(request: SimRequest, { failing, schedules }: SimReply): string[] {
+  if (request.schedules === 1) return [];
+  return [`schedule ${(failing?.schedule ?? schedules - 1) + 1} (${schedules} run)`];
+}
