@@ -87,7 +87,6 @@ async function runEsbuild({
       plugins: [
         lispingImportsPlugin(lisping),
         requirePlugin(),
-        ...(localJobFile === undefined ? [ENCODING_TABLES_PLUGIN] : []),
         nativeLoaderPlugin(),
         encodingTablesPlugin(),
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
@@ -144,35 +143,6 @@ export function sourcesOf({ metafile }: BuiltModule): string[] {
     .map((source) => (existsSync(source) ? source : stripImportSuffix(source)));
   return [...new Set(files)];
 }
-
-/**
- * Loads the tables that the text formats import as an ES module. esbuild names the wrapper of a
- * CommonJS module after its relative path, which would make the bundle depend on the job's directory.
- */
-const ENCODING_TABLES_PLUGIN: Plugin = {
-  name: 'encoding-tables',
-  setup(build) {
-    // A job that uses iconv-lite itself loads the tables with `require`, which gets no suffix.
-    const suffix = '?esm';
-    build.onResolve(
-      { filter: /^iconv-lite\/encodings\/sbcs-data-generated\.js$/ },
-      ({ path, importer, kind }) =>
-        kind === 'import-statement'
-          ? { path: createRequire(importer).resolve(path), suffix }
-          : undefined,
-    );
-    build.onLoad({ filter: /sbcs-data-generated\.js$/ }, (module) =>
-      module.suffix === suffix
-        ? {
-            contents: readFileSync(module.path, 'utf8').replace(
-              'module.exports =',
-              'export default',
-            ),
-          }
-        : undefined,
-    );
-  },
-};
 
 function lispingImportsPlugin(lisping: ModuleOptions['lisping']): Plugin {
   return {
