@@ -16,7 +16,8 @@ import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import type { Metafile } from 'esbuild';
-import { probesOf, sha256, stateOf, type Probe } from './probes.ts';
+import { probesOf, stateOf, type Probe } from './probes.ts';
+import { sha256Of } from './sha256.ts';
 
 /** The output files (source map first) and the list of inputs. */
 export interface BuiltModule {
@@ -42,11 +43,11 @@ export async function cachedBuild(
   options: { readonly directory: string },
   build: () => Promise<BuiltModule>,
 ): Promise<BuiltModule> {
-  const directory = attempt(() => privateDirectory('jobs'));
-  const key = attempt(() => sha256(JSON.stringify([options, builderVersion()])));
+  const directory = nullOnError(() => privateDirectory('jobs'));
+  const key = nullOnError(() => sha256Of(JSON.stringify([options, builderVersion()])));
   if (directory === null || key === null) return await build();
   const file = join(directory, `${key}.json`);
-  const cached = attempt(() => read(file));
+  const cached = nullOnError(() => read(file));
   if (cached !== null) return cached;
 
   // Only a build reveals which files to probe, and they may have changed since it read them. So
@@ -56,13 +57,13 @@ export async function cachedBuild(
     return { probes, state: stateOf(probes), built };
   };
   const first = await build();
-  const before = attempt(() => entryOf(first));
+  const before = nullOnError(() => entryOf(first));
   if (before === null) return first;
   const second = await build();
-  const after = attempt(() => entryOf(second));
+  const after = nullOnError(() => entryOf(second));
   if (after?.state === before.state) {
-    attempt(() => write(file, after));
-    attempt(() => evict(directory));
+    nullOnError(() => write(file, after));
+    nullOnError(() => evict(directory));
   }
   return second;
 }
@@ -89,13 +90,13 @@ function builderVersion(): string[] {
     createRequire(import.meta.url).resolve(name),
   );
   const files = [...code.map((name) => new URL(name, here)), ...manifests];
-  return [process.version, ...files.map((path) => sha256(readFileSync(path)))];
+  return [process.version, ...files.map((path) => sha256Of(readFileSync(path)))];
 }
 
 function read(file: string): BuiltModule | null {
   const { probes, state, built } = JSON.parse(readFileSync(file, 'utf8')) as Entry; // from `write`
   if (stateOf(probes) !== state) return null;
-  attempt(() => utimesSync(file, new Date(), new Date())); // for `evict`
+  nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
   return built;
 }
 
@@ -124,7 +125,7 @@ export function evict(directory: string): void {
   }
 }
 
-function attempt<T>(action: () => T): T | null {
+function nullOnError<T>(action: () => T): T | null {
   try {
     return action();
   } catch {

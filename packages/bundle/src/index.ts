@@ -6,3 +6,4 @@ export type { ModuleOptions } from './build-module.ts';
 export { encodingWarnings } from './invalid-sources.ts';
 export { buildPortableBundle } from './portable-bundle.ts';
 export type { PortableBundle, PortableBundleOptions } from './portable-bundle.ts';
+export { sha256Of } from './sha256.ts';

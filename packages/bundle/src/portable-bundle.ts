@@ -1,12 +1,12 @@
 // Bundles a job, with the parts of Lisping that it needs, into one module for another machine.
 // The output depends only on the sources, not on the machine or the directory, so it can be cached
 // under its hash.
-import { createHash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Warning } from '@lisping/core';
 import { buildModule } from './build-module.ts';
 import { encodingWarnings } from './invalid-sources.ts';
+import { sha256Of } from './sha256.ts';
 import {
   decodeSourceName,
   INLINE_MAP_PREFIX,
@@ -63,7 +63,7 @@ export async function buildPortableBundle(options: PortableBundleOptions): Promi
   const code = Buffer.from(`${script.text}${INLINE_MAP_PREFIX}${inlineMap}\n`);
   return {
     code,
-    hash: createHash('sha256').update(code).digest('hex'),
+    hash: sha256Of(code),
     warnings: encodingWarnings(built, directory),
   };
 }

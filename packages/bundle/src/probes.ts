@@ -1,7 +1,6 @@
 // Describes the state of the file system that a build depends on. Besides the bundled files, that
 // includes files whose creation would change how an import resolves, such as a util.ts next to
 // util.js, or a closer node_modules. The probes err on the side of too many.
-import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -9,6 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compareStrings, errorCode } from '@lisping/core';
 import type { Metafile } from 'esbuild';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
+import { sha256Of } from './sha256.ts';
 
 /**
  * - `file`: the contents of a file.
@@ -92,7 +92,7 @@ export function stateOf(probes: readonly Probe[]): string {
     const similar = list(dirname(path)).filter((name) => stemOf(name) === stem);
     return similar.map((name) => [name, targetOf(join(dirname(path), name))]);
   });
-  return sha256(JSON.stringify([probes, states]));
+  return sha256Of(JSON.stringify([probes, states]));
 }
 
 /** Ignores case, as some file systems do. */
@@ -124,7 +124,7 @@ function targetOf(path: string): { path: string; isDirectory: boolean } | null {
 }
 
 function contentsOf(path: string): string | null {
-  return unlessMissing(() => sha256(readFileSync(path)));
+  return unlessMissing(() => sha256Of(readFileSync(path)));
 }
 
 function unlessMissing<T>(read: () => T): T | null {
@@ -135,8 +135,4 @@ function unlessMissing<T>(read: () => T): T | null {
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
     throw error;
   }
-}
-
-export function sha256(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('hex');
 }

@@ -1,9 +1,9 @@
 // The manifest describes the input of one pass. The client uploads it as a blob, whose SHA-256 is
 // the job's `input`. The primary plans the splits from it, and replicas find their input in it.
 import { LispingError, parseJson } from '@lisping/core';
-import { jobIdSchema } from '@lisping/wire';
+import { jobIdSchema, natural } from '@lisping/wire';
 import * as v from 'valibot';
-import { Count, PartName, Sha256 } from './transport/primary-api.ts';
+import { partNameSchema, sha256Schema } from './transport/primary-api.ts';
 
 /** Where the bytes of an input file are. */
 export type FileSource =
@@ -39,24 +39,24 @@ export interface Manifest {
   readonly nameNode?: string;
 }
 
-const FileSchema = v.object({
+const fileSchema = v.object({
   path: v.string(),
-  size: Count,
-  blockSize: v.exactOptional(v.pipe(Count, v.minValue(1))),
+  size: natural,
+  blockSize: v.exactOptional(v.pipe(natural, v.minValue(1))),
   source: v.variant('kind', [
-    v.object({ kind: v.literal('blob'), sha256: Sha256 }),
+    v.object({ kind: v.literal('blob'), sha256: sha256Schema }),
     v.object({
       kind: v.literal('part'),
       job: jobIdSchema,
-      name: PartName,
+      name: partNameSchema,
     }),
     v.object({ kind: v.literal('url'), url: v.string(), version: v.string() }),
   ]),
 });
 
-const ManifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
-  files: v.array(FileSchema),
-  sideFiles: v.exactOptional(v.array(v.object({ ...FileSchema.entries, suffix: v.string() }))),
+const manifestSchema: v.GenericSchema<unknown, Manifest> = v.object({
+  files: v.array(fileSchema),
+  sideFiles: v.exactOptional(v.array(v.object({ ...fileSchema.entries, suffix: v.string() }))),
   isSplittable: v.boolean(),
   hasSource: v.boolean(),
   capturesResults: v.boolean(),
@@ -74,7 +74,7 @@ export function encodeManifest(manifest: Manifest): Buffer {
 
 /** @throws LISPING_E_INPUT_READ if `data` is not a manifest. */
 export function decodeManifest(data: Buffer): Manifest {
-  const result = v.safeParse(ManifestSchema, parseJson(data.toString()), { abortEarly: true });
+  const result = v.safeParse(manifestSchema, parseJson(data.toString()), { abortEarly: true });
   if (result.success) return result.output;
   throw new LispingError('LISPING_E_INPUT_READ', "The job's input manifest is malformed");
 }

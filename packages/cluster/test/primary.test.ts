@@ -11,11 +11,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { sha256Of } from '@lisping/bundle';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeManifest } from '../src/manifest.ts';
 import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
-import { sha256Of } from '../src/transport/primary-api.ts';
 import { attemptOf, createStores, putOutput, streamOf } from './support/fixtures.ts';
 import { POLL, startNodes, VERSION } from './support/nodes.ts';
 

@@ -28,6 +28,7 @@ export { processWarnings } from './run/process-warnings.ts';
 export { watchForAsyncWork } from './run/async-work.ts';
 export type { RunResult } from './run/run-jobs.ts';
 export { validateInputs } from './run/validate-inputs.ts';
+export { collectGarbage } from './worker/release-buffers.ts';
 export { workerMain } from './worker/worker-main.ts';
 export {
   processExitError,

@@ -39,7 +39,7 @@ export interface LoadedSimulation {
   readonly splitBytes: number;
   /** The number of reduces that was requested, or `null` to use each job's own. */
   readonly reduces: number | null;
-  readonly places: SourceLocator | null;
+  readonly locator: SourceLocator | null;
   /** A workload model to simulate instead of `jobs`. */
   readonly workload: WorkloadFile | null;
   readonly fingerprint: string;
@@ -77,7 +77,7 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
   return {
     ...loaded,
     jobHash: null,
-    places: null,
+    locator: null,
     loadAnew: async () => ({ jobs: loaded.jobs, locator: null }),
     fingerprint: protocolFingerprint(),
     reportReads: (counters) => counters,
@@ -133,7 +133,7 @@ function loadWorkload(path: string): Loaded {
     inputs: [],
     splitBytes: BLOCK_BYTES_DEFAULT,
     reduces: null,
-    places: null,
+    locator: null,
     workload,
     loadAnew: null,
   };
@@ -149,7 +149,7 @@ function loadVariant(request: SimRequest, variant: string): Loaded {
     inputs: own ? inputsOf(request) : defaults.inputs,
     splitBytes: request.splitBytes ?? defaults.splitBytes,
     reduces: request.reduces ?? defaults.reduces,
-    places: null,
+    locator: null,
     workload: null,
     loadAnew: null,
   };
@@ -165,7 +165,7 @@ function loadReference(request: SimRequest): Loaded {
     inputs: own ? inputsOf(request) : reference.inputs,
     splitBytes: request.splitBytes ?? (own ? BLOCK_BYTES_DEFAULT : reference.splitBytes),
     reduces: request.reduces ?? reference.reduces,
-    places: null,
+    locator: null,
     workload: null,
     loadAnew: null,
   };
@@ -179,10 +179,10 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const warnings = [...loaded.warnings];
   if (isolated === null && loaded.jobs.some(keepsTaskState))
     warnings.push(sharedStateWarning(path));
-  const { jobs: passes, locator } = isolated ?? loaded;
+  const { jobs: passes, locator: ofTasks } = isolated ?? loaded;
   // Top-level code has run in the first import too, so that is where it first read the environment.
-  const places: SourceLocator = {
-    find: (error) => locator.find(error) ?? loaded.locator.find(error),
+  const locator: SourceLocator = {
+    find: (error) => ofTasks.find(error) ?? loaded.locator.find(error),
   };
   const loadAnew = async (): Promise<FreshJobs> => ({
     jobs: passesOf(request, isolated?.jobs ?? (await reload())),
@@ -192,7 +192,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     ...withInputs(request, passes),
     jobHash: hash.slice(0, 16),
     warnings,
-    places,
+    locator,
     loadAnew,
   };
 }

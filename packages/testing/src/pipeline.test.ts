@@ -32,7 +32,7 @@ test('sums canceled and failed jobs over all passes', () => {
     jobHash: null,
     splitBytes: BLOCK_BYTES_DEFAULT,
     reduces: 1,
-    places: null,
+    locator: null,
     workload: null,
     fingerprint: '',
     loadAnew: null,

@@ -1,6 +1,5 @@
 // Simulates a pipeline pass by pass, feeding each pass the parts of the previous one, and sums the
 // results. A single job is a pipeline with one pass.
-import { createHash } from 'node:crypto';
 import { partName, passName, reducesOf, type AnyJob } from '@lisping/core';
 import {
   simulate,
@@ -12,6 +11,7 @@ import {
   type SimulationResult,
 } from '@lisping/sim';
 import type { PropertyResult } from './check/result.ts';
+import { contentHash } from './files/content-hash.ts';
 import { failedProperty, withProperties } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
@@ -191,5 +191,5 @@ function sum<T>(items: readonly T[], of: (item: T) => number): number {
 }
 
 function hashOfHashes(hashes: readonly string[]): string {
-  return createHash('sha256').update(hashes.join('')).digest('hex').slice(0, 16);
+  return contentHash(hashes.join(''));
 }

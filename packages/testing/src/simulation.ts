@@ -143,7 +143,7 @@ async function runSimulation(
     propertiesOf: (options, pass) =>
       loaded.isBuiltIn === true
         ? []
-        : testProperties(options, pass, (error) => loaded.places?.find(error), onProperty),
+        : testProperties(options, pass, (error) => loaded.locator?.find(error), onProperty),
   };
   const makespans = makespansOf(request);
   const run =
@@ -320,7 +320,7 @@ function replyOf(
   const isComplete = total.verdict === 'passed' && last !== undefined && hasOutput(last);
   const plan = isComplete ? request.plan : null;
   const totals = loaded.reportReads(sumCounters(results.map(({ counters }) => counters)), (read) =>
-    loaded.places?.find(read),
+    loaded.locator?.find(read),
   );
   // Only a complete run shows that a parameter or side file is unused.
   const { warnings } = jobWarnings(totals, {
@@ -482,8 +482,8 @@ function linesIn(bytes: Uint8Array): number {
   return lines;
 }
 
-function located(error: LispingError, { places }: LoadedSimulation): LispingError {
-  return error.with({ where: places?.find(error) });
+function located(error: LispingError, { locator }: LoadedSimulation): LispingError {
+  return error.with({ where: locator?.find(error) });
 }
 
 const PROGRESS_INTERVAL_MS = 50;

@@ -5,7 +5,9 @@ export { encodedSize } from './size.ts';
 export {
   attemptIdSchema,
   countersSchema,
+  errorCodeSchema,
   jobIdSchema,
+  natural,
   nodeIdSchema,
   taskErrorSchema,
 } from './values.ts';

@@ -46,12 +46,14 @@ export const countersSchema: Schema<core.TaskCounters> = exact(
   dictionary(v.pipe(v.number(), v.integer(), v.minValue(-(2 ** 128)), v.maxValue(2 ** 128))),
 );
 
+export const errorCodeSchema: v.GenericSchema<core.ErrorCode> = v.custom<core.ErrorCode>(
+  (code) => typeof code === 'string' && Object.hasOwn(core.ERRORS, code),
+);
+
 /** The error of a task or job. Parsing truncates long texts. */
 export const taskErrorSchema: Schema<core.TaskError> = exact(
   v.object({
-    code: v.custom<core.ErrorCode>(
-      (code) => typeof code === 'string' && Object.hasOwn(core.ERRORS, code),
-    ),
+    code: errorCodeSchema,
     message: prose(8192),
     hint: v.exactOptional(prose(4096)),
     exhausted: v.exactOptional(

@@ -1,10 +1,11 @@
 // A client's connection to the primary: the client state machine on a control link, and the data
 // plane. Once it is open, it waits for a primary that has gone away, up to a timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createClient, isLispingError, LispingError, timingForLease } from '@lisping/core';
+import { createClient, LispingError, timingForLease } from '@lisping/core';
 import type { Client, ClusterStatus, JobId, JobStatus } from '@lisping/core';
 import { PRIMARY, randomNodeId } from '../transport/address.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
+import { isTransient } from '../transport/errors.ts';
 import { HttpClient } from '../transport/http.ts';
 import { connectToPrimary, type Link } from '../transport/links.ts';
 import { PrimaryApi } from '../transport/primary-api.ts';
@@ -184,10 +185,6 @@ export class Connection {
       aborted.abort();
     }
   }
-}
-
-function isTransient(error: unknown): boolean {
-  return isLispingError(error) && error.code === 'LISPING_E_CLUSTER_UNREACHABLE';
 }
 
 /** Opens a connection for the duration of `use`. */

@@ -2,8 +2,8 @@
 // digest covers everything that determines the output, so that a client can attach only with the
 // same command. The id of any pass gives those of the others (ADR 40).
 import { randomBytes } from 'node:crypto';
+import { sha256Of } from '@lisping/bundle';
 import { jobId, LispingError, type JobId } from '@lisping/core';
-import { sha256Of } from '../transport/primary-api.ts';
 
 const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,3})of([1-9]\d{0,3}))?$/;
 

@@ -2,6 +2,7 @@
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sha256Of } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
@@ -17,7 +18,6 @@ import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
 import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
 import { encodeManifest, type FileSource, type SideFile } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
-import { sha256Of } from '../transport/primary-api.ts';
 import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';

@@ -2,16 +2,12 @@
 // primary: an upload repeats the files that were in flight, and a download resumes where it broke.
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
+import { sha256Of } from '@lisping/bundle';
 import { LispingError, type JobId } from '@lisping/core';
 import { createPart, localFiles, PROGRESS_EVERY_MS, resultsFileName } from '@lisping/runtime';
 import type { EngineContext, PassRequest, ResolvedFile, RunProgress } from '@lisping/runtime';
 import type { FileSource } from '../manifest.ts';
-import {
-  sha256Of,
-  type Digest,
-  type StoredFile,
-  type StoredPart,
-} from '../transport/primary-api.ts';
+import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
 import type { Connection } from './connection.ts';
 
 /** Hides the latency of a request, and of the sync that ends it, when files are small. */

@@ -7,7 +7,7 @@ import { LispingError } from '@lisping/core';
 import { writeError } from '@lisping/runtime';
 import type { Logger } from '../transport/log.ts';
 import { contentBytesOf, readVerified, type Extent } from './checksums.ts';
-import { corrupt, missing, receiveFile, renew } from './files.ts';
+import { corruptError, missingError, receiveFile, renew } from './files.ts';
 
 /**
  * Stores each blob under its SHA-256. A corrupt blob is deleted, so that the next run uploads it
@@ -34,7 +34,7 @@ export class BlobStore {
       rmSync(path, { force: true });
       this.#corrupt.add(sha256);
       this.#log.error({ event: 'file-corrupt', path }, 'Deleted a corrupt upload. Check the disk');
-      return corrupt(path);
+      return corruptError(path);
     };
     const length = contentBytesOf(path);
     if (length !== null) return { path, contentBytes: length, start: 0, length, onCorrupt };
@@ -46,8 +46,8 @@ export class BlobStore {
   get(sha256: string): Extent {
     const extent = this.locate(sha256);
     if (extent !== null) return extent;
-    if (this.#corrupt.has(sha256)) throw corrupt(join(this.directory, sha256));
-    throw missing(`blob ${sha256}`);
+    if (this.#corrupt.has(sha256)) throw corruptError(join(this.directory, sha256));
+    throw missingError(`blob ${sha256}`);
   }
 
   async read(sha256: string): Promise<Buffer> {

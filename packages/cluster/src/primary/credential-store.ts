@@ -2,8 +2,8 @@
 // job survives a restart of the primary, but not blobs or journal entries, which outlive the job.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode, type JobSpec } from '@lisping/core';
-import { syncDirectory } from '../transport/data-directory.ts';
+import { type JobSpec } from '@lisping/core';
+import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** Callers validate the job ids. */
 export class CredentialStore {
@@ -35,9 +35,4 @@ export class CredentialStore {
       if (file !== null && file.mtimeMs < cutoff) await this.delete(name);
     }
   }
-}
-
-function nullIfMissing(error: unknown): null {
-  if (errorCode(error) === 'ENOENT') return null;
-  throw error;
 }

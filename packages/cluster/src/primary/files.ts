@@ -5,7 +5,7 @@ import { utimesSync } from 'node:fs';
 import { rename, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorCode, LispingError } from '@lisping/core';
-import { syncDirectory } from '../transport/data-directory.ts';
+import { syncDirectory } from '../disk.ts';
 import { withChecksums } from './checksums.ts';
 
 /** Uploads leave this much space, or 5% of a small disk, because a full journal stops the primary. */
@@ -13,14 +13,14 @@ const RESERVE_BYTES = 256 * 1024 * 1024;
 const WRITE_BYTES = 256 * 1024;
 
 /** The error for a file that is in neither store. */
-export function missing(what: string): LispingError {
+export function missingError(what: string): LispingError {
   return new LispingError('LISPING_E_INPUT_MISSING', `The primary does not have ${what}`, {
     hint: 'The primary deletes unused files after its --retention. Run the job again.',
   });
 }
 
 /** The error for a file that does not match its checksums. */
-export function corrupt(path: string): LispingError {
+export function corruptError(path: string): LispingError {
   return new LispingError('LISPING_E_CLUSTER_CORRUPT', `The primary's file ${path} is corrupt`);
 }
 

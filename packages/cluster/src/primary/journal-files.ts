@@ -5,12 +5,12 @@
 // intact or torn. Each record has a newline on both sides, so that one corrupt byte cannot merge
 // two records into what looks like a torn tail.
 import { constants, readdirSync } from 'node:fs';
-import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sha256Of } from '@lisping/bundle';
 import { epoch as asEpoch, errorCode, unreachable } from '@lisping/core';
 import type { Effect, EffectResult, Epoch, JournalEntry } from '@lisping/core';
-import { syncDirectory } from '../transport/data-directory.ts';
-import { sha256Of } from '../transport/primary-api.ts';
+import { replaceFile, syncDirectory } from '../disk.ts';
 
 export type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;
 
@@ -62,13 +62,9 @@ export class JournalFiles {
         return { kind: 'journal-created', created: 'created' };
       case 'journal-read':
         return await this.#read(this.#pathOf(effect.epoch));
-      case 'journal-checkpoint': {
-        const path = this.#pathOf(effect.epoch);
-        await writeFile(`${path}.new`, encodeRecord(effect.entries), { flush: true });
-        await rename(`${path}.new`, path);
-        await syncDirectory(this.#directory);
+      case 'journal-checkpoint':
+        await replaceFile(this.#pathOf(effect.epoch), encodeRecord(effect.entries));
         return { kind: 'journal-written', ok: true };
-      }
       case 'journal-write': {
         const record = encodeRecord(effect.entries);
         await writeFile(this.#pathOf(effect.epoch), record, { flag: APPEND, flush: true });

@@ -15,13 +15,13 @@ import { errorCode, isLispingError, parseJson, partName, unreachable } from '@li
 import type { LispingError, PartIdentity, StoreOperation, StoreStatus } from '@lisping/core';
 import { identityOf, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
-import { syncDirectory } from '../transport/data-directory.ts';
+import { nullIfMissing, syncDirectory } from '../disk.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
-import { attemptFileName, PartName, UploadSchema } from '../transport/primary-api.ts';
+import { attemptFileName, partNameSchema, uploadSchema } from '../transport/primary-api.ts';
 import type { StoredFile, StoredPart, Upload } from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
 import { contentBytesOf, type Extent } from './checksums.ts';
-import { corrupt, receiveFile, renew } from './files.ts';
+import { corruptError, receiveFile, renew } from './files.ts';
 
 const TEMPORARY = '_temporary';
 const SUCCESS = '_SUCCESS';
@@ -94,7 +94,7 @@ export class OutputStore {
     const output = join(this.directory, job);
     if (existsSync(join(output, SUCCESS))) {
       rmSync(join(output, SUCCESS));
-      await syncDirectory(output).catch(ignoreMissing);
+      await syncDirectory(output).catch(nullIfMissing);
     }
     await rm(output, { recursive: true, force: true });
     await syncDirectory(this.directory);
@@ -109,7 +109,7 @@ export class OutputStore {
   /** Keeps the file, because the output would look complete without it. No later run reads it. */
   #onCorrupt(path: string): LispingError {
     this.#log.error({ event: 'file-corrupt', path }, "A job's output is corrupt. Check the disk");
-    return corrupt(path);
+    return corruptError(path);
   }
 
   #renewIfSucceeded(job: string): boolean {
@@ -145,7 +145,7 @@ export class OutputStore {
         break;
       case 'delete-temporary':
         await rm(join(output, TEMPORARY), { recursive: true, force: true });
-        await syncDirectory(output).catch(ignoreMissing);
+        await syncDirectory(output).catch(nullIfMissing);
         return 'ok';
       case 'delete-output':
         await this.delete(operation.output);
@@ -168,11 +168,7 @@ export class OutputStore {
 }
 
 function partNamesIn(output: string): string[] {
-  return readdirSync(output).filter((name) => v.is(PartName, name));
-}
-
-function ignoreMissing(error: unknown): void {
-  if (errorCode(error) !== 'ENOENT') throw error;
+  return readdirSync(output).filter((name) => v.is(partNameSchema, name));
 }
 
 function holds(path: string, { length, checksum }: PartIdentity): boolean {
@@ -195,8 +191,8 @@ function readHeader(path: string): Upload | null {
   } finally {
     closeSync(fd);
   }
-  const upload = parseJson(header.toString());
-  return v.is(UploadSchema, upload) && lengthOf(upload) === contentBytesOf(path) ? upload : null;
+  const { success, output } = v.safeParse(uploadSchema, parseJson(header.toString()));
+  return success && lengthOf(output) === contentBytesOf(path) ? output : null;
 }
 
 /** Yields the header and then `body`. Throws unless its lengths and hashes match the header. */

@@ -4,9 +4,9 @@ import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
 import type { EffectResult, JobSpec, Split } from '@lisping/core';
 import * as v from 'valibot';
 import { allFilesOf, decodeManifest, type Manifest } from '../manifest.ts';
-import { Sha256 } from '../transport/primary-api.ts';
+import { sha256Schema } from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
-import { missing } from './files.ts';
+import { missingError } from './files.ts';
 import type { Stores } from './retention.ts';
 
 // These limits keep one job from exhausting the primary's memory. Part names have five digits.
@@ -31,20 +31,24 @@ export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResu
 
 /** Returns the manifest, having checked that the primary has everything that the job needs. */
 async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Manifest> {
-  if (spec.output !== spec.job || !v.is(Sha256, spec.input) || !v.is(Sha256, spec.code)) {
+  if (
+    spec.output !== spec.job ||
+    !v.is(sha256Schema, spec.input) ||
+    !v.is(sha256Schema, spec.code)
+  ) {
     throw badRequest("malformed name of the job's code, input or output");
   }
-  if (blobs.locate(spec.code) === null) throw missing("the job's code");
+  if (blobs.locate(spec.code) === null) throw missingError("the job's code");
   const manifestBytes = blobs.locate(spec.input)?.length;
-  if (manifestBytes === undefined) throw missing("the job's list of input files");
+  if (manifestBytes === undefined) throw missingError("the job's list of input files");
   if (manifestBytes > MANIFEST_BYTES_MAX) {
-    throw tooLarge('it has too many input files', 'Merge small files.');
+    throw tooLargeError('it has too many input files', 'Merge small files.');
   }
   const manifest = decodeManifest(await blobs.read(spec.input));
   for (const { path, size, source } of allFilesOf(manifest)) {
     if (source.kind === 'url') continue;
     const stored = source.kind === 'blob' ? blobs.locate(source.sha256) : outputs.locate(source);
-    if (stored?.length !== size) throw missing(`the input ${path.slice(0, 1000)}`);
+    if (stored?.length !== size) throw missingError(`the input ${path.slice(0, 1000)}`);
   }
   return manifest;
 }
@@ -53,7 +57,7 @@ function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[]
   const { files, isSplittable, hasSource } = manifest;
   const checkSize = (maps: number): void => {
     if (maps <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
-    throw tooLarge(
+    throw tooLargeError(
       `${groupDigits(maps)} map tasks and ${groupDigits(reduces)} reduce tasks`,
       'Raise --split-bytes or lower --reduces, or run the job on Hadoop.',
     );
@@ -72,7 +76,7 @@ function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[]
   return splits;
 }
 
-function tooLarge(detail: string, hint: string): LispingError {
+function tooLargeError(detail: string, hint: string): LispingError {
   const message = `The job is too large for a live cluster: ${detail}`;
   return new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
 }

@@ -6,9 +6,10 @@ import { assert, createPrimary, errorCode, LispingError, timingForLease } from '
 import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
 import { withWriteErrors } from '@lisping/runtime';
 import * as v from 'valibot';
+import { syncDirectory } from '../disk.ts';
 import { PRIMARY, reachableEndpoint } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
-import { openDataDirectory, syncDirectory } from '../transport/data-directory.ts';
+import { openDataDirectory } from '../transport/data-directory.ts';
 import type { DataDirectory } from '../transport/data-directory.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
 import { acceptLinks, type LinkServer } from '../transport/links.ts';
@@ -40,7 +41,7 @@ export interface PrimaryOptions {
 }
 
 const FOLDERS = ['journal', 'blobs', 'jobs', 'credentials', 'staging'] as const;
-const Identity = v.object({ cluster: v.string() });
+const identitySchema = v.object({ cluster: v.string() });
 const SWEEP_INTERVAL_MS = 60_000;
 /** How long running transfers may take to finish when the primary stops. */
 const DRAIN_MS = 5000;
@@ -64,7 +65,7 @@ export async function startPrimary(options: PrimaryOptions): Promise<Daemon> {
 /** Creates the folders, removes interrupted uploads, and returns the cluster id. */
 async function prepare(directory: DataDirectory): Promise<string> {
   const { path } = directory;
-  let identity = directory.readIdentity(Identity);
+  let identity = directory.readIdentity(identitySchema);
   if (identity === null) {
     identity = { cluster: randomBytes(8).toString('hex') };
     await directory.writeIdentity(identity);

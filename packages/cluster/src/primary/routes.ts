@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { parseJson } from '@lisping/core';
 import type { JobSpec } from '@lisping/core';
 import * as v from 'valibot';
-import { UPLOAD_HEADER, UploadSchema } from '../transport/primary-api.ts';
+import { UPLOAD_HEADER, uploadSchema } from '../transport/primary-api.ts';
 import {
   badRequest,
   parseRequest,
@@ -15,7 +15,7 @@ import {
 } from '../transport/server.ts';
 import { readVerified, type Extent } from './checksums.ts';
 import type { CredentialStore } from './credential-store.ts';
-import { missing } from './files.ts';
+import { missingError } from './files.ts';
 import { usedBy, type Stores } from './retention.ts';
 
 const BLOB = /^\/blobs\/([0-9a-f]{64})$/;
@@ -61,7 +61,7 @@ export function primaryRoutes(
       method: 'PUT',
       path: jobPath(`/attempts/${ATTEMPT}`),
       handle: async (request, response, job, attempt) => {
-        const upload = parseRequest(UploadSchema, parseJson(request.headers[UPLOAD_HEADER]));
+        const upload = parseRequest(uploadSchema, parseJson(request.headers[UPLOAD_HEADER]));
         sendJson(response, await outputs.upload(job, attempt, upload, bodyOf(request)));
         request.resume();
       },
@@ -116,7 +116,7 @@ function bodyOf(request: IncomingMessage): AsyncIterable<Uint8Array> {
 }
 
 function notFound(what: string): never {
-  throw missing(what);
+  throw missingError(what);
 }
 
 /** Sends `extent`, or the range `bytes=FIRST-[LAST]` of it, which must lie within it. */

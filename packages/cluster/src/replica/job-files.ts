@@ -1,9 +1,10 @@
 // Gets what a task needs to start: its code and manifest from the primary, and its input from the
 // primary or from HDFS.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError, LispingError } from '@lisping/core';
+import { LispingError } from '@lisping/core';
 import type { RemoteInput } from '@lisping/runtime';
 import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
+import { isTransient } from '../transport/errors.ts';
 import type { PrimaryApi } from '../transport/primary-api.ts';
 
 /** The limit of each of the two caches. */
@@ -111,8 +112,7 @@ async function withRetries<T>(request: () => Promise<T>, signal: AbortSignal): P
 
 /** Waits if `error` is worth another try, and otherwise throws it. */
 async function awaitRetry(error: unknown, tries: number, signal: AbortSignal): Promise<void> {
-  const isTransient = isLispingError(error) && error.code === 'LISPING_E_CLUSTER_UNREACHABLE';
-  if (!isTransient || tries >= TRIES_MAX) throw error;
+  if (!isTransient(error) || tries >= TRIES_MAX) throw error;
   await sleep(RETRY_DELAY_MS, undefined, { signal });
 }
 

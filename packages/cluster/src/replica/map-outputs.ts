@@ -16,7 +16,7 @@ import {
 } from '@lisping/core';
 import { attemptIdSchema, countersSchema } from '@lisping/wire';
 import * as v from 'valibot';
-import { syncDirectory } from '../transport/data-directory.ts';
+import { syncDirectory, writeAt } from '../disk.ts';
 import { InvalidResultError, openTaskFile, segmentInfoSchema } from './task-process.ts';
 import { attemptKey } from './workspace.ts';
 
@@ -111,17 +111,6 @@ export class MapOutputs {
 
 export function totalLength(segments: readonly { readonly length: number }[]): number {
   return segments.reduce((sum, { length }) => sum + length, 0);
-}
-
-/** Writes all of `bytes`. A write is short just before the disk is full. */
-export async function writeAt(
-  file: FileHandle,
-  bytes: Uint8Array,
-  position: number,
-): Promise<void> {
-  for (let done = 0; done < bytes.length;) {
-    done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
-  }
 }
 
 /** Returns null or throws if the file is not a complete output. */

@@ -17,16 +17,17 @@ import {
   type Replica,
 } from '@lisping/core';
 import { writeError } from '@lisping/runtime';
-import { nodeIdSchema } from '@lisping/wire';
+import { natural, nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
+import { isTransient } from '../transport/errors.ts';
 import { HttpClient } from '../transport/http.ts';
 import { connectToPrimary, type Link } from '../transport/links.ts';
 import type { Logger } from '../transport/log.ts';
-import { Count, PrimaryApi } from '../transport/primary-api.ts';
+import { PrimaryApi } from '../transport/primary-api.ts';
 import { readSecret, type Secret } from '../transport/secret.ts';
 import { startServer, type Route, type Server } from '../transport/server.ts';
 import { advertisedEndpoint, defaultListenAddress } from './advertise.ts';
@@ -80,7 +81,7 @@ export interface ReplicaDaemonOptions {
 
 const identitySchema = v.object({
   node: nodeIdSchema,
-  incarnation: Count,
+  incarnation: natural,
   cluster: v.nullable(v.string()),
 });
 type Identity = v.InferOutput<typeof identitySchema>;
@@ -272,7 +273,7 @@ class ReplicaDaemon implements Daemon {
 
   #onDown(error: LispingError): void {
     this.#isConnected = false;
-    if (error.code !== 'LISPING_E_CLUSTER_UNREACHABLE') return this.#fail(error);
+    if (!isTransient(error)) return this.#fail(error);
     if (performance.now() - this.#loggedWaitingAt < WAITING_LOG_INTERVAL_MS) return;
     this.#loggedWaitingAt = performance.now();
     this.#options.log.warn(

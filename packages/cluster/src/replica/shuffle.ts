@@ -13,13 +13,13 @@ import {
   type NodeId,
 } from '@lisping/core';
 import type { ReduceRequest, SegmentEntry } from '@lisping/runtime/task';
-import { attemptIdSchema, nodeIdSchema } from '@lisping/wire';
+import { attemptIdSchema, natural, nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
+import { writeAt } from '../disk.ts';
 import { connectionError } from '../transport/errors.ts';
 import type { HttpClient } from '../transport/http.ts';
-import { Count } from '../transport/primary-api.ts';
 import { badRequest, readJsonRequest, type Route } from '../transport/server.ts';
-import { writeAt, type MapOutputs } from './map-outputs.ts';
+import { type MapOutputs } from './map-outputs.ts';
 import { attemptKey } from './workspace.ts';
 
 const HEADER_BYTES = 16;
@@ -30,7 +30,7 @@ const FETCH_IDLE_TIMEOUT_MS = 10_000;
 
 const requestSchema = v.object({
   node: nodeIdSchema,
-  partition: Count,
+  partition: natural,
   attempts: v.pipe(v.array(attemptIdSchema), v.maxLength(4096)),
 });
 
@@ -137,7 +137,7 @@ export class FetchedSegments {
     const header = Buffer.concat(chunks);
     const [length, records] = [header.readDoubleLE(0), header.readDoubleLE(8)];
     if (length === MISSING) return 'missing';
-    if (!v.is(Count, length) || !v.is(Count, records)) throw reader.error('malformed response');
+    if (!v.is(natural, length) || !v.is(natural, records)) throw reader.error('malformed response');
     if (length !== location.length) {
       await reader.read(length, () => undefined);
       return 'corrupt';

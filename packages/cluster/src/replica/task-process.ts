@@ -9,10 +9,9 @@ import {
   type SegmentInfo,
   type TaskError,
 } from '@lisping/core';
-import { countersSchema, taskErrorSchema } from '@lisping/wire';
+import { countersSchema, natural, taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from '../task/messages.ts';
-import { Count } from '../transport/primary-api.ts';
 import type { Sandbox } from './sandbox.ts';
 
 export interface TaskProcessOptions {
@@ -38,10 +37,10 @@ export interface TaskProcessOptions {
 export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'header' | 'more' }>;
 
 export const segmentInfoSchema: v.GenericSchema<unknown, SegmentInfo> = v.object({
-  length: Count,
-  records: Count,
+  length: natural,
+  records: natural,
   checksum: v.pipe(
-    Count,
+    natural,
     v.transform((value) => value as Checksum),
   ), // any natural number is one
 });
@@ -50,7 +49,7 @@ const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
   v.string(),
   v.parseJson(),
   v.variant('kind', [
-    v.object({ kind: v.literal('progress'), bytes: Count }),
+    v.object({ kind: v.literal('progress'), bytes: natural }),
     v.object({ kind: v.literal('header') }),
     v.object({ kind: v.literal('more') }),
     v.object({
@@ -58,7 +57,7 @@ const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
       segments: v.array(segmentInfoSchema),
       counters: countersSchema,
     }),
-    v.object({ kind: v.literal('part'), records: Count, counters: countersSchema }),
+    v.object({ kind: v.literal('part'), records: natural, counters: countersSchema }),
     v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
   ]),
 );

@@ -6,12 +6,12 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { open, rename, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
+import { replaceFile, syncDirectory } from '../disk.ts';
 
 const LOCK = /^lock-(\d+)-[0-9a-f]{8}$/;
 /** A socket's path is limited to 103 bytes on macOS and 107 on Linux. */
@@ -65,25 +65,14 @@ export async function openDataDirectory(
     },
     async writeIdentity(identity) {
       try {
-        await writeFile(`${file}.new`, `${JSON.stringify(identity)}\n`, { flush: true });
-        await rename(`${file}.new`, file);
-        await Promise.all([syncDirectory(path), syncDirectory(dirname(path)).catch(() => null)]);
+        await replaceFile(file, `${JSON.stringify(identity)}\n`);
+        await syncDirectory(dirname(path)).catch(() => null);
       } catch (error) {
         throw writeError(file, error);
       }
     },
     close,
   };
-}
-
-/** Makes the creation, renaming or deletion of a directory's entries durable. */
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
 }
 
 /** Returns the function that releases the lock. */

@@ -1,4 +1,4 @@
-// Classifies the errors of Node's file system and network calls.
+// Classifies the errors of Node's network calls.
 import { errorCode, errorMessage, isLispingError, LispingError } from '@lisping/core';
 
 /** The TLS alerts with which OpenSSL versions reject a different pre-shared key. */
@@ -8,7 +8,7 @@ const CERTIFICATE = /CERT|UNABLE_TO_VERIFY/;
 
 /**
  * Converts the failure of a connection to `endpoint` into LISPING_E_CLUSTER_SECRET or
- * LISPING_E_CLUSTER_UNREACHABLE. Only the latter is worth retrying.
+ * LISPING_E_CLUSTER_UNREACHABLE.
  */
 export function connectionError(endpoint: string, cause: unknown): LispingError {
   if (isLispingError(cause)) return cause;
@@ -21,4 +21,9 @@ export function connectionError(endpoint: string, cause: unknown): LispingError 
   const reason = /^(EPROTO|ERR_SSL)/.test(code) ? 'it is not a Lisping node' : code;
   const message = `Cannot reach ${endpoint} (${reason})`;
   return new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, { cause });
+}
+
+/** Returns whether a request that failed with `error` is worth retrying. */
+export function isTransient(error: unknown): boolean {
+  return isLispingError(error) && error.code === 'LISPING_E_CLUSTER_UNREACHABLE';
 }

@@ -17,11 +17,11 @@ export interface Hello {
   readonly node: number;
 }
 
-const Name = v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/));
+const nameSchema = v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/));
 /** These fields must never change, so that any two versions can report their mismatch. */
-const Versions = v.object({ protocol: v.number(), version: Name });
-const Identity = v.object({
-  cluster: v.nullable(Name),
+const versionsSchema = v.object({ protocol: v.number(), version: nameSchema });
+const identitySchema = v.object({
+  cluster: v.nullable(nameSchema),
   role: v.picklist(['primary', 'replica', 'client']),
   node: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(2 ** 48)),
 });
@@ -33,7 +33,7 @@ export function encodeHello({ version, cluster, role, node }: Hello): string {
 /** The primary's check of a peer's hello. Returns the hello, or the error to refuse it with. */
 export function checkHello(header: unknown, primary: Hello): Hello | LispingError {
   const hello = parseJson(header);
-  if (!v.is(Versions, hello)) return badRequest('malformed hello');
+  if (!v.is(versionsSchema, hello)) return badRequest('malformed hello');
   // The record engine has no version of its own, and all tasks of a job must produce equal bytes.
   if (hello.protocol !== PROTOCOL_VERSION || hello.version !== primary.version) {
     return new LispingError(
@@ -41,7 +41,7 @@ export function checkHello(header: unknown, primary: Hello): Hello | LispingErro
       `The primary runs Lisping ${primary.version} (protocol ${PROTOCOL_VERSION}), not ${hello.version} (protocol ${hello.protocol})`,
     );
   }
-  if (!v.is(Identity, hello) || hello.role === 'primary' || hello.node === PRIMARY) {
+  if (!v.is(identitySchema, hello) || hello.role === 'primary' || hello.node === PRIMARY) {
     return badRequest('malformed hello');
   }
   if (hello.cluster !== null && hello.cluster !== primary.cluster) {
@@ -58,5 +58,5 @@ export function checkHello(header: unknown, primary: Hello): Hello | LispingErro
 /** Returns the cluster id in the primary's hello, or null if the hello is malformed. */
 export function clusterOf(header: unknown): string | null {
   const hello = parseJson(header);
-  return v.is(Identity, hello) && hello.role === 'primary' ? hello.cluster : null;
+  return v.is(identitySchema, hello) && hello.role === 'primary' ? hello.cluster : null;
 }

@@ -2,7 +2,8 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { Readable } from 'node:stream';
-import { ERRORS, LispingError, parseJson, type ErrorCode } from '@lisping/core';
+import { LispingError, parseJson } from '@lisping/core';
+import { errorCodeSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
 import { connectionError } from './errors.ts';
@@ -94,11 +95,7 @@ export class HttpClient {
   }
 }
 
-const ErrorBody = v.object({
-  code: v.custom<ErrorCode>((code) => typeof code === 'string' && Object.hasOwn(ERRORS, code)),
-  message: v.string(),
-  hint: v.string(),
-});
+const errorSchema = v.object({ code: errorCodeSchema, message: v.string(), hint: v.string() });
 
 /** Reads the error in an unsuccessful response. */
 export async function responseError(
@@ -106,7 +103,8 @@ export async function responseError(
   response: IncomingMessage,
 ): Promise<LispingError> {
   const body = await readJson(response).catch(() => undefined);
-  if (v.is(ErrorBody, body)) return new LispingError(body.code, body.message, { hint: body.hint });
+  if (v.is(errorSchema, body))
+    return new LispingError(body.code, body.message, { hint: body.hint });
   return connectionError(endpoint, `HTTP status ${response.statusCode}`);
 }
 

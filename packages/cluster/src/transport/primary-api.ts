@@ -1,9 +1,10 @@
 // The primary's data plane as replicas and clients call it. primary/routes.ts is the other side.
-import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
+import { sha256Of } from '@lisping/bundle';
 import type { AttemptId, StoreStatus } from '@lisping/core';
 import { isLispingError } from '@lisping/core';
 import type { Part } from '@lisping/runtime';
+import { natural } from '@lisping/wire';
 import * as v from 'valibot';
 import { connectionError } from './errors.ts';
 import type { HttpClient } from './http.ts';
@@ -33,20 +34,31 @@ export type StoredFile =
 /** The header that carries an {@link Upload} as JSON. */
 export const UPLOAD_HEADER = 'lisping-upload';
 
-export const Count: v.GenericSchema<number> = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-export const Sha256: v.GenericSchema<string> = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
-export const PartName: v.GenericSchema<string> = v.pipe(v.string(), v.regex(/^part-\d{5,10}$/));
+export const sha256Schema: v.GenericSchema<string> = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
+export const partNameSchema: v.GenericSchema<string> = v.pipe(
+  v.string(),
+  v.regex(/^part-\d{5,10}$/),
+);
 
-const digest = { bytes: Count, sha256: Sha256 };
-const part = { bytes: Count, records: Count, sha256: Sha256 };
+const digest = { bytes: natural, sha256: sha256Schema };
+const part = { bytes: natural, records: natural, sha256: sha256Schema };
 const results = v.nullable(v.object(digest));
-export const UploadSchema: v.GenericSchema<Upload> = v.object({ part: v.object(part), results });
-const StoredParts = v.array(v.object({ part: v.object({ name: PartName, ...part }), results }));
-const Status = v.picklist(['ok', 'exists', 'taken', 'no-source', 'no-parent', 'full', 'unknown']);
-
-export function sha256Of(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('hex');
-}
+export const uploadSchema: v.GenericSchema<unknown, Upload> = v.object({
+  part: v.object(part),
+  results,
+});
+const storedPartsSchema = v.array(
+  v.object({ part: v.object({ name: partNameSchema, ...part }), results }),
+);
+const statusSchema = v.picklist([
+  'ok',
+  'exists',
+  'taken',
+  'no-source',
+  'no-parent',
+  'full',
+  'unknown',
+]);
 
 /** Names an attempt within its job, in paths: `reduce-3.1.0`. */
 export function attemptFileName({ kind, task, epoch, number }: AttemptId): string {
@@ -136,7 +148,7 @@ export class PrimaryApi {
     const headers = { [UPLOAD_HEADER]: JSON.stringify(upload) };
     const request = { method: 'PUT', path, headers, body, signal };
     try {
-      return await this.#http.json(this.#endpoint, request, Status);
+      return await this.#http.json(this.#endpoint, request, statusSchema);
     } catch (error) {
       if (isLispingError(error) || signal?.aborted === true) return 'unknown';
       throw error;
@@ -146,7 +158,7 @@ export class PrimaryApi {
   /** Lists the parts of a job that has succeeded, in order. */
   listParts(job: string, signal?: AbortSignal): Promise<StoredPart[]> {
     const request = { method: 'GET', path: `/jobs/${job}/parts`, signal };
-    return this.#http.json(this.#endpoint, request, StoredParts);
+    return this.#http.json(this.#endpoint, request, storedPartsSchema);
   }
 
   /** Stores the credentials for a job's remote input. */

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { sha256Of } from '@lisping/bundle';
 import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/core';
 import { identityOf } from '@lisping/runtime';
 import { onTestFinished } from 'vitest';
@@ -11,7 +12,7 @@ import { BlobStore } from '../../src/primary/blob-store.ts';
 import { OutputStore } from '../../src/primary/output-store.ts';
 import type { Stores } from '../../src/primary/retention.ts';
 import { createLogger } from '../../src/transport/log.ts';
-import { attemptFileName, sha256Of, type Digest } from '../../src/transport/primary-api.ts';
+import { attemptFileName, type Digest } from '../../src/transport/primary-api.ts';
 
 /** Creates a directory that is deleted when the test ends. */
 export function temporaryDirectory(): string {

@@ -22,7 +22,7 @@ export function reportInvalidText(
   context.warn('LISPING_W_ENCODING', () => ({
     message: `Invalid ${context.encoding ?? 'UTF-8'} in ${file} at byte ${offset} was replaced by U+FFFD`,
     ...(context.encoding !== undefined && {
-      hint: `The file is damaged, or is not ${context.encoding}. Check its encoding with \`file -i\`, and set \`encoding\` to match. UTF-8 is the default.`,
+      hint: `The file is corrupt, or is not ${context.encoding}. Check its encoding with \`file -i\`, and set \`encoding\` to match. UTF-8 is the default.`,
     }),
   }));
 }

@@ -134,22 +134,23 @@ export function hdfsInput({
       for (const origin of origins) {
         const { options } = locate(`${origin}/`);
         const token = options.token ?? (hasKerberos(options) ? await getToken(options) : null);
-        if (token !== null) tokens.push({ origin, token, isUsers: token === options.token });
+        if (token !== null)
+          tokens.push({ origin, token, isFromEnvironment: token === options.token });
       }
       return tokens.length === 0 ? null : JSON.stringify(tokens);
     },
     revoke: async (given) => {
-      for (const { origin, token, isUsers } of parseCredentials(given)) {
-        if (!isUsers) await cancelToken(locate(`${origin}/`).options, token);
+      for (const { origin, token, isFromEnvironment } of parseCredentials(given)) {
+        if (!isFromEnvironment) await cancelToken(locate(`${origin}/`).options, token);
       }
     },
     close: async () => void (await Promise.all([...clients.values()].map((hdfs) => hdfs.close()))),
   };
 }
 
-/** `isUsers` marks the token of LISPING_HDFS_TOKEN, which Lisping must not cancel. */
+/** `isFromEnvironment` marks the token of LISPING_HDFS_TOKEN, which Lisping must not cancel. */
 const Credentials = v.array(
-  v.object({ origin: v.string(), token: v.string(), isUsers: v.boolean() }),
+  v.object({ origin: v.string(), token: v.string(), isFromEnvironment: v.boolean() }),
 );
 type Credentials = v.InferOutput<typeof Credentials>;
 

@@ -1,9 +1,9 @@
 // Packs the running Node binary into an archive, for clusters that have no Node. The archive is
 // stored in HDFS under the binary's hash, so each version is uploaded only once.
-import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { sha256Of } from '@lisping/bundle';
 import { isLispingError, LispingError } from '@lisping/core';
 import { exists } from '../hdfs/exists.ts';
 import type { Hdfs } from '../hdfs/hdfs.ts';
@@ -22,7 +22,7 @@ const BLOCK = 512;
  */
 export async function shipNode(hdfs: Hdfs, user: string, stop: AbortSignal): Promise<CacheEntry> {
   const program = await readFile(process.execPath);
-  const hash = createHash('sha256').update(program).digest('hex').slice(0, 16);
+  const hash = sha256Of(program).slice(0, 16);
   const { version, platform, arch } = process;
   const path = `${homeOf(user)}/.lisping/node-${version}-${platform}-${arch}-${hash}.tar.gz`;
   if (!(await exists(hdfs, path))) {

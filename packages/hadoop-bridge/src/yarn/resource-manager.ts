@@ -119,7 +119,7 @@ export function createResourceManager(options: YarnOptions, stop?: AbortSignal):
       const response = await call({ method: 'POST', path, stop });
       const created = parseResponse(NEW_APPLICATION, response);
       if (response.status === 403 && response.text.includes('default static user'))
-        throw closedError(failover.service);
+        throw restSubmissionError(failover.service);
       if (created === null)
         throw responseError(failover.service, response, 'did not allocate an application id');
       const memoryMax = created['maximum-resource-capability'].memory;
@@ -182,7 +182,7 @@ function responseError({ name, url }: Service, response: RestResponse, what: str
 }
 
 /** With Kerberos, YARN takes REST submissions only if its web server authenticates users too. */
-function closedError({ name, url }: Service): LispingError {
+function restSubmissionError({ name, url }: Service): LispingError {
   const message = `The ${name} at ${redactUrl(url)} does not accept REST submissions, because its web server does not authenticate users`;
   return new LispingError('LISPING_E_YARN', message, {
     hint: 'Submit with the hadoop command: set HADOOP_HOME or add hadoop to PATH, and omit --via http. Or ask an administrator to enable Kerberos for the web consoles.',

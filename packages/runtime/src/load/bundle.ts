@@ -1,9 +1,14 @@
 // Bundles a job file for this machine. Imports of `lisping` stay external and resolve to the running
 // installation, so the job shares it with the engine wherever the job file is.
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { buildModule, encodingWarnings, sourcesOf, type BuiltModule } from '@lisping/bundle';
+import {
+  buildModule,
+  encodingWarnings,
+  sha256Of,
+  sourcesOf,
+  type BuiltModule,
+} from '@lisping/bundle';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import { displayPath } from './display-path.ts';
 
@@ -78,9 +83,6 @@ function withDisplayPath({ code, message, hint, where }: LispingError, file: str
 
 /** Hashes only the contents, in sorted order, so that moving a job does not change its hash. */
 function hashOfSources(result: BuiltModule): string {
-  const hashes = sourcesOf(result).map((path) =>
-    createHash('sha256').update(readFileSync(path)).digest('hex'),
-  );
-  hashes.sort(compareStrings);
-  return createHash('sha256').update(hashes.join('\n')).digest('hex');
+  const hashes = sourcesOf(result).map((path) => sha256Of(readFileSync(path)));
+  return sha256Of(hashes.sort(compareStrings).join('\n'));
 }

@@ -6,15 +6,20 @@ import { runInNewContext } from 'node:vm';
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
-let collectGarbage: (() => void) | undefined;
+let gc: (() => void) | undefined;
 
 /** Runs a full collection if this thread holds a significant part of a task's memory budget. */
 export function releaseBuffers(memoryBytes: number): void {
   const { external_memory: buffers, used_heap_size: heap } = getHeapStatistics();
   if (buffers + heap < Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4)) return;
-  if (collectGarbage === undefined) {
-    setFlagsFromString('--expose-gc'); // adds `gc` to new contexts only
-    collectGarbage = runInNewContext('gc') as () => void;
-  }
   collectGarbage();
+}
+
+/** Runs a full collection, even if Node was started without `--expose-gc`. */
+export function collectGarbage(): void {
+  if (gc === undefined) {
+    setFlagsFromString('--expose-gc'); // adds `gc` to new contexts only
+    gc = runInNewContext('gc') as () => void;
+  }
+  gc();
 }

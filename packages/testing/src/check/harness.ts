@@ -1,6 +1,7 @@
 // Runs one pass of a job over parsed records, in memory, with core's task runner and codecs. A
 // property varies the plan of a run and compares the outcomes.
 import {
+  compareStrings,
   createMapTask,
   executeReduce,
   isLispingError,
@@ -138,6 +139,14 @@ export function keepsTaskState(job: AnyJob): boolean {
 /** Returns a key or value in its encoded form, with one character for each byte. */
 export function encodedText(codec: Codec<unknown>, item: unknown): string {
   return Buffer.from(codec.encode(item)).toString('latin1');
+}
+
+/** Returns values in the order of `sortValues`. */
+export function sortedByBytes(codec: Codec<unknown>, values: readonly unknown[]): unknown[] {
+  return values
+    .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(codec, value) }))
+    .sort((a, b) => compareStrings(a.bytes, b.bytes))
+    .map(({ value }) => value);
 }
 
 /** Returns a value as it arrives after the shuffle. */
@@ -288,14 +297,10 @@ function drawsOf(seed: string): (limit: number) => number {
 function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
   const { reduce } = job;
   if (typeof order !== 'string' || reduce === null || job.sortValues) return job;
-  const sorted = (values: readonly unknown[]): unknown[] =>
-    values
-      .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(job.value, value) }))
-      .sort((a, b) => Number(a.bytes > b.bytes) - Number(a.bytes < b.bytes))
-      .map(({ value }) => value);
   const reordered = (values: unknown[]): unknown[] => {
     if (order === 'reversed') return values.reverse();
-    return order === 'ascending' ? sorted(values) : sorted(values).reverse();
+    const sorted = sortedByBytes(job.value, values);
+    return order === 'ascending' ? sorted : sorted.reverse();
   };
   return {
     ...job,

@@ -9,6 +9,9 @@ export interface InputRecord {
   readonly value: unknown;
 }
 
+/** A counterexample that may still be large shows at most this many records. */
+export const RECORDS_SHOWN_MAX = 5;
+
 /** Returns records as a counterexample shows them. */
 export function describeRecords(records: readonly InputRecord[]): Counterexample['records'] {
   return records.map(({ file, offset, value }) => ({ file, offset, text: recordText(value) }));

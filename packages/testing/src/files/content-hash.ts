@@ -1,7 +1,7 @@
 // The hash by which a replay id recognizes a file.
-import { createHash } from 'node:crypto';
+import { sha256Of } from '@lisping/bundle';
 
-/** Returns the first 16 hex digits of the SHA-256 of `bytes`. */
-export function contentHash(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex').slice(0, 16);
+/** Returns the first 16 hex digits of the SHA-256 of `data`. */
+export function contentHash(data: string | Uint8Array): string {
+  return sha256Of(data).slice(0, 16);
 }

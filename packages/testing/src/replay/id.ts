@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { evict, privateDirectory } from '@lisping/bundle';
+import { evict, privateDirectory, sha256Of } from '@lisping/bundle';
 import { errorCode, isLispingError, LispingError, shorten } from '@lisping/core';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
@@ -30,7 +30,7 @@ export function printableReplayId(id: string, maxLength: number = TERMINAL_CHARA
   try {
     const directory = privateDirectory('replays');
     if (directory === null) return id;
-    const name = createHash('sha256').update(id).digest('hex').slice(0, 10);
+    const name = sha256Of(id).slice(0, 10);
     const path = join(directory, `${name}.replay`);
     writeFileSync(path, `${id}\n`);
     evict(directory);

@@ -49,7 +49,6 @@ export class Client implements Machine {
   private epoch: Epoch = asEpoch(0);
   private isTimerSet = false;
   private awaitsStatus = false;
-  private replicaCount: number | null = null;
 
   constructor(options: ClientOptions) {
     this.options = options;
@@ -101,11 +100,6 @@ export class Client implements Machine {
     this.awaitsStatus = true;
     this.sendStatusRequest();
     this.setPollTimer();
-  }
-
-  /** The number of registered replicas in the latest job status, or null before the first. */
-  get replicas(): number | null {
-    return this.replicaCount;
   }
 
   /** Returns the highest progress reported for a job, or undefined if the job is not tracked. */
@@ -173,7 +167,6 @@ export class Client implements Machine {
   private onJobStatus(from: NodeId, message: JobStatus): void {
     this.epoch = message.epoch;
     this.address.recordResponse(from);
-    this.replicaCount = message.replicas;
     const request = this.jobs.get(message.job);
     if (request === undefined || request.ended) return;
     const { status, error, counters, progress } = message;

@@ -2,7 +2,7 @@
 // text, so that the job's input format could have produced it.
 
 /** A changed copy of a value. */
-export interface Variant<T = unknown> {
+export interface RecordVariant<T = unknown> {
   /** Completes "a record that ...". */
   readonly change: string;
   readonly value: T;
@@ -17,7 +17,7 @@ const LF = 0x0a;
 
 export const VERY_LONG = 'is very long';
 
-export function variantsOf(value: unknown): Variant[] {
+export function variantsOf(value: unknown): RecordVariant[] {
   if (typeof value === 'string') return textVariants(value);
   if (value instanceof Uint8Array) return byteVariants(value);
   if (Array.isArray(value)) {
@@ -31,7 +31,7 @@ export function variantsOf(value: unknown): Variant[] {
 function fieldVariants<Name>(
   fields: readonly (readonly [Name, unknown])[],
   withField: (name: Name, field: unknown) => unknown,
-): Variant[] {
+): RecordVariant[] {
   return fields.slice(0, MAX_FIELDS).flatMap(([name, field]) =>
     // Only JSON nests arrays, and it allows empty ones.
     [
@@ -45,7 +45,7 @@ function fieldVariants<Name>(
 }
 
 /** A block of lines is cut to its first line, and keeps the line break that ends it. */
-function byteVariants(bytes: Uint8Array): Variant[] {
+function byteVariants(bytes: Uint8Array): RecordVariant[] {
   const isBlock = bytes.at(-1) === LF;
   const text = new TextDecoder().decode(isBlock ? bytes.subarray(0, bytes.indexOf(LF)) : bytes);
   return textVariants(text).map(({ change, value }) => ({
@@ -54,7 +54,7 @@ function byteVariants(bytes: Uint8Array): Variant[] {
   }));
 }
 
-function textVariants(whole: string): Variant<string>[] {
+function textVariants(whole: string): RecordVariant<string>[] {
   const text = whole.slice(0, LONG_TEXT);
   const words = [...text.matchAll(/\p{L}+|\d+|\s+/gu)];
   const first = words.slice(0, MAX_WORDS);

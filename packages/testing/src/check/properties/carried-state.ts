@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { collectPairs, type Pair, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import { spread } from '../sample/read.ts';
-import { once } from './invariance.ts';
+import { oncePerSubject } from './invariance.ts';
 
 const SUSPECTS_MAX = 24;
 
@@ -12,7 +12,7 @@ const SUSPECTS_MAX = 24;
  * Returns some of the records for which `map` emits other pairs when the input is reversed, which
  * gives every record other predecessors. Only a run that changes the output proves a bug.
  */
-export const dependOnPredecessors: (subject: Subject) => ReadonlySet<InputRecord> = once(
+export const dependOnPredecessors: (subject: Subject) => ReadonlySet<InputRecord> = oncePerSubject(
   (subject) => {
     const reversed = new WeakMap<InputRecord, Pair[]>();
     collectPairs(subject, subject.records.toReversed(), reversed);

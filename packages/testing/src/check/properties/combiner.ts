@@ -1,14 +1,14 @@
 // The properties of a combine function: it may run any number of times on any of a key's values,
 // and so it must keep their key and type. One search serves both properties.
-import { compareStrings, ERRORS, type AnyJob } from '@lisping/core';
+import { ERRORS } from '@lisping/core';
 import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
-import { encodedText, type Regroup, type Subject } from '../harness.ts';
-import { once, passed, property, report, skipped, type Property } from './invariance.ts';
+import { sortedByBytes, type Regroup, type Subject } from '../harness.ts';
+import { oncePerSubject, passed, property, report, skipped, type Property } from './invariance.ts';
 
 const NO_FUNCTION = skipped('The job has no combine function');
 const CAUSE = 'how often the combiner runs';
 
-const search = once((subject) => {
+const search = oncePerSubject((subject) => {
   const regroups = regroupsOf(subject);
   const cuts = randomCuts(subject, 3);
   return findDifference(subject, (records) => {
@@ -76,22 +76,13 @@ function regroupsOf(subject: Subject): Pick<Variant, 'label' | 'combine'>[] {
     'combined repeatedly as values arrive': (values, combine) =>
       cut(values, cuts).reduce((combined, group) => combine([...combined, ...group]), []),
   };
+  // With `sortValues`, a combiner receives sorted values even if they are its own results.
+  const { sortValues, value: codec } = subject.job;
   return Object.entries(regroups).map(([label, regroup]) => ({
     label,
-    combine: (values, combine) => regroup(values, (group) => combine(sorted(subject.job, group))),
+    combine: (values, combine) =>
+      regroup(values, (group) => combine(sortValues ? sortedByBytes(codec, group) : group)),
   }));
-}
-
-/** With `sortValues`, a combiner receives sorted values even if they are its own results. */
-function sorted(
-  { sortValues, value: codec }: AnyJob,
-  values: readonly unknown[],
-): readonly unknown[] {
-  if (!sortValues) return values;
-  return values
-    .map((value) => ({ value, bytes: value === undefined ? '' : encodedText(codec, value) }))
-    .sort((a, b) => compareStrings(a.bytes, b.bytes))
-    .map(({ value }) => value);
 }
 
 /** Finds a type that the combiner emits, but does not receive from `map`. */

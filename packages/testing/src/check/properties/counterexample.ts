@@ -1,13 +1,11 @@
 // Finds the fewest records for which two runs differ, or for which one run goes wrong.
 import { compare, outputsOf, shrinkable } from '../difference.ts';
 import type { Outcome, Subject } from '../harness.ts';
-import { describeRecords, type InputRecord } from '../records.ts';
+import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { shrink } from '../shrink.ts';
 
 type Outputs = Counterexample['outputs'];
-
-const MAX_RECORDS = 5;
 
 /** Returns both outputs if they differ. A timeout depends on the machine, so it is no evidence. */
 export function differing(
@@ -29,7 +27,7 @@ export function findCounterexample(
   const found = shrink({ ...shrinkable(subject), records }, test);
   return (
     found && {
-      records: describeRecords(found.records.slice(0, MAX_RECORDS)),
+      records: describeRecords(found.records.slice(0, RECORDS_SHOWN_MAX)),
       outputs: found.failure,
     }
   );

@@ -1,10 +1,10 @@
 // `reduce` does not hold a whole group in memory. The heuristic repeats the values of the largest
 // group, and warns if the live heap grows with the number of values that `reduce` has read.
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapStatistics } from 'node:v8';
 import type { AnyJob } from '@lisping/core';
+import { collectGarbage } from '@lisping/runtime';
 import { encodedText, type Subject } from '../harness.ts';
-import { describeRecords, type InputRecord } from '../records.ts';
+import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 /** The heap is measured after these numbers of values. A top-N list is full before the first. */
@@ -12,7 +12,6 @@ const [FIRST, LAST] = [20_000, 120_000];
 /** An array takes at least 8 bytes for each value. */
 const BYTES_PER_VALUE = 5;
 const TIMEOUT_MS = 2_000;
-const MAX_RECORDS = 5;
 
 export const groupMemory: Property = property('group-memory', test);
 
@@ -40,7 +39,7 @@ function test(subject: Subject): Finding {
     status: 'warning',
     message: 'reduce() holds all values of a key in memory, so a frequent key can exhaust it',
     hint: 'Read the values in one for...of loop and keep only what the result needs, instead of copying them with [...values] or push(). To get them in order, set `sortValues: true`. If every group is small, ignore this.',
-    counterexample: { records: describeRecords(records.slice(0, MAX_RECORDS)), outputs: [] },
+    counterexample: { records: describeRecords(records.slice(0, RECORDS_SHOWN_MAX)), outputs: [] },
   };
 }
 
@@ -76,13 +75,7 @@ function* repeated(
   throw new RangeError('The group has been measured');
 }
 
-let collectGarbage: (() => unknown) | undefined = globalThis.gc;
-
 function liveHeapBytes(): number {
-  if (collectGarbage === undefined) {
-    setFlagsFromString('--expose-gc'); // affects only new contexts
-    collectGarbage = runInNewContext('gc') as () => void;
-  }
   collectGarbage();
   return getHeapStatistics().used_heap_size;
 }

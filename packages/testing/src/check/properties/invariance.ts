@@ -20,7 +20,7 @@ export interface Wording {
 }
 
 /** Remembers the result of a test for each subject. */
-export function once<T>(test: (subject: Subject) => T): (subject: Subject) => T {
+export function oncePerSubject<T>(test: (subject: Subject) => T): (subject: Subject) => T {
   const results = new WeakMap<Subject, readonly [T]>();
   return (subject) => {
     const result = results.get(subject) ?? [test(subject)];
@@ -38,7 +38,7 @@ export function property(
   test: (subject: Subject) => Finding,
   moreSpecific: readonly Property[] = [],
 ): Property {
-  return once((subject) => {
+  return oncePerSubject((subject) => {
     const others = moreSpecific.map((other) => other(subject));
     const failed = others.find(({ status }) => status === 'failed');
     let finding = failed ? blockedBy(failed) : test(subject);

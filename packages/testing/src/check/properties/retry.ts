@@ -4,7 +4,7 @@ import { withConditions, type Conditions, type Source } from '../instrument/cond
 import type { InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
-import { once, passed, property, skipped, type Property } from './invariance.ts';
+import { oncePerSubject, passed, property, skipped, type Property } from './invariance.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 /** Changes the year, month, day, weekday, hour, minute and second. */
@@ -95,7 +95,7 @@ export function stateSeenOnRetry(subject: Subject): Counterexample | null {
 }
 
 /** Returns the first retry that changes the output. */
-const firstChange = once((subject) => {
+const firstChange = oncePerSubject((subject) => {
   const usual: Conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
   const run = (records: readonly InputRecord[], change: Retry['change']) =>
     withConditions({ ...usual, ...change }, (): Outcome =>

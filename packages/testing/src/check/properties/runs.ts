@@ -1,13 +1,10 @@
 // The job runs on its own input without an error. The other properties depend on this one.
 import type { ErrorCode, LispingError } from '@lisping/core';
 import type { Subject } from '../harness.ts';
-import { describeRecords, type InputRecord } from '../records.ts';
+import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 import type { Sample } from '../sample/sample.ts';
 import { shrink } from '../shrink.ts';
-
-/** A counterexample that is not shrunk shows at most this many records. */
-const SHOWN_MAX = 5;
 
 /** Errors that violate a more specific property. */
 const PROPERTY_OF_ERROR: Partial<Record<ErrorCode, PropertyName>> = {
@@ -60,7 +57,7 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
       ? subject.records.filter((each) => subject.pairsOf(each).some((p) => p.keyBytes === key))
       : [record];
   // Each candidate would wait for the timeout.
-  if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, SHOWN_MAX);
+  if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, RECORDS_SHOWN_MAX);
   const shrunk = (records: readonly InputRecord[]): readonly InputRecord[] | undefined =>
     shrink(
       { records, onProgress: (left) => subject.progress({ kind: 'shrinking', records: left }) },
@@ -68,5 +65,5 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
         subject.run({ splits: [candidate] }).error?.message === message ? true : null,
     )?.records;
   // The error may also depend on state that earlier records have left.
-  return shrunk(suspects) ?? shrunk(subject.records) ?? suspects.slice(0, SHOWN_MAX);
+  return shrunk(suspects) ?? shrunk(subject.records) ?? suspects.slice(0, RECORDS_SHOWN_MAX);
 }

@@ -1,0 +1,38 @@
+// The file operations that the primary and the replicas share.
+import { open, rename, writeFile, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { errorCode } from '@lisping/core';
+
+/** Makes the creation, renaming or deletion of a directory's entries durable. */
+export async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r');
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
+}
+
+/** Replaces a file atomically and durably. A crash may leave `PATH.new` behind. */
+export async function replaceFile(path: string, data: string | Uint8Array): Promise<void> {
+  await writeFile(`${path}.new`, data, { flush: true });
+  await rename(`${path}.new`, path);
+  await syncDirectory(dirname(path));
+}
+
+/** Writes all of `bytes`. A write is short just before the disk is full. */
+export async function writeAt(
+  file: FileHandle,
+  bytes: Uint8Array,
+  position: number,
+): Promise<void> {
+  for (let done = 0; done < bytes.length;) {
+    done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
+  }
+}
+
+/** A rejection handler that returns null for a missing file, and rethrows any other error. */
+export function nullIfMissing(error: unknown): null {
+  if (errorCode(error) === 'ENOENT') return null;
+  throw error;
+}
