@@ -214,7 +214,7 @@ export function sharedStateWarning(path: string): Warning {
   return createWarning('LISPING_W_SHARED_STATE', message);
 }
 
-/** Selects the passes to run. The replay of a minimized schedule runs only one. */
+/** Selects the passes to run. The replay of a shrunk schedule runs only one. */
 function passesOf({ pass, replay }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
   if (pass === undefined) return jobs;
   const only = jobs.slice(pass, pass + 1);

@@ -48,7 +48,7 @@ export interface SimRequest {
   readonly memo: boolean;
   /** The cluster variant, for a schedule found by the exhaustive search. */
   readonly variant: string | null;
-  /** Whether to minimize a failing schedule. */
+  /** Whether to shrink a failing schedule. */
   readonly shrink: boolean;
   /** Whether the summary lists every check. */
   readonly allChecks: boolean;
@@ -85,9 +85,9 @@ export type SimProgress =
   | { readonly kind: 'properties'; readonly done: number; readonly total: number }
   /** The job or a schedule is being repeated, to see whether it gives the same result. */
   | { readonly kind: 'determinism'; readonly done: number; readonly total: number }
-  /** A schedule failed and is being minimized. `reply` is the best result so far. */
+  /** A schedule failed and is being shrunk. `reply` is the best result so far. */
   | { readonly kind: 'failed'; readonly reply: SimReply }
-  /** The progress of minimization, from 0 to 1. */
+  /** The progress of shrinking, from 0 to 1. */
   | { readonly kind: 'shrinking'; readonly share: number };
 
 /** The worker also asks the main thread to start its helpers. */
@@ -153,17 +153,17 @@ export interface ShrunkReply {
   /** The outcome when each fault in turn is removed. */
   readonly without: readonly string[];
   readonly from: { readonly events: number; readonly faults: number };
-  /** The number of schedules that minimization ran. */
+  /** The number of schedules that shrinking ran. */
   readonly runs: number;
   readonly replicas: number;
   readonly maps: number;
   readonly reduces: number;
   /** The violated invariant, or `null` if the job itself fails. */
   readonly check: { readonly name: string; readonly title: string; readonly detail: string } | null;
-  /** The job's error in this schedule. The offset of its record refers to the minimized input. */
+  /** The job's error in this schedule. The offset of its record refers to the shrunk input. */
   readonly error: ErrorReport | null;
   readonly timeline: readonly TimelineLine[];
-  /** The minimized input, or `null` if none of the input was removed. */
+  /** The shrunk input, or `null` if none of the input was removed. */
   readonly input: ShrunkInput | null;
 }
 

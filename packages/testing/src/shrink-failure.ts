@@ -1,4 +1,4 @@
-// Minimizes a failing schedule, reporting progress and intermediate results as it goes. For a failed
+// Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
 // property, it builds the schedule that runs the counterexample.
 import { BLOCK_BYTES_DEFAULT, isLispingError } from '@lisping/core';
 import {
@@ -31,7 +31,7 @@ interface ShrinkRun {
 const PROGRESS_INTERVAL_MS = 50;
 const RESULT_INTERVAL_MS = 500;
 
-/** Returns the minimized schedule, or `null` if nothing failed or the failure does not reproduce. */
+/** Returns the shrunk schedule, or `null` if nothing failed or the failure does not reproduce. */
 export function shrinkFailure(
   request: ShrinkRun,
 ): { readonly shrunk: ShrinkResult; readonly reply: ShrunkReply } | null {
@@ -167,7 +167,7 @@ function replyOf(shrunk: ShrinkResult, { run, record, inPipeline }: ShrinkRun): 
   };
 }
 
-/** Builds the replay record of a minimized schedule. It embeds any input that exists in no file. */
+/** Builds the replay record of a shrunk schedule. It embeds any input that exists in no file. */
 function recordOf(shrunk: ShrinkResult, record: ReplayRecord, pass: number | null): ReplayRecord {
   const isEmbedded = shrunk.inputReduced || (pass !== null && pass > 0);
   const embedded = shrunk.inputs.map(({ path, bytes }) => ({

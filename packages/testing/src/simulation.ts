@@ -93,7 +93,7 @@ export async function simulateLoaded(
   }
 }
 
-/** Without input nothing would be tested. A minimized failure may have none left. */
+/** Without input nothing would be tested. A shrunk failure may have none left. */
 function requireInput(request: SimRequest, { jobs: [first], inputs }: LoadedSimulation): void {
   if (request.replay !== null || first?.source !== null || inputs.length > 0) return;
   const paths = request.inputs.filter((input) => typeof input === 'string');
@@ -176,7 +176,7 @@ async function runSimulation(
     writeTest(request.asTest, regressionTest(request, loaded, run, nondeterminism !== null));
   }
   const finished = (last: SimReply): SimReply => recorder.withRecording(last, run);
-  // A nondeterministic failure can be neither replayed nor minimized.
+  // A nondeterministic failure can be neither replayed nor shrunk.
   // It also voids the properties, which compare one run with another.
   if (nondeterminism !== null) {
     const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
@@ -355,12 +355,12 @@ function replyOf(
   };
 }
 
-/** Labels the record of an error in a minimized input, whose offsets do not match the file. */
+/** Labels the record of an error in a shrunk input, whose offsets do not match the file. */
 function reportOf(error: LispingError, { inputs, replay }: SimRequest): ErrorReport {
   const report = error.toJSON();
-  const isMinimized =
+  const isShrunk =
     inputs.length === 0 && replay?.record.inputs.some(({ content }) => content !== undefined);
-  if (isMinimized !== true || report.record === undefined) return report;
+  if (isShrunk !== true || report.record === undefined) return report;
   const input = `${report.record.input} (minimized)`;
   return { ...report, record: { ...report.record, input } };
 }

@@ -21,7 +21,7 @@ export interface SubmittedJob {
   readonly after: Microseconds;
 }
 
-/** A task's result. `real` is false if it came from a cache or a model. */
+/** A task's result. `real` is false if it came from the memo or a model. */
 export interface Executed<Result> {
   readonly result: Result;
   readonly real: boolean;

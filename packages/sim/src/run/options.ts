@@ -52,7 +52,7 @@ export interface SimulationOptions {
   readonly parameters: Readonly<Record<string, string>>;
   /** The local paths that `context.file()` returns. [default: none] */
   readonly files?: Readonly<Record<string, string>> | undefined;
-  /** Whether to cache task results across attempts and schedules. False runs every attempt. */
+  /** Whether to memoize task results across attempts and schedules. False runs every attempt. */
   readonly memo: boolean;
   /** Overrides of the protocol's timeouts and limits. */
   readonly timing?: Partial<Timing>;

@@ -79,7 +79,7 @@ export interface SimulationResult extends Totals {
   };
   /** Why the job failed or did not converge. An exception from user code is its `cause`. */
   readonly error?: LispingError;
-  /** How many attempts were answered from the cache, and how many ran user code. */
+  /** How many attempts were answered from the memo, and how many ran user code. */
   readonly memo: { readonly hits: number; readonly misses: number };
   /** Everything needed to replay the first failing schedule, or the last one if all passed. */
   readonly resolved: {

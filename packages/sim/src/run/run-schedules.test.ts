@@ -91,7 +91,7 @@ test('1, 2 and 7 threads agree on a workload model', () => {
   }
 });
 
-test('the loop runs only the schedules that fill the cache or are reported', () => {
+test('the loop runs only the schedules that fill the memo or are reported', () => {
   const options = optionsFor(count, { faults: null, knobs: {} });
   const ranHere: number[] = [];
   const observe = (schedule: number): [] => (ranHere.push(schedule), []);

@@ -16,7 +16,7 @@ import type { ScheduleStats, SimulationResult } from './result.ts';
 export interface ScheduleSummary extends ScheduleStats {
   readonly verdict: SimulationResult['verdict'];
   readonly memo: SimulationResult['memo'];
-  /** The signatures of the cached task results that the schedule may have used. */
+  /** The signatures of the memoized task results that the schedule may have used. */
   readonly assumes: readonly string[];
 }
 
@@ -124,7 +124,7 @@ function fullRun<Run extends ScheduleRun>(runner: ScheduleRunner<Run>, visited: 
   );
 }
 
-/** Runs ahead on the loop's own thread, where the cache must be filled only in schedule order. */
+/** Runs ahead on the loop's own thread, where the memo must be filled only in schedule order. */
 function runAheadInLoop(runner: ScheduleRunner<ScheduleRun>): RunAhead {
   return (schedule) => {
     runner.memo.isFrozen = true;
@@ -138,7 +138,7 @@ function runAheadInLoop(runner: ScheduleRunner<ScheduleRun>): RunAhead {
   };
 }
 
-/** Runs ahead on another thread, which has a cache of its own. */
+/** Runs ahead on another thread, which has a memo of its own. */
 export function runAheadInHelper(runner: ScheduleRunner<ScheduleRun>): RunAhead {
   return (schedule) => {
     const summary = summarizeIfCached(runner, schedule) ?? summarizeIfCached(runner, schedule);
@@ -146,7 +146,7 @@ export function runAheadInHelper(runner: ScheduleRunner<ScheduleRun>): RunAhead 
   };
 }
 
-/** Returns null for a schedule that fills the cache, because later schedules depend on it. */
+/** Returns null for a schedule that fills the memo, because later schedules depend on it. */
 function summarizeIfCached(
   runner: ScheduleRunner<ScheduleRun>,
   schedule: number,

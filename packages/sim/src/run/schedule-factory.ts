@@ -50,7 +50,7 @@ export interface ScheduleSpec {
 }
 
 interface ScheduleOverrides {
-  /** The source of task results. [default: the shared cache] */
+  /** The source of task results. [default: the shared memo] */
   readonly work?: WorkloadPort;
   /** Reusable memory, which no other schedule may use meanwhile. [default: the factory's] */
   readonly arena?: Arena;
@@ -99,7 +99,7 @@ export class ScheduleFactory {
     return secondJob === undefined ? [first] : [first, { spec: this.secondSpec, after: secondJob }];
   }
 
-  /** @param verifyReruns Whether the first re-execution of each task bypasses the cache. */
+  /** @param verifyReruns Whether the first re-execution of each task bypasses the memo. */
   work({ seed, knobs }: ScheduleSpec, verifyReruns: boolean): WorkloadPort {
     const { workload, memo } = this.options;
     const jobs = this.jobsFor(knobs);

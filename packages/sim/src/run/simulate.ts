@@ -41,7 +41,7 @@ import type { PartContent } from '../cluster/task-result.ts';
 import type { SimulationResult } from './result.ts';
 import { scheduleSeed } from '../kernel/random.ts';
 
-/** About one schedule in this many bypasses the cache for the first re-execution of each task. */
+/** About one schedule in this many bypasses the memo for the first re-execution of each task. */
 const VERIFY_ONE_IN = 16;
 const DEFAULT_TASK_TIMEOUT_MS = 10_000;
 const ORACLE_TIMEOUT_MS = 300_000;
@@ -90,7 +90,7 @@ export interface CheckedSchedule extends ScheduleSpec {
 
 type FinishedSchedule = Omit<CheckedSchedule, 'error' | 'verdict'>;
 
-/** Runs schedules of one job and input. They share the oracle's answer and the result cache. */
+/** Runs schedules of one job and input. They share the oracle's answer and the memo. */
 export class Simulation {
   readonly memo: Memo;
   readonly makespan: Microseconds;
@@ -103,7 +103,7 @@ export class Simulation {
   private readonly expected: Expected;
 
   /**
-   * @param sibling A simulation of the same job and input on a different cluster. Its cache and its
+   * @param sibling A simulation of the same job and input on a different cluster. Its memo and its
    * oracle's answer are reused.
    */
   constructor(options: SimulationOptions, sibling: Simulation | null = null) {
@@ -207,7 +207,7 @@ export class Simulation {
     return this.factory.maps;
   }
 
-  /** Clears the result cache, so that the next trial behaves as in a new simulation. */
+  /** Clears the memo, so that the next trial behaves as in a new simulation. */
   clearMemo(): void {
     this.memo.clear();
   }
@@ -380,7 +380,7 @@ export class Simulation {
 
   /**
    * Measures the job's duration without faults. A replay is given the makespan and skips this run,
-   * so the run must leave nothing behind in the totals or the cache.
+   * so the run must leave nothing behind in the totals or the memo.
    */
   private measureMakespan(): Microseconds {
     const spec = { seed: MAKESPAN_SEED, faults: [], knobs: NO_KNOBS };

@@ -64,7 +64,7 @@ export type TraceEvent = { readonly at: Microseconds; readonly node: string } & 
     }
   /** A running attempt was stopped (`abandon`), or a map output was deleted (`discard`). */
   | { readonly event: 'dropped'; readonly effect: 'abandon' | 'discard'; readonly subject: string }
-  /** An attempt's user code finished. `real` is false if it was skipped, as on a cache hit. */
+  /** An attempt's user code finished. `real` is false if it was skipped, as on a memo hit. */
   | {
       readonly event: 'executed';
       readonly attempt: string;

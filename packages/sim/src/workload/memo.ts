@@ -1,11 +1,11 @@
 /**
- * Caches task results across attempts and schedules.
+ * Memoizes task results across attempts and schedules.
  *
- * Running even a word count costs more than the rest of a schedule. A {@link Memo} therefore caches
+ * Running even a word count costs more than the rest of a schedule. A {@link Memo} therefore stores
  * map results by task, and reduce results by partition and input checksums. If user code reads
  * `context.attempt`, the attempt number is part of the key.
  *
- * A cache would hide a nondeterministic job. So some schedules bypass it for the first re-execution
+ * A memo would hide a nondeterministic job. So some schedules bypass it for the first re-execution
  * of each task, and the protocol sees the result of that real run.
  */
 import { createHash } from 'node:crypto';
@@ -29,15 +29,15 @@ interface CachedReduce {
   readonly result: ReduceResult;
 }
 
-/** The cached results of one job over one input. */
+/** The memoized results of one job over one input. */
 export class Memo {
   hits = 0;
   misses = 0;
-  /** The number of lookups that found no entry, and would add one unless the cache is frozen. */
+  /** The number of lookups that found no entry, and would add one unless the memo is frozen. */
   fills = 0;
   /** While set, nothing is added. */
   isFrozen = false;
-  /** Identifies each entry by its key and result, to compare the caches of different threads. */
+  /** Identifies each entry by its key and result, to compare the memos of different threads. */
   readonly signatures: Set<string> = new Set();
   readonly enabled: boolean;
   /** By task: one result, or one per attempt number if user code read `context.attempt`. */
@@ -52,7 +52,7 @@ export class Memo {
     this.enabled = enabled;
   }
 
-  /** Appends `entry` to one of this cache's lists. */
+  /** Appends `entry` to one of this memo's lists. */
   add<Entry>(entries: Entry[], entry: Entry, signature: string): void {
     if (!this.enabled) return;
     this.fills++;
@@ -74,19 +74,19 @@ export class Memo {
   }
 
   /**
-   * Clears the cache, so that earlier runs cannot influence later ones. Timeouts stay cached
+   * Clears the memo, so that earlier runs cannot influence later ones. Timeouts stay memoized
    * because reproducing one takes seconds.
    */
   clear(): void {
     this.hits = 0;
     this.misses = 0;
     this.signatures.clear();
-    this.maps.forEach((cached, task) => {
-      this.maps[task] = cached.filter(({ error }) => isTimeout(error));
+    this.maps.forEach((memoized, task) => {
+      this.maps[task] = memoized.filter(({ error }) => isTimeout(error));
     });
     this.variantMaps.length = 0;
-    this.reduces.forEach((cached, task) => {
-      this.reduces[task] = cached.filter(({ result: made }) => isTimeout(made.error));
+    this.reduces.forEach((memoized, task) => {
+      this.reduces[task] = memoized.filter(({ result }) => isTimeout(result.error));
     });
   }
 
@@ -109,7 +109,7 @@ export interface ExecutorOptions {
   readonly jobs: readonly SubmittedJob[];
   readonly workload: JobWorkload;
   readonly memo: Memo;
-  /** Whether the first re-execution of each task bypasses the cache. */
+  /** Whether the first re-execution of each task bypasses the memo. */
   readonly verifyReruns: boolean;
   /** Whether about half of the map attempts produce equivalent output with different bytes. */
   readonly nondeterministicMaps: boolean;
@@ -118,7 +118,7 @@ export interface ExecutorOptions {
   readonly seed: string;
 }
 
-/** Supplies the task results of one schedule, from the cache or by running user code. */
+/** Supplies the task results of one schedule, from the memo or by running user code. */
 export class MemoizingExecutor implements WorkloadPort {
   readonly jobs: readonly SubmittedJob[];
   readonly planError: TaskError | null;
@@ -195,14 +195,14 @@ export class MemoizingExecutor implements WorkloadPort {
     this.mapRuns[index] = run;
     const isVariant = this.isVariant(attempt);
     const entries = ((isVariant ? memo.variantMaps : memo.maps)[task] ??= []);
-    const cached = entries.find((result) => appliesTo(result, number));
-    if (cached !== undefined && this.canReuse(run, cached.error)) {
+    const memoized = entries.find((result) => appliesTo(result, number));
+    if (memoized !== undefined && this.canReuse(run, memoized.error)) {
       memo.hits++;
-      return { result: cached, real: false };
+      return { result: memoized, real: false };
     }
     memo.misses++;
     const result = this.workload.map(task, number, isVariant);
-    if (cached === undefined)
+    if (memoized === undefined)
       memo.add(entries, result, signatureOf(['map', task, isVariant, result.checksums], result));
     return { result, real: true };
   }
@@ -222,23 +222,23 @@ export class MemoizingExecutor implements WorkloadPort {
     const run = (this.reduceRuns[index] ?? 0) + 1;
     this.reduceRuns[index] = run;
     const entries = (memo.reduces[task] ??= []);
-    // Do not cache reduces over variant map outputs: there are too many combinations.
-    const isCacheable =
+    // Do not memoize reduces over variant map outputs: there are too many combinations.
+    const isMemoizable =
       this.variants === null || !outputs.some(({ attempt: of }) => this.isVariant(of));
-    const cached = isCacheable
+    const memoized = isMemoizable
       ? entries.find(
           ({ result: made, segments }) =>
             appliesTo(made, number) && sameSegments(outputs, task, segments),
         )
       : undefined;
-    if (cached !== undefined && this.canReuse(run, cached.result.error)) {
+    if (memoized !== undefined && this.canReuse(run, memoized.result.error)) {
       memo.hits++;
-      return { result: cached.result, real: false };
+      return { result: memoized.result, real: false };
     }
     memo.misses++;
     const segments = outputs.flatMap((output) => output.segments[task] ?? []);
     const result = this.workload.reduce(task, number, segments);
-    if (cached === undefined && isCacheable) {
+    if (memoized === undefined && isMemoizable) {
       const inputs = segments.map(({ checksum }) => checksum);
       memo.add(entries, { segments, result }, signatureOf(['reduce', task, inputs], result));
     }
@@ -272,7 +272,7 @@ function firstAttempt({ job }: JobSpec, kind: AttemptId['kind'], task: number): 
   return { job, kind, task, epoch: epoch(1), number: 0 };
 }
 
-/** Whether a cached result is valid for the attempt with this number. */
+/** Whether a memoized result is valid for the attempt with this number. */
 function appliesTo({ attempt }: MapResult | ReduceResult, number: number): boolean {
   return attempt === null || attempt === number;
 }

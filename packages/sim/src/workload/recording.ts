@@ -1,6 +1,6 @@
 /**
  * Records the result of every attempt in a schedule, so that the schedule can be run again
- * identically for its timeline and trace. The cache cannot guarantee that for a nondeterministic
+ * identically for its timeline and trace. The memo cannot guarantee that for a nondeterministic
  * job, because its contents depend on the schedules that ran before.
  */
 import type {

@@ -21,7 +21,7 @@ const ID_CHARACTERS_MAX = 2000;
 
 /** What a report needs besides the rest of the reply. */
 export interface Recording {
-  /** The command that replays the original schedule, and the one for the minimized failure. */
+  /** The command that replays the original schedule, and the one for the shrunk failure. */
   readonly replayCommands: { readonly original: string; readonly minimal: string };
   /** Short facts about the original schedule, such as `seed 7`. */
   readonly facts: readonly string[];
@@ -43,7 +43,7 @@ export class RunCollector {
     this.passes.at(-1)?.push(event);
   }
 
-  /** Reruns the minimized schedule to record its trace. `options` are those of the original run. */
+  /** Reruns the shrunk schedule to record its trace. `options` are those of the original run. */
   addMinimal(options: SimulationOptions, shrunk: ShrinkResult, replay: string): void {
     const events: TraceEvent[] = [];
     const { seed, faults, knobs, replicas, reduces, splitBytes, inputs } = shrunk;
@@ -85,7 +85,7 @@ export class RunCollector {
       ...totalsOf(result),
     }));
     if (this.minimal !== null) runs.push(this.minimal);
-    // An embedded input is minimized, so its line numbers are not those of the user's file.
+    // An embedded input is shrunk, so its line numbers are not those of the user's file.
     const isEmbedded = request.replay?.record.inputs.some(({ content }) => content !== undefined);
     const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
     return {

@@ -97,7 +97,7 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
   };
 }
 
-/** Estimates the remaining time. It ignores schedule 0, which also fills the cache. */
+/** Estimates the remaining time. It ignores schedule 0, which also fills the memo. */
 function estimator(schedules: number): (schedule: number) => number {
   let began = 0;
   return (schedule) => {

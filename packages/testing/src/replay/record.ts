@@ -10,7 +10,7 @@ export interface HashedFile {
   readonly hash: string;
 }
 
-/** An input. A minimized input exists in no file, so `content` embeds its bytes as base64. */
+/** An input. A shrunk input exists in no file, so `content` embeds its bytes as base64. */
 interface ReplayInput extends HashedFile {
   readonly content?: string | undefined;
 }

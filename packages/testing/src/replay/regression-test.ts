@@ -51,7 +51,7 @@ export function regressionTest(
       knobs: hasFaults ? knobs : undefined,
       memo: request.memo ? undefined : false,
       checkDeterminism: isNondeterministic || undefined,
-      // Minimizing would wait for the timeout again.
+      // Shrinking would wait for the timeout again.
       shrink: total.error?.code === 'LISPING_E_TASK_STUCK' ? false : undefined,
       seed: request.seed,
     },

@@ -1,4 +1,4 @@
-/** The test case that the shrinker minimizes. */
+/** The test case that the shrinker reduces. */
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Knobs } from '../../cluster/knobs.ts';
 import type { InputBytes } from '../../workload/job-workload.ts';

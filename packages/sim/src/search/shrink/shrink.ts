@@ -1,5 +1,5 @@
 /**
- * Minimizes a failing schedule (ADR 14). The passes remove and simplify faults, and reduce the
+ * Shrinks a failing schedule (ADR 14). The passes remove and simplify faults, and reduce the
  * cluster and the input, as long as the run still fails in the same way.
  */
 import type { LispingError, RecordRef } from '@lisping/core';
@@ -35,12 +35,12 @@ import {
   removeFaultedReplicas,
 } from './cluster-passes.ts';
 
-/** A minimized failure. Its `ShrinkCase` fields reproduce it when passed to `simulate`. */
+/** A shrunk failure. Its `ShrinkCase` fields reproduce it when passed to `simulate`. */
 export interface ShrinkResult extends ShrinkCase {
   readonly verdict: 'failed' | 'no-convergence';
-  /** The number of map tasks for the minimized input. */
+  /** The number of map tasks for the shrunk input. */
   readonly maps: number;
-  /** The number of events in the minimized run. */
+  /** The number of events in the shrunk run. */
   readonly events: number;
   readonly checks: readonly Check[];
   readonly error: LispingError | null;
@@ -58,7 +58,7 @@ export interface ShrinkResult extends ShrinkCase {
   readonly runs: number;
 }
 
-/** The schedule to minimize. */
+/** The schedule to shrink. */
 export interface ScheduleToShrink {
   readonly seed: string;
   readonly faults: readonly Fault[];
@@ -83,7 +83,7 @@ const DEFAULT_BUDGET = 1_800_000;
 const MAX_ROUNDS = 3;
 
 /**
- * Minimizes a failing schedule by delta debugging (Zeller and Hildebrandt, 2002) and other passes.
+ * Shrinks a failing schedule by delta debugging (Zeller and Hildebrandt, 2002) and other passes.
  * Returns `null` if the failure does not reproduce, which means that the job or the simulator is
  * nondeterministic.
  *
