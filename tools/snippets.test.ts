@@ -38,7 +38,7 @@ const isRewriting = process.env['REWRITE'] === '1';
 
 /** The commands allowed in `checkout` blocks. They are not executed, so this catches typos. */
 const checkoutCommands =
-  /^(npm (start|cit)|npm run -s [a-z:]+( -- .*)?|npm link \S+\/packages\/(cli|sim)|export PATH="\$PWD\/node_modules\/\.bin:\$PATH")( *#.*)?$/;
+  /^(npm (start|cit)|npm run -s [a-z:]+( -- .*)?|npm install --global "\$\(npm run -s pack\)")( *#.*)?$/;
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-snippets-')));
 const bin = join(scratch, 'bin');
