@@ -1,4 +1,5 @@
 // The entry point `lisping/testing`: everything that a job's own tests need. It does not load vitest.
+/// <reference types="node" preserve="true" />
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
