@@ -1,0 +1,2 @@
+import { MarkdownTheme } from 'typedoc-plugin-markdown';
+export class CompactTheme extends MarkdownTheme {}
