@@ -9,7 +9,7 @@ import { CompactTheme } from './theme.mjs';
 const CLI = fileURLToPath(new URL('../../packages/cli/', import.meta.url));
 
 /** A name that several entry points export is documented under the first. */
-const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest'];
+const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'sim'];
 
 /** Types whose members only Lisping itself uses. */
 const OPAQUE = new Set(['Job', 'Pipeline']);
@@ -92,7 +92,8 @@ export async function apiPages() {
     await app.generateOutputs(project);
     if (app.logger.hasErrors() || app.logger.hasWarnings()) throw new Error('TypeDoc failed');
     const names = readdirSync(out).filter((name) => name !== 'README.md');
-    return Object.fromEntries(names.map((name) => [name, readFileSync(join(out, name), 'utf8')]));
+    const read = (name) => tidy(readFileSync(join(out, name), 'utf8'));
+    return Object.fromEntries(names.map((name) => [name, read(name)]));
   } finally {
     rmSync(out, { recursive: true });
   }
@@ -101,4 +102,11 @@ export async function apiPages() {
 function setGroup(reflection, name) {
   reflection.comment ??= new Comment();
   reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: name }]));
+}
+
+/** Links error codes to their explanation, and drops the anchors of members, which nothing links to. */
+function tidy(page) {
+  return page
+    .replaceAll(/<a id="[^"]*"><\/a> ?/g, '')
+    .replaceAll(/`(LISPING_[EW]_\w+)`/g, (span, code) => `[${span}](errors.md#${code.toLowerCase()})`);
 }

@@ -1,2 +1,73 @@
+// A theme that gives each name one short section: signatures, comment, and a table of members.
+// The default theme has a heading for every parameter list, and repeats a comment for each overload.
+import { ReflectionKind } from 'typedoc';
 import { MarkdownTheme } from 'typedoc-plugin-markdown';
-export class CompactTheme extends MarkdownTheme {}
+
+export class CompactTheme extends MarkdownTheme {
+  getRenderContext(page) {
+    const context = super.getRenderContext(page);
+    const { partials } = context;
+    const { someType } = partials;
+    Object.assign(partials, {
+      body: (module) => formatModule(context, module),
+      // TypeScript loses the name `ErrorCode`, and would list all of its members.
+      someType: (type, options) =>
+        type?.types?.length > 50 ? '[`ErrorCode`](errors.md)' : someType(type, options),
+    });
+    return context;
+  }
+}
+
+const paragraphs = (...parts) => parts.flat().filter(Boolean).join('\n\n');
+
+function formatModule(context, { groups = [] }) {
+  const link = (each) => `[\`${each.name}\`](${context.urlTo(each.tryGetTargetReflectionDeep?.() ?? each)})`;
+  const index = groups.map(({ title, children }) => `- ${title}: ${children.map(link).join(', ')}`);
+  const sections = groups
+    .filter(({ children }) => !children[0].kindOf(ReflectionKind.Reference))
+    .flatMap(({ title, children }) => [
+      `## ${title}`,
+      ...children.map((each) => formatDeclaration(context, each, '###')),
+    ]);
+  return paragraphs(index.join('\n'), sections);
+}
+
+function formatDeclaration(context, model, level) {
+  const { partials } = context;
+  const signatures = model.signatures ?? [];
+  const titles = signatures.map((each) => partials.signatureTitle(each));
+  const parameters = signatures.flatMap((each) => each.parameters ?? []);
+  const notes = [...(model.typeParameters ?? []), ...parameters]
+    .filter(({ comment }) => comment?.summary.length > 0)
+    .map(({ name, comment }) => `- \`${name}\`: ${partials.comment(comment).trim()}`);
+  const comments = [model, ...signatures].flatMap(({ comment }) => comment ?? []);
+  const members = [
+    ...(model.children ?? []),
+    ...[model, ...parameters].flatMap(({ type }) => inlineMembers(type)).filter((each) => each.hasComment()),
+  ];
+  const distinct = (texts) => [...new Set(texts.map((text) => text.trim()))];
+  // A code block does not fit into a table.
+  const hasSection = (member) => (member.signatures?.[0] ?? member).comment?.getTag('@example');
+  const rows = members.filter((member) => !hasSection(member));
+  const bases = model.extendedTypes?.filter(({ reflection }) => reflection) ?? [];
+  return paragraphs(
+    `${level} ${model.name}`,
+    model.type && level === '###' ? partials.declarationTitle(model) : titles.join('\n>\n'),
+    distinct(comments.map((comment) => partials.comment(comment, { showTags: false }))),
+    bases.length > 0 && `Extends ${bases.map((type) => partials.someType(type)).join(' and ')}.`,
+    distinct(notes).join('\n'),
+    rows.length > 0 && partials.propertiesTable(rows),
+    distinct(comments.flatMap(({ blockTags }) => blockTags.map((tag) => formatTag(context, tag)))),
+    members.filter(hasSection).map((each) => formatDeclaration(context, each, `${level}#`)),
+  );
+}
+
+/** Returns the members of the object literals in a type. */
+function inlineMembers(type) {
+  return type?.declaration?.children ?? type?.types?.flatMap(inlineMembers) ?? [];
+}
+
+function formatTag({ helpers }, { tag, content }) {
+  const text = helpers.getCommentParts(content);
+  return { '@example': text, '@throws': `**Throws** ${text}`, '@returns': `**Returns** ${text}` }[tag] ?? '';
+}
