@@ -6,13 +6,18 @@ import { fileURLToPath } from 'node:url';
 import { Application, Comment, CommentTag, Converter, makeRecursiveVisitor, ReflectionKind } from 'typedoc';
 import { CompactTheme } from './theme.mjs';
 
+const { Interface, Parameter, Property, TypeAlias } = ReflectionKind;
+
 const CLI = fileURLToPath(new URL('../../packages/cli/', import.meta.url));
 
 /** A name that several entry points export is documented under the first. */
 const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'sim'];
 
-/** Types whose members only Lisping itself uses. */
-const OPAQUE = new Set(['Job', 'Pipeline']);
+/** Their members are of no use to a reader. */
+const OPAQUE = new Set(['Job', 'AnyJob', 'Pipeline', 'ERRORS']);
+
+/** These get a section of their own. The members of other base types are listed where they are inherited. */
+const BASE_TYPES = new Set(['JobProperties', 'ReduceProperties']);
 
 const NOT_EXPORTED = 'Types that are not exported';
 
@@ -25,6 +30,7 @@ const OPTIONS = {
   readme: 'none',
   disableSources: true,
   excludeExternals: true,
+  excludeInternal: true,
   placeInternalsInOwningModule: true,
   sort: ['source-order'],
   groupOrder: ['Functions', 'Variables', 'Classes', 'Types', NOT_EXPORTED, '*'],
@@ -43,19 +49,19 @@ const OPTIONS = {
   tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
 };
 
-/** Removes the members that are of no use to a reader, such as brands and Node's own. */
+/** Removes brands, and the parameters and properties that exist only to reject a mistake. */
 function removeNoise(project) {
-  for (const member of project.getReflectionsByKind(ReflectionKind.SomeMember)) {
-    const isInheritedMethod = member.kindOf(ReflectionKind.Method) && member.inheritedFrom;
-    if (OPAQUE.has(member.parent.name) || member.name.startsWith('[') || isInheritedMethod) {
-      project.removeReflection(member);
-    }
+  for (const each of Object.values(project.reflections)) {
+    const isBrand = each.name.startsWith('[');
+    const isGuard = each.kindOf([Parameter, Property]) && /^(undefined|\[\])$/.test(each.type?.toString());
+    if (isBrand || isGuard || OPAQUE.has(each.parent?.name)) project.removeReflection(each);
+    else if (OPAQUE.has(each.name)) Object.assign(each, { type: undefined, extendedTypes: undefined });
   }
 }
 
-/** Returns the exports and the types that they refer to, directly or not. */
-function reachableFrom(exported) {
-  const reached = new Set(exported);
+/** Returns these declarations and the types that they refer to, directly or not. */
+function reachableFrom(roots) {
+  const reached = new Set(roots);
   const visitor = makeRecursiveVisitor({
     reference: ({ reflection }) => void (reflection && reached.add(reflection)),
     reflection: ({ declaration }) => visit(declaration),
@@ -68,26 +74,31 @@ function reachableFrom(exported) {
   return reached;
 }
 
+const topLevel = (project) => project.children.flatMap(({ children = [] }) => children);
+
+/** Keeps the types that a reader can reach from an export, and assigns them to their groups. */
+function arrange(project, exported) {
+  removeNoise(project);
+  const bases = topLevel(project).filter(({ name }) => BASE_TYPES.has(name));
+  const reached = reachableFrom([...exported, ...bases]);
+  for (const each of topLevel(project)) {
+    if (!reached.has(each)) project.removeReflection(each);
+    else if (!exported.has(each)) setGroup(each, NOT_EXPORTED);
+    else if (each.kindOf([Interface, TypeAlias])) setGroup(each, 'Types');
+  }
+}
+
 /** Returns the text of each page by its file name. */
 export async function apiPages() {
   const out = mkdtempSync(join(tmpdir(), 'lisping-docs-'));
   try {
     const app = await Application.bootstrapWithPlugins({ ...OPTIONS, out }, []);
     app.renderer.defineTheme('compact', CompactTheme);
-    const topLevel = (project) => project.children.flatMap(({ children = [] }) => children);
     // The plugin adds the missing types between these two listeners.
     let exported;
-    const before = ({ project }) => (exported = new Set(topLevel(project)));
-    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, before, Infinity);
-    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
-      removeNoise(project);
-      const reached = reachableFrom(exported);
-      for (const each of topLevel(project)) {
-        if (!reached.has(each)) project.removeReflection(each);
-        else if (!exported.has(each)) setGroup(each, NOT_EXPORTED);
-        else if (each.kindOf([ReflectionKind.Interface, ReflectionKind.TypeAlias])) setGroup(each, 'Types');
-      }
-    });
+    const event = Converter.EVENT_RESOLVE_BEGIN;
+    app.converter.on(event, ({ project }) => (exported = new Set(topLevel(project))), Infinity);
+    app.converter.on(event, ({ project }) => arrange(project, exported));
     const project = await app.convert();
     await app.generateOutputs(project);
     if (app.logger.hasErrors() || app.logger.hasWarnings()) throw new Error('TypeDoc failed');
@@ -104,9 +115,11 @@ function setGroup(reflection, name) {
   reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: name }]));
 }
 
-/** Links error codes to their explanation, and drops the anchors of members, which nothing links to. */
+/** Links error codes to their explanation, and drops the rows of nested members without a comment. */
 function tidy(page) {
   return page
-    .replaceAll(/<a id="[^"]*"><\/a> ?/g, '')
+    .replaceAll(/<a id="property-[^"]*"><\/a> ?/g, '')
+    .replaceAll(/^\| `\w+\.[^`]*` \|.*\| - \|\n/gm, '')
+    .replaceAll('\\<`ArrayBufferLike`\\>', '')
     .replaceAll(/`(LISPING_[EW]_\w+)`/g, (span, code) => `[${span}](errors.md#${code.toLowerCase()})`);
 }

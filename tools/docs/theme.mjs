@@ -10,19 +10,24 @@ export class CompactTheme extends MarkdownTheme {
     const { someType } = partials;
     Object.assign(partials, {
       body: (module) => formatModule(context, module),
-      // TypeScript loses the name `ErrorCode`, and would list all of its members.
-      someType: (type, options) =>
-        type?.types?.length > 50 ? '[`ErrorCode`](errors.md)' : someType(type, options),
+      someType: (type, options) => linkCodes(type) ?? someType(type, options),
     });
     return context;
   }
+}
+
+/** TypeScript loses the names of these unions, and TypeDoc would list all of their members. */
+function linkCodes(type) {
+  const first = String(type?.types?.[0].value);
+  if (first.startsWith('LISPING_E_')) return '[`ErrorCode`](errors.md)';
+  return first.startsWith('LISPING_W_') ? '[`WarningCode`](errors.md#warnings)' : undefined;
 }
 
 const paragraphs = (...parts) => parts.flat().filter(Boolean).join('\n\n');
 
 function formatModule(context, { groups = [] }) {
   const link = (each) => `[\`${each.name}\`](${context.urlTo(each.tryGetTargetReflectionDeep?.() ?? each)})`;
-  const index = groups.map(({ title, children }) => `- ${title}: ${children.map(link).join(', ')}`);
+  const index = groups.map(({ title, children }) => `- ${title === 'References' ? 'From other entry points' : title}: ${children.map(link).join(', ')}`);
   const sections = groups
     .filter(({ children }) => !children[0].kindOf(ReflectionKind.Reference))
     .flatMap(({ title, children }) => [
@@ -41,21 +46,27 @@ function formatDeclaration(context, model, level) {
     .filter(({ comment }) => comment?.summary.length > 0)
     .map(({ name, comment }) => `- \`${name}\`: ${partials.comment(comment).trim()}`);
   const comments = [model, ...signatures].flatMap(({ comment }) => comment ?? []);
+  const bases = model.extendedTypes?.filter(({ reflection }) => reflection?.isDeclaration()) ?? [];
+  const isOwn = ({ inheritedFrom }) => bases.length === 0 || !inheritedFrom;
   const members = [
-    ...(model.children ?? []),
+    ...(model.children?.filter(isOwn) ?? []),
     ...[model, ...parameters].flatMap(({ type }) => inlineMembers(type)).filter((each) => each.hasComment()),
   ];
   const distinct = (texts) => [...new Set(texts.map((text) => text.trim()))];
   // A code block does not fit into a table.
   const hasSection = (member) => (member.signatures?.[0] ?? member).comment?.getTag('@example');
   const rows = members.filter((member) => !hasSection(member));
-  const bases = model.extendedTypes?.filter(({ reflection }) => reflection) ?? [];
+  // The alternatives of a union may have comments of their own.
+  const cases = (model.type?.elementSummaries ?? []).map(
+    (summary, index) => `- ${partials.someType(model.type.types[index])}${summary.length > 0 ? ': ' : ''}${context.helpers.getCommentParts(summary)}`,
+  );
+  const isSpelledOut = cases.length > 0 || model.type?.declaration?.children;
   return paragraphs(
     `${level} ${model.name}`,
-    model.type && level === '###' ? partials.declarationTitle(model) : titles.join('\n>\n'),
+    model.type && !isSpelledOut ? partials.declarationTitle(model) : titles.join('\n>\n'),
     distinct(comments.map((comment) => partials.comment(comment, { showTags: false }))),
     bases.length > 0 && `Extends ${bases.map((type) => partials.someType(type)).join(' and ')}.`,
-    distinct(notes).join('\n'),
+    [...distinct(notes), ...cases].join('\n'),
     rows.length > 0 && partials.propertiesTable(rows),
     distinct(comments.flatMap(({ blockTags }) => blockTags.map((tag) => formatTag(context, tag)))),
     members.filter(hasSection).map((each) => formatDeclaration(context, each, `${level}#`)),

@@ -1,4 +1,9 @@
-// The entry point `lisping/job`. It exports only what a job file needs, which keeps bundles small.
+/**
+ * What a job file needs: `job()`, folds, codecs and input formats. `lisping` exports the same names.
+ * This entry point has nothing else, which keeps bundles small.
+ *
+ * @module lisping/job
+ */
 export {
   count,
   emitRange,

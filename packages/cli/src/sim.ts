@@ -1,5 +1,9 @@
-// The entry point `lisping/sim`: the deterministic simulator, for testing a protocol of your own.
-// Start with `simulateMachines()`. To simulate a MapReduce job, use `lisping/testing` instead.
+/**
+ * The deterministic simulator, for testing a protocol of your own. Start with
+ * {@link simulateMachines}. To simulate a MapReduce job, use `lisping/testing` instead.
+ *
+ * @module lisping/sim
+ */
 export { faultScript, linearizable, simulateMachines } from '@lisping/sim';
 export type {
   BaseFault,

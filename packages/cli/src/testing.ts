@@ -1,4 +1,8 @@
-// The entry point `lisping/testing`: everything that a job's own tests need. It does not load vitest.
+/**
+ * Everything that a job's own tests need, with any test runner. It does not load vitest.
+ *
+ * @module lisping/testing
+ */
 /// <reference types="node" preserve="true" />
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';

@@ -1,4 +1,17 @@
-// The entry point `lisping/vitest`. Importing it adds Lisping's matchers to vitest's `expect`.
+/**
+ * Importing this entry point adds the `matchers`, with their types, to vitest's `expect`.
+ * Always `await` them.
+ *
+ * @example
+ * import 'lisping/vitest';
+ *
+ * test('word count', { timeout: 60_000 }, async () => {
+ *   await expect('word-count.ts').toPassCheck({ input: 'books' });
+ *   await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
+ * });
+ *
+ * @module lisping/vitest
+ */
 /// <reference types="node" preserve="true" />
 import { expect } from 'vitest';
 import { matchers } from './api/matchers.ts';

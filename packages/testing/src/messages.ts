@@ -111,6 +111,7 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly passes: readonly { readonly maps: number; readonly schedules: number }[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
+  /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */
   readonly output: { readonly records: number; readonly sha256: string };
   readonly parts: readonly Part[];
   /** The paths that were written (output, trace, test, report), as the user gave them. */
@@ -120,6 +121,7 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
    * is made from it, `failing` is absent, and `shrunk` replays its counterexample without faults.
    */
   readonly properties: readonly PropertyResult[];
+  /** Problems that may have made the output wrong, one per code. */
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
   readonly shrunk: ShrunkReply | null;
@@ -141,8 +143,9 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
 export interface ShrunkReply {
   /** The number of faults that remain. */
   readonly faults: number;
+  /** The number of events in the minimized schedule. */
   readonly events: number;
-  /** The full replay id. See `printableReplayId`. */
+  /** The id for `lisping replay`. */
   readonly replay: string;
   /** The list of faults. */
   readonly schedule: readonly Fault[];
@@ -152,24 +155,33 @@ export interface ShrunkReply {
   readonly minimal: boolean;
   /** The outcome when each fault in turn is removed. */
   readonly without: readonly string[];
+  /** The size of the schedule before it was minimized. */
   readonly from: { readonly events: number; readonly faults: number };
   /** The number of schedules that shrinking ran. */
   readonly runs: number;
+  /** The number of replicas that remain. */
   readonly replicas: number;
+  /** The number of map tasks that remain. */
   readonly maps: number;
+  /** The number of reduce tasks that remain. */
   readonly reduces: number;
   /** The violated invariant, or `null` if the job itself fails. */
   readonly check: { readonly name: string; readonly title: string; readonly detail: string } | null;
   /** The job's error in this schedule. The offset of its record refers to the shrunk input. */
   readonly error: ErrorReport | null;
+  /** The events that lead to the failure, in a few readable lines. */
   readonly timeline: readonly TimelineLine[];
   /** The shrunk input, or `null` if none of the input was removed. */
   readonly input: ShrunkInput | null;
 }
 
+/** The input that remains after minimization. */
 interface ShrunkInput {
+  /** The number of lines that remain. */
   readonly lines: number;
+  /** The number of lines in the original input. */
   readonly linesBefore: number;
+  /** The size of the lines that remain. */
   readonly bytes: number;
   /** The first few lines, for display. */
   readonly shown: readonly { readonly path: string; readonly text: string }[];

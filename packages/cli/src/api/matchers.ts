@@ -28,6 +28,7 @@ declare module 'vitest' {
   }
 }
 
+/** What vitest and Jest expect a matcher to return. */
 interface MatcherResult {
   readonly pass: boolean;
   message(): string;
@@ -52,8 +53,11 @@ async function toSurviveFaults(
   );
 }
 
-async function toPassCheck(...args: Parameters<typeof check>): Promise<MatcherResult> {
-  const result = await check(...args);
+async function toPassCheck(
+  job: Parameters<typeof check>[0],
+  options?: CheckOptions,
+): Promise<MatcherResult> {
+  const result = await check(job, options);
   return matcherResult(result, 'pass the check', () => formatCheckFailures(result, MESSAGE_FORMAT));
 }
 
@@ -68,4 +72,12 @@ function matcherResult(
 }
 
 /** For `expect.extend(matchers)`, which is what `import 'lisping/vitest'` does. */
-export const matchers = { toSurviveFaults, toPassCheck };
+export const matchers = {
+  /**
+   * Asserts that `simulate()` passes. Without `faults` or `failRate`, it runs 20 schedules of the
+   * swarm on 5 replicas. The message of a failure has the seed and the counterexample.
+   */
+  toSurviveFaults,
+  /** Asserts that `check()` passes. The message of a failure has the seed and the counterexample. */
+  toPassCheck,
+};

@@ -10,6 +10,7 @@ import type { Rule, TestOptions } from './test-options.ts';
 
 /** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
 export interface BuiltInJob {
+  /** The name of the job. */
   readonly builtIn: string;
 }
 
@@ -44,12 +45,13 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly memo?: boolean | undefined;
   /** Runs the schedule twice, and reports the first event that differs. [default: false] */
   readonly checkDeterminism?: boolean | undefined;
-  /** The time after which a task fails with `LISPING_E_TASK_STUCK`. [default: 10,000] */
+  /** The milliseconds after which a task fails with `LISPING_E_TASK_STUCK`. [default: 10,000] */
   readonly taskTimeoutMs?: number | undefined;
 }
 
-/** The progress of `simulate()`. `shrinking` follows a failure. */
+/** The progress of `simulate()`. */
 export interface SimulateProgress {
+  /** `shrinking` follows a failure. */
   readonly phase: 'schedules' | 'shrinking';
   /** From 0 to 1. Each pass of a pipeline starts its schedules at 0. */
   readonly fraction: number;
@@ -75,9 +77,13 @@ export interface SimulateResult extends Pick<
   | 'output'
   | 'memo'
 > {
+  /** The job's name. For a pipeline, the names joined by ` + `. */
   readonly job: string;
+  /** Pass it as `seed` to repeat the simulation. */
   readonly seed: string;
+  /** The number of replicas. */
   readonly replicas: number;
+  /** The real time that the simulation took. */
   readonly wallMilliseconds: number;
   /** The id for `lisping replay`. For a job object, pass it the job's file and `--anyway`. */
   readonly replay: string;
@@ -91,12 +97,15 @@ export interface SimulateResult extends Pick<
   readonly error?: ErrorReport | undefined;
 }
 
+/** A schedule that failed, before it was minimized. */
 interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedule' | 'faults'> {
   /** Counted from 1. */
   readonly number: number;
   /** The number of faults in `schedule`. */
   readonly faults: number;
+  /** Pass it as `faults`, together with `knobs` and `seed`, to reproduce the failure. */
   readonly schedule: readonly Fault[];
+  /** The id for `lisping replay`. */
   readonly replay: string;
 }
 

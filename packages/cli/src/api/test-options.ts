@@ -14,12 +14,16 @@ export type InMemoryFile = {
       /** One record per line, after the header if the format has one. Objects are written as JSON. */
       readonly lines: readonly (string | object)[];
     }
-  | { readonly content: string | Uint8Array }
+  | {
+      /** The bytes of the file. A string is stored as UTF-8. */
+      readonly content: string | Uint8Array;
+    }
 );
 
 /** A string is always a path: a local file, directory, glob or comma-separated list. */
 export type TestInput = string | InMemoryFile | readonly (string | InMemoryFile)[];
 
+/** The options that `check()` and `simulate()` share. */
 export interface TestOptions<Progress> {
   /** Paths, or records as in `{ lines: ['a b', 'c'] }`. Omit it for a job with a `source`. */
   readonly input?: TestInput | undefined;
@@ -42,7 +46,10 @@ export interface TestOptions<Progress> {
   readonly seed?: string | undefined;
   /** Stops the test. A job object stops only when progress is reported. */
   readonly signal?: AbortSignal | undefined;
-  /** An exception in it stops the test, and becomes the reason of the rejection. */
+  /**
+   * Called as the test advances. An exception in it stops the test, and becomes the reason of the
+   * rejection.
+   */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives what a job file prints. [default: stdout] */
   readonly jobOutput?: NodeJS.WritableStream | undefined;

@@ -12,6 +12,7 @@ export interface RecordRef {
   readonly input: string;
   /** The record's byte offset in the input, or the key's index in the task. */
   readonly offset: number;
+  /** The text of the record or key. A long one is truncated. */
   readonly text: string;
 }
 
@@ -32,10 +33,15 @@ export interface ErrorDetails {
 
 /** The serialized form of an error, as printed by `--json`. */
 export interface ErrorReport {
+  /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: ErrorCode;
+  /** What went wrong. */
   readonly message: string;
+  /** How to fix it. */
   readonly hint: string;
+  /** The location in the job's source, if it is known. */
   readonly where?: SourceRef;
+  /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
 }
 
@@ -47,9 +53,13 @@ export interface ErrorReport {
  */
 export class LispingError extends Error {
   override readonly name: string = 'LispingError';
+  /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: ErrorCode;
+  /** How to fix the problem. */
   readonly hint: string;
+  /** The location in the job's source, if it is known. */
   readonly where?: SourceRef;
+  /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
 
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
@@ -61,7 +71,7 @@ export class LispingError extends Error {
     if (details.record !== undefined) this.record = truncateRecord(details.record);
   }
 
-  /** The process exit code for this error. */
+  /** The exit code of a command that fails with this error. */
   get exit(): (typeof ERRORS)[ErrorCode]['exit'] {
     return ERRORS[this.code].exit;
   }
@@ -78,6 +88,7 @@ export class LispingError extends Error {
     return copy;
   }
 
+  /** Returns the error as `--json` prints it. */
   toJSON(): ErrorReport {
     return {
       code: this.code,

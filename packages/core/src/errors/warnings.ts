@@ -81,6 +81,7 @@ export interface Warning {
   readonly code: WarningCode;
   /** Describes the first occurrence, with its location. */
   readonly message: string;
+  /** How to avoid it. */
   readonly hint: string;
   /** The number of occurrences. */
   readonly count: number;

@@ -17,6 +17,7 @@ export interface OpenSplit {
 
 /** The services that a host provides to a parser. */
 export interface FormatContext {
+  /** Converts a range of bytes to text, in the format's encoding. */
   decode: Decoder;
   /** The name of the single-byte encoding that `decode` reads. Absent for UTF-8. */
   readonly encoding?: string;
@@ -54,6 +55,7 @@ export type OnRecord<R> = (record: R, offset: number, buffer?: DataView, start?:
  * const format: InputFormat<string> = lines();
  */
 export interface InputFormat<R> {
+  /** The name of the format, such as `csv`. */
   readonly name: string;
   /** If false, each file is read from its start by a single map task. */
   readonly splittable: boolean;

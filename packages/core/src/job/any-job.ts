@@ -24,7 +24,7 @@ export type AnyCombine =
 /** One output pair, as passed to `final`. */
 export type Result = readonly [key: unknown, value: unknown];
 
-/** A job of any record, key and value types. See definition.ts for the properties. */
+/** A job of any record, key and value types, as `job()` returns it. */
 export interface AnyJob {
   readonly [JOB]: true;
   readonly name: string;

@@ -10,9 +10,7 @@ import type { Emit, EmitOutput } from './functions.ts';
 import type { OutputFormat } from './output-format.ts';
 
 /** The properties of every job. */
-interface Common<R, K> {
-  /** Called once per map task before its first record, even if the split has none. */
-  mapSetup?(context: MapContext): void;
+interface JobProperties<R, K> {
   /** The name shown in output, which also seeds `context.random()`. [default: `job`] */
   readonly name?: string;
   /** How input files are parsed into records. [default: `lines()`] */
@@ -32,15 +30,17 @@ interface Common<R, K> {
    * `csv()` for a table.
    */
   readonly output?: Codec<unknown> | OutputFormat;
+  /** Called once per map task before its first record, even if the split has none. */
+  mapSetup?(context: MapContext): void;
 }
 
 /** The properties of a job with a reduce phase. */
-interface Reducing<K, V> {
+interface ReduceProperties<K, V> {
   /** The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`] */
   readonly value?: Codec<V>;
   /**
    * The number of reduce tasks and output parts, up to 100,000. `--reduces` overrides it, except in
-   * a pipeline.
+   * a pipeline. [default: 1]
    */
   readonly reduces?: number;
   /** Passes each key's values to `reduce` sorted by their encoded bytes (a secondary sort). */
@@ -59,7 +59,7 @@ interface Reducing<K, V> {
 }
 
 /** A job whose combiner folds values `V` into accumulators `A`, which `reduce` then receives. */
-export interface FoldJob<R, K, V, A> extends Common<R, K>, Reducing<K, A> {
+export interface FoldJob<R, K, V, A> extends JobProperties<R, K>, ReduceProperties<K, A> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */
@@ -69,7 +69,7 @@ export interface FoldJob<R, K, V, A> extends Common<R, K>, Reducing<K, A> {
 }
 
 /** A job with a combine function, or without a combiner. */
-export interface ReduceJob<R, K, V> extends Common<R, K>, Reducing<K, V> {
+export interface ReduceJob<R, K, V> extends JobProperties<R, K>, ReduceProperties<K, V> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */
@@ -89,7 +89,7 @@ export interface SortedTextJob<R, K> extends ReduceJob<R, K, string> {
 }
 
 /** A job without `reduce`. It writes what `map` emits, unsorted, to one part per split. */
-export interface MapOnlyJob<R, K, V> extends Common<R, K> {
+export interface MapOnlyJob<R, K, V> extends JobProperties<R, K> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */

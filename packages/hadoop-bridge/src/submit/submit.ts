@@ -122,17 +122,21 @@ export type SubmitEvent =
     }
   | { readonly kind: 'note'; readonly text: string };
 
+/** The result of a successful `submit()`. */
 export interface SubmitResult {
   /** The job's name. For a pipeline, the names joined by ` + `. */
   readonly job: string;
   /** The output directory, as given in the options. */
   readonly output: string;
+  /** How the job was submitted. */
   readonly via: Via;
   /** One YARN application id per pass. */
   readonly applications: readonly string[];
+  /** The files of the output, in order. */
   readonly parts: readonly Part[];
   /** Summed over tasks and passes. */
   readonly counters: Counters;
+  /** Problems that may have made the output wrong, one per code. */
   readonly warnings: readonly Warning[];
 }
 

@@ -7,9 +7,13 @@ import type { TaskPaths } from './output-plan.ts';
 
 /** A finished part, as printed by `--json`. */
 export interface Part {
+  /** The file name, such as `part-00000`. */
   readonly name: string;
+  /** The size of the file. For a compressed part, its compressed size. */
   readonly bytes: number;
+  /** The number of output records. */
   readonly records: number;
+  /** The SHA-256 of the file, in hexadecimal. */
   readonly sha256: string;
 }
 

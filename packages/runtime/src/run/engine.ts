@@ -15,6 +15,7 @@ export interface RunProgress {
   readonly job: string;
   /** `upload` and `download` occur only on a cluster. Their tasks are files. */
   readonly phase: 'upload' | 'map' | 'reduce' | 'download';
+  /** The tasks of the phase that have finished, and all of them. */
   readonly tasks: { readonly done: number; readonly total: number };
   /** The bytes that the phase has read or transferred. Both are 0 if the size is unknown. */
   readonly bytes: { readonly done: number; readonly total: number };

@@ -45,6 +45,7 @@ export interface RunResult {
   readonly output: string;
   /** The number of input files. */
   readonly inputFiles: number;
+  /** The files of the output, in order. */
   readonly parts: readonly Part[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;

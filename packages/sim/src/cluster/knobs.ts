@@ -7,7 +7,7 @@ import type { ClusterConfig } from './config.ts';
 
 /** Overrides for one schedule. An absent knob keeps its default. Times are in microseconds. */
 export interface Knobs {
-  /** The maximum length of any list in one message. Overrides `Timing.pageSize`. */
+  /** The maximum length of any list in one message. */
   readonly page?: number | undefined;
   /** The number of attempts that each replica can run concurrently. */
   readonly slots?: number | undefined;

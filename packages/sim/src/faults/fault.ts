@@ -93,7 +93,11 @@ interface TieFault extends IntervalFault {
   readonly prefer: 'last' | 'shuffled';
 }
 
-/** A fault of a process, a clock, a disk or a link, which any protocol can be tested with. */
+/**
+ * A fault of a process, a clock, a disk or a link, which any protocol can be tested with. It begins
+ * `at` and ends `until` a time in integer microseconds since the start. Its `target` is the name of
+ * a node, or a link such as `a->b`.
+ */
 export type BaseFault =
   | CrashFault
   | CrashAtWriteFault

@@ -3,9 +3,11 @@ import type { Microseconds } from '@lisping/core';
 
 /** One line, printed as `4.100s  network  ✂ primary ⇹ replica-7`. */
 export interface TimelineLine {
+  /** The virtual time in microseconds. */
   readonly at: Microseconds;
   /** The subject of the line: a node's name, or `network`. */
   readonly node: string;
+  /** What happened. */
   readonly text: string;
   /** True for the line at which a check failed. */
   readonly isViolation: boolean;

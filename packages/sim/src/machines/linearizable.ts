@@ -10,18 +10,22 @@ import { canonicalText } from './plain-data.ts';
 export interface ClientOperation<Input, Output> {
   /** An operation follows its client's completed operations, even if the timestamps are equal. */
   readonly client: string;
+  /** The request. */
   readonly input: Input;
   /** The response, or undefined if there was none. */
   readonly output: Output | undefined;
+  /** When the client sent the request. */
   readonly began: Microseconds;
   /**
-   * Null if there was no response, in which case the operation may or may not have taken effect.
+   * When the response arrived. Null if there was none, in which case the operation may or may not
+   * have taken effect.
    */
   readonly ended: Microseconds | null;
 }
 
 /** The sequential specification of an object. `State` is plain data. */
 export interface SequentialModel<State, Input, Output> {
+  /** The state before the first operation. */
   readonly initial: State;
   /** The next state, or null if `output` is impossible in `state`. Must not mutate `state`. */
   after(state: State, input: Input, output: Output | undefined): State | null;

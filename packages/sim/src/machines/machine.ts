@@ -20,6 +20,7 @@ export type MachineEffect<Message = unknown, Output = unknown, Stored = unknown>
    * A running timer ignores later clock jumps and drift changes, so it can fire early by `now`.
    */
   | { readonly kind: 'set-timer'; readonly timer: string; readonly after: Microseconds }
+  /** Stops a timer, if it is running. */
   | { readonly kind: 'cancel-timer'; readonly timer: string }
   /**
    * Stores values by key on the node's disk. They are durable once the result is `written`. A crash
@@ -65,8 +66,11 @@ export interface Machine<Message = unknown, Output = unknown, Stored = unknown> 
   readonly effects: MachineEffect<Message, Output, Stored>[];
   /** Called once at the start of each incarnation. */
   start?(now: Microseconds): void;
+  /** Called with each message that arrives, and the name of its sender. */
   receive?(now: Microseconds, from: string, message: Message): void;
+  /** Called when the timer of this name fires. */
   timer?(now: Microseconds, timer: string): void;
+  /** Called with the result of the `write`, `read` or `work` that had this `effect` id. */
   completed?(now: Microseconds, effect: number, result: MachineEffectResult<Stored>): void;
 }
 

@@ -11,6 +11,7 @@ export interface MachineFailure {
    * `the run is deterministic`.
    */
   readonly check: string;
+  /** Describes the violation. */
   readonly detail: string;
   /** The index of the failed schedule, from 0. */
   readonly schedule: number;
@@ -18,7 +19,9 @@ export interface MachineFailure {
    * Pass `seed` and `faults` back to reproduce the failure. After shrinking, every fault is needed.
    */
   readonly seed: string;
+  /** The faults of the schedule. */
   readonly faults: readonly BaseFault[];
+  /** The events that lead to the failure, in a few readable lines. */
   readonly timeline: readonly TimelineLine[];
   /** The number of events until the failure. */
   readonly events: number;
@@ -26,12 +29,15 @@ export interface MachineFailure {
   readonly original: { readonly events: number; readonly faults: number };
 }
 
-/** Counts are summed over all schedules that ran. */
+/** The result of {@link simulateMachines}. Counts are summed over all schedules that ran. */
 export interface MachinesResult {
+  /** `no-convergence` means that the system did not reach its goal in time. */
   readonly verdict: 'passed' | 'failed' | 'no-convergence';
+  /** The number of schedules that ran. */
   readonly schedules: number;
   /** Counts each schedule once, even if it ran twice. */
   readonly events: number;
+  /** The virtual time that passed. */
   readonly simulatedMicroseconds: Microseconds;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Partial<Record<BaseFaultKind, number>>>;
@@ -39,6 +45,7 @@ export interface MachinesResult {
   readonly ineffectiveFaults: number;
   /** 16 hexadecimal digits. Two simulations with the same hash executed identically. */
   readonly traceHash: string;
+  /** The first schedule that failed, or null if all passed. */
   readonly failure: MachineFailure | null;
   /** The verdict and the timeline of the failure, as plain text. */
   readonly report: string;

@@ -26,6 +26,7 @@ import { machineSwarm } from './swarm.ts';
 import type { MachineSwarmOptions } from './swarm.ts';
 import { faultSchemaFor } from './fault-schema.ts';
 
+/** For each node name, the factory of its machine. */
 type Nodes = Readonly<Record<string, MachineFactory>>;
 
 /** The type of the values that these nodes' machines output. */
@@ -35,8 +36,9 @@ type OutputOf<Of extends Nodes> = ReturnType<Of[keyof Of]>['effects'][number] ex
     : never
   : never;
 
-/** The state of the system as a check sees it. `now` is world time in microseconds. */
+/** The state of the system as a check sees it. */
 export interface MachineWorld<Of extends Nodes = Nodes> {
+  /** World time in microseconds. */
   readonly now: Microseconds;
   /** The node's current machine, or null while the node is down. Do not modify it. */
   readonly machine: <Name extends keyof Of & string>(name: Name) => ReturnType<Of[Name]> | null;
@@ -60,11 +62,11 @@ export interface MachinesOptions<Of extends Nodes> {
   readonly nodes: Of;
   /** Any string. It determines all random choices. */
   readonly seed: string;
-  /** The number of schedules to run. The simulation stops at the first failure. Default: 1. */
+  /** The number of schedules to run. The simulation stops at the first failure. [default: 1] */
   readonly schedules?: number;
   /**
    * `'swarm'` generates random faults for each schedule. An array is used for every schedule. A
-   * function generates the faults from each schedule's seed. Default: `'none'`.
+   * function generates the faults from each schedule's seed. [default: `'none'`]
    */
   readonly faults?:
     'none' | 'swarm' | readonly BaseFault[] | ((seed: string) => readonly BaseFault[]);
@@ -75,16 +77,16 @@ export interface MachinesOptions<Of extends Nodes> {
   /**
    * The length of the fault phase. Most swarm faults begin within it, and healing waits for its
    * end. After healing, the run continues for the same time so that delayed packets arrive.
-   * Default: 10 s, with the swarm aimed at the part of it in which a fault-free run is active.
+   * [default: 10 s, with the swarm aimed at the part of it in which a fault-free run is active]
    */
   readonly duration?: Microseconds;
-  /** The time after that within which all `eventually` checks must hold together. Default: 60 s. */
+  /** The time after that within which all `eventually` checks must hold together. [default: 60 s] */
   readonly timeout?: Microseconds;
-  /** The latency of a message. Default: `{ base: 500, jitter: 1000 }`. */
+  /** The latency of a message. [default: `{ base: 500, jitter: 1000 }`] */
   readonly network?: Latency;
-  /** The latency of a disk read or write. Default: `{ base: 1000, jitter: 2000 }`. */
+  /** The latency of a disk read or write. [default: `{ base: 1000, jitter: 2000 }`] */
   readonly disk?: Latency;
-  /** A schedule fails as nonterminating after this many events. Default: 100,000. */
+  /** A schedule fails as nonterminating after this many events. [default: 100,000] */
   readonly maxEvents?: number;
   /** Safety checks, evaluated after every event. */
   readonly always?: MachineChecks<Of>;
@@ -92,7 +94,7 @@ export interface MachinesOptions<Of extends Nodes> {
   readonly eventually?: MachineChecks<Of>;
   /** Checks on the whole history, such as linearizability, evaluated once at the end. */
   readonly atEnd?: MachineChecks<Of>;
-  /** Runs every schedule twice and fails if the runs differ. Default: true. */
+  /** Runs every schedule twice and fails if the runs differ. [default: true] */
   readonly twice?: boolean;
 }
 

@@ -21,6 +21,7 @@ export type PropertyName =
 
 /** The smallest input that was found to violate a property. */
 export interface Counterexample {
+  /** The input records, each with its file and its byte offset there. */
   readonly records: readonly {
     readonly file: string;
     readonly offset: number;
@@ -32,9 +33,11 @@ export interface Counterexample {
 
 /** The outcome of testing one property on one pass. */
 export interface PropertyResult {
+  /** The property that was tested. */
   readonly name: PropertyName;
   /** The index of the job in its pipeline, or 0. */
   readonly pass: number;
+  /** `skipped` means that the property does not apply to this job. */
   readonly status: 'passed' | 'warning' | 'failed' | 'skipped';
   /** What holds, what went wrong, or why the property does not apply. */
   readonly message: string;
@@ -42,18 +45,23 @@ export interface PropertyResult {
   readonly code?: ErrorCode;
   /** Set for a warning about outputs that have the same lines in another order. */
   readonly isLineOrder?: true;
+  /** How to fix a failure or a warning. */
   readonly hint?: string;
+  /** The location in the job's source, if it is known. */
   readonly where?: SourceRef;
+  /** The smallest input that shows the problem, if it has one. */
   readonly counterexample?: Counterexample;
 }
 
 /** The distribution of one pass's map output, on the sample. */
 export interface Skew {
+  /** The index of the job in its pipeline, or 0. */
   readonly pass: number;
   /** The number of input records that were measured. */
   readonly records: number;
-  /** The number of pairs that `map` emitted, and of distinct keys among them. */
+  /** The number of pairs that `map` emitted. */
   readonly pairs: number;
+  /** The number of distinct keys among them. */
   readonly keys: number;
   /** The keys with the most pairs before combining, heaviest first. */
   readonly heaviest: readonly { readonly key: string; readonly pairs: number }[];
@@ -69,8 +77,11 @@ export interface Skew {
 
 /** The outcome of `lisping check`. */
 export interface CheckResult {
+  /** The job's name. For a pipeline, the names joined by ` + `. */
   readonly job: string;
+  /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
+  /** `failed` if any property failed. */
   readonly verdict: 'passed' | 'failed';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */
   readonly sample: {
@@ -80,6 +91,7 @@ export interface CheckResult {
     /** Whether every pass was tested on its whole input. */
     readonly isWhole: boolean;
   };
+  /** One result for each property of each pass. */
   readonly properties: readonly PropertyResult[];
   /** One for each pass that shuffles pairs. */
   readonly skew: readonly Skew[];
@@ -89,7 +101,7 @@ export interface CheckResult {
   readonly error?: ErrorReport;
 }
 
-/** What a check is doing. */
+/** What a check is doing. While `sampling`, `share` goes from 0 to 1. */
 export type CheckProgress =
   | { readonly kind: 'sampling'; readonly share: number }
   | { readonly kind: 'testing'; readonly pass: number; readonly name: PropertyName }

@@ -28,12 +28,15 @@ import { toWriteError } from '../../hdfs/transfer.ts';
 import { inParallel } from '../in-parallel.ts';
 import { createRecordCounter } from './record-counter.ts';
 
-/** A part of the output. */
+/** A part of the output in HDFS. */
 export interface Part {
+  /** The file name, such as `part-00000`. */
   readonly name: string;
+  /** The size of the file. For a compressed part, its compressed size. */
   readonly bytes: number;
-  /** Null, like `sha256`, if the output was too large to read. */
+  /** The number of output records, or null if the output was too large to read. */
   readonly records: number | null;
+  /** The SHA-256 of the file in hexadecimal, or null if the output was too large to read. */
   readonly sha256: string | null;
 }
 

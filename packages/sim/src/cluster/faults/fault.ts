@@ -103,7 +103,11 @@ export type TaskFault =
   | (TaskFaultFields & { readonly effect: 'throws' | 'hangs' })
   | (TaskFaultFields & { readonly effect: 'killed'; readonly record: number | null });
 
-/** One entry of a cluster's fault schedule. Times are absolute, in integer microseconds. */
+/**
+ * One entry of a cluster's fault schedule. It begins `at` and ends `until` a time in integer
+ * microseconds since the start. Its `target` is a node (`replica-0`, `primary`, `client`, `store`)
+ * or a link between two, such as `replica-0<->primary`.
+ */
 export type Fault =
   | BaseFault
   | SuccessorFault

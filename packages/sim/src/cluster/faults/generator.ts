@@ -5,22 +5,26 @@ import type { InjectionPoint } from './injection-point.ts';
 
 /** The cluster and workload to generate faults for. Times are in microseconds. */
 export interface FaultGeneratorOptions {
-  /** At least 1. */
+  /** The number of replicas, at least 1. */
   readonly replicas: number;
   /** The duration of a fault-free run. Most faults begin within it. */
   readonly makespan: Microseconds;
-  /** The number of tasks of the job. Each defaults to 1. */
+  /** The number of map tasks. [default: 1] */
   readonly maps?: number;
+  /** The number of reduce tasks. [default: 1] */
   readonly reduces?: number;
-  /** The number of jobs. Defaults to 1. */
+  /** The number of jobs. [default: 1] */
   readonly jobs?: number;
-  /** The protocol's timing, if not the default. Fault durations are drawn around its timers. */
+  /**
+   * The protocol's timing, if not the default. Fault durations are drawn around its timers.
+   * @internal
+   */
   readonly timing?: Timing;
-  /** Runs the schedule under these faults and returns its injection points. */
+  /** Runs the schedule under these faults and returns its injection points. @internal */
   readonly injectionPoints?: (faults: readonly Fault[]) => readonly InjectionPoint[];
   /** Fault kinds to exclude. */
   readonly without?: readonly FaultKind[];
-  /** Called with the name of each scenario that contributes faults to the schedule. */
+  /** Called with the name of each scenario that contributes faults to the schedule. @internal */
   readonly onScenario?: (name: string) => void;
 }
 
