@@ -29,6 +29,7 @@ const pages = [
   'README.md',
   'docs/guide/README.md',
   ...guide,
+  'docs/mrjob.md',
   'docs/simulating-your-own-machine.md',
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));

@@ -3,10 +3,17 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Application, Comment, CommentTag, Converter, makeRecursiveVisitor, ReflectionKind } from 'typedoc';
+import {
+  Application,
+  Comment,
+  CommentTag,
+  Converter,
+  makeRecursiveVisitor,
+  ReflectionKind,
+} from 'typedoc';
 import { CompactTheme } from './theme.mjs';
 
-const { Interface, Parameter, Property, TypeAlias } = ReflectionKind;
+const { Interface, Parameter, TypeAlias } = ReflectionKind;
 
 const CLI = fileURLToPath(new URL('../../packages/cli/', import.meta.url));
 
@@ -53,9 +60,12 @@ const OPTIONS = {
 function removeNoise(project) {
   for (const each of Object.values(project.reflections)) {
     const isBrand = each.name.startsWith('[');
-    const isGuard = each.kindOf([Parameter, Property]) && /^(undefined|\[\])$/.test(each.type?.toString());
+    const isGuard =
+      (each.kindOf(Parameter) || each.parent?.kindOf(Interface)) && /^(undefined|\[\])$/.test(each.type?.toString());
     if (isBrand || isGuard || OPAQUE.has(each.parent?.name)) project.removeReflection(each);
-    else if (OPAQUE.has(each.name)) Object.assign(each, { type: undefined, extendedTypes: undefined });
+    else if (each.getSignature) each.comment = each.getSignature.comment;
+    else if (OPAQUE.has(each.name))
+      Object.assign(each, { type: undefined, extendedTypes: undefined });
   }
 }
 
@@ -115,11 +125,17 @@ function setGroup(reflection, name) {
   reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: name }]));
 }
 
-/** Links error codes to their explanation, and drops the rows of nested members without a comment. */
+/**
+ * Drops the anchors of members, the rows of nested members without a comment, and default type
+ * arguments. Links error codes to their explanation.
+ */
 function tidy(page) {
   return page
-    .replaceAll(/<a id="property-[^"]*"><\/a> ?/g, '')
+    .replaceAll(/<a id="[^"]*"><\/a> ?/g, '')
     .replaceAll(/^\| `\w+\.[^`]*` \|.*\| - \|\n/gm, '')
-    .replaceAll('\\<`ArrayBufferLike`\\>', '')
-    .replaceAll(/`(LISPING_[EW]_\w+)`/g, (span, code) => `[${span}](errors.md#${code.toLowerCase()})`);
+    .replaceAll(/\\<(`ArrayBufferLike`|`unknown`, `unknown`, `unknown`)\\>/g, '')
+    .replaceAll(
+      /`(LISPING_[EW]_\w+)`/g,
+      (span, code) => `[${span}](errors.md#${code.toLowerCase()})`,
+    );
 }

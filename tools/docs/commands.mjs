@@ -18,9 +18,12 @@ const ENVIRONMENT = {
 
 /** Help text has no markup. This puts its commands, flags and variables in code spans. */
 function formatProse(text) {
-  const code = /`[^`]*`|"(lisping [^"]*)"|(?<![\w-])--[a-z][a-z-]*|\$?\b[A-Z]+(?:_[A-Z]+)+\b(?:=\S+)?|context\.\w+\(NAME\)/g;
+  const code =
+    /`[^`]*`|"(lisping [^"]*)"|(?<![\w-])--[a-z][a-z-]*|\$?\b[A-Z]+(?:_[A-Z]+)+\b(?:=\S+)?|context\.\w+\(NAME\)/g;
   return escapeMarkdown(
-    text.replaceAll(code, (match, command) => (match[0] === '`' ? match : `\`${command ?? match}\``)),
+    text.replaceAll(code, (match, command) =>
+      match[0] === '`' ? match : `\`${command ?? match}\``,
+    ),
   );
 }
 

@@ -3,9 +3,13 @@
 import { ReflectionKind } from 'typedoc';
 import { MarkdownTheme } from 'typedoc-plugin-markdown';
 
+/** TypeDoc's group for the names that are documented under another entry point. */
+const REEXPORTS = 'References';
+
 export class CompactTheme extends MarkdownTheme {
   getRenderContext(page) {
     const context = super.getRenderContext(page);
+    context.urlTo = (target) => urlOf(context, target);
     const { partials } = context;
     const { someType } = partials;
     Object.assign(partials, {
@@ -25,11 +29,35 @@ function linkCodes(type) {
 
 const paragraphs = (...parts) => parts.flat().filter(Boolean).join('\n\n');
 
-function formatModule(context, { groups = [] }) {
-  const link = (each) => `[\`${each.name}\`](${context.urlTo(each.tryGetTargetReflectionDeep?.() ?? each)})`;
-  const index = groups.map(({ title, children }) => `- ${title === 'References' ? 'From other entry points' : title}: ${children.map(link).join(', ')}`);
+/** A module's groups, each in alphabetical order. */
+function groupsOf({ groups = [] }) {
+  const byName = (a, b) => a.name.localeCompare(b.name, 'en');
+  return groups.map(({ title, children }) => ({ title, children: children.toSorted(byName) }));
+}
+
+/** Returns the URL of the section that shows a declaration, with the anchor that GitHub gives it. */
+function urlOf({ page, router }, target) {
+  if (target.kindOf(ReflectionKind.SomeModule | ReflectionKind.Project)) return router.getFullUrl(target);
+  let declaration = target.tryGetTargetReflectionDeep?.() ?? target;
+  while (!declaration.parent.kindOf(ReflectionKind.Module)) declaration = declaration.parent;
+  const { name, parent: module } = declaration;
+  const index = groupsOf(module)
+    .flatMap(({ children }) => children)
+    .filter((each) => each.name.toLowerCase() === name.toLowerCase())
+    .indexOf(declaration);
+  const file = module === page.model ? '' : router.getFullUrl(module);
+  return `${file}#${name.toLowerCase()}${index > 0 ? `-${index}` : ''}`;
+}
+
+function formatModule(context, module) {
+  const groups = groupsOf(module);
+  const link = (each) => `[\`${each.name}\`](${context.urlTo(each)})`;
+  const index = groups.map(
+    ({ title, children }) =>
+      `- **${title === REEXPORTS ? 'From other entry points' : title}:** ${children.map(link).join(', ')}`,
+  );
   const sections = groups
-    .filter(({ children }) => !children[0].kindOf(ReflectionKind.Reference))
+    .filter(({ title }) => title !== REEXPORTS)
     .flatMap(({ title, children }) => [
       `## ${title}`,
       ...children.map((each) => formatDeclaration(context, each, '###')),
@@ -50,7 +78,9 @@ function formatDeclaration(context, model, level) {
   const isOwn = ({ inheritedFrom }) => bases.length === 0 || !inheritedFrom;
   const members = [
     ...(model.children?.filter(isOwn) ?? []),
-    ...[model, ...parameters].flatMap(({ type }) => inlineMembers(type)).filter((each) => each.hasComment()),
+    ...[model, ...parameters]
+      .flatMap(({ type }) => inlineMembers(type))
+      .filter((each) => each.hasComment()),
   ];
   const distinct = (texts) => [...new Set(texts.map((text) => text.trim()))];
   // A code block does not fit into a table.
@@ -58,7 +88,8 @@ function formatDeclaration(context, model, level) {
   const rows = members.filter((member) => !hasSection(member));
   // The alternatives of a union may have comments of their own.
   const cases = (model.type?.elementSummaries ?? []).map(
-    (summary, index) => `- ${partials.someType(model.type.types[index])}${summary.length > 0 ? ': ' : ''}${context.helpers.getCommentParts(summary)}`,
+    (summary, index) =>
+      `- ${partials.someType(model.type.types[index])}${summary.length > 0 ? ': ' : ''}${context.helpers.getCommentParts(summary)}`,
   );
   const isSpelledOut = cases.length > 0 || model.type?.declaration?.children;
   return paragraphs(
@@ -80,5 +111,8 @@ function inlineMembers(type) {
 
 function formatTag({ helpers }, { tag, content }) {
   const text = helpers.getCommentParts(content);
-  return { '@example': text, '@throws': `**Throws** ${text}`, '@returns': `**Returns** ${text}` }[tag] ?? '';
+  return (
+    { '@example': text, '@throws': `**Throws:** ${text}`, '@returns': `**Returns:** ${text}` }[tag] ??
+    ''
+  );
 }

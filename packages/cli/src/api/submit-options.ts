@@ -63,7 +63,9 @@ export interface SubmitOptions extends ClusterOptions {
  * `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
  */
 export interface SubmitProgress extends RunProgress {
+  /** The phase of the current application. */
   readonly phase: 'map' | 'reduce';
+  /** The part of the phase that is done, from 0 to 1. */
   readonly fraction: number;
   /** The id of the YARN application. Each job of a pipeline has its own. */
   readonly application: string;

@@ -1,5 +1,5 @@
 // Every error code that Lisping reports, with its exit code, title and default hint.
-// `node tools/errors-doc.mjs` generates docs/errors.md from this table.
+// `npm run docs` generates docs/reference/errors.md from this table.
 
 /** Describes one error code. */
 export interface ErrorEntry {
@@ -15,7 +15,7 @@ export interface ErrorEntry {
 }
 
 /**
- * All error codes.
+ * The `exit` code, `title` and default `hint` of each error code.
  *
  * @example
  * ERRORS.LISPING_E_MAP_THREW.exit; // 1

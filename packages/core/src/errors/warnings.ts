@@ -1,5 +1,5 @@
 // Every warning that Lisping reports, with its summary and default hint.
-// `node tools/errors-doc.mjs` lists them in docs/errors.md.
+// `npm run docs` lists them in docs/reference/errors.md.
 
 /** All warning codes, in alphabetical order. A code has at most 40 characters, to fit a Hadoop counter. */
 export const WARNINGS = {

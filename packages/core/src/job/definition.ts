@@ -94,6 +94,7 @@ export interface MapOnlyJob<R, K, V> extends JobProperties<R, K> {
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */
   mapCleanup?(emit: Emit<K, V>, context: MapContext): void;
+  /** Sets the type of the values that `map` emits. */
   readonly value?: Codec<V>;
   readonly combine?: never;
   readonly reduce?: never;
@@ -101,5 +102,6 @@ export interface MapOnlyJob<R, K, V> extends JobProperties<R, K> {
   readonly reduceCleanup?: never;
   readonly partition?: never;
   readonly sortValues?: never;
+  /** A map-only job has no reduce tasks. */
   readonly reduces?: 0;
 }

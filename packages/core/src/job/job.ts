@@ -26,6 +26,8 @@ export interface Job<R = unknown, K = unknown, V = unknown> extends AnyJob {
  * - `key` and `value` are the codecs for the pairs between `map` and `reduce`.
  * - `name`, `reduces` and `sortValues` configure the job.
  *
+ * See {@link JobProperties}, {@link ReduceProperties} and {@link ReduceJob} for each property.
+ *
  * The key and value types are inferred from the fold in `combine`, the `key` and `value` codecs, or
  * an annotated `emit: Emit<K, V>`. They default to `string` and `unknown`.
  *

@@ -43,12 +43,15 @@ export interface Checks {
 
 /** The result for one invariant. */
 export interface Check {
+  /** The identifier of the invariant. */
   readonly name: string;
   /** States the invariant if it holds, and what went wrong if it does not. */
   readonly title: string;
+  /** Whether the invariant holds. */
   readonly ok: boolean;
   /** The invariant did not apply to this run; `ok` is true. */
   readonly skipped?: boolean;
+  /** Describes the violation. */
   readonly detail?: string;
   /** The virtual time of the first violation, in microseconds. */
   readonly at?: Microseconds;

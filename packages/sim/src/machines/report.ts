@@ -31,7 +31,7 @@ export interface MachineFailure {
 
 /** The result of {@link simulateMachines}. Counts are summed over all schedules that ran. */
 export interface MachinesResult {
-  /** `no-convergence` means that the system did not reach its goal in time. */
+  /** `no-convergence` means that an `eventually` check failed. */
   readonly verdict: 'passed' | 'failed' | 'no-convergence';
   /** The number of schedules that ran. */
   readonly schedules: number;

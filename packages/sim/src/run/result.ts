@@ -26,6 +26,7 @@ interface Totals {
   readonly schedules: number;
   /** The number of simulated events. */
   readonly events: number;
+  /** The virtual time of all schedules together. */
   readonly simulatedMicroseconds: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
@@ -33,6 +34,7 @@ interface Totals {
   readonly ineffectiveFaults: number;
   /** Permanently crashed nodes that were restarted because the job could not end without them. */
   readonly forcedRestarts: number;
+  /** The number of tasks and attempts, and how many of them were lost. */
   readonly tasks: { readonly map: TaskTotals; readonly reduce: TaskTotals };
   /** Schedules in which a `cancel` fault canceled the job. */
   readonly cancelled: number;
