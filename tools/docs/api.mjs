@@ -61,7 +61,8 @@ function removeNoise(project) {
   for (const each of Object.values(project.reflections)) {
     const isBrand = each.name.startsWith('[');
     const isGuard =
-      (each.kindOf(Parameter) || each.parent?.kindOf(Interface)) && /^(undefined|\[\])$/.test(each.type?.toString());
+      (each.kindOf(Parameter) || each.parent?.kindOf(Interface)) &&
+      ['undefined', '[]'].includes(each.type?.toString());
     if (isBrand || isGuard || OPAQUE.has(each.parent?.name)) project.removeReflection(each);
     else if (each.getSignature) each.comment = each.getSignature.comment;
     else if (OPAQUE.has(each.name))

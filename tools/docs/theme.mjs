@@ -37,7 +37,8 @@ function groupsOf({ groups = [] }) {
 
 /** Returns the URL of the section that shows a declaration, with the anchor that GitHub gives it. */
 function urlOf({ page, router }, target) {
-  if (target.kindOf(ReflectionKind.SomeModule | ReflectionKind.Project)) return router.getFullUrl(target);
+  if (target.kindOf(ReflectionKind.SomeModule | ReflectionKind.Project))
+    return router.getFullUrl(target);
   let declaration = target.tryGetTargetReflectionDeep?.() ?? target;
   while (!declaration.parent.kindOf(ReflectionKind.Module)) declaration = declaration.parent;
   const { name, parent: module } = declaration;
@@ -112,7 +113,8 @@ function inlineMembers(type) {
 function formatTag({ helpers }, { tag, content }) {
   const text = helpers.getCommentParts(content);
   return (
-    { '@example': text, '@throws': `**Throws:** ${text}`, '@returns': `**Returns:** ${text}` }[tag] ??
-    ''
+    { '@example': text, '@throws': `**Throws:** ${text}`, '@returns': `**Returns:** ${text}` }[
+      tag
+    ] ?? ''
   );
 }
