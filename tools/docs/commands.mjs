@@ -53,7 +53,7 @@ function formatFlags(flags = {}) {
   return [...groups].map(([group, rows]) => formatTable([group, 'meaning', 'default'], rows));
 }
 
-function formatCommand([id, { summary, usage, description = '', args = {}, flags, examples }]) {
+function formatCommand({ id, summary, usage, description = '', args = {}, flags, examples }) {
   const usages = [usage ?? id].flat().map((line) => `lisping ${line}`);
   const shell = examples?.map((example) =>
     typeof example === 'string' ? example : `# ${example.description}\n${example.command}`,
@@ -74,13 +74,15 @@ function formatCommand([id, { summary, usage, description = '', args = {}, flags
     .join('\n\n');
 }
 
-const commands = Object.entries(COMMANDS).map(([id, command]) => [id.replace(':', ' '), command]);
+const commands = Object.entries(COMMANDS).map(([id, command]) =>
+  Object.assign({}, command, { id: id.replace(':', ' ') }),
+);
 
 export const commandsPage = `# Commands
 
 ${formatTable(
   ['command', 'purpose'],
-  commands.map(([id, { summary }]) => [
+  commands.map(({ id, summary }) => [
     `[\`lisping ${id}\`](#lisping-${id.replace(' ', '-')})`,
     formatProse(summary),
   ]),
