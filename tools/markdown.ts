@@ -3,12 +3,13 @@
 //   ```ts file=PATH       written to PATH, and type-checked if it is TypeScript
 //   ```sh                 executed; `exit=N` sets the expected exit code
 //   ```text output        the expected output of the previous block; … matches anything
+//   ```sh background      one command that runs until the page ends; its output block waits for it
 //   ```sh checkout        commands for a clone of the repository, which are not executed
 //   ```text               ignored
 import { readFileSync } from 'node:fs';
 
 /** One fenced block. */
-export interface Block {
+interface Block {
   readonly language: string;
   /** The attributes after the language, as `name=value` or `name`. */
   readonly info: ReadonlyMap<string, string>;

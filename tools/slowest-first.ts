@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const SLOWEST = [
   'test/submit/failures',
   'tools/snippets',
+  'tools/tutorial',
   'test/submit/',
   'test/run/hdfs-input',
   'test/cluster/',

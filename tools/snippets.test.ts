@@ -1,6 +1,5 @@
 // Executes the examples in the documentation. It writes and type-checks their files, runs their
 // commands against the built command line, and compares the output with the page.
-import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   mkdirSync,
@@ -13,11 +12,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from './cli.ts';
-import { blocksIn, type Block } from './markdown.ts';
+import { blocksIn } from './markdown.ts';
+import { searchPath, testPage } from './snippets.ts';
 
 /** The guide's pages in reading order, since later pages use the files of earlier ones. */
 const guide = Array.from(
@@ -33,13 +33,6 @@ const pages = [
   'docs/simulating-your-own-machine.md',
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
-
-/** REWRITE=1 updates the output blocks, except those with an ellipsis. */
-const isRewriting = process.env['REWRITE'] === '1';
-
-/** The commands allowed in `checkout` blocks. They are not executed, so this catches typos. */
-const checkoutCommands =
-  /^(npm (start|cit)|npm run -s [a-z:]+( -- .*)?|npm install --global "\$\(npm run -s pack\)")( *#.*)?$/;
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-snippets-')));
 const bin = join(scratch, 'bin');
@@ -61,100 +54,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** The current directory of each page, so that `cd` carries over between blocks. */
-const directories = new Map<string, string>();
-
-interface CommandResult {
-  readonly exit: number | null;
-  readonly text: string;
-}
-
-/** Makes the shell report its final directory on descriptor 3. */
-const REPORT_DIRECTORY = "trap 'pwd >&3' EXIT\n";
-
-/** Runs a block and returns its stdout, followed by its stderr if it failed. */
-function execute(home: string, { text, info }: Block): CommandResult {
-  const { status, stdout, stderr, output } = spawnSync(
-    'sh',
-    ['-e', '-c', `${REPORT_DIRECTORY}${text}`],
-    {
-      cwd: directories.get(home) ?? home,
-      encoding: 'utf8',
-      stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-      env: {
-        ...process.env,
-        PATH: `${bin}${delimiter}${dirname(process.execPath)}${delimiter}${process.env['PATH'] ?? ''}`,
-        NO_COLOR: '1',
-        LC_ALL: 'C',
-      },
-    },
-  );
-  directories.set(home, output[3]?.trim() || home);
-  const failed = status !== Number(info.get('exit') ?? 0);
-  return { exit: status, text: failed || status !== 0 ? `${stdout}${stderr}` : stdout };
-}
-
-/** Masks durations and simulation statistics, which vary between runs and versions. */
-function withoutFigures(text: string): string {
-  return text
-    .split('\n')
-    .map((line) =>
-      /^ +(Faults|Maps|Reduces|Trace|Duration) /.test(line)
-        ? line.replaceAll(/\d[\d., ]*/g, '# ')
-        : line,
-    )
-    .map((line) =>
-      line
-        .replaceAll(/\b[0-9a-f]{16}\b/g, '#')
-        .replaceAll(/ +/g, ' ')
-        .trimEnd(),
-    )
-    .join('\n')
-    .trim();
-}
-
-/** Converts expected output to a pattern in which … matches any text. */
-function patternOf(text: string): RegExp {
-  const literal = (part: string): string => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`^${withoutFigures(text).split('…').map(literal).join('[^]*')}$`);
-}
-
-function rewrite(path: string, before: string, after: string): void {
-  const page = readFileSync(join(ROOT, path), 'utf8');
-  const open = '```text output\n';
-  const lines = after.split('\n').map((line) => line.trimEnd());
-  writeFileSync(
-    join(ROOT, path),
-    page.replace(open + before, () => open + lines.join('\n')),
-  );
-}
-
-describe.each(pages)('$path', ({ path, blocks }) => {
-  const tags = path === 'README.md' ? [] : ['long'];
-  let result: CommandResult = { exit: null, text: 'nothing was executed before this' };
-
-  test.each(blocks.map((block) => ({ ...block, block })))(
-    'line $line: $language',
-    { tags },
-    ({ block, language, info, text }) => {
-      const file = info.get('file');
-      if (file !== undefined) {
-        mkdirSync(dirname(join(homeOf(path), file)), { recursive: true });
-        writeFileSync(join(homeOf(path), file), text);
-      } else if (language === 'sh' && info.has('checkout')) {
-        for (const line of text.trim().split('\n')) expect(line).toMatch(checkoutCommands);
-      } else if (language === 'sh') {
-        result = execute(homeOf(path), block);
-        expect(result.exit, result.text).toBe(Number(info.get('exit') ?? 0));
-      } else if (info.has('output')) {
-        if (patternOf(text).test(withoutFigures(result.text))) return;
-        if (isRewriting && !text.includes('…')) rewrite(path, text, result.text);
-        else expect(result.text).toBe(text);
-      } else {
-        expect(language, 'a code block must be executable').toBe('text');
-      }
-    },
-  );
+describe.each(pages)('$path', ({ path }) => {
+  const env = { PATH: searchPath(bin) };
+  testPage(path, { home: homeOf(path), env, tags: path === 'README.md' ? [] : ['long'] });
 });
 
 test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {

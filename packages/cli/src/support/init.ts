@@ -15,7 +15,7 @@ import { LispingError } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
-import { interrupted, success, type Outcome } from '../outcome.ts';
+import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';
 import { escapeControls, shellQuote } from '../render/escape.ts';
 import { badge, header } from '../render/layout.ts';
@@ -34,16 +34,7 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
   const directory = resolve(path);
   const name = packageName(directory);
   const files = projectFiles(template, name);
-
-  // Only packing can be interrupted. The project is written synchronously after it.
-  const interruption = interrupted('before the project was written');
-  let isInterrupted = false;
-  io.onInterrupt(async () => {
-    isInterrupted = true;
-    return interruption;
-  });
   files.set('vendor/lisping.tgz', await packTarball());
-  if (isInterrupted) return interruption;
   writeProject(path, files);
 
   const json = { directory, name, template, files: [...files.keys()].sort() };
@@ -57,7 +48,7 @@ function requireEmpty(path: string): void {
     statSync(path).isDirectory() ? readdirSync(path) : null,
   );
   if (entries?.length === 0) return;
-  const problem = entries === null ? 'is not a directory' : `is not empty: it has ${entries[0]}`;
+  const problem = entries === null ? 'is not a directory' : `is not empty: it contains ${entries[0]}`;
   const example = entries === null ? 'my-job' : shellQuote(join(path, 'my-job'));
   throw new LispingError('LISPING_E_FILE', `"${path}" ${problem}`, {
     hint: `Pass a new or empty directory, as in \`lisping init ${example}\`.`,
@@ -84,7 +75,10 @@ function projectFiles(template: string, name: string): Files {
   return files;
 }
 
-/** Writes all files, or removes what it created. It never replaces a file. */
+/**
+ * Writes all files, or removes what it created. It never replaces a file. It is synchronous, so
+ * Ctrl-C cannot stop it halfway.
+ */
 function writeProject(directory: string, files: Files): void {
   const created: string[] = [];
   try {

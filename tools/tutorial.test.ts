@@ -1,0 +1,34 @@
+// Follows docs/tutorial.md as a newcomer would: in a directory that has nothing but the tarball.
+// @module-tag long
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll } from 'vitest';
+import { ROOT } from './cli.ts';
+import { freePorts } from './hadoop/src/ports.ts';
+import { searchPath, testPage } from './snippets.ts';
+
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-tutorial-')));
+const home = join(scratch, 'home');
+/** Where `npm install --global` installs. */
+const prefix = join(scratch, 'global');
+const [port] = await freePorts(1);
+
+beforeAll(() => {
+  mkdirSync(home);
+  const tarball = execFileSync('node', ['tools/pack.mjs'], { cwd: ROOT, encoding: 'utf8' });
+  copyFileSync(tarball.trim(), join(home, 'lisping.tgz'));
+}, 120_000);
+afterAll(() => rmSync(scratch, { recursive: true, force: true }), 120_000);
+
+testPage('docs/tutorial.md', {
+  home,
+  env: {
+    PATH: searchPath(join(prefix, 'bin')),
+    npm_config_prefix: prefix,
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+  },
+  adapt: (text) => text.replaceAll(':7070', `:${port}`),
+});
