@@ -1,7 +1,7 @@
 // Follows docs/tutorial.md as a newcomer would: in a directory that has nothing but the tarball.
 // @module-tag long
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
@@ -17,8 +17,7 @@ const [port] = await freePorts(1);
 
 beforeAll(() => {
   mkdirSync(home);
-  const tarball = execFileSync('node', ['tools/pack.mjs'], { cwd: ROOT, encoding: 'utf8' });
-  copyFileSync(tarball.trim(), join(home, 'lisping.tgz'));
+  execFileSync('node', ['tools/pack.mjs', join(home, 'lisping.tgz')], { cwd: ROOT });
 }, 120_000);
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), 120_000);
 
