@@ -37,7 +37,7 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
   files.set('vendor/lisping.tgz', await packTarball());
   writeProject(path, files);
 
-  const json = { directory, name, template, files: [...files.keys()].sort() };
+  const json = { directory, name, template, files: [...files.keys()].sort((a, b) => (a < b ? -1 : 1)) };
   return success(json, formatSummary(directory, path, template, io.stdout));
 }
 
