@@ -61,7 +61,11 @@ export function testPage(path: string, options: PageOptions): void {
     // A pipe could fill up while a later block keeps this thread from reading it.
     log = join(home, `background-${stops.length}.log`);
     const file = openSync(log, 'w');
-    const child = spawn('sh', ['-c', `exec ${command}`], { cwd, env, stdio: ['ignore', file, file] });
+    const child = spawn('sh', ['-c', `exec ${command}`], {
+      cwd,
+      env,
+      stdio: ['ignore', file, file],
+    });
     closeSync(file);
     const exited = once(child, 'exit');
     stops.push(() => {

@@ -37,7 +37,12 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
   files.set('vendor/lisping.tgz', await packTarball());
   writeProject(path, files);
 
-  const json = { directory, name, template, files: [...files.keys()].sort((a, b) => (a < b ? -1 : 1)) };
+  const json = {
+    directory,
+    name,
+    template,
+    files: [...files.keys()].sort((a, b) => (a < b ? -1 : 1)),
+  };
   return success(json, formatSummary(directory, path, template, io.stdout));
 }
 
@@ -48,7 +53,8 @@ function requireEmpty(path: string): void {
     statSync(path).isDirectory() ? readdirSync(path) : null,
   );
   if (entries?.length === 0) return;
-  const problem = entries === null ? 'is not a directory' : `is not empty: it contains ${entries[0]}`;
+  const problem =
+    entries === null ? 'is not a directory' : `is not empty: it contains ${entries[0]}`;
   const example = entries === null ? 'my-job' : shellQuote(join(path, 'my-job'));
   throw new LispingError('LISPING_E_FILE', `"${path}" ${problem}`, {
     hint: `Pass a new or empty directory, as in \`lisping init ${example}\`.`,
