@@ -31,12 +31,13 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
   const stderr = createOutput(process.stderr);
   let onInterrupt: InterruptHandler = async () => interrupted('during startup');
   let indent = 2;
+  const progress = json || hasFlag('--quiet') ? NO_PROGRESS : createProgress(stderr);
   const io: CommandIO = {
     json,
     stdout: createOutput(process.stdout),
     stderr,
-    progress: json || hasFlag('--quiet') ? NO_PROGRESS : createProgress(stderr),
-    jobOutput: json ? process.stderr : process.stdout,
+    progress,
+    jobOutput: progress.above(json ? process.stderr : process.stdout),
     onInterrupt: (handler) => void (onInterrupt = handler),
     useJsonLines: () => void (indent = 0),
   };

@@ -1,4 +1,5 @@
 // Shows progress on stderr: a bar on a terminal, or an occasional line in a log.
+import { Writable } from 'node:stream';
 import { escapeControls } from './escape.ts';
 import { formatBytes, formatCount, formatDuration } from './numbers.ts';
 import type { Output } from './output.ts';
@@ -19,18 +20,24 @@ export interface Progress {
   readonly note: (text: string) => void;
   /** Erases the bar. Call it before writing to stdout. */
   readonly clear: () => void;
+  /** Wraps a stream that may share the terminal, so that what is written appears above the bar. */
+  readonly above: (stream: NodeJS.WritableStream) => NodeJS.WritableStream;
 }
 
 export const NO_PROGRESS: Progress = {
   update: () => undefined,
   note: () => undefined,
   clear: () => undefined,
+  above: (stream) => stream,
 };
 
 const CLEAR_LINE = '\r\u001B[2K';
+const NEWLINE = 0x0a;
 const BAR_WIDTH = 24;
 /** Leaves room for the details in 80 columns. */
 const NARROW_BAR_WIDTH = 12;
+/** In fewer columns, a wide bar would cut off the amounts. */
+const WIDE_COLUMNS = 64;
 const LOG_INTERVAL_MS = 2000;
 const REPEAT_INTERVAL_MS = 1000;
 
@@ -58,15 +65,23 @@ export function keepAlive(progress: Progress): Progress & { readonly stop: () =>
 }
 
 function progressBar({ style, width, write }: Output): Progress {
-  let isDrawn = false;
+  let drawn = '';
+  /** The job has printed part of a line, which the bar would erase. */
+  let isMidLine = false;
+  const draw = (line: string): void => {
+    if (!isMidLine && line + drawn !== '') write(CLEAR_LINE + line);
+    drawn = isMidLine ? '' : line;
+  };
   const clear = (): void => {
-    if (isDrawn) write(CLEAR_LINE);
-    isDrawn = false;
+    if (isMidLine) write('\n');
+    isMidLine = false;
+    draw('');
   };
   return {
     update(update) {
       const { done, total } = update;
-      const size = update.details === undefined ? BAR_WIDTH : NARROW_BAR_WIDTH;
+      const isWide = update.details === undefined && width >= WIDE_COLUMNS;
+      const size = isWide ? BAR_WIDTH : NARROW_BAR_WIDTH;
       const filled = total === 0 ? size : Math.round((done / total) * size);
       const bar = style('cyan', '█'.repeat(filled)) + style('dim', '░'.repeat(size - filled));
       // A line that wraps cannot be erased, so drop the details that do not fit.
@@ -74,14 +89,23 @@ function progressBar({ style, width, write }: Output): Progress {
       const full = formatUpdate(update);
       const cut = full.lastIndexOf(', ', room);
       const text = full.length > room && cut > 0 ? full.slice(0, cut) : full.slice(0, room);
-      write(`${CLEAR_LINE}  ${bar} ${text}`);
-      isDrawn = true;
+      draw(`  ${bar} ${text}`);
     },
     note(text) {
       clear();
       write(`${style('dim', escapeControls(text))}\n`);
     },
     clear,
+    above: (stream) =>
+      new Writable({
+        write(chunk: Buffer, _encoding, done) {
+          const line = drawn;
+          draw('');
+          stream.write(chunk, () => done());
+          isMidLine = 'isTTY' in stream && chunk.at(-1) !== NEWLINE;
+          draw(line);
+        },
+      }),
   };
 }
 
@@ -89,6 +113,7 @@ function progressBar({ style, width, write }: Output): Progress {
 function progressLog({ write }: Output): Progress {
   let lastPrinted = performance.now();
   return {
+    ...NO_PROGRESS,
     update(update) {
       const now = performance.now();
       if (now - lastPrinted < LOG_INTERVAL_MS || update.done === update.total) return;
@@ -96,7 +121,6 @@ function progressLog({ write }: Output): Progress {
       write(`[${formatDuration(now)}] ${formatUpdate(update)}\n`);
     },
     note: (text) => write(`${escapeControls(text)}\n`),
-    clear: () => undefined,
   };
 }
 
