@@ -14,7 +14,12 @@ export { commitOutput, discardOutput, prepareOutput } from './output/output-dire
 export { createPart, identityOf, type Part } from './output/part-file.ts';
 export { withWriteErrors, writeError } from './output/write-errors.ts';
 export { run, type RunResults } from './run/run.ts';
-export { isRecordOfStrings, validateSharedOptions, type RunOptions } from './run/run-options.ts';
+export {
+  isRecordOfStrings,
+  validateOptions,
+  validateSharedOptions,
+  type RunOptions,
+} from './run/run-options.ts';
 export type {
   ClusterSession,
   Engine,
@@ -23,6 +28,7 @@ export type {
   PassResult,
   RunProgress,
 } from './run/engine.ts';
+export type { AttemptEnded, AttemptEvent, AttemptStarted, RunObserver } from './run/observer.ts';
 export { PROGRESS_EVERY_MS } from './run/engine.ts';
 export { processWarnings } from './run/process-warnings.ts';
 export { watchForAsyncWork } from './run/async-work.ts';

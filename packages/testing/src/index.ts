@@ -13,7 +13,8 @@ export {
   type ExhaustiveResult,
   type VariantCounts,
 } from './exhaustive/search.ts';
-export { createAtomicFile } from './files/atomic-file.ts';
+export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
+export { withFileErrors } from './files/file-errors.ts';
 export { discardRecordings } from './files/recorder.ts';
 export type { Recording } from './files/recording.ts';
 export {

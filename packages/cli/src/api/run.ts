@@ -1,6 +1,12 @@
 // The public `run()`: runtime's, with HDFS as its source of input URLs, and the live cluster.
 import type { Job, Pipeline } from '@lisping/core';
-import type { ClusterSession, RunOptions, RunResult, RunResults } from '@lisping/runtime';
+import type {
+  ClusterSession,
+  RunObserver,
+  RunOptions,
+  RunResult,
+  RunResults,
+} from '@lisping/runtime';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { lispingVersion } from '../version.ts';
 import { toJobPath } from './job-path.ts';
@@ -32,18 +38,35 @@ export async function run(
   job: Job | Pipeline | string | URL,
   options: RunOptions = {},
 ): Promise<RunResult | RunResults> {
+  const target = toJobPath(job);
+  if (options.report === undefined) return await runObserved(target, options);
+  const { validateOptions } = await import('@lisping/runtime');
+  validateOptions(target, options);
+  const { withReport } = await import('../report/run.ts');
+  const jobFile = typeof target === 'string' ? target : null;
+  return await withReport(options.report, { jobFile, options }, (observed, observer) =>
+    runObserved(target, observed, observer),
+  );
+}
+
+async function runObserved(
+  job: Job | Pipeline | string,
+  options: RunOptions,
+  observer?: RunObserver,
+): Promise<RunResult | RunResults> {
   const environment = { ...process.env };
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const runtime = await import('@lisping/runtime');
   const host: Parameters<typeof runtime.run>[2] = {
     running: RUNNING_COPY,
+    observer,
     async connect(onWait) {
       const { hdfsInput } = await import('@lisping/hadoop-bridge');
       return hdfsInput({ nameNode: options.nameNode, environment, onWait });
     },
     cluster: await clusterSession(options),
   };
-  const start = (): Promise<RunResult | RunResults> => runtime.run(toJobPath(job), options, host);
+  const start = (): Promise<RunResult | RunResults> => runtime.run(job, options, host);
   if (!readsUrls(options)) return await start();
   const { withKerberosSession } = await import('@lisping/hadoop-bridge');
   return await withKerberosSession(environment, start);

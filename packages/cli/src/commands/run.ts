@@ -41,6 +41,10 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       command: 'cat access.log | lisping run job.ts --input - --output - | head',
     },
     {
+      description: 'See where the time goes',
+      command: 'lisping run job.ts --input logs --output out --report run.html',
+    },
+    {
       description: 'Run on a cluster',
       command: 'lisping run job.ts --input logs --output out --on host:7070 --secret-file secret',
     },
@@ -78,6 +82,12 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       helpValue: 'hadoop',
       summary: "Pass each key's values to reduce in the order that Hadoop would",
     }),
+    report: nonEmptyFlag({
+      helpGroup: 'OUTPUT',
+      helpValue: 'FILE',
+      summary:
+        'Write an interactive HTML report with a timeline of the tasks, also if the job fails',
+    }),
     on: addressFlag({ ...CLUSTER, summary: 'Run on the cluster whose primary has this address' }),
     'secret-file': nonEmptyFlag({ ...CLUSTER, ...SECRET_FILE }),
     attach: nonEmptyFlag({
@@ -113,6 +123,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       strict: flags.strict,
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,
+      report: flags.report,
       on: flags.on,
       secretFile: flags['secret-file'],
       attach: flags.attach,

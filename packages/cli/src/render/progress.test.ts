@@ -2,6 +2,7 @@ import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { PLAIN } from './output.ts';
 import { createProgress } from './progress.ts';
+import { describeRunProgress } from './run-progress.ts';
 
 const CLEAR_LINE = '\r\u001B[2K';
 
@@ -40,4 +41,24 @@ test('a narrow terminal gets a shorter bar rather than a number that is cut off'
   const { progress, lines } = terminal(50);
   progress.update({ label: 'Schedule 1: tasks', done: 19, total: 26 });
   expect(lines()[0]).toMatch(/tasks 19\/26$/);
+});
+
+const MIB = 1024 * 1024;
+const progress = {
+  job: 'sort',
+  phase: 'map',
+  tasks: { done: 1, total: 4 },
+  bytes: { done: 100 * MIB, total: 400 * MIB },
+} as const;
+
+test('shows tasks, throughput and time left', () => {
+  expect(describeRunProgress(progress, 2000).details).toEqual([
+    '1/4 tasks',
+    '50.0 MiB/s',
+    '6s left',
+  ]);
+});
+
+test('shows no rate at the very start', () => {
+  expect(describeRunProgress(progress, 10).details).toEqual(['1/4 tasks']);
 });

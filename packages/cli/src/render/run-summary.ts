@@ -2,7 +2,7 @@
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { escapeControls } from './escape.ts';
-import { header, row } from './layout.ts';
+import { header, row, unwrappedRow } from './layout.ts';
 import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
 import type { Output } from './output.ts';
 import { successBadge, warningLines } from './warnings.ts';
@@ -31,6 +31,7 @@ export function formatJobSummary(
   if (isSubmit) lines.push(row('YARN', [...result.applications, `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
+  if (!isSubmit) lines.push(...reportRows(result, output));
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
   return (
@@ -38,12 +39,23 @@ export function formatJobSummary(
   );
 }
 
+/** Names the report of a run, or says why there is none. */
+export function reportRows(
+  { report, reportError }: Pick<RunResult, 'report' | 'reportError'>,
+  output: Output,
+): string[] {
+  if (reportError !== undefined) return [row('No report', reportError.message, output)];
+  return report === undefined ? [] : [unwrappedRow('Report', report, output)];
+}
+
 /** A part that was left in HDFS has no record count and no checksum. */
-function partLines(parts: JobResult['parts'], { style }: Output): string[] {
+function partLines(parts: JobResult['parts'], { style, width }: Output): string[] {
   const lines = parts.slice(0, MAX_PARTS_LISTED).map(({ name, records, bytes, sha256 }) => {
     const count = records === null ? '' : plural(records, 'record');
-    const checksum = sha256 === null ? '' : `  ${style('dim', sha256.slice(0, 16))}`;
-    return `  ${name} ${count.padStart(18)}  ${formatBytes(bytes).padStart(9)}${checksum}`;
+    const line = `  ${name} ${count.padStart(18)}  ${formatBytes(bytes).padStart(9)}`;
+    const checksum = `  ${sha256?.slice(0, 16)}`;
+    const isShown = sha256 !== null && line.length + checksum.length <= width;
+    return isShown ? line + style('dim', checksum) : line;
   });
   const unlisted = parts.length - lines.length;
   if (unlisted > 0) lines.push(style('dim', `  … and ${plural(unlisted, 'more part')}`));

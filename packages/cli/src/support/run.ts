@@ -1,14 +1,16 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
 import { jobEnvironment } from '@lisping/bundle/environment';
+import { isLispingError } from '@lisping/core';
 import type { RunOptions, RunProgress } from '@lisping/runtime';
 import { run } from '../api/run.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
-import { elapsedMilliseconds, success, type Outcome } from '../outcome.ts';
+import { elapsedMilliseconds, failure, success, type Outcome } from '../outcome.ts';
 import type { Progress } from '../render/progress.ts';
 import { describeRunProgress } from '../render/run-progress.ts';
-import { formatJobSummary } from '../render/run-summary.ts';
+import { formatJobSummary, reportRows } from '../render/run-summary.ts';
 import { warningLines } from '../render/warnings.ts';
+import type { ReportStatus } from '../report/run.ts';
 
 export async function runJob(
   job: string,
@@ -23,20 +25,32 @@ export async function runJob(
     );
   }
   process.env['TZ'] = jobEnvironment(options.env, {}).passed.TZ; // threads share their process's zone
+  const printRows = (rows: readonly string[]): void => {
+    io.progress.clear();
+    if (rows.length > 0) io.stderr.write(`${rows.join('\n')}\n`);
+  };
   const interrupt = new AbortController();
   const outcome = run(job, {
     ...options,
     signal: interrupt.signal,
-    jobOutput: isPiped ? process.stderr : io.jobOutput,
+    jobOutput: isPiped ? io.progress.above(process.stderr) : io.jobOutput,
     onProgress: showProgress(io.progress),
     onNotice: io.progress.note,
-  }).then((result) => {
-    const wallMilliseconds = elapsedMilliseconds();
-    if (isPiped && result.warnings.length > 0)
-      io.stderr.write(`${warningLines(result.warnings, io.stderr).join('\n')}\n`);
-    const text = isPiped ? '' : formatJobSummary(result, wallMilliseconds, io.stdout);
-    return success({ ...result, wallMilliseconds }, text);
-  });
+  }).then(
+    (result) => {
+      const wallMilliseconds = elapsedMilliseconds();
+      if (isPiped)
+        printRows([...reportRows(result, io.stderr), ...warningLines(result.warnings, io.stderr)]);
+      const text = isPiped ? '' : formatJobSummary(result, wallMilliseconds, io.stdout);
+      return success({ ...result, wallMilliseconds }, text);
+    },
+    (error: unknown) => {
+      if (!isLispingError(error)) throw error;
+      const { report, reportError } = error as ReportStatus; // `run()` adds these to its error
+      if (!io.json) printRows(reportRows({ report, reportError }, io.stderr));
+      return failure(error, { report, reportError });
+    },
+  );
   io.onInterrupt(() => {
     interrupt.abort();
     return outcome;

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
+import { attemptDetails, readReport } from '../support/run-report.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const { job, run } = createRequire(import.meta.url)('lisping') as typeof Lisping;
@@ -375,4 +376,16 @@ test.each([
 
 test('refuses a job object', async () => {
   await expect(run(job({ map() {} }), ON)).rejects.toThrow('A job object cannot run on a cluster');
+});
+
+test('a report shows the attempts that the primary saw', async () => {
+  const [output, report] = [sandbox.file(newOutput()), sandbox.file('report.html')];
+  const input = sandbox.file('one.txt');
+  await run(sandbox.file('count.ts'), { ...cluster.options, input, output, report });
+  const data = readReport(report);
+  expect(data.runs[0]?.details?.nodes[1]).toEqual([['address', cluster.replicas[0]?.address]]);
+  expect(data.runs[0]?.partitions).toMatchObject([{ records: 2 }]);
+  expect(attemptDetails(data)).toContainEqual(expect.objectContaining({ input: '1 record, 6 B' }));
+  const secret = readFileSync(cluster.secretFile, 'utf8').trim();
+  expect(readFileSync(report, 'utf8')).not.toContain(secret);
 });

@@ -47,6 +47,9 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       sim('--replicas 12 --fail-rate 0.4 --seed see --report passed.html --trace passed.ndjson'),
       sim(`first.ts ${input} --replicas 5 --seed 1 --report failed.html`),
       sim(`throws.ts ${input} --report hostile.html --seed`, HOSTILE),
+      sandbox.lisping(
+        ...`run first.ts ${input} --output out --workers 2 --report real.html`.split(' '),
+      ),
     ]);
     browser = await chromium.launch({ executablePath: executablePath ?? '' });
   }, 180_000);
@@ -68,6 +71,15 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
 
   const traceLines = (): string[] =>
     readFileSync(sandbox.file('passed.ndjson'), 'utf8').trimEnd().split('\n');
+
+  test('shows a real run without the controls of a simulation', async () => {
+    const page = await open('real.html');
+    expect(await page.textContent('header')).toMatch(/SUCCEEDED.*2 workers/s);
+    expect(await page.locator('[role=tab]').allTextContents()).toEqual(['Timeline', 'Counters']);
+    expect(await page.innerText('body')).not.toMatch(/seed|lease|check|fault|message/i);
+    await page.getByRole('option', { name: 'map-0.0 started' }).click();
+    await expect.poll(() => page.innerText('.details')).toMatch(/committed.*in\/\w.txt from byte/s);
+  });
 
   test('shows the verdict, the command and the diagram', async () => {
     const page = await open('passed.html');

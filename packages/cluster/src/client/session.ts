@@ -24,6 +24,7 @@ import { follow, outcomeOf } from './follow.ts';
 import { passIds } from './job-ids.ts';
 import { ENVIRONMENT_PARAMETER } from '../task/messages.ts';
 import { downloadOutput, uploadBytes, uploadInput, type TransferContext } from './transfers.ts';
+import { watchAttempts } from './watch-attempts.ts';
 
 const RECONNECT_TIMEOUT_DEFAULT = 600;
 /** How long the end of a run waits for the primary. Its retention removes any output that is left. */
@@ -70,6 +71,8 @@ class Session implements ClusterSession {
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
   /** Invalidates the credentials with which replicas read the remote input of the first pass. */
   #revoke: (() => Promise<void>) | null = null;
+  /** Reads the last attempts of the current pass, if the run writes a report. */
+  #stopWatching: (() => Promise<void>) | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -156,6 +159,10 @@ class Session implements ClusterSession {
     context.onNotice(
       `${attach === undefined ? 'Running' : 'Following'} ${name} on ${on} as job ${job}`,
     );
+    const { observer } = context;
+    if (attach !== undefined) observer?.onGap('the job was started by an earlier command');
+    this.#stopWatching = observer && (await watchAttempts(connection, job, observer));
+    if (signal.aborted) await this.#stopWatching?.();
     signal.throwIfAborted();
     this.#submitted.push(job);
     this.#state = 'running';
@@ -164,6 +171,7 @@ class Session implements ClusterSession {
     else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
     const completed = await follow(context, request, job, this.#options);
     this.#state = completed.status === 'succeeded' ? 'succeeded' : 'failed';
+    await this.#stopWatching?.();
     await this.#revoke?.();
     const counters = sumCounters([outcomeOf(completed, context.jobFile)]);
 
@@ -258,6 +266,7 @@ class Session implements ClusterSession {
   async #close({ deletesOutput }: { readonly deletesOutput: boolean }): Promise<void> {
     const connection = this.#connection;
     if (connection === null) return;
+    await this.#stopWatching?.();
     const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
     for (const job of deletesOutput ? this.#submitted : []) {
       await connection

@@ -16,6 +16,7 @@ import { acceptLinks, type LinkServer } from '../transport/links.ts';
 import type { Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
 import { startServer } from '../transport/server.ts';
+import { AttemptLog } from './attempt-log.ts';
 import { BlobStore } from './blob-store.ts';
 import { CredentialStore } from './credential-store.ts';
 import { JournalFiles } from './journal-files.ts';
@@ -119,18 +120,25 @@ async function serve(
     assert(isJournalEffect(effect), `the primary emitted ${effect.kind}`);
     const result = await journal.perform(effect);
     if (effect.kind === 'journal-write' && result?.kind === 'journal-written' && result.ok) {
-      for (const entry of effect.entries) logEntry(log, entry);
+      for (const entry of effect.entries) {
+        logEntry(log, entry);
+        attempts.journaled(entry);
+      }
     }
     if (machine.epoch === 0) setImmediate(() => machine.epoch > 0 && onOpened());
     return result;
   };
   const machineOptions = { self: PRIMARY, timing: timingForLease(options.leaseMs * 1000) };
   const machine = createPrimary(machineOptions);
+  const attempts = new AttemptLog(machine);
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
   const driver = new Driver(machine, {
     role: 'primary',
     options: machineOptions,
-    send: (to, message) => links.send(to, message),
+    send(to, message) {
+      attempts.sent(to, message);
+      links.send(to, message);
+    },
     perform: (effect) => track(perform(effect)),
     onError: (error) => finish(error),
   });
@@ -138,9 +146,12 @@ async function serve(
     version,
     cluster,
     log,
-    onMessage: (from, message) => driver.call('receive', from, message),
+    onMessage(from, message) {
+      attempts.received(from, message);
+      driver.call('receive', from, message);
+    },
   });
-  const routes = primaryRoutes(stores, credentials, running);
+  const routes = primaryRoutes(stores, credentials, attempts, running);
   const { listen } = options;
   const server = await startServer({ listen, secret, log, routes, onUpgrade: links.onUpgrade });
   driver.call('start');

@@ -13,6 +13,7 @@ import {
   sendJson,
   type Route,
 } from '../transport/server.ts';
+import type { AttemptLog } from './attempt-log.ts';
 import { readVerified, type Extent } from './checksums.ts';
 import type { CredentialStore } from './credential-store.ts';
 import { missingError } from './files.ts';
@@ -30,6 +31,7 @@ function jobPath(rest: string): RegExp {
 export function primaryRoutes(
   stores: Stores,
   credentials: CredentialStore,
+  attempts: AttemptLog,
   running: () => readonly JobSpec[] | null,
 ): Route[] {
   const { blobs, outputs } = stores;
@@ -79,6 +81,13 @@ export function primaryRoutes(
       handle: (request, response, job, folder, name) => {
         const extent = outputs.locate({ kind: folder === 'parts' ? 'part' : 'results', job, name });
         return sendRange(request, response, extent ?? notFound(`${name} of job ${job}`));
+      },
+    },
+    {
+      method: 'GET',
+      path: jobPath(String.raw`/attempt-log/(\d{1,10})`),
+      handle: async (_request, response, job, from) => {
+        sendJson(response, attempts.read(job, Number(from)));
       },
     },
     {

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
 import type { AttemptId, StoreStatus } from '@lisping/core';
 import { isLispingError } from '@lisping/core';
-import type { Part } from '@lisping/runtime';
+import type { AttemptEvent, Part } from '@lisping/runtime';
 import { natural } from '@lisping/wire';
 import * as v from 'valibot';
 import { connectionError } from './errors.ts';
@@ -30,6 +30,15 @@ export interface StoredPart extends Upload {
 export type StoredFile =
   | { readonly kind: 'blob'; readonly sha256: string }
   | { readonly kind: 'part' | 'results'; readonly job: string; readonly name: string };
+
+/** A part of the primary's log of a job's attempts. Times are milliseconds on its own clock. */
+export interface AttemptPage {
+  /** When the log was created. It changes if the primary has restarted or has dropped the log. */
+  readonly created: number;
+  readonly now: number;
+  readonly events: readonly AttemptEvent[];
+  readonly more: boolean;
+}
 
 /** The header that carries an {@link Upload} as JSON. */
 export const UPLOAD_HEADER = 'lisping-upload';
@@ -59,6 +68,34 @@ const statusSchema = v.picklist([
   'full',
   'unknown',
 ]);
+
+const event = { at: v.number(), node: v.string() };
+const attemptPageSchema: v.GenericSchema<unknown, AttemptPage> = v.object({
+  created: v.number(),
+  now: v.number(),
+  more: v.boolean(),
+  events: v.array(
+    v.variant('kind', [
+      v.object({ kind: v.literal('lost'), ...event }),
+      v.object({
+        kind: v.literal('started'),
+        ...event,
+        attempt: v.string(),
+        split: v.nullable(v.object({ file: natural, start: natural, length: natural })),
+        isSpeculative: v.exactOptional(v.boolean()),
+      }),
+      v.object({
+        kind: v.literal('ended'),
+        ...event,
+        attempt: v.string(),
+        outcome: v.picklist(['committed', 'superseded', 'failed', 'killed', 'lost']),
+        reason: v.exactOptional(v.string()),
+        counters: v.exactOptional(v.record(v.string(), v.number())),
+        output: v.exactOptional(v.union([natural, v.array(natural)])),
+      }),
+    ]),
+  ),
+});
 
 /** Names an attempt within its job, in paths: `reduce-3.1.0`. */
 export function attemptFileName({ kind, task, epoch, number }: AttemptId): string {
@@ -159,6 +196,12 @@ export class PrimaryApi {
   listParts(job: string, signal?: AbortSignal): Promise<StoredPart[]> {
     const request = { method: 'GET', path: `/jobs/${job}/parts`, signal };
     return this.#http.json(this.#endpoint, request, storedPartsSchema);
+  }
+
+  /** Reads the log of a job's attempts from index `from`. The first request starts the log. */
+  readAttempts(job: string, from: number, signal?: AbortSignal): Promise<AttemptPage> {
+    const request = { method: 'GET', path: `/jobs/${job}/attempt-log/${from}`, signal };
+    return this.#http.json(this.#endpoint, request, attemptPageSchema);
   }
 
   /** Stores the credentials for a job's remote input. */

@@ -132,6 +132,8 @@ export interface BoundedMapOutput {
   readonly counters: Counters;
   /** The number of pairs that `map` emitted, which for a map-only job is the number of lines. */
   readonly records: number;
+  /** The number of times that the buffer was full, and was written to the scratch file. */
+  readonly spills: number;
 }
 
 /**
@@ -159,7 +161,7 @@ export function runBoundedMapTask(
     );
     host.trackPosition?.(() => task.where());
     const { counters, records } = runMapTask(task, input, host.onRecord);
-    return { segments: spiller.segments, counters, records };
+    return { segments: spiller.segments, counters, records, spills: spiller.spills };
   });
 }
 

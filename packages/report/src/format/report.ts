@@ -10,7 +10,8 @@
 export interface Report {
   readonly version: string;
   readonly job: string;
-  readonly verdict: 'passed' | 'failed' | 'no-convergence';
+  /** Only a real run has `succeeded` or is `interrupted`. */
+  readonly verdict: 'passed' | 'failed' | 'no-convergence' | 'succeeded' | 'interrupted';
   /** The command that reproduces the run. */
   readonly command: string;
   /** Short facts for the header, such as `seed 7` and `12 replicas`. */
@@ -83,7 +84,8 @@ export interface ReportedLine {
 }
 
 export interface EncodedRun {
-  readonly role: 'original' | 'minimal';
+  /** A `real` run is a pass of `lisping run`. It has no checks, faults or messages. */
+  readonly role: 'original' | 'minimal' | 'real';
   readonly title: string;
   /** Overrides the report's `command` for this run. */
   readonly command: string | null;
@@ -108,6 +110,8 @@ export interface EncodedRun {
    * duration, shuffle duration + 1 (0 if unfinished), and outcome.
    */
   readonly barRows: string;
+  /** What the side panel shows about each node and each bar of a real run. */
+  readonly details?: Readonly<Record<'nodes' | 'bars', readonly (readonly LabeledText[])[]>>;
   readonly faults: readonly ReportedFault[];
   /** The job's counters, including the built-in `lisping.*` ones. */
   readonly counters: Readonly<Record<string, number>>;

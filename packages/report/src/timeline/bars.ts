@@ -31,7 +31,7 @@ export interface Bar {
 export function taskBars(events: readonly TraceEvent[]): Bar[] {
   const reader = new BarReader();
   for (const event of events) reader.read(event);
-  return withSlots(reader.finished());
+  return withSlots(reader.finished().map(({ worked: _, ...bar }) => bar));
 }
 
 interface OpenBar {
@@ -174,9 +174,10 @@ function kindOf(attempt: string): Bar['kind'] | null {
   return attempt.startsWith('reduce-') ? 'reduce' : null;
 }
 
-function withSlots(bars: readonly OpenBar[]): Bar[] {
+/** Assigns slots to bars that are sorted by start time. */
+export function withSlots<T extends Omit<Bar, 'slot'>>(bars: readonly T[]): (T & Bar)[] {
   const busyUntil = new Map<string, Microseconds[]>();
-  return bars.map(({ worked: _, ...bar }) => {
+  return bars.map((bar) => {
     const slots = busyUntil.get(bar.node) ?? [];
     busyUntil.set(bar.node, slots);
     const free = slots.findIndex((until) => until <= bar.start);

@@ -12,7 +12,7 @@ import { lowerBound } from './model.ts';
 import type { Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
-import { nodePanel, recordPanel } from './panel.ts';
+import { nodePanel, realPanels, recordPanel } from './panel.ts';
 import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
 import { search } from './search.ts';
@@ -21,6 +21,9 @@ import { readPalette } from './theme.ts';
 import { firstRun, firstView, hashOf, spanWithin, tabsOf, viewOfHash } from './view.ts';
 import type { Tab, View } from './view.ts';
 import { counted } from '../page/numbers.ts';
+
+/** With fewer slots than this, the lanes of a real run are already tall. */
+const CROWDED_SLOTS = 20;
 
 export class App {
   private readonly report: Report;
@@ -43,7 +46,7 @@ export class App {
   private readonly listBar = h('div', { class: 'listbar' });
   private readonly input = h('input', {
     type: 'search',
-    placeholder: 'Search: node, task, message, time',
+    placeholder: 'Search: node, task, event, time',
     'aria-label': 'Search events',
   });
   private readonly found = h('output', {});
@@ -99,6 +102,11 @@ export class App {
     );
     input.value = this.view.query;
     this.paint();
+  }
+
+  /** A real run has no messages, faults or checks, so the controls for them are left out. */
+  private get isReal(): boolean {
+    return this.runs[0]?.role === 'real';
   }
 
   private get run(): Run {
@@ -176,7 +184,7 @@ export class App {
   }
 
   private stagePart(): void {
-    const { view, run, stage, diagram, overview, matches } = this;
+    const { view, stage, diagram, overview, matches } = this;
     const isDiagram = view.tab === 'timeline' || view.tab === 'scoreboard';
     const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
     if (stage.dataset['shown'] !== key || stage.childElementCount === 0) {
@@ -239,18 +247,20 @@ export class App {
         this.change({ layers: { ...this.view.layers, [name]: checked } }),
       );
     const layers =
-      tab === 'timeline'
+      tab === 'timeline' && !this.isReal
         ? (['tasks', 'messages', 'heartbeats', 'fetches'] as const).map(layer)
         : [];
     return h(
       'div',
       { class: 'toolbar' },
-      legend(tab === 'timeline' ? 'work' : 'scoreboard'),
+      legend(tab === 'timeline' ? 'work' : 'scoreboard', this.run),
       h(
         'div',
         { class: 'controls' },
         ...layers,
-        box('tall', 'tall lanes', (isTall) => this.change({ isTall })),
+        this.isReal && this.run.nodes.length * this.run.slots < CROWDED_SLOTS
+          ? ''
+          : box('tall', 'tall lanes', (isTall) => this.change({ isTall })),
         button('−', 'Zoom out (−)', () => this.zoom(2)),
         button('+', 'Zoom in (+)', () => this.zoom(0.5)),
         button('Fit', 'Show the whole run (0)', () => this.zoom(Infinity)),
@@ -266,7 +276,9 @@ export class App {
     const { record, node } = view;
     this.details.replaceChildren(
       recordPanel(run, record, { onRecord: (other) => this.select(other) }),
-      nodePanel(run, node, record, states.after(node, record)),
+      ...(this.isReal
+        ? realPanels(run, node, record)
+        : [nodePanel(run, node, record, states.after(node, record))]),
     );
     const list = view.list === 'matches' && this.matches === null ? 'all' : view.list;
     const pick = (name: View['list'], label: string): HTMLElement => {
@@ -305,7 +317,8 @@ export class App {
     const isDiagram = this.view.tab === 'timeline' || this.view.tab === 'scoreboard';
     if (!isDiagram || !matchMedia('print').matches) return;
     const events = { onTime: () => {} };
-    const views = [problemsView(this.report, events), summaryView(this.report, this.run, events)];
+    const views = [problemsView(this.report, events)];
+    if (!this.isReal) views.push(summaryView(this.report, this.run, events));
     document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
@@ -372,6 +385,10 @@ export class App {
       run,
     });
     const node = (): Uint32Array | undefined => this.run.ofNode[this.view.node];
+    const faultKeys = [
+      key('f', 'f', 'next fault', () => this.stepFault(1)),
+      key('F', 'F', 'previous fault', () => this.stepFault(-1)),
+    ];
     return [
       key('ArrowRight', '→', 'next event (Shift: ten)', (event) =>
         this.step(event.shiftKey ? 10 : 1),
@@ -383,12 +400,16 @@ export class App {
       key('k', 'k', 'previous event on this node', () => this.stepIn(node(), -1, this.view.node)),
       key('ArrowDown', '↓', 'next node', () => this.stepNode(1)),
       key('ArrowUp', '↑', 'previous node', () => this.stepNode(-1)),
-      key('Enter', 'Enter', 'follow the message', () => this.follow()),
+      key(
+        'Enter',
+        'Enter',
+        this.isReal ? 'leave the search at the next match' : 'follow the message',
+        () => this.follow(),
+      ),
       key('/', '/', 'search', () => this.input.select()),
       key('n', 'n', 'next match', () => this.stepIn(this.matches, 1)),
       key('N p', 'N p', 'previous match', () => this.stepIn(this.matches, -1)),
-      key('f', 'f', 'next fault', () => this.stepFault(1)),
-      key('F', 'F', 'previous fault', () => this.stepFault(-1)),
+      ...(this.isReal ? [] : faultKeys),
       key('b', 'b', 'go to the failure', () => this.selectFailure()),
       key('Home', 'Home', 'first event', () => this.select(0)),
       key('End', 'End', 'last event', () => this.select(this.run.count - 1)),

@@ -2,17 +2,20 @@
 import { button, h } from '../page/dom.ts';
 import { counted } from '../page/numbers.ts';
 import type { Report } from '../format/report.ts';
-import type { Run } from './model.ts';
+import { outcomeOf, type Run } from './model.ts';
 import type { Tab } from './view.ts';
 
 const VERDICTS = {
   passed: 'PASSED',
   failed: 'FAILED',
   'no-convergence': 'NO CONVERGENCE',
+  succeeded: 'SUCCEEDED',
+  interrupted: 'INTERRUPTED',
 } as const;
 
 export function header(report: Report, onHelp: () => void, onTheme: () => void): HTMLElement {
-  const { verdict, job, warnings } = report;
+  const { verdict, job, warnings, command, runs } = report;
+  const label = runs[0]?.role === 'real' ? 'command' : 'reproduce';
   return h(
     'header',
     {},
@@ -29,8 +32,7 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
     h(
       'div',
       { class: 'reproduce' },
-      h('span', { class: 'faint' }, 'reproduce'),
-      ...copyableCommand(''),
+      ...(command === '' ? [] : [h('span', { class: 'faint' }, label), ...copyableCommand('')]),
     ),
     h(
       'div',
@@ -83,7 +85,7 @@ export function tabBar(
   onTab: (tab: Tab) => void,
 ): HTMLElement {
   const buttons = tabs.map((tab, index) => {
-    const name = tab === 'problems' && report.failure === null ? 'Warnings' : NAMES[tab];
+    const name = tab === 'problems' ? problemsName(report) : NAMES[tab];
     const element = button(name, `${name} (${index + 1})`, () => onTab(tab));
     element.setAttribute('role', 'tab');
     element.dataset['tab'] = tab;
@@ -92,9 +94,14 @@ export function tabBar(
   return h('div', { class: 'tabs', role: 'tablist', 'aria-label': 'Views' }, ...buttons);
 }
 
+function problemsName({ verdict, failure }: Report): string {
+  if (verdict === 'interrupted') return 'Interruption';
+  return failure === null ? 'Warnings' : NAMES.problems;
+}
+
 export function runPicker(runs: readonly Run[], onRun: (run: number) => void): HTMLElement | null {
   if (runs.length < 2) return null;
-  const select = h('select', { 'aria-label': 'Schedule' });
+  const select = h('select', { 'aria-label': runs[0]?.role === 'real' ? 'Pass' : 'Schedule' });
   runs.forEach(({ title }, index) => select.append(h('option', { value: String(index) }, title)));
   select.addEventListener('change', () => onRun(Number(select.value)));
   return select;
@@ -126,8 +133,20 @@ const SCOREBOARD: readonly LegendItem[] = [
   ['truth gone', 'process down'],
 ];
 
-export function legend(mode: 'work' | 'scoreboard'): HTMLElement {
-  const items = (mode === 'work' ? WORK : SCOREBOARD).map(([sample, text]) =>
+/** Returns the items of `WORK` that occur in a real run. */
+function realItems({ bars, shapes }: Run): LegendItem[] {
+  const seen = new Set<string>(shapes.some(([event]) => event === 'stopped') ? ['down'] : []);
+  for (let bar = 0; bar < bars.count; bar++) {
+    const outcome = outcomeOf(bars, bar);
+    seen.add(bars.isReduce[bar] === 1 ? 'reduce' : 'map');
+    seen.add(outcome === 'failed' ? 'lost' : outcome);
+  }
+  return WORK.filter(([sample]) => seen.has(sample));
+}
+
+export function legend(mode: 'work' | 'scoreboard', run: Run): HTMLElement {
+  const work = run.role === 'real' ? realItems(run) : WORK;
+  const items = (mode === 'work' ? work : SCOREBOARD).map(([sample, text]) =>
     h('li', {}, h('i', { class: sample }), text),
   );
   const label = mode === 'work' ? 'Legend' : "Replica states on the primary's scoreboard";

@@ -8,7 +8,7 @@ import type { Run } from './model.ts';
 const BARS_MAX = 32;
 
 export function countersView(runs: readonly Run[]): HTMLElement {
-  const passes = runs.filter(({ role }) => role === 'original');
+  const passes = runs.filter(({ role }) => role !== 'minimal');
   const articles = passes.map(({ title, counters, partitions }) =>
     h(
       'article',

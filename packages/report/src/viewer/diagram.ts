@@ -189,8 +189,26 @@ export class Diagram {
     }
     const node = this.nodeAt(y);
     if (node === 0) return;
-    const record = x < GUTTER ? null : this.recordAt(x, node);
+    const record = x < GUTTER ? null : (this.attemptEndAt(x, y, node) ?? this.recordAt(x, node));
     this.events.onSelect(record ?? this.state?.record ?? 0, node);
+  }
+
+  /** In a real run, returns the record that ends the bar under the pointer. */
+  private attemptEndAt(x: number, y: number, node: number): number | null {
+    const { run, state } = this;
+    const lane = this.layout?.laneOf[node];
+    if (run.role !== 'real' || state === null || lane === undefined) return null;
+    const { bars } = run;
+    const at = timeAt(this.span(state), x);
+    const slot = Math.floor(((y + this.scroller.scrollTop - lane.top) / lane.height) * run.slots);
+    const bar = bars.start.findIndex(
+      (start, each) =>
+        bars.node[each] === node &&
+        bars.slot[each] === slot &&
+        start <= at &&
+        at <= (bars.end[each] ?? 0),
+    );
+    return bar < 0 ? null : run.subject.lastIndexOf(bars.attempt[bar] ?? 0);
   }
 
   private nodeAt(y: number): number {
@@ -266,6 +284,8 @@ export class Diagram {
       if (bars.node[bar] !== node || at < start || at > end) continue;
       const name = textOf(this.run, bars.attempt[bar]);
       lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${timeText(end - start)}`);
+      for (const [label, text] of this.run.details?.bars[bar] ?? [])
+        lines.push(`  ${label}: ${text}`);
     }
     return lines;
   }

@@ -2,7 +2,7 @@
 import { drawOutages, shownLanes, SMALL } from './draw-frame.ts';
 import type { Scene } from './draw-frame.ts';
 import { GUTTER, xOf } from './lanes.ts';
-import { outcomeOf, lowerBound, shapeOf, textOf } from './model.ts';
+import { barOf, outcomeOf, lowerBound, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 
 /** The layers that the user can toggle. */
@@ -27,7 +27,7 @@ export function drawWork(scene: Scene, layers: Layers): void {
   if (layers.tasks) drawBars(scene);
   if (!isCrowded) arrows();
   if (last - first < TICKS_MAX) drawTicks(scene, first, last);
-  drawSelection(scene);
+  if (scene.run.role !== 'real') drawSelection(scene);
 }
 
 function firstShown({ run, span }: Scene): number {
@@ -42,6 +42,7 @@ function drawBars(scene: Scene): void {
   const { context, run, layout, span, palette, top } = scene;
   const { bars } = run;
   const shown = new Set(shownLanes(scene));
+  const selected = run.role === 'real' ? barOf(run, scene.record) : -1;
   context.font = SMALL;
   context.textBaseline = 'middle';
   for (let bar = 0; bar < bars.count; bar++) {
@@ -83,6 +84,11 @@ function drawBars(scene: Scene): void {
         cross(context, right - 4, y + height / 2, 2.5, palette.fault);
       }
     }
+    if (bar === selected) {
+      context.strokeStyle = palette.text;
+      context.lineWidth = 2;
+      context.strokeRect(x, y, width, height);
+    }
     if (width > 34 && height >= 9) {
       context.fillStyle = isSolid && middle - x < 34 ? '#ffffff' : palette.text;
       const room = width - 6;
@@ -97,7 +103,7 @@ function drawBars(scene: Scene): void {
 /** Returns the label (`map-3`, or `map-3 #1` for a later attempt) and the job name, if any. */
 function shortName(attempt: string): [name: string, job: string] {
   const [, task = attempt, number = '0', job = ''] =
-    /^(.*?)\/\d+\.(\d+)(?: of (.*))?$/.exec(attempt) ?? [];
+    /^(.*?)(?:\/\d+)?\.(\d+)(?: of (.*))?$/.exec(attempt) ?? [];
   return [number === '0' ? task : `${task} #${number}`, job];
 }
 

@@ -34,12 +34,13 @@ export interface Layout {
 export function layOut(run: Run, height: number, isTall: boolean): Layout {
   const faults = packFaults(run);
   const faultsEnd = AXIS + faults.rows * FAULT_ROW + (faults.rows > 0 ? 6 : 0);
-  const isReplica = (name: string): boolean => name.startsWith('replica-');
+  const isReplica = (name: string): boolean => /^(replica|worker)-/.test(name);
   const replicas = run.nodes.filter(isReplica).length;
   const others = run.nodes.length - 1 - replicas;
   const room = (height - faultsEnd - others * NODE_LANE - 8) / Math.max(1, replicas);
   const least = isTall ? 16 * run.slots + 8 : 15;
-  const lane = Math.round(Math.min(16 * run.slots + 10, Math.max(least, Math.floor(room))));
+  const most = (run.role === 'real' ? 30 : 16) * run.slots + 10;
+  const lane = Math.round(Math.min(most, Math.max(least, Math.floor(room))));
   const lanes: Lane[] = [];
   let top = faultsEnd;
   run.nodes.forEach((name, node) => {

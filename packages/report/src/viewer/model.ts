@@ -17,7 +17,7 @@ export interface Bars {
 
 export interface Run extends Pick<
   EncodedRun,
-  'role' | 'title' | 'command' | 'facts' | 'timeline' | 'counters' | 'partitions'
+  'role' | 'title' | 'command' | 'facts' | 'timeline' | 'counters' | 'partitions' | 'details'
 > {
   readonly nodes: readonly string[];
   readonly slots: number;
@@ -177,6 +177,11 @@ export function nodeName(run: Run, node: number | undefined): string {
 
 export function textOf(run: Run, string: number | undefined): string {
   return run.strings[string ?? 0] ?? '';
+}
+
+/** Returns the bar of the attempt that a record of a real run starts or ends, or -1. */
+export function barOf({ bars, subject }: Run, record: number): number {
+  return bars.attempt.indexOf(subject[record] ?? 0);
 }
 
 export function outcomeOf(bars: Bars, bar: number): (typeof OUTCOMES)[number] {

@@ -130,7 +130,7 @@ function countsOf({ bars, end }: Run): readonly [Float64Array, Float64Array, Flo
   const add = (kind: number, from: number, to: number): void => {
     const list = changes[kind];
     if (list === undefined || to <= from) return;
-    const [first, last] = [bin(from), bin(to) + 1];
+    const [first, last] = [bin(from), Math.max(bin(to), bin(from) + 1)];
     list[first] = (list[first] ?? 0) + 1;
     if (last <= BINS) list[last] = (list[last] ?? 0) - 1;
   };

@@ -1,7 +1,8 @@
 /** The side panel, which shows the selected record and the state of the selected node after it. */
+import type { LabeledText } from '../format/report.ts';
 import { h, term } from '../page/dom.ts';
 import { faultsAt } from './draw-frame.ts';
-import { nodeName, shapeOf } from './model.ts';
+import { barOf, nodeName, outcomeOf, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
 import { counted, grouped } from '../page/numbers.ts';
@@ -73,6 +74,35 @@ export function nodePanel(run: Run, node: number, record: number, state: NodeSta
     h('h3', {}, name, h('span', { class: 'faint' }, ` at ${timeText(at)}`)),
     h('dl', {}, ...rows),
   );
+}
+
+/** Describes the selected attempt and node of a real run. */
+export function realPanels(run: Run, node: number, record: number): HTMLElement[] {
+  const { bars, details } = run;
+  const panel = (title: string, rows: readonly LabeledText[]): HTMLElement =>
+    h(
+      'section',
+      { class: 'node' },
+      h('h3', {}, title),
+      h('dl', {}, ...rows.flatMap((row) => term(...row))),
+    );
+  const duration = (bar: number): number => (bars.end[bar] ?? 0) - (bars.start[bar] ?? 0);
+  const panels: HTMLElement[] = [];
+  const bar = barOf(run, record);
+  if (bar >= 0) {
+    panels.push(
+      panel(textOf(run, bars.attempt[bar]), [
+        ['outcome', outcomeOf(bars, bar)],
+        ['time', `${timeText(duration(bar))}, from ${timeText(bars.start[bar] ?? 0)}`],
+        ...(details?.bars[bar] ?? []),
+      ]),
+    );
+  }
+  const own = [...bars.node.keys()].filter((each) => bars.node[each] === node);
+  if (own.length === 0) return panels;
+  const busy = own.reduce((sum, each) => sum + duration(each), 0);
+  const work = `${counted(own.length, 'attempt')}, ${timeText(busy)} in total`;
+  return [...panels, panel(nodeName(run, node), [...(details?.nodes[node] ?? []), ['ran', work]])];
 }
 
 function processText({ up, paused, incarnation }: NodeState): string {

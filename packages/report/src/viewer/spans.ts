@@ -25,7 +25,10 @@ export interface Spans {
 }
 
 export function spansOf(run: Run): Spans {
-  const down = run.nodes.map((): Interval[] => [{ from: 0, to: run.end }]);
+  // A simulated node is down until its process starts.
+  const down = run.nodes.map((): Interval[] =>
+    run.role === 'real' ? [] : [{ from: 0, to: run.end }],
+  );
   const paused = run.nodes.map((): Interval[] => []);
   const scoreboards = new Map<number, ScoreboardInterval[][]>();
   let healedAt: number | null = null;

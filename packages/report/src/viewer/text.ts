@@ -35,9 +35,12 @@ export function recordText(run: Run, record: number): string {
       const [running = '0', held = '0'] = detail.split(' ');
       return `marks ${peer} as ${what} (${running} running, ${held} map outputs)`;
     }
+    case 'note':
     case 'fault':
     case 'repaired':
       return detail;
+    case 'attempt':
+      return `${subject} ${what}${suffix}`;
     case 'journal':
       return `journals ${detail}`;
     case 'timer':

@@ -13,11 +13,12 @@ const MESSAGE_LINES_REPLICAS_MAX = 10;
 
 /** Returns the tabs that have something to show. The report opens on the first. */
 export function tabsOf({ failure, warnings, runs }: Report): Tab[] {
+  const isSimulated = runs.some(({ role }) => role !== 'real');
   const isShown: Readonly<Record<Tab, boolean>> = {
     problems: failure !== null || warnings.length > 0,
     timeline: true,
-    scoreboard: true,
-    summary: true,
+    scoreboard: isSimulated,
+    summary: isSimulated,
     counters: runs.some(({ counters }) => Object.keys(counters).length > 0),
     compare: runs.some(({ role }) => role === 'minimal'),
   };
@@ -109,7 +110,7 @@ export function firstRun(runs: readonly Run[], verdict: Report['verdict']): numb
   const minimal = runs.findIndex(({ role }) => role === 'minimal');
   if (minimal >= 0) return minimal;
   // A failed pass is always the last one.
-  return verdict === 'passed' ? 0 : runs.length - 1;
+  return verdict === 'passed' || verdict === 'succeeded' ? 0 : runs.length - 1;
 }
 
 /** Returns the initial view: the whole run, with the failure selected if there is one. */

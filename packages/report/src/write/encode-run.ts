@@ -2,7 +2,7 @@
 import { describeFaultEnd, describeFault, type TraceEvent } from '@lisping/sim';
 import { OUTCOMES, type EncodedRun, type ReportedFault, type Shape } from '../format/report.ts';
 import { arrowEnds } from '../timeline/arrows.ts';
-import { taskBars } from '../timeline/bars.ts';
+import { taskBars, type Bar } from '../timeline/bars.ts';
 import { faultSpans, linkOf, type FaultSpan } from '../timeline/fault-spans.ts';
 import { Varints } from './varints.ts';
 
@@ -35,26 +35,32 @@ export function encodeRun(run: ReportRun): EncodedRun {
     );
     before = event.at;
   });
-  const bars = taskBars(events);
-  const barRows = new Varints();
-  before = 0;
-  for (const { node, slot, attempt, kind, start, shuffled, end, outcome } of bars) {
-    const shuffle = shuffled === null ? 0 : shuffled - start + 1;
-    barRows.add(start - before, names.node(node), slot, names.string(attempt));
-    barRows.add(kind === 'map' ? 0 : 1, end - start, shuffle, OUTCOMES.indexOf(outcome));
-    before = start;
-  }
   return {
     ...unchanged,
     nodes: names.nodes,
     shapes: names.shapes,
     records: events.length,
     recordRows: records.base64(),
-    bars: bars.length,
-    barRows: barRows.base64(),
+    ...encodeBars(taskBars(events), names),
     faults: faultSpans(events).map((span) => reportedFault(span, names)),
     strings: names.strings,
   };
+}
+
+/** Encodes bars that are sorted by start time. */
+export function encodeBars(
+  bars: readonly Bar[],
+  names: Names,
+): Pick<EncodedRun, 'bars' | 'barRows'> {
+  const rows = new Varints();
+  let before = 0;
+  for (const { node, slot, attempt, kind, start, shuffled, end, outcome } of bars) {
+    const shuffle = shuffled === null ? 0 : shuffled - start + 1;
+    rows.add(start - before, names.node(node), slot, names.string(attempt));
+    rows.add(kind === 'map' ? 0 : 1, end - start, shuffle, OUTCOMES.indexOf(outcome));
+    before = start;
+  }
+  return { bars: bars.length, barRows: rows.base64() };
 }
 
 /** An event mapped onto the columns that all records share. */
@@ -128,7 +134,7 @@ function fieldsOf(event: TraceEvent): Fields {
 }
 
 /** Interns nodes, strings and shapes. Index 0 is the world, or the empty string. */
-class Names {
+export class Names {
   readonly strings: string[] = [''];
   readonly shapes: Shape[] = [];
   private readonly nodeNumbers: ReadonlyMap<string, number>;

@@ -4,6 +4,7 @@ import type { Counters } from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
 import type { Part } from '../output/part-file.ts';
 import type { JobOutline, Pass } from '../task/messages.ts';
+import type { RunObserver } from './observer.ts';
 import type { RunInputs } from './run-inputs.ts';
 
 /** The minimum interval between two progress reports within a task. */
@@ -32,6 +33,8 @@ export interface EngineContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: RunProgress) => void;
   readonly onNotice: (message: string) => void;
+  /** Present if the run writes a report. */
+  readonly observer?: RunObserver | undefined;
 }
 
 /** One job of a run, with its input. */

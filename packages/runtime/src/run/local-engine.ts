@@ -3,7 +3,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { planSplits, sumCounters } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
-import type { JobOutline, MapRequest, Pass, TaskRequest, TaskResult } from '../task/messages.ts';
+import type { AttemptRequest, JobOutline, MapRequest, Pass, TaskResult } from '../task/messages.ts';
 import type { Pool } from '../worker/pool.ts';
 import {
   PROGRESS_EVERY_MS,
@@ -11,6 +11,7 @@ import {
   type PassRequest,
   type PassResult,
 } from './engine.ts';
+import { observeTask } from './observer.ts';
 
 interface LocalOptions extends EngineContext, Pick<Pass, 'valueOrder'> {
   readonly pool: Pool;
@@ -67,9 +68,9 @@ function splitsOf({ files, splitBytes, job }: PassRequest): MapRequest['input'][
 }
 
 async function runPhase(
-  { pool, job, pass, onProgress, onNotice }: PhaseOptions,
+  { pool, job, pass, onProgress, onNotice, observer }: PhaseOptions,
   phase: 'map' | 'reduce',
-  { requests, bytes }: { readonly requests: readonly TaskRequest[]; readonly bytes: number },
+  { requests, bytes }: { readonly requests: readonly AttemptRequest[]; readonly bytes: number },
 ): Promise<TaskResult[]> {
   if (requests.length === 0) return [];
   let tasksDone = 0;
@@ -85,12 +86,22 @@ async function runPhase(
   const memoryBytes = Math.floor(pass.memoryBytes / Math.min(pool.size, requests.length));
   return await pool.runAll(requests.length, async (worker, task) => {
     let read = 0;
-    const result = await worker.run({ ...pass, memoryBytes }, requests[task]!, (event) => {
-      if (event.kind === 'notice') return onNotice(event.message);
+    const request = requests[task]!;
+    const attempts = observer && observeTask(observer, pool.started.indexOf(worker), request);
+    const running = worker.run({ ...pass, memoryBytes }, request, (event) => {
+      if (event.kind === 'retry') {
+        const { attempt, message } = event;
+        attempts?.retried(message);
+        return onNotice(
+          `Retrying ${phase} task ${task} after attempt ${attempt} failed: ${message}`,
+        );
+      }
       bytesDone += event.bytes - read;
       read = event.bytes;
       if (performance.now() - reportedAt >= PROGRESS_EVERY_MS) report();
     });
+    if (attempts !== undefined) running.then(attempts.succeeded, attempts.failed);
+    const result = await running;
     tasksDone++;
     report();
     return result;

@@ -7,6 +7,7 @@ import {
   jobWarnings,
   sumCounters,
   type Counters,
+  type ErrorReport,
   type Warning,
 } from '@lisping/core';
 import type { ResolvedFile } from '../input/input-port.ts';
@@ -21,7 +22,7 @@ import { validateInputs } from './validate-inputs.ts';
 
 interface RunJobs
   extends
-    Pick<EngineContext, 'jobFile' | 'inputs' | 'signal'>,
+    Pick<EngineContext, 'jobFile' | 'inputs' | 'signal' | 'observer'>,
     Pick<PassRequest, 'parameters' | 'splitBytes' | 'capturesResults'> {
   readonly plan: OutputPlan;
   /** Loads the job file and calls `final`, whichever engine runs the tasks. */
@@ -53,6 +54,10 @@ export interface RunResult {
   readonly warnings: readonly Warning[];
   /** The id of the job on the cluster, for a run with `on`. */
   readonly jobId?: string;
+  /** The path of the report, if the option `report` is set and the file was written. */
+  readonly report?: string | undefined;
+  /** Why the report could not be written. */
+  readonly reportError?: ErrorReport | undefined;
 }
 
 /** Runs the jobs and ends the workers. The caller commits or discards `run.plan`. */
@@ -85,6 +90,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
       plan: isLast ? plan : intermediate(plan, index),
       capturesResults: job.final !== null || (isLast && run.capturesResults),
     };
+    run.observer?.onPass({ job: job.name, passes: jobs.length, files });
     const result = await engine(pass);
     results.push(result);
     if (job.final !== null) await runFinal(pool, pass, result.parts.length);

@@ -55,6 +55,11 @@ export interface RunOptions {
   readonly attach?: string | undefined;
   /** The seconds to wait for a primary that has gone away during the run. [default: 600] */
   readonly reconnectTimeout?: number | undefined;
+  /**
+   * Writes an HTML report with a timeline of the attempts to this file, also if the job fails or is
+   * interrupted. The result, or the error that is thrown, then has the property `report`.
+   */
+  readonly report?: string | undefined;
   /** Stops the run, cancels its job on a cluster, and removes its files. A job object stops only between tasks. */
   readonly signal?: AbortSignal | undefined;
   /** Called as tasks read their input and finish. */
@@ -85,6 +90,7 @@ const OPTION_NAMES = Object.keys({
   secretFile: true,
   attach: true,
   reconnectTimeout: true,
+  report: true,
   signal: true,
   onProgress: true,
   onNotice: true,
@@ -100,12 +106,15 @@ export function validateOptions(job: unknown, options: RunOptions): void {
   }
   assertKnownOptions('run', options, { code: 'LISPING_E_USAGE', names: OPTION_NAMES });
   validateSharedOptions('run', options);
-  const { output, valueOrder, workers, maxMemory } = options;
+  const { output, report, valueOrder, workers, maxMemory } = options;
   if (output !== undefined && (typeof output !== 'string' || output === '')) {
     throw optionError(
       '"output" must be the path of a directory',
       "Pass a path, as in `{ output: 'out' }`, or omit it to iterate over the results.",
     );
+  }
+  if (report !== undefined && (typeof report !== 'string' || report === '')) {
+    throw optionError('"report" must be the path of a file', "Pass a path such as 'run.html'.");
   }
   if (workers !== undefined) requireInteger('The run() option "workers"', workers, 1);
   if (maxMemory !== undefined && !(Number.isFinite(maxMemory) && maxMemory >= 1)) {

@@ -28,6 +28,7 @@ import { readResults } from '../task/result-capture.ts';
 import { inCallingThread, Pool, startThread } from '../worker/pool.ts';
 import type { ClusterSession, Engine, RunProgress } from './engine.ts';
 import { runPassLocally } from './local-engine.ts';
+import type { RunObserver } from './observer.ts';
 import { RunInputs, STANDARD_STREAM } from './run-inputs.ts';
 import { runJobs, type RunResult } from './run-jobs.ts';
 import { processWarnings } from './process-warnings.ts';
@@ -39,6 +40,8 @@ interface RunHost {
   readonly connect: (onNotice: (message: string) => void) => Promise<RemoteInput>;
   /** Runs the passes if the option `on` is set. */
   readonly cluster?: ClusterSession | undefined;
+  /** Collects the report if the option `report` is set. */
+  readonly observer?: RunObserver | undefined;
 }
 
 /** The result of a run without `output`. It yields the `[key, value]` pairs in order, once. */
@@ -148,6 +151,7 @@ async function runInWorkspace(
     jobFile,
     inputs,
     signal: ended.signal,
+    observer: host?.observer,
     onNotice,
     onProgress(progress: RunProgress): void {
       const { phase, tasks } = progress;

@@ -54,7 +54,7 @@ export function runMapAttempt(attempt: Attempt, options: MapOptions): TaskResult
   if (pass.reduces === 0) return writePart(attempt, map);
   const data = store.createData(task);
   try {
-    const { segments, counters } = map(configOf(attempt), data.write);
+    const { segments, counters, spills } = map(configOf(attempt), data.write);
     data.finish();
     const checksums = segments.map(({ checksum }) => checksum);
     const lengths = segments.map(({ length }) => length);
@@ -63,6 +63,7 @@ export function runMapAttempt(attempt: Attempt, options: MapOptions): TaskResult
       checksums,
       lengths,
       counters,
+      spills,
       bytes: store.writeIndex(task, segments),
     };
   } finally {

@@ -55,16 +55,20 @@ export interface ReduceRequest {
   readonly fetched?: { readonly path: string; readonly segments: readonly SegmentEntry[] };
 }
 
+export type AttemptRequest = MapRequest | ReduceRequest;
+
 export type TaskRequest =
-  | MapRequest
-  | ReduceRequest
+  | AttemptRequest
   /** Calls the job's `final` with the results of `tasks` tasks. */
   | { readonly kind: 'final'; readonly tasks: number };
 
 /** The protocol's result of an attempt, with details for the run's progress and summary. */
 export type TaskResult =
   /** The map's segments, `bytes` in total, are in the segment store. */
-  | (Extract<EffectResult, { kind: 'mapped' }> & { readonly bytes: number })
+  | (Extract<EffectResult, { kind: 'mapped' }> & {
+      readonly bytes: number;
+      readonly spills: number;
+    })
   | (Extract<EffectResult, { kind: 'part' }> & { readonly file: Part })
   | { readonly kind: 'finalized'; readonly counters: Counters };
 
@@ -72,6 +76,7 @@ export type TaskResult =
 export type TaskEvent =
   /** The attempt has read this many bytes of its split or segments. */
   | { readonly kind: 'read'; readonly bytes: number }
-  | { readonly kind: 'notice'; readonly message: string };
+  /** The attempt with this number has failed, and the next one starts. */
+  | { readonly kind: 'retry'; readonly attempt: number; readonly message: string };
 
 export type OnTaskEvent = (event: TaskEvent) => void;

@@ -5,7 +5,7 @@ import { ERRORS, isInfrastructureError, isLispingError, LispingError } from '@li
 const ATTEMPTS_MAX = 4;
 
 /** Called when an attempt has failed and the task will be retried. */
-type OnRetry = (task: string, attempt: number, error: LispingError) => void;
+type OnRetry = (attempt: number, error: LispingError) => void;
 
 /**
  * Calls `attempt` with 0, 1, 2 and 3 until it succeeds. Only failures of the job itself (exit code 1)
@@ -25,7 +25,7 @@ export async function withRetries<T>(
       if (isInfrastructureError(error.code)) throw withoutRecord(error);
       if (ERRORS[error.code].exit !== 1 || !canRetry()) throw error;
       if (number === ATTEMPTS_MAX - 1) throw retriesExhaustedError(task, error);
-      onRetry(task, number, error);
+      onRetry(number, error);
     }
   }
 }

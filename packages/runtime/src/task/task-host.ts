@@ -12,13 +12,18 @@ import type { InputPort } from '../input/input-port.ts';
 import type { JobFactory } from '../load/load-job.ts';
 import type { CurrentRecord } from '../worker/current-record.ts';
 import { runMapAttempt, runReduceAttempt, type Attempt } from './attempts.ts';
-import type { JobOutline, OnTaskEvent, Pass, TaskRequest, TaskResult } from './messages.ts';
+import type {
+  AttemptRequest,
+  JobOutline,
+  OnTaskEvent,
+  Pass,
+  TaskRequest,
+  TaskResult,
+} from './messages.ts';
 import { callFinal } from './result-capture.ts';
 import { withRetries } from './retry.ts';
 
 const READ_EVENT_INTERVAL_MS = 50;
-
-type AttemptRequest = Exclude<TaskRequest, { kind: 'final' }>;
 
 export class TaskHost {
   readonly #factory: JobFactory;
@@ -95,11 +100,7 @@ export class TaskHost {
     this.#readsAttemptNumber = false;
     return withRetries(
       `${request.kind} task ${request.task}`,
-      (task, number, { message }) =>
-        onEvent({
-          kind: 'notice',
-          message: `Retrying ${task} after attempt ${number} failed: ${message}`,
-        }),
+      (attempt, { message }) => onEvent({ kind: 'retry', attempt, message }),
       (number) => this.#attempt(pass, request, number, onEvent),
       // A failed attempt may have mutated the records of a `source`. So retry a task that reads
       // one only if the job reads `context.attempt`, and thus expects it.

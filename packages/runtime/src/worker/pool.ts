@@ -150,7 +150,7 @@ export function inCallingThread(jobs: readonly AnyJob[]): TaskWorker {
       await setImmediate(); // lets the program handle events, and abort the run, between tasks
       if (isStopped) throw new Error('The worker has been stopped');
       // The caller's callbacks must not run inside a task: their timers would be blamed on the job.
-      return await host.run(pass, request, (event) => event.kind === 'notice' && onEvent(event));
+      return await host.run(pass, request, (event) => event.kind === 'retry' && onEvent(event));
     },
     // Uncaught errors are the calling program's business. Only let due callbacks reveal a late emit.
     finish: () => host.finish(() => setImmediate()),

@@ -19,14 +19,12 @@ function temporaryPath(path: string): string {
 
 /** Removes the temporary file of an interrupted run, if there is one. */
 export function discardTemporary(path: string): void {
-  let temporary: string;
   try {
-    temporary = temporaryPath(path);
-    if (temporary === path || statSync(temporary).isDirectory()) return;
+    const temporary = temporaryPath(path);
+    if (temporary !== path) rmSync(temporary);
   } catch {
-    return; // The file does not exist, or its directory is inaccessible.
+    // The file does not exist, is a directory, or is inaccessible.
   }
-  rmSync(temporary, { force: true });
 }
 
 /** Opens the file immediately. `what` names it in errors. @throws LISPING_E_FILE, LISPING_E_DISK_FULL */

@@ -8,7 +8,8 @@
 import { assert, unreachable } from '../../errors/assert.ts';
 import type { ScoreboardEntry } from '../cluster-status.ts';
 import type { Effect, Machine, EffectResult } from '../effects.ts';
-import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
+import { sameAttempt } from '../ids.ts';
+import type { AttemptId, EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
 import { isFor } from '../messages.ts';
 import type { Message, ToPrimary } from '../messages.ts';
@@ -54,7 +55,7 @@ import {
   onReport,
 } from './task-reports.ts';
 import { pruneLostReplicas, sendEpochNotice, replicaRecord } from './replica-records.ts';
-import { createState } from './state.ts';
+import { createState, findTask } from './state.ts';
 import type { Job, PrimaryState } from './state.ts';
 import { onFetchFailure } from './fetch-failures.ts';
 
@@ -88,6 +89,12 @@ export class Primary implements Machine {
   /** This primary's epoch, or 0 until its journal is open. */
   get epoch(): Epoch {
     return this.state.epoch;
+  }
+
+  /** Whether the attempt has been assigned, and this primary would still accept its result. */
+  isLive(attempt: AttemptId): boolean {
+    const live = findTask(this.state, attempt)?.live ?? [];
+    return live.some((each) => sameAttempt(each.attempt, attempt));
   }
 
   // ------------------------------------------------------------------ inputs

@@ -18,6 +18,8 @@ interface BufferedRun {
 export class Spiller {
   /** The index of the segments that have been written. */
   readonly segments: SegmentInfo[] = [];
+  /** The number of buffers that have been spilled. */
+  spills = 0;
   readonly memoryBytes: number;
   readonly #merger: RunMerger;
   readonly #write: (chunk: Uint8Array) => void;
@@ -37,6 +39,7 @@ export class Spiller {
       if (records > 0) this.#spilled[partition]!.push(this.#merger.store(source, records));
     });
     store.clear();
+    this.spills++;
   }
 
   /** Writes each partition's segment, by merging its spilled runs with the pairs of `store`. */

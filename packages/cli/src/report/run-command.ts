@@ -1,0 +1,41 @@
+// Formats the command line of a run for its report, which is often shared, so it hides secrets.
+import type { RunOptions } from '@lisping/runtime';
+import { shellQuote } from '../render/escape.ts';
+
+/** Returns the `lisping run` command without the values of `--param` and `--env`. */
+export function commandOf(jobFile: string, options: RunOptions): string {
+  const flag = (name: string, value: string | number | boolean | undefined): string[] => {
+    if (value === undefined || value === false) return [];
+    return [value === true ? `--${name}` : `--${name} ${shellQuote(String(value))}`];
+  };
+  const hidden = (name: string, values: RunOptions['env'] = {}): string[] =>
+    Object.keys(values).map((key) => `--${name} ${shellQuote(key)}=…`);
+  const input = [options.input ?? []].flat();
+  return [
+    `lisping run ${shellQuote(jobFile)}`,
+    ...input.flatMap((path) => flag('input', withoutCredentials(path))),
+    ...flag('recursive', options.recursive),
+    ...flag('output', options.output),
+    ...flag('overwrite', options.overwrite),
+    ...flag('compress', options.compress),
+    ...flag('reduces', options.reduces),
+    ...flag('split-bytes', options.splitBytes),
+    ...hidden('param', options.parameters),
+    ...hidden('env', options.env),
+    ...Object.entries(options.files ?? {}).flatMap(([name, path]) =>
+      flag('file', `${name}=${withoutCredentials(path)}`),
+    ),
+    ...flag('strict', options.strict),
+    ...flag('value-order', options.valueOrder),
+    ...flag('workers', options.workers),
+    ...flag('max-memory', options.maxMemory),
+    ...flag('namenode', options.nameNode && withoutCredentials(options.nameNode)),
+    ...flag('on', options.on),
+    ...flag('secret-file', options.secretFile),
+  ].join(' ');
+}
+
+/** Removes the user information and any delegation token from the URLs in `text`. */
+export function withoutCredentials(text: string): string {
+  return text.replaceAll(/(?<=:\/\/)[^\s/]*@|(?<=[?&]delegation=)[^\s&]+/g, '');
+}

@@ -1,0 +1,155 @@
+// Turns the events of one pass of a run into the bars, details and totals of its report.
+import { jobWarnings, sumCounters, type Counters } from '@lisping/core';
+import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
+import type { AttemptEnded, AttemptEvent, AttemptStarted, ResolvedFile } from '@lisping/runtime';
+import { formatBytes, formatCount, plural } from '../render/numbers.ts';
+import { withoutCredentials } from './run-command.ts';
+
+/** What has been observed of a pass. Times are readings of `performance.now()`. */
+export interface PassLog {
+  readonly job: string;
+  readonly files: readonly ResolvedFile[];
+  readonly start: number;
+  readonly events: AttemptEvent[];
+  readonly notes: { readonly at: number; readonly text: string }[];
+  /** Why events may be missing. */
+  readonly gaps: Set<string>;
+}
+
+/** Describes a pass that ended at `end`. */
+export function describePass(log: PassLog, end: number): Omit<RealRun, 'title' | 'ending'> {
+  const events = log.events.toSorted((a, b) => a.at - b.at);
+  const origin = Math.min(log.start, events[0]?.at ?? Infinity);
+  const timeOf = (at: number): number => Math.round(1000 * (at - origin));
+  const last = Math.max(end, events.at(-1)?.at ?? 0);
+  const lanes = lanesOf(events);
+  const laneOf = (node: string): string => lanes.get(node) ?? node;
+  const endings = new Map<string, AttemptEnded>();
+  /** The last committed attempt of each task. An earlier one's output was lost. */
+  const committed = new Map<string, AttemptEnded>();
+  const reruns = new Set<string>();
+  for (const event of events) {
+    if (event.kind !== 'ended') continue;
+    endings.set(event.attempt, event);
+    if (event.outcome !== 'committed') continue;
+    if (committed.has(taskOf(event))) reruns.add(event.attempt);
+    committed.set(taskOf(event), event);
+  }
+  const partitions = partitionsOf(committed);
+
+  const attempts: RealAttempt[] = [];
+  const notes = log.notes.map(({ at, text }): RealEvent => ({
+    at: timeOf(at),
+    node: '',
+    kind: 'note',
+    text: withoutCredentials(text),
+  }));
+  const down = new Set<string>();
+  for (const event of events) {
+    const [at, node] = [timeOf(event.at), laneOf(event.node)];
+    if (event.kind === 'lost') {
+      down.add(node);
+      notes.push({ at, node, kind: 'stopped', text: '(the primary removed it from the cluster)' });
+    }
+    if (event.kind !== 'started') continue;
+    if (down.delete(node))
+      notes.push({ at, node, kind: 'started', text: 'again (it rejoined the cluster)' });
+    const { attempt } = event;
+    const ending = endings.get(attempt);
+    const isRerun = reruns.has(attempt);
+    const unfinished = log.gaps.size > 0 ? UNRECORDED : STOPPED;
+    const { outcome, reason = '' } = isRerun ? RERUN : (ending ?? unfinished);
+    attempts.push({
+      node,
+      attempt,
+      kind: attempt.startsWith('map') ? 'map' : 'reduce',
+      start: at,
+      end: Math.max(at, timeOf(ending?.at ?? last)),
+      outcome,
+      reason: outcome === 'superseded' ? 'Its result was not needed' : withoutCredentials(reason),
+      details: detailsOf(event, ending, log.files, partitions),
+    });
+  }
+  return {
+    nodes: new Map(
+      [...lanes].map(([node, lane]) => [lane, node === lane ? [] : [['address', node]]]),
+    ),
+    attempts,
+    events: notes,
+    end: timeOf(last),
+    counters: shown(sumCounters([...committed.values()].map(({ counters = {} }) => counters))),
+    partitions,
+  };
+}
+
+const STOPPED = { outcome: 'killed', reason: 'The job ended first' } as const;
+const UNRECORDED = { outcome: 'running', reason: 'Its end was not recorded' } as const;
+const RERUN = { outcome: 'duplicate', reason: 'It replaced a map output that was lost' } as const;
+
+function taskOf({ attempt }: { readonly attempt: string }): string {
+  return attempt.replace(/[./].*/, '');
+}
+
+/** Returns the lane of each node, in order. An address does not fit, so replicas are numbered. */
+function lanesOf(events: readonly AttemptEvent[]): Map<string, string> {
+  const nodes = new Set(events.filter(({ kind }) => kind !== 'ended').map(({ node }) => node));
+  const sorted = [...nodes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return new Map(
+    sorted.map((node, index) => [node, /^worker-\d+$/.test(node) ? node : `replica-${index}`]),
+  );
+}
+
+/** Sums the segments of the committed maps. Only a committed reduce has counted its records. */
+function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['partitions'] {
+  const sizes: number[] = [];
+  for (const { output } of committed.values()) {
+    if (typeof output !== 'object') continue;
+    output.forEach((bytes, partition) => (sizes[partition] = (sizes[partition] ?? 0) + bytes));
+  }
+  return sizes.map((bytes, partition) => {
+    const counters = committed.get(`reduce-${partition}`)?.counters;
+    return { bytes, records: counters ? (counters['lisping.reduce_input_records'] ?? 0) : null };
+  });
+}
+
+/** Leaves out the counters that carry warnings and other bookkeeping. */
+function shown(counters: Counters): Counters {
+  return jobWarnings(counters, { parameters: {}, isEmpty: false }).counters;
+}
+
+function detailsOf(
+  started: AttemptStarted,
+  ending: AttemptEnded | undefined,
+  files: readonly ResolvedFile[],
+  partitions: RealRun['partitions'],
+): LabeledText[] {
+  const { split, isSpeculative = false } = started;
+  const { counters, output, spills } = ending ?? {};
+  const [kind, task] = taskOf(started).split('-');
+  const count = (name: string, noun = 'record'): string[] =>
+    counters === undefined ? [] : [plural(counters[`lisping.${kind}_${name}`] ?? 0, noun)];
+  const size = (bytes: number | undefined): string[] =>
+    bytes === undefined ? [] : [formatBytes(bytes)];
+  const path = split === null ? undefined : files[split.file]?.path;
+  const rows: [string, string[]][] = [
+    ['speculative', isSpeculative ? ['another attempt of the task was slow'] : []],
+    [
+      'split',
+      split && path ? [`${withoutCredentials(path)} from byte ${formatCount(split.start)}`] : [],
+    ],
+    [
+      'input',
+      kind === 'map'
+        ? [...count('input_records'), ...size(path === undefined ? undefined : split?.length)]
+        : [
+            ...count('input_records'),
+            ...count('input_groups', 'key'),
+            ...size(partitions[Number(task)]?.bytes),
+          ],
+    ],
+    ['emitted', count('output_records')],
+    ['wrote', size(typeof output === 'object' ? output.reduce((a, b) => a + b, 0) : output)],
+    ['spills', spills === undefined ? [] : [formatCount(spills)]],
+  ];
+  return rows.flatMap(([label, values]) => (values.length > 0 ? [[label, values.join(', ')]] : []));
+}

@@ -1,0 +1,56 @@
+// Validates the target of `lisping run --report` before the job starts.
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { isPattern, LispingError, splitPathList } from '@lisping/core';
+import type { RunOptions } from '@lisping/runtime';
+import { withFileErrors } from '@lisping/testing';
+import { validateTraceFiles } from '../support/trace-files.ts';
+
+/** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */
+export function validateReportTarget(report: string, options: RunOptions): void {
+  const { output, recursive = false, files = {} } = options;
+  const inputs = [options.input ?? []].flat().flatMap((list) => splitPathList(list));
+  validateTraceFiles({ trace: undefined, report, input: [...inputs, ...Object.values(files)] });
+  const refuse = (problem: string, hint: string): never => {
+    throw new LispingError('LISPING_E_FILE', `--report ${report} ${problem}`, { hint });
+  };
+  if (output !== undefined && output !== '-' && namesBelow(output, report) !== null) {
+    refuse(
+      `is inside the output directory ${output}`,
+      'That directory holds only the output. Write the report next to it.',
+    );
+  }
+  for (const input of inputs) {
+    // `logs/*` reads the same files as `logs`.
+    const [, directory = input, stars] = /^(.*?)(?:^|\/)(\*|\*\*(?:\/\*)?)$/.exec(input) ?? [];
+    const names = isPattern(directory) ? null : namesBelow(directory, report);
+    if (names === null || names.some((name) => /^[_.]/.test(name))) continue;
+    if (names.length > 1 && !recursive && stars?.startsWith('**') !== true) continue;
+    refuse(
+      `is inside the input ${input}, so the next run would read it`,
+      `Choose another directory, or a name that jobs skip, such as _${basename(report)}.`,
+    );
+  }
+  if (!existsSync(dirname(report))) {
+    refuse('is in a directory that does not exist', `Create ${dirname(report)} first.`);
+  }
+  withFileErrors(`the report ${report}`, () => {
+    const stats = statSync(report, { throwIfNoEntry: false });
+    const isReplaced = stats?.isFile() ?? true;
+    accessSync(isReplaced ? dirname(report) : report, constants.W_OK);
+  });
+  if (report.endsWith(sep) || statSync(report, { throwIfNoEntry: false })?.isDirectory() === true) {
+    refuse('is a directory', `Pass the path of a file, such as ${join(report, 'run.html')}.`);
+  }
+}
+
+/** Returns the names that lead from `directory` to `path`, or null if it is not inside. */
+function namesBelow(directory: string, path: string): string[] | null {
+  const names = relative(realPath(resolve(directory)), realPath(resolve(path))).split(sep);
+  return names[0] === '..' ? null : names;
+}
+
+/** Resolves the symbolic links in the part of an absolute path that exists. */
+function realPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
+}

@@ -1,0 +1,133 @@
+// Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
+import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
+import { encodeRealRun, renderReport } from '@lisping/report';
+import type { RealRun, Report, ReportedProblem } from '@lisping/report';
+import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
+import { createAtomicFile, discardTemporary } from '@lisping/testing';
+import { describeRecord } from '../render/error.ts';
+import { formatBytes, formatDuration, plural } from '../render/numbers.ts';
+import { lispingVersion } from '../version.ts';
+import { validateTraceFiles } from '../support/trace-files.ts';
+import { reportedProblem, reportedWarning } from './problem.ts';
+import { commandOf, withoutCredentials } from './run-command.ts';
+import { describePass, type PassLog } from './run-pass.ts';
+import { validateReportTarget } from './run-target.ts';
+
+type Finished = Omit<RunResult, 'output'>;
+
+/** Whether the report was written. */
+export type ReportStatus = Pick<RunResult, 'report' | 'reportError'>;
+
+interface Recording {
+  /** Null for a job object. */
+  readonly jobFile: string | null;
+  readonly options: RunOptions;
+  readonly began: Date;
+  readonly passes: PassLog[];
+  /** The number of jobs in the pipeline, of which the later ones may not have started. */
+  planned: number;
+}
+
+/**
+ * Calls `start`, and writes the report of its run to `path`. Adds the `ReportStatus` to the result
+ * or to the error. A run that ends before its first pass has nothing to show, and writes no report.
+ */
+export async function withReport<Result extends Finished>(
+  path: string,
+  { jobFile, options }: Pick<Recording, 'jobFile' | 'options'>,
+  start: (options: RunOptions, observer: RunObserver) => Promise<Result>,
+): Promise<Result> {
+  validateReportTarget(path, options);
+  const passes: PassLog[] = [];
+  const recording: Recording = { jobFile, options, began: new Date(), passes, planned: 0 };
+  const observer: RunObserver = {
+    onPass({ job, files, passes: planned }) {
+      // A glob may match the report of an earlier run.
+      const input = files.map((file) => file.path);
+      if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
+      recording.planned = planned;
+      passes.push({ job, files, start: performance.now(), events: [], notes: [], gaps: new Set() });
+    },
+    onAttempt: (event) => void passes.at(-1)?.events.push(event),
+    onGap: (reason) => void passes.at(-1)?.gaps.add(reason),
+  };
+  const onNotice = (text: string): unknown => {
+    // A retry is shown as a failed attempt.
+    if (!text.startsWith('Retrying ')) passes.at(-1)?.notes.push({ at: performance.now(), text });
+    return options.onNotice?.(text);
+  };
+  let result: Result;
+  try {
+    result = await start({ ...options, onNotice }, observer);
+  } catch (error) {
+    // Any other error is a bug, or comes from one of the caller's callbacks.
+    if (passes.length === 0 || !isLispingError(error)) throw error;
+    throw Object.assign(error, write(path, recording, error));
+  }
+  return { ...result, ...write(path, recording, result) };
+}
+
+function write(path: string, recording: Recording, outcome: Finished | LispingError): ReportStatus {
+  try {
+    const page = renderReport(reportOf(recording, outcome));
+    const file = createAtomicFile(path, 'report');
+    file.write(page);
+    file.finish();
+    return { report: path };
+  } catch (error) {
+    discardTemporary(path);
+    return { reportError: toLispingError(error).toJSON() };
+  }
+}
+
+function reportOf(recording: Recording, outcome: Finished | LispingError): Report {
+  const { jobFile, options, began, passes, planned } = recording;
+  const now = performance.now();
+  const [error, warnings] = isLispingError(outcome) ? [outcome, []] : [null, outcome.warnings];
+  const failed = error?.code === 'LISPING_E_INTERRUPTED' ? 'interrupted' : 'failed';
+  const verdict = error === null ? 'succeeded' : failed;
+  const runs = passes.map((log, index): RealRun => {
+    const next = passes[index + 1];
+    const ending = next === undefined ? verdict : 'succeeded';
+    const title = planned === 1 ? log.job : `Pass ${index + 1} of ${planned}: ${log.job}`;
+    return { ...describePass(log, next?.start ?? now), title, ending };
+  });
+  const lanes = Math.max(...runs.map(({ nodes }) => nodes.size));
+  const files = passes[0]?.files ?? [];
+  const bytes = files.reduce((sum, { size }) => sum + size, 0);
+  const gaps = new Set(passes.flatMap((log) => [...log.gaps]));
+  return {
+    version: lispingVersion(),
+    job: passes.map(({ job }) => job).join(' + '),
+    verdict,
+    command: jobFile === null ? '' : commandOf(jobFile, options),
+    facts: [
+      `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC`,
+      formatDuration(Date.now() - began.getTime()),
+      plural(lanes, options.on === undefined ? 'worker' : 'replica'),
+      ...(files.length === 0 ? [] : [`${formatBytes(bytes)} in ${plural(files.length, 'file')}`]),
+    ],
+    failure: error && problemOf(error),
+    warnings: [
+      ...warnings.map(reportedWarning),
+      ...[...gaps].map((reason) => ({
+        code: '',
+        message: `Some attempts may be missing from this report, because ${reason}`,
+        hint: "The counters and partition sizes cover only the recorded attempts. The job's output is not affected.",
+      })),
+    ],
+    checks: [],
+    lease: 0,
+    runs: runs.map(encodeRealRun),
+  };
+}
+
+function problemOf({ code, message, hint, where, record }: LispingError): ReportedProblem {
+  const texts = { message: withoutCredentials(message), hint: withoutCredentials(hint) };
+  const problem = reportedProblem({ verdict: 'FAILED', code, where, ...texts }, []);
+  if (record === undefined) return problem;
+  // The input is not at hand to look up a line number, so the record is placed by its offset.
+  const [kind, text] = describeRecord({ ...record, input: withoutCredentials(record.input) });
+  const facts = [...(problem.facts ?? []), [kind === 'key' ? 'Key' : 'Record', text] as const];
+  return { ...problem, facts };
+}

@@ -1,0 +1,87 @@
+// What an engine tells the report of a run about its attempts.
+import type { Counters, Split } from '@lisping/core';
+import type { ResolvedFile } from '../input/input-port.ts';
+import type { AttemptRequest, TaskResult } from '../task/messages.ts';
+
+interface NodeEvent {
+  /** A reading of `performance.now()`. Events may arrive out of order. */
+  readonly at: number;
+  /** `worker-0` and so on, or the address of a replica. */
+  readonly node: string;
+}
+
+export interface AttemptStarted extends NodeEvent {
+  readonly kind: 'started';
+  /** Such as `map-3.0`, or `map-3/1.0` on a cluster. It is unique within the pass. */
+  readonly attempt: string;
+  /** Null for a reduce. */
+  readonly split: Split | null;
+  /** Another attempt of the task was running. */
+  readonly isSpeculative?: boolean;
+}
+
+export interface AttemptEnded extends NodeEvent {
+  readonly kind: 'ended';
+  readonly attempt: string;
+  /** `superseded` means that it succeeded, but its result was not used. */
+  readonly outcome: 'committed' | 'superseded' | 'failed' | 'killed' | 'lost';
+  readonly reason?: string;
+  readonly counters?: Counters;
+  /** The length of each partition's segment for a map, or else that of the part. */
+  readonly output?: readonly number[] | number;
+  readonly spills?: number;
+}
+
+export type AttemptEvent = AttemptStarted | AttemptEnded | (NodeEvent & { readonly kind: 'lost' });
+
+export interface RunObserver {
+  /** Called before each pass. An exception fails the run. */
+  onPass(pass: {
+    readonly job: string;
+    readonly passes: number;
+    readonly files: readonly ResolvedFile[];
+  }): void;
+  onAttempt(event: AttemptEvent): void;
+  /** Called if events of the current pass may be missing, with the reason. */
+  onGap(reason: string): void;
+}
+
+interface TaskObserver {
+  readonly retried: (reason: string) => void;
+  readonly failed: (error: unknown) => void;
+  readonly succeeded: (result: TaskResult) => void;
+}
+
+/** Reports the attempts of a task that has just been given to a local worker. */
+export function observeTask(
+  observer: RunObserver,
+  worker: number,
+  request: AttemptRequest,
+): TaskObserver {
+  let number = 0;
+  const now = (): NodeEvent & { attempt: string } => ({
+    at: performance.now(),
+    node: `worker-${worker}`,
+    attempt: `${request.kind}-${request.task}.${number}`,
+  });
+  const split = (request.kind === 'map' ? request.input?.split : null) ?? null;
+  const start = (): void => observer.onAttempt({ kind: 'started', ...now(), split });
+  const fail = (reason: string): void =>
+    observer.onAttempt({ kind: 'ended', ...now(), outcome: 'failed', reason });
+  start();
+  return {
+    retried(reason) {
+      fail(reason);
+      number++;
+      start();
+    },
+    failed: (error) => fail(error instanceof Error ? error.message : String(error)),
+    succeeded(result) {
+      const { counters } = result;
+      const sizes = result.kind === 'mapped' && { output: result.lengths, spills: result.spills };
+      const part = result.kind === 'part' && { output: result.file.bytes };
+      const outcome = 'committed';
+      observer.onAttempt({ kind: 'ended', ...now(), outcome, counters, ...sizes, ...part });
+    },
+  };
+}
