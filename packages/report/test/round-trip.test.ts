@@ -113,6 +113,16 @@ describe('a report opens', () => {
     const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
     expect(recordText(shown, firstView(shown).record)).toBe('job-completed failed');
   });
+
+  test('does not select the success of a job whose output is wrong', () => {
+    const completion = events.findIndex(({ event }) => event === 'job-completed');
+    expect(recordText(run, completion)).toBe('job-completed succeeded');
+    const at = run.at[completion] ?? 0;
+    const timeline = [{ at, node: 'checker', text: 'Output differs', isViolation: true }];
+    const { record } = firstView({ ...run, timeline });
+    expect(recordText(run, record)).not.toContain('succeeded');
+    expect(at - (run.at[record] ?? 0)).toBeLessThan(second);
+  });
 });
 
 test('the encoding is much smaller than the JSON trace', () => {

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findChromium, newStrictPage } from '../support/chromium.ts';
-import { jobFile } from '../support/jobs.ts';
+import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
 
 const executablePath = findChromium();
@@ -15,13 +15,25 @@ if (executablePath === undefined) {
 
 const HOSTILE = `</script><script>window.hacked = 1</script><img src=x onerror="window.hacked = 2">`;
 
-/** Its output depends on the order of values, so the simulation fails and is minimized. */
-const FIRST = jobFile(`
-  map(line, emit, { input }) { emit('first', input.offset); },
-  reduce(key, values, emit) { for (const value of values) return emit(key, value); },`);
+/** The output of its second pass depends on the order of values. Every schedule passes. */
+const FIRST = jobFile('').replace(
+  /export default[^]*/,
+  `export default pipeline([
+    job({
+      name: 'count',
+      map(line, emit, context) { context.counter('lines'); emit(line.repeat(9), 1); },
+      reduce(key, values, emit) { emit(key, sum(values)); },
+    }),
+    job({
+      name: 'first',
+      map(line, emit) { emit('first', line); },
+      reduce(key, [first], emit) { emit(key, first); },
+    }),
+  ]);`,
+);
 
 const THROWS = jobFile(`
-  map(line, emit) { throw new Error(${JSON.stringify(HOSTILE).replaceAll('</', '<\\/')} + line); },
+  map(line, emit) { if (line.length > 5) throw new Error(${JSON.stringify(HOSTILE).replaceAll('</', '<\\/')} + line); },
   reduce(key, values, emit) { emit(key, 1); },`);
 
 test.runIf(process.env['CI'] === 'true')('CI has a Chromium', () => {
@@ -31,6 +43,8 @@ test.runIf(process.env['CI'] === 'true')('CI has a Chromium', () => {
 describe.skipIf(executablePath === undefined)('the HTML report', () => {
   let sandbox: Sandbox;
   let browser: Browser;
+  /** What the terminal showed for failed.html. */
+  let printed: string;
 
   const sim = (flags: string, ...more: string[]): ReturnType<Sandbox['lisping']> =>
     sandbox.lisping('sim', ...flags.split(' '), ...more);
@@ -39,18 +53,21 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     sandbox = createSandbox({
       'first.ts': FIRST,
       'throws.ts': THROWS,
+      'count.ts': WORD_COUNT,
       'in/a.txt': 'a b c\n'.repeat(200),
-      'in/b.txt': `${HOSTILE}\n`,
+      'in/b.txt': `a b c\na b c\n${HOSTILE}\u200B\n`,
     });
     const input = '--input in --split-bytes 100 --reduces 3 --quiet';
-    await Promise.all([
-      sim('--replicas 12 --fail-rate 0.4 --seed see --report passed.html --trace passed.ndjson'),
+    const [failed] = await Promise.all([
       sim(`first.ts ${input} --replicas 5 --seed 1 --report failed.html`),
-      sim(`throws.ts ${input} --report hostile.html --seed`, HOSTILE),
       sandbox.lisping(
-        ...`run first.ts ${input} --output out --workers 2 --report real.html`.split(' '),
+        ...`run count.ts ${input} --output out --workers 2 --report real.html`.split(' '),
       ),
+      sim('--replicas 12 --fail-rate 0.4 --seed see --report passed.html --trace passed.ndjson'),
+      sim(`throws.ts ${input} --replicas 5 --report hostile.html --seed`, HOSTILE),
+      sim('count.ts --input in --replicas 2 --param typo=1 --report warned.html'),
     ]);
+    printed = failed.stdout;
     browser = await chromium.launch({ executablePath: executablePath ?? '' });
   }, 180_000);
 
@@ -178,16 +195,79 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     }
     await page.emulateMedia({ colorScheme: 'dark', media: 'print' });
     await painted(page);
-    expect(await page.textContent('.print-only')).toMatch(/\d+ checks, 0 failed/);
+    expect(await page.textContent('.print-only')).toMatch(/Checks\d+ passed/);
     expect(await cornerPixel(page)).toBe('255,255,255');
   });
 
-  test('shows the violation, and the minimized schedule next to the original', async () => {
+  test('explains a failure on its first screen, as the terminal does', async () => {
     const page = await open('failed.html');
+    await page.setViewportSize({ width: 1280, height: 720 });
+    const texts = (selector: string): Promise<string[]> => page.locator(selector).allInnerTexts();
     expect(await page.textContent('header')).toContain('FAILED');
-    await press(page, '3');
-    expect(await page.textContent('.checks .broken')).toContain('depends on the order of values');
-    await press(page, '4');
+    expect(await texts('.reason > *')).toEqual([
+      'Output depends on the order of values',
+      'LISPING_E_VALUE_ORDER',
+    ]);
+    expect(await texts('.evidence dd')).toEqual(['first.ts', '2 of 2: first']);
+    const position = expect.stringMatching(/^pass-0\/part-0000\d:\d$/);
+    expect(await texts('.input th')).toEqual([position, position]);
+    expect(await texts('.outputs th')).toEqual(['values in input order', 'values reversed']);
+    expect(await texts('.differs td')).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^first\\t<\/script>.*\\u\{200b\}.*…$/)]),
+    );
+    expect(await texts('.differs mark')).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^a b c/)]),
+    );
+    expect(await page.textContent('.fix')).toContain('Set sortValues: true');
+    const [replay = '', , rerun = ''] = await texts('.commands .command');
+    expect(printed).toContain(`Rerun  ${rerun}\n`);
+    const bottom = `document.querySelector('.problem').getBoundingClientRect().bottom`;
+    expect(await page.evaluate(bottom)).toBeLessThan(720);
+
+    await page.click('[role=tab][data-tab=summary]');
+    const counts = /Checks {2}(1 failed.*)/.exec(printed)?.[1]?.replaceAll(' |', ',');
+    expect(await page.textContent('.summary h2 small')).toBe(counts);
+    expect(await page.innerText('.banner')).toContain('depends on the order of values');
+
+    await sandbox.lisping(...replay.split(' ').slice(1), '--report', 'replayed.html');
+    const replayed = await open('replayed.html');
+    expect(await replayed.textContent('.reason h2')).toBe('Output depends on the order of values');
+  });
+
+  test('shows the counters and partition sizes of each pass', async () => {
+    const page = await open('failed.html', '#v=counters');
+    const [first, second] = await page.locator('.counters article').allInnerTexts();
+    expect(first).toMatch(/^Pass 1 of 2: count\n[^]*\nlines\t203\n[^]*\b202 records/);
+    // The second pass has one key, so one of its three reduces gets everything.
+    expect(second).toContain('the largest is 3.0× the mean');
+    const widths = `[...document.querySelectorAll('.bar')].slice(3).map((bar) => bar.style.width).sort()`;
+    expect(await page.evaluate(widths)).toEqual(['0%', '0%', '100%']);
+  });
+
+  test('opens on the warnings of a run that passed', async () => {
+    const page = await open('warned.html');
+    expect(await page.textContent('header')).toContain('PASSED1 warning');
+    expect(await page.textContent('.warning .reason h2')).toBe('The job never read --param typo');
+  });
+
+  test('hides the message lines of more than ten replicas until asked', async () => {
+    const toggle = 'input[name=messages]';
+    expect(await (await open('failed.html', '#v=timeline')).isChecked(toggle)).toBe(true);
+    const page = await open('passed.html');
+    expect(await page.isChecked(toggle)).toBe(false);
+    const before = await colorCount(page);
+    await page.check(toggle);
+    await painted(page);
+    expect(await colorCount(page)).toBeGreaterThan(before);
+  });
+
+  test('locates an exception, and shows the minimized schedule next to the original', async () => {
+    const page = await open('hostile.html');
+    expect(await page.textContent('.evidence dd')).toMatch(/^throws\.ts:5:\d+$/);
+    expect(await page.textContent('.input th')).toBe('in/b.txt:3');
+    await press(page, '2');
+    expect(await page.textContent('.description')).toBe('client job-completed failed');
+    await press(page, '6');
     expect(await page.locator('.half > h2').allTextContents()).toEqual([
       expect.stringContaining('Minimal'),
       expect.stringContaining('Original'),
@@ -197,17 +277,17 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
   });
 
   test('describes the selected schedule in the header', async () => {
-    const original = await (await open('failed.html', '#r=0')).textContent('header .facts');
-    const minimal = await (await open('failed.html', '#r=1')).textContent('header .facts');
-    expect(original).toMatch(/^seed 1 · 5 replicas · [\d.]+ s simulated/);
+    const original = await (await open('hostile.html', '#v=timeline&r=0')).textContent('header .facts');
+    const minimal = await (await open('hostile.html', '#v=timeline&r=1')).textContent('header .facts');
+    expect(original).toMatch(/ · 5 replicas · [\d.]+ s simulated/);
     expect(minimal).toMatch(/ · [1-4] replicas? · [\d.]+ s simulated$/);
   });
 
   test('escapes text that comes from the user', async () => {
     const page = await open('hostile.html');
-    await press(page, '3', '4', '1', '2', '3');
+    await press(page, '2', '3', '4', '5', '6', '1');
     expect(await page.textContent('header')).toContain(HOSTILE);
-    expect(await page.textContent('.error')).toContain(HOSTILE);
+    expect(await page.textContent('.reason')).toContain(HOSTILE);
     expect(await page.evaluate('window.hacked')).toBeUndefined();
     expect(await page.locator('script').count()).toBe(2);
     expect(await page.locator('img').count()).toBe(0);

@@ -1,5 +1,5 @@
 /** The controls around the views: header, tabs, run picker, legend and theme. */
-import { button, h } from '../page/dom.ts';
+import { button, h, type Child } from '../page/dom.ts';
 import { counted } from '../page/numbers.ts';
 import type { Report } from '../format/report.ts';
 import { outcomeOf, type Run } from './model.ts';
@@ -44,7 +44,7 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
 }
 
 /** Returns a command and the button that copies it. */
-export function copyableCommand(command: string): HTMLElement[] {
+export function copyableCommand(command: Child): HTMLElement[] {
   const code = h('code', { class: 'command' }, command);
   const copy = button('Copy', 'Copy the command', () => {
     // Some browsers deny clipboard access to file: URLs. Select the text instead.

@@ -61,12 +61,11 @@ function problemArticle(
     input === undefined ? '' : inputSection(input),
     outputs === undefined ? '' : outputsSection(outputs),
     divergence === undefined ? '' : section('Divergence', '', h('pre', {}, divergence.join('\n'))),
-    schedule === undefined ? '' : keyEventsPart(schedule.timeline, events),
+    ...(schedule === undefined ? [] : [scheduleSection(schedule), keyEventsPart(schedule.timeline, events)]),
   ];
   const steps = [
     hint === '' ? '' : section('Fix', '', h('p', { class: 'fix' }, ...withInlineCode(hint))),
     commands === undefined ? '' : commandsSection(commands),
-    schedule === undefined ? '' : scheduleSection(schedule),
   ];
   return h(
     'article',
@@ -131,14 +130,12 @@ function markDifference(lines: readonly string[]): Child[][] {
 }
 
 function commandsSection(commands: readonly LabeledText[]): HTMLElement {
-  const rows = commands.flatMap(([label, command]) => [
-    h('dt', {}, label),
-    h(
-      'dd',
-      command.length > READABLE_COMMAND_MAX ? {} : { class: 'wrapped' },
-      ...copyableCommand(command),
-    ),
-  ]);
+  const rows = commands.flatMap(([label, command]) => {
+    if (command.length > READABLE_COMMAND_MAX) return term(label, ...copyableCommand(command));
+    // A browser would otherwise break lines after the hyphens of a flag.
+    const words = command.split(/( )/).map((word) => (word === ' ' ? word : h('span', {}, word)));
+    return term(label, ...copyableCommand(h('span', { class: 'wrapped' }, ...words)));
+  });
   return section('Reproduce', '', h('dl', { class: 'commands' }, ...rows));
 }
 

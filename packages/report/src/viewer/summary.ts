@@ -28,7 +28,7 @@ function checksPart({ checks, failure }: Report): HTMLElement {
     .filter(({ members }) => members.length > 0)
     .map(({ status, members }) => `${members.length} ${status}`);
   const isUnexplained = failure !== null && checks.every(({ status }) => status !== 'failed');
-  const note = 'The failure is not one of these checks. They passed in spite of it.';
+  const note = 'These checks do not cover the failure above.';
   return h(
     'section',
     {},

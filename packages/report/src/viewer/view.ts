@@ -144,8 +144,9 @@ export function failureRecord(run: Run): number | null {
   const violation = run.timeline.find(({ isViolation }) => isViolation);
   if (violation !== undefined) {
     let record = lowerBound(run.count, (index) => run.at[index] ?? 0, violation.at + 1) - 1;
-    // Wrong output is detected when the job reports success. Select the event before that.
-    while (record > 0 && /succeed|converged/.test(recordText(run, record))) record--;
+    // Wrong output is detected when the job reports success, and a violation ends the run.
+    // Select the event before those.
+    while (record > 0 && /succeed|^end /.test(recordText(run, record))) record--;
     return Math.max(0, record);
   }
   const isCompletion = run.shapes.map(([event]) => event === 'job-completed');
