@@ -7,7 +7,7 @@ import { NodeStates } from '../src/viewer/node-state.ts';
 import { search } from '../src/viewer/search.ts';
 import { spansOf } from '../src/viewer/spans.ts';
 import { firstRun, firstView } from '../src/viewer/view.ts';
-import { recordText } from '../src/viewer/text.ts';
+import { describeRecord } from '../src/viewer/describe.ts';
 import { taskBars } from '../src/timeline/bars.ts';
 import { encodeRun } from '../src/write/encode-run.ts';
 
@@ -69,8 +69,9 @@ test('describes faults as the simulator does', () => {
   expect(observed).toContain('replica-1: crashes and loses its disk');
   expect(observed).toContain('✂ replica-3 ⇹ primary');
   events.forEach((event, i) => {
-    if (event.event === 'fault') expect(recordText(run, i)).toBe(describeFault(event.fault));
-    if (event.event === 'repaired') expect(recordText(run, i)).toBe(describeFaultEnd(event.fault));
+    if (event.event === 'fault') expect(describeRecord(run, i)).toBe(describeFault(event.fault));
+    if (event.event === 'repaired')
+      expect(describeRecord(run, i)).toBe(describeFaultEnd(event.fault));
   });
 });
 
@@ -86,7 +87,7 @@ test('names the job of every bar and record when several jobs run', () => {
   }
   const both = decodeRun(encodeRun({ ...encoded, ...two, timeline: [] }));
   const found = search(both, 'map-7 word-count-again').matches ?? [];
-  expect(recordText(both, found[0] ?? 0)).toMatch(/assign map-7\/1\.0 of word-count-again/);
+  expect(describeRecord(both, found[0] ?? 0)).toMatch(/assign map-7\/1\.0 of word-count-again/);
   const primary = new NodeStates(both, 3 * second).after(both.nodes.indexOf('primary'), both.count);
   expect(primary.committedMaps.size).toBe(2 * map.total);
 });
@@ -111,16 +112,16 @@ describe('a report opens', () => {
     const failed = tracedRun({ replicas: 6, faults: full });
     expect(failed.result.verdict).toBe('failed');
     const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
-    expect(recordText(shown, firstView(shown).record)).toBe('job-completed failed');
+    expect(describeRecord(shown, firstView(shown).record)).toBe('job-completed failed');
   });
 
   test('does not select the success of a job whose output is wrong', () => {
     const completion = events.findIndex(({ event }) => event === 'job-completed');
-    expect(recordText(run, completion)).toBe('job-completed succeeded');
+    expect(describeRecord(run, completion)).toBe('job-completed succeeded');
     const at = run.at[completion] ?? 0;
     const timeline = [{ at, node: 'checker', text: 'Output differs', isViolation: true }];
     const { record } = firstView({ ...run, timeline });
-    expect(recordText(run, record)).not.toContain('succeeded');
+    expect(describeRecord(run, record)).not.toContain('succeeded');
     expect(at - (run.at[record] ?? 0)).toBeLessThan(second);
   });
 });
@@ -210,7 +211,7 @@ test('a crashed replica appears as suspect and then as lost', () => {
 describe('search', () => {
   const texts = events.map((event) => {
     const isFault = event.event === 'fault' || event.event === 'repaired';
-    return `${JSON.stringify(event)} ${isFault ? recordText(run, events.indexOf(event)) : ''}`;
+    return `${JSON.stringify(event)} ${isFault ? describeRecord(run, events.indexOf(event)) : ''}`;
   });
 
   test.each(['map-3', 'reduce-1', 'replica-2', 'heartbeat', 'lost', 'fetch replica-0'])(

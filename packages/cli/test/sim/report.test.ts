@@ -277,8 +277,12 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
   });
 
   test('describes the selected schedule in the header', async () => {
-    const original = await (await open('hostile.html', '#v=timeline&r=0')).textContent('header .facts');
-    const minimal = await (await open('hostile.html', '#v=timeline&r=1')).textContent('header .facts');
+    const original = await (
+      await open('hostile.html', '#v=timeline&r=0')
+    ).textContent('header .facts');
+    const minimal = await (
+      await open('hostile.html', '#v=timeline&r=1')
+    ).textContent('header .facts');
     expect(original).toMatch(/ · 5 replicas · [\d.]+ s simulated/);
     expect(minimal).toMatch(/ · [1-4] replicas? · [\d.]+ s simulated$/);
   });

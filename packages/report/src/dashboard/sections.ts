@@ -8,7 +8,7 @@ import type {
   ReplicaView,
 } from '../format/cluster.ts';
 import { h, type Child } from '../page/dom.ts';
-import { counted, grouped } from '../page/numbers.ts';
+import { plural, formatCount } from '../page/numbers.ts';
 
 const MAX_SLOTS_DRAWN = 32;
 
@@ -61,7 +61,7 @@ function totals(status: ClusterView): Node {
     status.jobs.filter((job) => job.status === name).length;
   const members = status.replicas.filter(({ state }) => state !== 'lost');
   const sum = (key: 'slots' | 'running' | 'mapOutputs'): string =>
-    grouped(members.reduce((total, replica) => total + replica[key], 0));
+    formatCount(members.reduce((total, replica) => total + replica[key], 0));
   const tile = (label: string, value: string, detail: string, isBad = false): Node =>
     h(
       'div',
@@ -75,7 +75,7 @@ function totals(status: ClusterView): Node {
     { id: 'totals' },
     tile(
       'Healthy replicas',
-      grouped(status.replicas.length - unhealthy),
+      formatCount(status.replicas.length - unhealthy),
       unhealthy === 0 ? '' : `${inState('suspect')} suspect, ${inState('lost')} lost`,
       true,
     ),
@@ -83,7 +83,7 @@ function totals(status: ClusterView): Node {
     tile('Map outputs', sum('mapOutputs'), ''),
     tile(
       'Running jobs',
-      grouped(withStatus('running')),
+      formatCount(withStatus('running')),
       `${withStatus('succeeded')} succeeded, ${withStatus('failed')} failed recently`,
     ),
   );
@@ -102,10 +102,10 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
         h('div', { class: 'bad' }, job.error?.message ?? ''),
       ),
       h('span', { class: `status ${job.status}` }, job.status),
-      meter('map', mapProgress, `${grouped(mapsDone)}/${grouped(maps)}`),
+      meter('map', mapProgress, `${formatCount(mapsDone)}/${formatCount(maps)}`),
       reduces === 0
         ? '–'
-        : meter('reduce', reduceProgress, `${grouped(reducesDone)}/${grouped(reduces)}`),
+        : meter('reduce', reduceProgress, `${formatCount(reducesDone)}/${formatCount(reduces)}`),
     ];
   });
   const empty = 'No jobs. Start one with `lisping run --on`.';
@@ -121,7 +121,7 @@ function counters(job: JobView | undefined): Node {
   const isBuiltIn = (name: string): number => Number(name.startsWith('lisping.'));
   const rows = Object.entries(job?.counters ?? {})
     .sort(([a], [b]) => isBuiltIn(a) - isBuiltIn(b) || a.localeCompare(b))
-    .map(([name, value]) => [name, grouped(value)]);
+    .map(([name, value]) => [name, formatCount(value)]);
   const content = table(['Counter', 'Value'], rows, 'No counters.');
   return section('counters', 'Counters', content, job?.omittedCounters ?? 0, job?.name);
 }
@@ -152,7 +152,7 @@ function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Nod
   const detail =
     state === 'suspect' || state === 'lost'
       ? heartbeat
-      : `${replica.running}/${slots} slots · ${counted(mapOutputs, 'map output')}`;
+      : `${replica.running}/${slots} slots · ${plural(mapOutputs, 'map output')}`;
   return h(
     'li',
     { class: state, title: `Replica ${id} at ${address}, ${heartbeat}` },
@@ -209,7 +209,7 @@ function replicaName(status: ClusterView, id: string): string {
 }
 
 function section(id: string, title: string, content: Node, omitted: number, note = ''): Node {
-  const more = omitted === 0 ? [] : [h('p', {}, `… and ${grouped(omitted)} more`)];
+  const more = omitted === 0 ? [] : [h('p', {}, `… and ${formatCount(omitted)} more`)];
   const heading = h('h2', {}, title, h('small', {}, note));
   return h('section', { id }, heading, h('div', {}, content, ...more));
 }

@@ -1,26 +1,26 @@
 /** The viewer's root component. It owns the `View` state and repaints the page when that changes. */
-import { fillHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './chrome.ts';
+import { updateHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './controls.ts';
 import { compareView } from './compare.ts';
 import { countersView } from './counters.ts';
 import { Diagram } from './diagram.ts';
 import { button, h } from '../page/dom.ts';
-import type { Layers } from './draw-work.ts';
+import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
-import { helpDialog, listenToKeys } from './keys.ts';
-import type { Key } from './keys.ts';
+import { helpDialog, bindShortcuts } from './shortcuts.ts';
+import type { Shortcut } from './shortcuts.ts';
 import { lowerBound } from './model.ts';
 import type { Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
-import { nodePanel, realPanels, recordPanel } from './panel.ts';
+import { nodePanel, realPanels, recordPanel } from './side-panel.ts';
 import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
 import { search } from './search.ts';
 import { summaryView } from './summary.ts';
-import { readPalette } from './theme.ts';
+import { readPalette } from './palette.ts';
 import { firstRun, firstView, hashOf, spanWithin, tabsOf, viewOfHash } from './view.ts';
 import type { Tab, View } from './view.ts';
-import { counted } from '../page/numbers.ts';
+import { plural } from '../page/numbers.ts';
 
 /** With fewer slots than this, the lanes of a real run are already tall. */
 const CROWDED_SLOTS = 20;
@@ -35,11 +35,11 @@ export class App {
   private states: NodeStates | null = null;
   private matches: Uint32Array | null = null;
   private searched = '';
-  private waiting = false;
+  private isPaintScheduled = false;
 
   private readonly tabs: HTMLElement;
   private readonly banner = h('div', { class: 'banner' });
-  private readonly stage = h('main', {});
+  private readonly main = h('main', {});
   private readonly side = h('aside', { 'aria-label': 'Selected event' });
   private readonly details = h('div', { class: 'details' });
   private readonly list: RecordList;
@@ -66,7 +66,7 @@ export class App {
     this.help = helpDialog(keys);
     this.tabs = tabBar(report, tabs, (tab) => this.change({ tab }));
     this.input.addEventListener('input', () => this.change({ query: this.input.value }));
-    listenToKeys(keys);
+    bindShortcuts(keys);
     addEventListener('hashchange', () => {
       if (location.hash !== hashOf(this.view, this.run)) {
         this.change(viewOfHash(location.hash, this.view, this.runs, tabs));
@@ -96,7 +96,7 @@ export class App {
         h('label', { class: 'search' }, input, found),
       ),
       this.banner,
-      this.stage,
+      this.main,
       side,
       help,
     );
@@ -123,10 +123,10 @@ export class App {
       const { run, tab, query } = this.view;
       this.view = { ...firstView(this.run), run, tab, query };
     }
-    if (this.waiting) return;
-    this.waiting = true;
+    if (this.isPaintScheduled) return;
+    this.isPaintScheduled = true;
     requestAnimationFrame(() => {
-      this.waiting = false;
+      this.isPaintScheduled = false;
       this.paint();
     });
   }
@@ -155,10 +155,10 @@ export class App {
       if (select instanceof HTMLSelectElement) select.value = String(view.run);
     }
     // These two tabs describe the whole report, not the selected run.
-    fillHeader(this.report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
-    this.stagePart();
-    this.sidePart();
-    this.printPart();
+    updateHeader(this.report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
+    this.paintMain();
+    this.paintSidePanel();
+    this.paintPrintout();
     const hash = hashOf(this.view, run);
     if (location.hash !== hash) history.replaceState(null, '', hash);
   }
@@ -171,7 +171,7 @@ export class App {
     this.matches = null;
     this.states = new NodeStates(run, report.lease);
     const onSpan = (from: number, to: number): void => this.change(spanWithin(run, from, to));
-    const label = `${run.title}: ${counted(run.count, 'event')} on ${counted(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
+    const label = `${run.title}: ${plural(run.count, 'event')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
     this.diagram = new Diagram(run, label, {
       onSelect: (record, node) => this.select(record, node === 0 ? undefined : node),
       onSpan,
@@ -180,19 +180,19 @@ export class App {
     this.banner.replaceChildren(
       ...failureBanner(report, run, () => this.change({ tab: 'problems' })),
     );
-    this.stage.replaceChildren();
+    this.main.replaceChildren();
   }
 
-  private stagePart(): void {
-    const { view, stage, diagram, overview, matches } = this;
+  private paintMain(): void {
+    const { view, main, diagram, overview, matches } = this;
     const isDiagram = view.tab === 'timeline' || view.tab === 'scoreboard';
     const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
-    if (stage.dataset['shown'] !== key || stage.childElementCount === 0) {
-      stage.dataset['shown'] = key;
-      stage.replaceChildren(...this.stageContent());
+    if (main.dataset['shown'] !== key || main.childElementCount === 0) {
+      main.dataset['shown'] = key;
+      main.replaceChildren(...this.mainContent());
     }
     if (!isDiagram || diagram === null || overview === null) return;
-    for (const box of stage.querySelectorAll('input')) {
+    for (const box of main.querySelectorAll('input')) {
       box.checked = isLayer(box.name) ? view.layers[box.name] : view.isTall;
     }
     const palette = readPalette();
@@ -203,7 +203,7 @@ export class App {
     overview.show({ from, to, record, matches, palette });
   }
 
-  private stageContent(): HTMLElement[] {
+  private mainContent(): HTMLElement[] {
     const { view, report, diagram, overview } = this;
     const events = {
       onTime: (at: number, name: string): void => {
@@ -268,7 +268,7 @@ export class App {
     );
   }
 
-  private sidePart(): void {
+  private paintSidePanel(): void {
     const { view, run, states } = this;
     const isShown = view.tab === 'timeline' || view.tab === 'scoreboard';
     this.side.hidden = !isShown;
@@ -289,7 +289,7 @@ export class App {
     const found =
       this.matches === null
         ? []
-        : [pick('matches', counted(this.matches.length, 'match', 'matches'))];
+        : [pick('matches', plural(this.matches.length, 'match', 'matches'))];
     this.listBar.replaceChildren(
       pick('all', 'All events'),
       pick('node', `${run.nodes[node] ?? ''} only`),
@@ -312,7 +312,7 @@ export class App {
   }
 
   /** A printout has no tabs, so it shows the problems and the summary below the diagram. */
-  private printPart(): void {
+  private paintPrintout(): void {
     document.querySelector('.print-only')?.remove();
     const isDiagram = this.view.tab === 'timeline' || this.view.tab === 'scoreboard';
     if (!isDiagram || !matchMedia('print').matches) return;
@@ -377,8 +377,8 @@ export class App {
     this.select(record, node);
   }
 
-  private keys(): Key[] {
-    const key = (keys: string, shown: string, about: string, run: Key['run']): Key => ({
+  private keys(): Shortcut[] {
+    const key = (keys: string, shown: string, about: string, run: Shortcut['run']): Shortcut => ({
       keys: keys.split(' ').map((name) => (name === 'Space' ? ' ' : name)),
       shown,
       about,

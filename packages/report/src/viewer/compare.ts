@@ -3,10 +3,10 @@ import { Diagram } from './diagram.ts';
 import type { DiagramState } from './diagram.ts';
 import { h } from '../page/dom.ts';
 import type { Run } from './model.ts';
-import { faultsPart, keyEventsPart } from './summary.ts';
-import type { Palette } from './theme.ts';
+import { faultsSection, keyEventsSection } from './summary.ts';
+import type { Palette } from './palette.ts';
 import { firstView, spanWithin } from './view.ts';
-import { counted } from '../page/numbers.ts';
+import { plural } from '../page/numbers.ts';
 
 export function compareView(runs: readonly Run[], palette: Palette): HTMLElement {
   const minimal = runs.findLast(({ role }) => role === 'minimal');
@@ -33,9 +33,9 @@ function half(run: Run, palette: Palette): HTMLElement {
     diagram.show(state);
   };
   const facts = [
-    counted(run.faults.length, 'fault'),
-    counted(run.nodes.length - 1, 'node'),
-    counted(run.count, 'event'),
+    plural(run.faults.length, 'fault'),
+    plural(run.nodes.length - 1, 'node'),
+    plural(run.count, 'event'),
   ];
   const diagram = new Diagram(run, `${run.title}: ${facts.join(', ')}`, {
     onSelect: (selected, at) => change({ record: selected, node: at === 0 ? state.node : at }),
@@ -52,7 +52,7 @@ function half(run: Run, palette: Palette): HTMLElement {
     h('h2', {}, run.title, h('small', {}, facts.join(', '))),
     ...(run.command === null ? [] : [h('code', { class: 'command' }, run.command)]),
     diagram.element,
-    keyEventsPart(run.timeline, events),
-    faultsPart(run, events),
+    keyEventsSection(run.timeline, events),
+    faultsSection(run, events),
   );
 }

@@ -1,7 +1,7 @@
 /** The counters tab: the partition sizes and the counters of each pass. */
 import type { PartitionSize } from '../format/report.ts';
 import { h } from '../page/dom.ts';
-import { counted, grouped } from '../page/numbers.ts';
+import { plural, formatCount } from '../page/numbers.ts';
 import type { Run } from './model.ts';
 
 /** With more partitions than this, the chart shows only the largest. */
@@ -31,7 +31,7 @@ function countersSection(counters: Run['counters']): HTMLElement {
         'tr',
         isBuiltIn(name) ? { class: 'faint' } : {},
         h('th', { scope: 'row' }, name),
-        h('td', {}, grouped(value)),
+        h('td', {}, formatCount(value)),
       ),
     );
   return h(
@@ -58,11 +58,11 @@ function partitionsSection(partitions: readonly PartitionSize[]): HTMLElement {
       {},
       h('th', { scope: 'row' }, `reduce-${number}`),
       h('td', { class: 'chart' }, bar),
-      h('td', {}, counted(bytes, 'byte')),
-      h('td', {}, records === null ? '' : counted(records, 'record')),
+      h('td', {}, plural(bytes, 'byte')),
+      h('td', {}, records === null ? '' : plural(records, 'record')),
     );
   });
-  const notes = [`${counted(total, 'byte')} shuffled`];
+  const notes = [`${plural(total, 'byte')} shuffled`];
   if (partitions.length > 1 && total > 0) {
     notes.push(`the largest is ${((largest * partitions.length) / total).toFixed(1)}× the mean`);
   }
@@ -72,6 +72,6 @@ function partitionsSection(partitions: readonly PartitionSize[]): HTMLElement {
     {},
     h('h2', {}, 'Partition sizes', h('small', {}, notes.join('; '))),
     h('table', { class: 'partitions' }, h('tbody', {}, ...rows)),
-    omitted === 0 ? '' : h('p', { class: 'faint' }, `… ${grouped(omitted)} more, none larger`),
+    omitted === 0 ? '' : h('p', { class: 'faint' }, `… ${formatCount(omitted)} more, none larger`),
   );
 }

@@ -1,18 +1,18 @@
 /** The space-time diagram of a run: a canvas with one lane per node and a zoomable time axis. */
 import { h } from '../page/dom.ts';
-import { drawScoreboard } from './draw-scoreboard.ts';
-import { drawAxes, drawFaults, drawBackground, drawMarkers } from './draw-frame.ts';
-import type { Scene } from './draw-frame.ts';
-import { drawWork } from './draw-work.ts';
-import type { Layers } from './draw-work.ts';
+import { drawScoreboard } from './draw/scoreboard.ts';
+import { drawAxes, drawFaults, drawBackground, drawMarkers } from './draw/frame.ts';
+import type { Scene } from './draw/frame.ts';
+import { drawWork } from './draw/work.ts';
+import type { Layers } from './draw/work.ts';
 import { AXIS, GUTTER, layOut, timeAt, xOf } from './lanes.ts';
 import type { Layout, Span } from './lanes.ts';
 import { outcomeOf, lowerBound, nodeName, textOf } from './model.ts';
 import type { Run } from './model.ts';
 import { spansOf } from './spans.ts';
 import type { Spans } from './spans.ts';
-import type { Palette } from './theme.ts';
-import { recordText, timeText } from './text.ts';
+import type { Palette } from './palette.ts';
+import { describeRecord, formatTime } from './describe.ts';
 
 /** What the diagram displays. */
 export interface DiagramState {
@@ -260,18 +260,18 @@ export class Diagram {
     if (state === null) return [];
     const fault = this.faultAt(x, y);
     if (fault !== null) {
-      const end = fault.until === null ? '' : ` – ${timeText(fault.until)}`;
-      return [fault.text, `${timeText(fault.at)}${end}`];
+      const end = fault.until === null ? '' : ` – ${formatTime(fault.until)}`;
+      return [fault.text, `${formatTime(fault.at)}${end}`];
     }
     const node = this.nodeAt(y);
     if (node === 0 || x < GUTTER) return [];
     const at = timeAt(this.span(state), x);
-    const lines: string[] = [`${nodeName(run, node)} · ${timeText(at)}`];
+    const lines: string[] = [`${nodeName(run, node)} · ${formatTime(at)}`];
     if (state.mode === 'scoreboard') lines.push(...this.scoreboardAt(node, at));
     else lines.push(...this.barsAt(node, at));
     const record = this.recordAt(x, node);
     const isNear = record !== null && Math.abs(xOf(this.span(state), run.at[record] ?? 0) - x) < 5;
-    if (isNear) lines.push(`${timeText(run.at[record] ?? 0, 6)}  ${recordText(run, record)}`);
+    if (isNear) lines.push(`${formatTime(run.at[record] ?? 0, 6)}  ${describeRecord(run, record)}`);
     return lines;
   }
 
@@ -283,7 +283,7 @@ export class Diagram {
       const end = bars.end[bar] ?? 0;
       if (bars.node[bar] !== node || at < start || at > end) continue;
       const name = textOf(this.run, bars.attempt[bar]);
-      lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${timeText(end - start)}`);
+      lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${formatTime(end - start)}`);
       for (const [label, text] of this.run.details?.bars[bar] ?? [])
         lines.push(`  ${label}: ${text}`);
     }

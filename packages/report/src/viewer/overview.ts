@@ -2,7 +2,7 @@
 import { h } from '../page/dom.ts';
 import { GUTTER } from './lanes.ts';
 import type { Run } from './model.ts';
-import type { Palette } from './theme.ts';
+import type { Palette } from './palette.ts';
 
 const HEIGHT = 46;
 const BINS = 600;

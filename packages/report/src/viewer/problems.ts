@@ -8,10 +8,10 @@ import type {
   ReportedSchedule,
 } from '../format/report.ts';
 import { button, h, term, type Child } from '../page/dom.ts';
-import { grouped } from '../page/numbers.ts';
-import { copyableCommand } from './chrome.ts';
+import { formatCount } from '../page/numbers.ts';
+import { copyableCommand } from './controls.ts';
 import type { Run } from './model.ts';
-import { keyEventsPart, type SummaryEvents } from './summary.ts';
+import { keyEventsSection, type SummaryEvents } from './summary.ts';
 import { failureRecord } from './view.ts';
 
 const FAULTS_MAX = 5;
@@ -61,7 +61,9 @@ function problemArticle(
     input === undefined ? '' : inputSection(input),
     outputs === undefined ? '' : outputsSection(outputs),
     divergence === undefined ? '' : section('Divergence', '', h('pre', {}, divergence.join('\n'))),
-    ...(schedule === undefined ? [] : [scheduleSection(schedule), keyEventsPart(schedule.timeline, events)]),
+    ...(schedule === undefined
+      ? []
+      : [scheduleSection(schedule), keyEventsSection(schedule.timeline, events)]),
   ];
   const steps = [
     hint === '' ? '' : section('Fix', '', h('p', { class: 'fix' }, ...withInlineCode(hint))),
@@ -96,7 +98,7 @@ function inputSection({ amount, records, omitted }: ReportedInput): HTMLElement 
     'Input',
     amount,
     h('table', { class: 'lines input' }, h('tbody', {}, ...rows)),
-    omitted === 0 ? '' : omission(`${grouped(omitted)} more`),
+    omitted === 0 ? '' : omission(`${formatCount(omitted)} more`),
   );
 }
 
@@ -145,7 +147,9 @@ function scheduleSection({ facts, faults }: ReportedSchedule): HTMLElement {
     'Faults',
     faults.length === 0 ? 'none' : '',
     h('ul', { class: 'faults' }, ...items),
-    items.length === faults.length ? '' : omission(`${grouped(faults.length - items.length)} more`),
+    items.length === faults.length
+      ? ''
+      : omission(`${formatCount(faults.length - items.length)} more`),
     factList(facts),
   );
 }

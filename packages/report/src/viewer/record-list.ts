@@ -2,7 +2,7 @@
 import { h } from '../page/dom.ts';
 import { lowerBound, nodeName } from './model.ts';
 import type { Run } from './model.ts';
-import { recordText } from './text.ts';
+import { describeRecord } from './describe.ts';
 
 const ROW = 21;
 /** Browsers limit an element's height to about ten million pixels. */
@@ -79,7 +79,7 @@ export class RecordList {
 
   private row(run: Run, record: number, index: number): HTMLElement {
     const at = ((run.at[record] ?? 0) / 1e6).toFixed(6);
-    const text = recordText(run, record);
+    const text = describeRecord(run, record);
     const isSelected = record === this.selected;
     const row = h(
       'div',

@@ -2,7 +2,7 @@
 import { h } from '../page/dom.ts';
 import type { Report, ReportedCheck, ReportedLine } from '../format/report.ts';
 import type { Run } from './model.ts';
-import { timeText } from './text.ts';
+import { formatTime } from './describe.ts';
 
 export interface SummaryEvents {
   onTime(at: number, node: string): void;
@@ -12,14 +12,19 @@ export function summaryView(report: Report, run: Run, events: SummaryEvents): HT
   return h(
     'div',
     { class: 'summary' },
-    h('div', { class: 'column' }, checksPart(report)),
-    h('div', { class: 'column' }, keyEventsPart(run.timeline, events), faultsPart(run, events)),
+    h('div', { class: 'column' }, checksSection(report)),
+    h(
+      'div',
+      { class: 'column' },
+      keyEventsSection(run.timeline, events),
+      faultsSection(run, events),
+    ),
   );
 }
 
 const MARKS = { failed: '✗', passed: '✓', skipped: '–' } as const;
 
-function checksPart({ checks, failure }: Report): HTMLElement {
+function checksSection({ checks, failure }: Report): HTMLElement {
   const groups = (['failed', 'passed', 'skipped'] as const).map((status) => ({
     status,
     members: checks.filter((check) => check.status === status),
@@ -47,7 +52,7 @@ function checkItem({ status, title, detail }: ReportedCheck): HTMLElement {
   );
 }
 
-export function keyEventsPart(
+export function keyEventsSection(
   timeline: readonly ReportedLine[],
   events: SummaryEvents,
 ): HTMLElement {
@@ -67,7 +72,7 @@ export function keyEventsPart(
   return h('section', {}, h('h2', {}, 'Key events'), body);
 }
 
-export function faultsPart(run: Run, events: SummaryEvents): HTMLElement {
+export function faultsSection(run: Run, events: SummaryEvents): HTMLElement {
   if (run.faults.length === 0) {
     return h(
       'section',
@@ -81,7 +86,7 @@ export function faultsPart(run: Run, events: SummaryEvents): HTMLElement {
       'tr',
       {},
       h('td', {}, timeLink(fault.at, fault.node === null ? '' : fault.target, events)),
-      h('td', {}, fault.until === null ? '' : `until ${timeText(fault.until)}`),
+      h('td', {}, fault.until === null ? '' : `until ${formatTime(fault.until)}`),
       h('td', {}, fault.text),
     ),
   );
@@ -95,7 +100,7 @@ export function faultsPart(run: Run, events: SummaryEvents): HTMLElement {
 }
 
 function timeLink(at: number, node: string, events: SummaryEvents): HTMLElement {
-  const link = h('a', { href: '#' }, timeText(at));
+  const link = h('a', { href: '#' }, formatTime(at));
   link.addEventListener('click', (event) => {
     event.preventDefault();
     events.onTime(at, node);

@@ -1,9 +1,9 @@
 /** The view state, and its encoding as a URL fragment so that a view can be shared. */
-import type { Layers } from './draw-work.ts';
+import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
 import { lowerBound, nodeName, textOf } from './model.ts';
 import type { Run } from './model.ts';
-import { recordText } from './text.ts';
+import { describeRecord } from './describe.ts';
 
 const TABS = ['problems', 'timeline', 'scoreboard', 'summary', 'counters', 'compare'] as const;
 export type Tab = (typeof TABS)[number];
@@ -146,7 +146,7 @@ export function failureRecord(run: Run): number | null {
     let record = lowerBound(run.count, (index) => run.at[index] ?? 0, violation.at + 1) - 1;
     // Wrong output is detected when the job reports success, and a violation ends the run.
     // Select the event before those.
-    while (record > 0 && /succeed|^end /.test(recordText(run, record))) record--;
+    while (record > 0 && /succeed|^end /.test(describeRecord(run, record))) record--;
     return Math.max(0, record);
   }
   const isCompletion = run.shapes.map(([event]) => event === 'job-completed');

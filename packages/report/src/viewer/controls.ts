@@ -1,6 +1,6 @@
 /** The controls around the views: header, tabs, run picker, legend and theme. */
 import { button, h, type Child } from '../page/dom.ts';
-import { counted } from '../page/numbers.ts';
+import { plural } from '../page/numbers.ts';
 import type { Report } from '../format/report.ts';
 import { outcomeOf, type Run } from './model.ts';
 import type { Tab } from './view.ts';
@@ -25,7 +25,7 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       h('span', { class: `verdict ${verdict}` }, VERDICTS[verdict]),
       warnings.length === 0
         ? ''
-        : h('span', { class: 'verdict warning' }, counted(warnings.length, 'warning')),
+        : h('span', { class: 'verdict warning' }, plural(warnings.length, 'warning')),
       h('h1', {}, job),
       h('span', { class: 'facts' }),
     ),
@@ -58,7 +58,7 @@ export function copyableCommand(command: Child): HTMLElement[] {
 }
 
 /** Updates the header for the selected run, or for the whole report if `run` is `null`. */
-export function fillHeader(report: Report, run: Run | null): void {
+export function updateHeader(report: Report, run: Run | null): void {
   const texts = {
     'header .facts': (run?.facts ?? report.facts).join(' · '),
     'header .command': run?.command ?? report.command,
@@ -121,7 +121,7 @@ const WORK: readonly LegendItem[] = [
   ['arrow assign', 'assign'],
   ['arrow report', 'report'],
   ['arrow other', 'other message'],
-  ['arrow gone', 'lost message'],
+  ['arrow dropped', 'lost message'],
   ['band', 'fault'],
 ];
 
@@ -129,8 +129,8 @@ const SCOREBOARD: readonly LegendItem[] = [
   ...['joining', 'idle', 'mapping', 'shuffling', 'reducing', 'suspect', 'lost'].map(
     (state): LegendItem => [`state ${state}`, state],
   ),
-  ['truth', 'thin line: process up'],
-  ['truth gone', 'process down'],
+  ['process', 'thin line: process up'],
+  ['process stopped', 'process down'],
 ];
 
 /** Returns the items of `WORK` that occur in a real run. */

@@ -1,13 +1,13 @@
 /** Draws the parts common to all diagrams: the axis, lanes, faults and markers. */
-import type { ReportedFault } from '../format/report.ts';
-import { AXIS, GUTTER, ticks, xOf } from './lanes.ts';
-import type { Lane, Layout, Span } from './lanes.ts';
-import { nodeName } from './model.ts';
-import type { Run } from './model.ts';
-import { isWithin, statusAt } from './spans.ts';
-import type { Spans, Interval } from './spans.ts';
-import type { Palette } from './theme.ts';
-import { timeText } from './text.ts';
+import type { ReportedFault } from '../../format/report.ts';
+import { AXIS, GUTTER, ticks, xOf } from '../lanes.ts';
+import type { Lane, Layout, Span } from '../lanes.ts';
+import { nodeName } from '../model.ts';
+import type { Run } from '../model.ts';
+import { isWithin, statusAt } from '../spans.ts';
+import type { Spans, Interval } from '../spans.ts';
+import type { Palette } from '../palette.ts';
+import { formatTime } from '../describe.ts';
 
 /** The input of every draw function. `top` is the vertical scroll offset in pixels. */
 export interface Scene {
@@ -221,7 +221,7 @@ export function drawAxes(scene: Scene): void {
   context.textAlign = 'center';
   for (const { at, digits } of ticks(span, (span.width - GUTTER) / 110)) {
     const x = xOf(span, at);
-    if (x > GUTTER + 16 && x < span.width - 20) context.fillText(timeText(at, digits), x, 11);
+    if (x > GUTTER + 16 && x < span.width - 20) context.fillText(formatTime(at, digits), x, 11);
   }
   context.textAlign = 'left';
   context.strokeStyle = palette.line;

@@ -3,12 +3,12 @@ import { nodeName, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */
-export function timeText(at: number, digits: number = 3): string {
+export function formatTime(at: number, digits: number = 3): string {
   return `${(at / 1e6).toFixed(digits)} s`;
 }
 
 /** Describes a record without naming its node: `sends assign map-3/1.0 to replica-7`. */
-export function recordText(run: Run, record: number): string {
+export function describeRecord(run: Run, record: number): string {
   const [event, what, fate] = shapeOf(run, record);
   const peer = nodeName(run, run.peer[record]);
   const subject = textOf(run, run.subject[record]);

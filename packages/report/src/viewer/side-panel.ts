@@ -1,12 +1,12 @@
 /** The side panel, which shows the selected record and the state of the selected node after it. */
 import type { LabeledText } from '../format/report.ts';
 import { h, term } from '../page/dom.ts';
-import { faultsAt } from './draw-frame.ts';
+import { faultsAt } from './draw/frame.ts';
 import { barOf, nodeName, outcomeOf, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
-import { counted, grouped } from '../page/numbers.ts';
-import { recordText, timeText } from './text.ts';
+import { plural, formatCount } from '../page/numbers.ts';
+import { describeRecord, formatTime } from './describe.ts';
 
 export interface PanelEvents {
   /** Selects a record and its node. */
@@ -20,14 +20,18 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
     h(
       'p',
       { class: 'moment' },
-      h('strong', {}, timeText(at, 6)),
-      h('span', { class: 'faint' }, `event ${grouped(record + 1)} of ${grouped(run.count)}`),
+      h('strong', {}, formatTime(at, 6)),
+      h(
+        'span',
+        { class: 'faint' },
+        `event ${formatCount(record + 1)} of ${formatCount(run.count)}`,
+      ),
     ),
     h(
       'p',
       { class: 'description' },
       h('b', {}, nodeName(run, run.node[record])),
-      ` ${recordText(run, record)}`,
+      ` ${describeRecord(run, record)}`,
     ),
   ];
   const other = run.link[record] ?? -1;
@@ -39,7 +43,7 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
     const link = h(
       'a',
       { href: '#' },
-      `${word} ${timeText(took, 6)} ${event === 'sent' ? 'later' : 'earlier'}`,
+      `${word} ${formatTime(took, 6)} ${event === 'sent' ? 'later' : 'earlier'}`,
     );
     link.addEventListener('click', (click) => {
       click.preventDefault();
@@ -71,7 +75,7 @@ export function nodePanel(run: Run, node: number, record: number, state: NodeSta
   return h(
     'section',
     { class: 'node', 'aria-label': `State of ${name}` },
-    h('h3', {}, name, h('span', { class: 'faint' }, ` at ${timeText(at)}`)),
+    h('h3', {}, name, h('span', { class: 'faint' }, ` at ${formatTime(at)}`)),
     h('dl', {}, ...rows),
   );
 }
@@ -93,7 +97,7 @@ export function realPanels(run: Run, node: number, record: number): HTMLElement[
     panels.push(
       panel(textOf(run, bars.attempt[bar]), [
         ['outcome', outcomeOf(bars, bar)],
-        ['time', `${timeText(duration(bar))}, from ${timeText(bars.start[bar] ?? 0)}`],
+        ['time', `${formatTime(duration(bar))}, from ${formatTime(bars.start[bar] ?? 0)}`],
         ...(details?.bars[bar] ?? []),
       ]),
     );
@@ -101,7 +105,7 @@ export function realPanels(run: Run, node: number, record: number): HTMLElement[
   const own = [...bars.node.keys()].filter((each) => bars.node[each] === node);
   if (own.length === 0) return panels;
   const busy = own.reduce((sum, each) => sum + duration(each), 0);
-  const work = `${counted(own.length, 'attempt')}, ${timeText(busy)} in total`;
+  const work = `${plural(own.length, 'attempt')}, ${formatTime(busy)} in total`;
   return [...panels, panel(nodeName(run, node), [...(details?.nodes[node] ?? []), ['ran', work]])];
 }
 
@@ -112,7 +116,7 @@ function processText({ up, paused, incarnation }: NodeState): string {
 
 function replicaRows(state: NodeState, at: number): HTMLElement[] {
   const running = [...state.running.values()].map(({ attempt, doing, since }) =>
-    h('div', {}, h('code', {}, attempt), ` ${doing}, ${timeText(at - since)} so far`),
+    h('div', {}, h('code', {}, attempt), ` ${doing}, ${formatTime(at - since)} so far`),
   );
   return [
     ...term('running', ...(running.length === 0 ? ['none'] : running)),
@@ -127,7 +131,7 @@ function registrationText({ member, epoch, leaseUntil }: NodeState, at: number):
   if (leaseUntil !== null) {
     const left = leaseUntil - at;
     parts.push(
-      left >= 0 ? `lease expires in ${timeText(left)}` : `lease expired ${timeText(-left)} ago`,
+      left >= 0 ? `lease expires in ${formatTime(left)}` : `lease expired ${formatTime(-left)} ago`,
     );
   }
   return parts.join(', ');
@@ -146,7 +150,7 @@ function primaryRows(state: NodeState): HTMLElement[] {
     ...term('replicas', ...(replicas.length === 0 ? ['none registered'] : replicas)),
     ...term(
       'journaled',
-      `${counted(state.journaled, 'entry', 'entries')} in this incarnation: ${counted(state.committedMaps.size, 'map')} and ${counted(state.committedParts.size, 'part')} committed`,
+      `${plural(state.journaled, 'entry', 'entries')} in this incarnation: ${plural(state.committedMaps.size, 'map')} and ${plural(state.committedParts.size, 'part')} committed`,
     ),
   ];
   if (state.outcome !== '') rows.push(...term('job', state.outcome));
@@ -169,7 +173,7 @@ function namesOf(names: ReadonlySet<string>, what: string): (string | Node)[] {
   const rest = names.size - shown.length;
   const list = shown.flatMap((name) => [name, ' ']);
   return [
-    h('div', {}, counted(names.size, what)),
+    h('div', {}, plural(names.size, what)),
     h('div', {}, ...list, rest > 0 ? `and ${rest} more` : ''),
   ];
 }

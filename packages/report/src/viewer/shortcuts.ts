@@ -1,7 +1,7 @@
 /** Keyboard shortcuts. One table drives both the key handler and the help dialog. */
 import { h } from '../page/dom.ts';
 
-export interface Key {
+export interface Shortcut {
   /** As in KeyboardEvent.key. */
   readonly keys: readonly string[];
   /** The key names shown in the help. */
@@ -10,7 +10,7 @@ export interface Key {
   run(event: KeyboardEvent): void;
 }
 
-export function listenToKeys(keys: readonly Key[]): void {
+export function bindShortcuts(keys: readonly Shortcut[]): void {
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const { target } = event;
@@ -25,7 +25,7 @@ export function listenToKeys(keys: readonly Key[]): void {
   });
 }
 
-export function helpDialog(keys: readonly Key[]): HTMLDialogElement {
+export function helpDialog(keys: readonly Shortcut[]): HTMLDialogElement {
   const rows = keys.map(({ shown, about }) =>
     h(
       'tr',
