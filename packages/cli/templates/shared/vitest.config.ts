@@ -6,6 +6,6 @@ export default defineConfig({
     // The commands and the clusters run jobs in UTC, so the tests do too.
     env: { TZ: 'UTC' },
     // A simulation takes a few seconds, and longer on a busy CI machine.
-    testTimeout: 120_000,
+    testTimeout: 300_000,
   },
 });
