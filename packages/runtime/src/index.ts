@@ -29,7 +29,7 @@ export type {
   RunProgress,
 } from './run/engine.ts';
 export type { AttemptEnded, AttemptEvent, AttemptStarted, RunObserver } from './run/observer.ts';
-export { PROGRESS_EVERY_MS } from './run/engine.ts';
+export { PROGRESS_INTERVAL_MS } from './run/engine.ts';
 export { processWarnings } from './run/process-warnings.ts';
 export { watchForAsyncWork } from './run/async-work.ts';
 export type { RunResult } from './run/run-jobs.ts';

@@ -16,8 +16,8 @@ export {
 export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
 export { withFileErrors } from './files/file-errors.ts';
 export { discardRecordings } from './files/recorder.ts';
-export type { Recording } from './files/recording.ts';
 export {
+  type Recording,
   type ShrunkReply,
   type SimHeader,
   type SimProgress,

@@ -10,8 +10,8 @@ import type {
   TaskProgress,
 } from '@lisping/sim';
 import type { ErrorReport, Warning } from '@lisping/core';
+import type { EncodedRun } from '@lisping/report';
 import type { PropertyResult } from './check/result.ts';
-import type { Recording } from './files/recording.ts';
 import type { ReplayRecord } from './replay/record.ts';
 
 /** What to simulate, for a new run or for a replay. */
@@ -185,4 +185,15 @@ interface ShrunkInput {
   readonly bytes: number;
   /** The first few lines, for display. */
   readonly shown: readonly { readonly path: string; readonly text: string }[];
+}
+
+/** What a report needs besides the rest of the reply. */
+export interface Recording {
+  /** The command that replays the original schedule, and the one for the shrunk failure. */
+  readonly replayCommands: { readonly original: string; readonly minimal: string };
+  /** Short facts about the original schedule, such as `seed 7`. */
+  readonly facts: readonly string[];
+  readonly runs: readonly EncodedRun[];
+  /** The input of every pass, in which the report looks up the line numbers of records. */
+  readonly inputs: readonly InputBytes[];
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
 import { LispingError, type JobId } from '@lisping/core';
-import { createPart, localFiles, PROGRESS_EVERY_MS, resultsFileName } from '@lisping/runtime';
+import { createPart, localFiles, PROGRESS_INTERVAL_MS, resultsFileName } from '@lisping/runtime';
 import type { EngineContext, PassRequest, ResolvedFile, RunProgress } from '@lisping/runtime';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
@@ -174,7 +174,7 @@ async function runTransfers(
       const onBytes = (done: number): void => {
         bytes.done += done - counted;
         counted = done;
-        if (performance.now() - reportedAt >= PROGRESS_EVERY_MS) report();
+        if (performance.now() - reportedAt >= PROGRESS_INTERVAL_MS) report();
       };
       await transfer.run(onBytes);
       bytes.done += transfer.bytes - counted;

@@ -8,7 +8,7 @@ import type { RunObserver } from './observer.ts';
 import type { RunInputs } from './run-inputs.ts';
 
 /** The minimum interval between two progress reports within a task. */
-export const PROGRESS_EVERY_MS = 50;
+export const PROGRESS_INTERVAL_MS = 50;
 
 /** The progress of the current phase of a job. */
 export interface RunProgress {

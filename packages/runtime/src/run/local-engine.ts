@@ -6,7 +6,7 @@ import { withWriteErrors } from '../output/write-errors.ts';
 import type { AttemptRequest, JobOutline, MapRequest, Pass, TaskResult } from '../task/messages.ts';
 import type { Pool } from '../worker/pool.ts';
 import {
-  PROGRESS_EVERY_MS,
+  PROGRESS_INTERVAL_MS,
   type EngineContext,
   type PassRequest,
   type PassResult,
@@ -98,7 +98,7 @@ async function runPhase(
       }
       bytesDone += event.bytes - read;
       read = event.bytes;
-      if (performance.now() - reportedAt >= PROGRESS_EVERY_MS) report();
+      if (performance.now() - reportedAt >= PROGRESS_INTERVAL_MS) report();
     });
     if (attempts !== undefined) running.then(attempts.succeeded, attempts.failed);
     const result = await running;

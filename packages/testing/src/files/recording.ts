@@ -1,15 +1,14 @@
 // Collects the runs that the page of `--report` draws.
 import { jobWarnings } from '@lisping/core';
-import { encodeRun, type EncodedRun, type ReportRun } from '@lisping/report';
+import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
-  type InputBytes,
   type ShrinkResult,
   type SimulationOptions,
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import type { SimReply, SimRequest } from '../messages.ts';
+import type { Recording, SimReply, SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
 import { printableReplayId } from '../replay/id.ts';
 
@@ -18,17 +17,6 @@ export const SLOTS = 2;
 
 /** A report is often opened on another machine, so it embeds any id that fits a command line. */
 const ID_CHARACTERS_MAX = 2000;
-
-/** What a report needs besides the rest of the reply. */
-export interface Recording {
-  /** The command that replays the original schedule, and the one for the shrunk failure. */
-  readonly replayCommands: { readonly original: string; readonly minimal: string };
-  /** Short facts about the original schedule, such as `seed 7`. */
-  readonly facts: readonly string[];
-  readonly runs: readonly EncodedRun[];
-  /** The input of every pass, in which the report looks up the line numbers of records. */
-  readonly inputs: readonly InputBytes[];
-}
 
 export class RunCollector {
   private readonly passes: TraceEvent[][] = [];
