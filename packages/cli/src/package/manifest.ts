@@ -18,7 +18,11 @@ export interface Manifest {
 
 /** Returns the manifest's dependencies that are Lisping's own packages. */
 export function ownDependencies({ dependencies = {} }: Manifest): string[] {
-  return Object.keys(dependencies).filter((name) => name.startsWith('@lisping/'));
+  return Object.keys(dependencies).filter(isOwn);
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith('@lisping/');
 }
 
 /** Returns the manifest of a bundled package. npm would expect its dependencies in the bundle. */
@@ -46,7 +50,7 @@ export function withBundled(main: Manifest, bundled: readonly Manifest[]): Manif
     optionalDependencies: union(all.map((each) => each.optionalDependencies)),
     peerDependencies: Object.fromEntries(peers),
     peerDependenciesMeta: Object.fromEntries(peers.map(([name]) => [name, { optional: true }])),
-    bundleDependencies: bundled.map(({ name }) => name).sort(),
+    bundleDependencies: Object.keys(dependencies).filter(isOwn),
   };
 }
 
