@@ -37,7 +37,7 @@ test('what the job prints appears above the bar, even a line in two parts', asyn
   expect(lines()).toEqual(['one', 'two', '']);
 });
 
-test('a narrow terminal gets a shorter bar rather than a number that is cut off', () => {
+test('the amounts fit in a narrow terminal', () => {
   const { progress, lines } = terminal(50);
   progress.update({ label: 'Schedule 1: tasks', done: 19, total: 26 });
   expect(lines()[0]).toMatch(/tasks 19\/26$/);

@@ -33,11 +33,8 @@ export const NO_PROGRESS: Progress = {
 
 const CLEAR_LINE = '\r\u001B[2K';
 const NEWLINE = 0x0a;
-const BAR_WIDTH = 24;
-/** Leaves room for the details in 80 columns. */
-const NARROW_BAR_WIDTH = 12;
-/** In fewer columns, a wide bar would cut off the amounts. */
-const WIDE_COLUMNS = 64;
+/** Leaves room for the details in 80 columns, and for the amounts in 50. */
+const BAR_WIDTH = 12;
 const LOG_INTERVAL_MS = 2000;
 const REPEAT_INTERVAL_MS = 1000;
 
@@ -80,12 +77,10 @@ function progressBar({ style, width, write }: Output): Progress {
   return {
     update(update) {
       const { done, total } = update;
-      const isWide = update.details === undefined && width >= WIDE_COLUMNS;
-      const size = isWide ? BAR_WIDTH : NARROW_BAR_WIDTH;
-      const filled = total === 0 ? size : Math.round((done / total) * size);
-      const bar = style('cyan', '█'.repeat(filled)) + style('dim', '░'.repeat(size - filled));
+      const filled = total === 0 ? BAR_WIDTH : Math.round((done / total) * BAR_WIDTH);
+      const bar = style('cyan', '█'.repeat(filled)) + style('dim', '░'.repeat(BAR_WIDTH - filled));
       // A line that wraps cannot be erased, so drop the details that do not fit.
-      const room = Math.max(0, width - size - 4);
+      const room = Math.max(0, width - BAR_WIDTH - 4);
       const full = formatUpdate(update);
       const cut = full.lastIndexOf(', ', room);
       const text = full.length > room && cut > 0 ? full.slice(0, cut) : full.slice(0, room);

@@ -12,8 +12,8 @@ export interface PassLog {
   readonly start: number;
   readonly events: AttemptEvent[];
   readonly notes: { readonly at: number; readonly text: string }[];
-  /** Why events may be missing. */
-  readonly gaps: Set<string>;
+  /** Events may be missing after each of these times. */
+  readonly gaps: { readonly at: number; readonly reason: string }[];
 }
 
 /** Describes a pass that ended at `end`. */
@@ -57,14 +57,15 @@ export function describePass(log: PassLog, end: number): Omit<RealRun, 'title' |
     const { attempt } = event;
     const ending = endings.get(attempt);
     const isRerun = reruns.has(attempt);
-    const unfinished = log.gaps.size > 0 ? UNRECORDED : STOPPED;
+    const gap = log.gaps.find((each) => each.at >= event.at);
+    const unfinished = gap === undefined ? STOPPED : UNRECORDED;
     const { outcome, reason = '' } = isRerun ? RERUN : (ending ?? unfinished);
     attempts.push({
       node,
       attempt,
       kind: attempt.startsWith('map') ? 'map' : 'reduce',
       start: at,
-      end: Math.max(at, timeOf(ending?.at ?? last)),
+      end: Math.max(at, timeOf(ending?.at ?? gap?.at ?? last)),
       outcome,
       reason: outcome === 'superseded' ? 'Its result was not needed' : withoutCredentials(reason),
       details: detailsOf(event, ending, log.files, partitions),

@@ -46,10 +46,13 @@ export async function withReport<Result extends Finished>(
       const input = files.map((file) => file.path);
       if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
       recording.planned = planned;
-      passes.push({ job, files, start: performance.now(), events: [], notes: [], gaps: new Set() });
+      passes.push({ job, files, start: performance.now(), events: [], notes: [], gaps: [] });
     },
     onAttempt: (event) => void passes.at(-1)?.events.push(event),
-    onGap: (reason) => void passes.at(-1)?.gaps.add(reason),
+    onGap(reason) {
+      const { events = [], gaps } = passes.at(-1) ?? {};
+      gaps?.push({ at: events.reduce((last, { at }) => Math.max(last, at), 0), reason });
+    },
   };
   const onNotice = (text: string): unknown => {
     // A retry is shown as a failed attempt.
@@ -95,7 +98,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const lanes = Math.max(...runs.map(({ nodes }) => nodes.size));
   const files = passes[0]?.files ?? [];
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
-  const gaps = new Set(passes.flatMap((log) => [...log.gaps]));
+  const gaps = new Set(passes.flatMap((log) => log.gaps.map(({ reason }) => reason)));
   return {
     version: lispingVersion(),
     job: passes.map(({ job }) => job).join(' + '),
@@ -110,10 +113,14 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     failure: error && problemOf(error),
     warnings: [
       ...warnings.map(reportedWarning),
-      ...[...gaps].map((reason) => ({
+      ...[...gaps].map((reason): ReportedProblem => ({
         code: '',
         message: `Some attempts may be missing from this report, because ${reason}`,
-        hint: "The counters and partition sizes cover only the recorded attempts. The job's output is not affected.",
+        facts: [
+          ['Counters', 'They and the partition sizes cover only the recorded attempts.'],
+          ['Output', 'It is not affected.'],
+        ],
+        hint: '',
       })),
     ],
     checks: [],

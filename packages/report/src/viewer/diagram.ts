@@ -284,8 +284,6 @@ export class Diagram {
       if (bars.node[bar] !== node || at < start || at > end) continue;
       const name = textOf(this.run, bars.attempt[bar]);
       lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${formatTime(end - start)}`);
-      for (const [label, text] of this.run.details?.bars[bar] ?? [])
-        lines.push(`  ${label}: ${text}`);
     }
     return lines;
   }
