@@ -19,7 +19,7 @@ const ENVIRONMENT = {
 /** Help text has no markup. This puts its commands, flags and variables in code spans. */
 function formatProse(text) {
   const code =
-    /`[^`]*`|"(lisping [^"]*)"|(?<![\w-])--[a-z][a-z-]*|\$?\b[A-Z]+(?:_[A-Z]+)+\b(?:=\S+)?|context\.\w+\(NAME\)/g;
+    /`[^`]*`|"((?:lisping|npm) [^"]*)"|(?<![\w-])--[a-z][a-z-]*|\$?\b[A-Z]+(?:_[A-Z]+)+\b(?:=\S+)?|context\.\w+\(NAME\)/g;
   return escapeMarkdown(
     text.replaceAll(code, (match, command) =>
       match[0] === '`' ? match : `\`${command ?? match}\``,
@@ -62,7 +62,8 @@ function formatCommand({ id, summary, usage, description = '', args = {}, flags,
     `## lisping ${id}`,
     `${formatProse(summary)}.`,
     `\`\`\`text\n${usages.join('\n')}\n\`\`\``,
-    formatProse(description),
+    // A paragraph of several lines is a list.
+    formatProse(description).replaceAll(/.+(\n.+)+/g, (lines) => lines.replaceAll(/^/gm, '- ')),
     formatTable(
       ['argument', 'meaning', 'default'],
       Object.entries(args).map(([name, arg]) => formatRow(name.toUpperCase(), arg)),
