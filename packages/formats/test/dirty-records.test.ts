@@ -61,6 +61,17 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     ]);
   });
 
+  test('supports trim', () => {
+    const format = csv({ header: true, trim: true, quotedNewlines });
+    const text = '\uFEFFk , "v"\r\n à ,  " 1, " \r\nb c,\t\n';
+    const { records, offsets } = read(format, text);
+    expect(records).toEqual([
+      { k: 'à', v: ' 1, ' },
+      { k: 'b c', v: '' },
+    ]);
+    expect(offsets).toEqual([' à', 'b c'].map((row) => Buffer.from(text).indexOf(row)));
+  });
+
   test('supports relaxColumnCount', () => {
     const format = csv({ columns: ['a', 'b'], relaxColumnCount: true, quotedNewlines });
     const { records, warnings } = read(format, '1\n2,3,4\n');

@@ -23,6 +23,8 @@ export interface CsvDialect extends TextOptions, MalformedOption {
    * absent from the record, and surplus fields are dropped with a warning. [default: false]
    */
   readonly relaxColumnCount?: boolean;
+  /** Removes whitespace around fields and column names, except inside quotes. [default: false] */
+  readonly trim?: boolean;
   /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */
   readonly comment?: string;
 }
@@ -45,6 +47,7 @@ export interface CheckedCsvOptions {
   readonly escape: string | false;
   readonly relaxQuotes: boolean;
   readonly relaxColumnCount: boolean;
+  readonly trim: boolean;
   readonly comment: string | null;
   readonly skipsMalformed: boolean;
   readonly header: boolean;
@@ -60,6 +63,7 @@ const NAMES = [
   'escape',
   'relaxQuotes',
   'relaxColumnCount',
+  'trim',
   'comment',
   'malformed',
   'encoding',
@@ -70,8 +74,8 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   assertFormatOptions('csv', options, NAMES, { separator: 'delimiter', sep: 'delimiter' });
   const { delimiter = ',', quote = '"', header = false, columns = null } = options;
   const { quotedNewlines = quote !== false, escape = quote, comment = null } = options;
-  const { relaxQuotes = false, relaxColumnCount = false } = options;
-  const flags = { header, quotedNewlines, relaxQuotes, relaxColumnCount };
+  const { relaxQuotes = false, relaxColumnCount = false, trim = false } = options;
+  const flags = { header, quotedNewlines, relaxQuotes, relaxColumnCount, trim };
   for (const [name, flag] of Object.entries(flags)) assertChoice('csv', name, flag, [true, false]);
   if (delimiter === '' || /[\r\n]/.test(delimiter)) {
     throw optionError(

@@ -15,10 +15,11 @@ export interface CsvRows {
   end(): void;
 }
 
-/** The parser's output with `info: true`, which its own types do not describe. */
-interface Parsed {
-  readonly record: string[];
-  readonly info: { readonly bytes: number };
+/** Adds the end position to each row. The `info` option would too, but copies much more per row. */
+class RowParser extends Parser {
+  override push(fields: string[] | null): boolean {
+    return super.push(fields && ({ fields, end: this.info.bytes } satisfies CsvRow));
+  }
 }
 
 /** Returns the message of a csv-parse syntax error, or undefined for any other error. */
@@ -32,24 +33,24 @@ export function createCsvRows(
   options: CheckedCsvOptions & { readonly bom: boolean },
   onRow: (row: CsvRow) => void,
 ): CsvRows {
-  const parser = new Parser({
+  const parser = new RowParser({
     bom: options.bom,
     delimiter: options.delimiter,
-    info: true,
     quote: options.quote === false ? null : options.quote,
     escape: options.escape === false ? null : options.escape,
     comment: options.comment,
     comment_no_infix: true, // otherwise `#` would silently truncate a URL
     relax_quotes: options.relaxQuotes,
+    trim: options.trim,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true, // record.ts checks the count and reports the offset
   });
   parser.on('error', () => {}); // `drain` throws the error synchronously instead
   const drain = (): void => {
     for (;;) {
-      const parsed = parser.read() as Parsed | null; // narrows `any`
-      if (parsed === null) break;
-      onRow({ fields: parsed.record, end: parsed.info.bytes });
+      const row = parser.read() as CsvRow | null; // narrows `any`
+      if (row === null) break;
+      onRow(row);
     }
     if (parser.errored !== null) throw parser.errored;
   };

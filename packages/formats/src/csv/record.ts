@@ -31,6 +31,7 @@ export function createRecordBuilder(
   const describeMismatch = (expected: number, actual: number, offset: number): string =>
     `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual} in ${input} at byte ${offset}`;
   let names = columns;
+  const blanks: Record<string, string>[] = []; // by number of fields
   const readHeader = (fields: string[], offset: number): void => {
     const duplicate = findDuplicate(fields);
     if (duplicate !== undefined) {
@@ -52,8 +53,12 @@ export function createRecordBuilder(
             message: `${describeMismatch(length, fields.length, offset)}. The surplus fields were dropped`,
           }));
         }
-        const present = fields.length < names.length ? names.slice(0, fields.length) : names;
-        emit(Object.fromEntries(present.map((name, i) => [name, fields[i]!])), offset);
+        // Copying a blank record is faster than adding properties, and is safe for `__proto__`.
+        const present = names.slice(0, fields.length);
+        blanks[present.length] ??= Object.fromEntries(present.map((name) => [name, '']));
+        const record = { ...blanks[present.length] };
+        present.forEach((name, i) => (record[name] = fields[i]!));
+        emit(record, offset);
       } else {
         onMalformed({
           message: describeMismatch(names.length, fields.length, offset),
