@@ -100,7 +100,7 @@ test('the scripts that the pages name exist', () => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   for (const { path } of pages) {
     const text = readFileSync(join(ROOT, path), 'utf8');
-    for (const [, name = ''] of text.matchAll(/npm run (?:-s )?([a-z:]+)/g)) {
+    for (const [, name = ''] of text.matchAll(/npm run (?:-s )?([a-z:-]+)/g)) {
       expect(Object.keys(scripts)).toContain(name);
     }
   }

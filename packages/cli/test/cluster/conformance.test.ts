@@ -14,7 +14,7 @@ const EXAMPLES = fileURLToPath(new URL('../../../../examples', import.meta.url))
 /** Each has several splits and reduces. */
 const SETTINGS = {
   'inverted-index': { reduces: 2, splitBytes: 300, schedules: 20 },
-  'transit-connections': { reduces: 4, splitBytes: 65_536, schedules: 3 },
+  'trip-planner': { reduces: 4, splitBytes: 200, schedules: 3 },
   'word-count': { reduces: 3, splitBytes: 600, schedules: 20 },
 };
 
@@ -47,6 +47,7 @@ test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, sc
     join(job, 'input'),
     `--reduces=${reduces}`,
     `--split-bytes=${splitBytes}`,
+    ...(name === 'trip-planner' ? [`--file=stops=${join(job, 'input/stops.txt')}`] : []),
   ];
   const execute = async (host: string, command: string, ...flags: string[]) => {
     const output = `${name}-${host}`;

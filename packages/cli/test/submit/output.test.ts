@@ -88,11 +88,12 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   test(
     'runs a pipeline over HTTP',
     async () => {
-      const input = join(EXAMPLES, 'transit-connections/input');
+      const input = join(EXAMPLES, 'trip-planner/input');
       for (const name of readdirSync(input)) {
-        await hdfs.create(`${root}/stops/${name}`, readFileSync(join(input, name)));
+        await hdfs.create(`${root}/feed/${name}`, readFileSync(join(input, name)));
       }
-      await expectSameResult('http', 'transit-connections', ['stops']);
+      const stops = `--file=stops=${join(input, 'stops.txt')}`;
+      await expectSameResult('http', 'trip-planner', ['feed'], stops);
     },
     JOB_TIMEOUT_MS,
   );

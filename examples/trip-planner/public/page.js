@@ -1,0 +1,141 @@
+// The search form, the list of connections, and the status of the build.
+// Text from the feed enters the page only as text nodes, never as HTML.
+import { drawJourney, drawNetwork, onStopClick } from './map.js';
+
+const $ = (id) => document.getElementById(id);
+const count = (n, noun) => `${n.toLocaleString('en-US')} ${noun}${n === 1 ? '' : 's'}`;
+const PASSES = ['join-trips', 'routes-at-stops', 'transfer-stops'];
+const [from, to] = [$('from'), $('to')];
+let [stops, routes, byLabel] = [new Map(), new Map(), new Map()];
+let builtAt;
+let latestSearch = 0;
+
+function element(tag, properties, ...children) {
+  const node = Object.assign(document.createElement(tag), properties);
+  node.append(...children);
+  return node;
+}
+
+async function request(path, method) {
+  const response = await fetch(`api/${path}`, { method });
+  if (!response.ok) throw new Error((await response.json()).error);
+  return method ? undefined : await response.json();
+}
+
+async function loadNetwork() {
+  const network = await request('network');
+  routes = new Map(
+    network.routes.map((route, i) => [
+      route.id,
+      { ...route, color: route.color ?? `hsl(${i * 137.5} 60% 48%)` },
+    ]),
+  );
+  stops = new Map(network.stops.map((stop) => [stop.id, stop]));
+  // Stops on opposite sides of a street often share a name, so those also show their id.
+  for (const [name, group] of Map.groupBy(network.stops, (stop) => stop.name)) {
+    for (const stop of group) stop.label = group.length === 1 ? name : `${name} (${stop.id})`;
+  }
+  network.stops.sort((a, b) => a.label.localeCompare(b.label));
+  byLabel = new Map(network.stops.map((stop) => [stop.label, stop]));
+  $('stops').replaceChildren();
+  for (const stop of network.stops) {
+    $('stops').append(
+      new Option(stop.routes.map((id) => routes.get(id).name).join(', '), stop.label),
+    );
+  }
+  $('summary').textContent = `${count(stops.size, 'stop')} · ${count(routes.size, 'route')}`;
+  $('warnings').textContent = network.warnings.join('\n');
+  drawNetwork(stops, routes);
+  await search();
+}
+
+async function search() {
+  const ends = [from, to].map((input) => byLabel.get(input.value));
+  const thisSearch = ++latestSearch;
+  const say = (text) => $('results').replaceChildren(element('p', { className: 'empty' }, text));
+  drawJourney(ends, []);
+  const unknown = [from, to].find((input, i) => input.value && !ends[i]);
+  if (unknown) return say(`No stop is named “${unknown.value}”. Choose one of the suggestions.`);
+  if (!ends[0] || !ends[1]) return say('Choose two stops to see how they connect.');
+  if (ends[0] === ends[1]) return say('Choose two different stops.');
+  const query = new URLSearchParams({ from: ends[0].id, to: ends[1].id });
+  const found = await request(`connections?${query}`).catch((error) => error);
+  if (thisSearch !== latestSearch) return;
+  if (found instanceof Error) return say(`The search failed: ${found.message}`);
+  if (found.length === 0)
+    return say(
+      'No connection with at most one transfer. A stop nearby, or across the street, may have one.',
+    );
+  $('results').replaceChildren();
+  for (const [legs, group] of Map.groupBy(found, (connection) => connection.length)) {
+    $('results').append(
+      element('h2', {}, legs === 1 ? 'Direct' : 'One transfer'),
+      ...group.map((connection) => card(ends, connection)),
+    );
+  }
+  $('results').querySelector('input').click();
+}
+
+function card(ends, legs) {
+  const rows = legs.map((leg) => {
+    const { name, description, color } = routes.get(leg.route);
+    const row = element(
+      'span',
+      { className: 'leg', title: description },
+      element('b', {}, name),
+      element('span', {}, `to ${stops.get(leg.stops.at(-1)).name}`),
+      element('small', {}, count(leg.stops.length - 1, 'stop')),
+    );
+    row.style.setProperty('--route', color);
+    return row;
+  });
+  const radio = element('input', {
+    type: 'radio',
+    name: 'connection',
+    onchange: () => drawJourney(ends, legs),
+  });
+  return element('label', { className: 'connection' }, radio, ...rows);
+}
+
+function showStatus({ state, progress, error = '', on = 'this machine' }) {
+  const isBuilding = state === 'building';
+  const fallback = builtAt ? ' Showing the previous result.' : '';
+  $('status').textContent = {
+    building: progress
+      ? `Pass ${PASSES.indexOf(progress.job) + 1} of 3, ${progress.phase}: ${progress.tasks.done} of ${count(progress.tasks.total, 'task')}`
+      : 'Reading the feed…',
+    ready: `Indexed by Lisping on ${on}`,
+    cancelled: `Cancelled.${fallback}`,
+    failed: `The build failed.${fallback}`,
+    offline: 'The server is not responding.',
+  }[state];
+  $('error').textContent = error;
+  $('rebuild').hidden = isBuilding || state === 'offline';
+  $('cancel').hidden = $('progress').hidden = !isBuilding;
+  const { done = 0, total = 0 } = (progress?.bytes.total ? progress.bytes : progress?.tasks) ?? {};
+  $('progress').value = progress?.fraction ?? done / (total || 1);
+}
+
+const events = new EventSource('api/build');
+events.onerror = () => showStatus({ state: 'offline' });
+events.onmessage = async ({ data }) => {
+  const status = JSON.parse(data);
+  const isNew = status.builtAt !== undefined && status.builtAt !== builtAt;
+  builtAt = status.builtAt;
+  showStatus(status);
+  if (isNew) await loadNetwork();
+};
+$('rebuild').onclick = () => request('build', 'PUT');
+$('cancel').onclick = () => request('build', 'DELETE');
+$('swap').onclick = () => {
+  [from.value, to.value] = [to.value, from.value];
+  return search();
+};
+// Search as soon as a suggestion is chosen, but report an unknown name only once it is complete.
+$('search').oninput = ({ target }) => byLabel.has(target.value) && search();
+$('search').onchange = ({ target }) => byLabel.has(target.value) || search();
+onStopClick((stop) => {
+  if (byLabel.has(from.value) && !byLabel.has(to.value)) to.value = stop.label;
+  else [from.value, to.value] = [stop.label, byLabel.has(from.value) ? '' : to.value];
+  return search();
+});
