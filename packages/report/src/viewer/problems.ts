@@ -45,22 +45,13 @@ function problemArticle(
   kind: 'failure' | 'warning',
   events: SummaryEvents,
 ): HTMLElement {
-  const {
-    code,
-    message,
-    facts = [],
-    input,
-    outputs,
-    divergence,
-    schedule,
-    hint,
-    commands,
-  } = problem;
+  const { code, message, hint, commands } = problem;
+  const { facts = [], input, outputs, divergence = [], schedule } = problem;
   const evidence = [
     facts.length === 0 ? '' : factList(facts),
     input === undefined ? '' : inputSection(input),
     outputs === undefined ? '' : outputsSection(outputs),
-    divergence === undefined ? '' : section('Divergence', '', h('pre', {}, divergence.join('\n'))),
+    divergence.length === 0 ? '' : section('Divergence', '', h('pre', {}, divergence.join('\n'))),
     ...(schedule === undefined
       ? []
       : [scheduleSection(schedule), keyEventsSection(schedule.timeline, events)]),
