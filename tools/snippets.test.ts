@@ -54,7 +54,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-describe.each(pages)('$path', ({ path }) => {
+describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
   const env = { PATH: searchPath(bin) };
   testPage(path, { home: homeOf(path), env, tags: path === 'README.md' ? [] : ['long'] });
 });
