@@ -27,7 +27,6 @@ const guide = Array.from(
 
 const pages = [
   'README.md',
-  'docs/guide/README.md',
   ...guide,
   'docs/mrjob.md',
   'docs/simulating-your-own-machine.md',
