@@ -37,7 +37,10 @@ export async function build(feed: string, options: BuildOptions): Promise<Networ
       .map(([name, count]) => `${capitalize(name)}: ${count}`);
     if (records.length === 0)
       throw new Error(['The feed has no trip with two stops.', ...problems].join('\n'));
-    return new Network(records, [...problems, ...warnings.map(({ message }) => message)]);
+    return new Network(records, [
+      ...problems,
+      ...warnings.map(({ message }) => withoutScratch(message)),
+    ]);
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
@@ -78,5 +81,9 @@ async function compute(
     await hdfs(['rm', '--recursive', remote]).catch(console.error);
   }
 }
+
+/** Removes the temporary directory from the file names in one of Lisping's messages. */
+export const withoutScratch = (message: string) =>
+  message.replaceAll(/\S*trip-planner-\w+[/\\]feed[/\\]/g, '');
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);

@@ -62,7 +62,7 @@ async function unzip(archive: string, directory: string, signal: AbortSignal) {
 
 async function readHeader(path: string): Promise<string[]> {
   for await (const chunk of createReadStream(path)) {
-    return parse(String(chunk), { ...DIALECT, to: 1, skip_records_with_error: true })[0] ?? [];
+    return parse(String(chunk), { ...DIALECT, to: 1 })[0] ?? [];
   }
   return [];
 }

@@ -39,6 +39,7 @@ export const DIALECT = {
   relax_quotes: true,
   relax_column_count: true,
   skip_empty_lines: true,
+  skip_records_with_error: true, // csv() reports them, with their file and offset
   record_delimiter: ['\r\n', '\n', '\r'],
 };
 

@@ -69,6 +69,6 @@ const server = planner.app.listen(Number(port), '127.0.0.1', (error) => {
   );
   planner.start();
 });
-for (const signal of ['SIGINT', 'SIGTERM']) {
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(signal, () => void planner.cancel().then(() => process.exit()));
 }

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import express, { type Response } from 'express';
 import { isLispingError, type RunProgress } from 'lisping';
-import { build, type BuildOptions } from './build.ts';
+import { build, withoutScratch, type BuildOptions } from './build.ts';
 import type { Network } from './network.ts';
 
 type Status =
@@ -37,7 +37,7 @@ export function createPlanner(feed: string, options: Pick<BuildOptions, 'on' | '
       for (const warning of network.warnings) console.error(`Warning: ${warning}`);
       publish({ state: 'ready' });
     } catch (cause) {
-      const error = cause instanceof Error ? cause.message : String(cause);
+      const error = cause instanceof Error ? withoutScratch(cause.message) : String(cause);
       console.error(`${signal.aborted ? 'Cancelled' : 'Error'}: ${error}`);
       if (isLispingError(cause) && cause.hint) console.error(cause.hint);
       publish(signal.aborted ? { state: 'cancelled' } : { state: 'failed', error });

@@ -187,6 +187,10 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
         () => writeZip(city, (zip) => zip.write('X', zip.indexOf('Castle'))),
         'stops.txt is corrupt',
       ],
+      [
+        () => writeZip({ ...quirky, 'stops.txt': 'stop_id\n"open\n' }),
+        'Invalid CSV in stops.txt at byte 8',
+      ],
       [() => writeFileSync(join(home, 'feed.zip'), '<html>'), 'Cannot read feed.zip as a zip'],
     ];
     for (const [write, error] of failures) {
