@@ -12,6 +12,7 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ZipFile } from 'yazl';
 import { findChromium, newStrictPage } from '../../packages/cli/test/support/chromium.ts';
+import { ROOT } from '../../tools/cli.ts';
 import { FILES } from './feed.ts';
 import { generateFeed } from './generate.ts';
 import type { Leg } from './network.ts';
@@ -86,7 +87,9 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     // Make route 12 one-way, so that the direction of travel matters.
     city['trips.txt'] = city['trips.txt']!.replaceAll(/^12,12-[13]\n/gm, '');
     await writeZip(city);
-    const args = ['start', '-s', '--prefix', import.meta.dirname, '--', 'feed.zip', '--port=0'];
+    // --ignore-scripts skips the installation and the build that precede the script.
+    const npm = ['run', '-s', '--ignore-scripts', '--prefix', ROOT];
+    const args = [...npm, 'trip-planner', '--', 'feed.zip', '--port=0'];
     const env = { ...process.env, TMPDIR: join(home, 'tmp') };
     server = spawn('npm', args, {
       cwd: home,
