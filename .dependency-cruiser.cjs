@@ -1,4 +1,4 @@
-// The import rules between packages and between the layers of sim. `npm run arch` checks them.
+// The import rules between packages and between the layers of sim and cli. `npm run arch` checks them.
 const test = '\\.test(-d)?\\.ts$';
 
 /** Restricts packages/<name> to its own files and the `allowed` patterns. */
@@ -135,6 +135,13 @@ module.exports = {
       npm('fast-check'),
       npm('valibot'),
     ),
+    {
+      name: 'cli-layers',
+      comment: 'Commands call handlers, which call the API and the renderers.',
+      severity: 'error',
+      from: { path: '^packages/cli/src/(api|render|report)/' },
+      to: { path: '^packages/cli/src/(commands|handlers)/' },
+    },
     {
       name: 'no-imports-of-cli',
       comment: 'The cli package is the top layer.',

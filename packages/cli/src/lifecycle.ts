@@ -2,9 +2,9 @@
 // object on stdout, whether the command succeeds, throws or is interrupted.
 import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
 import { failure, interrupted, type Outcome } from './outcome.ts';
-import { formatError } from './render/error.ts';
-import { createOutput, type Output } from './render/output.ts';
-import { createProgress, NO_PROGRESS, type Progress } from './render/progress.ts';
+import { formatError } from './render/diagnostics/error.ts';
+import { createOutput, type Output } from './render/terminal/output.ts';
+import { createProgress, NO_PROGRESS, type Progress } from './render/terminal/progress.ts';
 import { watchSignals, type StopReason } from './signals.ts';
 import { lispingVersion } from './version.ts';
 

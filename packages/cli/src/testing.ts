@@ -7,13 +7,13 @@
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
-export { check, type CheckOptions } from './api/check.ts';
+export { check, type CheckOptions } from './api/check/check.ts';
 export { matchers } from './api/matchers.ts';
-export { simulate } from './api/simulate.ts';
+export { simulate } from './api/simulate/simulate.ts';
 export type {
   BuiltInJob,
   SimulateOptions,
   SimulateProgress,
   SimulateResult,
-} from './api/simulate-options.ts';
+} from './api/simulate/options.ts';
 export type { InMemoryFile, TestInput } from './api/test-options.ts';

@@ -3,10 +3,10 @@ export { ERRORS, isLispingError, LispingError, type ErrorCode } from '@lisping/c
 export type { SubmitResult } from '@lisping/hadoop-bridge';
 export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
-export { check, type CheckOptions } from './check.ts';
+export { check, type CheckOptions } from './check/check.ts';
 export { run } from './run.ts';
-export { submit } from './submit.ts';
-export type { SubmitOptions, SubmitProgress } from './submit-options.ts';
-export { simulate } from './simulate.ts';
-export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate-options.ts';
+export { submit } from './submit/submit.ts';
+export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
+export { simulate } from './simulate/simulate.ts';
+export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate/options.ts';
 export type { InMemoryFile, TestInput } from './test-options.ts';

@@ -1,12 +1,12 @@
 // The vitest matchers. A failure reads as it does in the command's output, without color.
 import type { Matchers as _ } from 'vitest';
 import { formatCheckFailures } from '../render/check/summary.ts';
-import { escapeControls } from '../render/escape.ts';
-import { PLAIN, type Output } from '../render/output.ts';
-import { formatSimFailure } from '../render/sim-failure.ts';
-import { check, type CheckOptions } from './check.ts';
-import type { SimulateOptions } from './simulate-options.ts';
-import { simulateJob } from './simulation.ts';
+import { formatSimFailure } from '../render/sim/failure.ts';
+import { escapeControls } from '../render/terminal/escape.ts';
+import { PLAIN, type Output } from '../render/terminal/output.ts';
+import { check, type CheckOptions } from './check/check.ts';
+import type { SimulateOptions } from './simulate/options.ts';
+import { simulateJob } from './simulate/simulation.ts';
 
 declare module 'vitest' {
   interface Matchers {

@@ -42,7 +42,7 @@ export async function run(
   if (options.report === undefined) return await runObserved(target, options);
   const { validateOptions } = await import('@lisping/runtime');
   validateOptions(target, options);
-  const { withReport } = await import('../report/run.ts');
+  const { withReport } = await import('../report/run/observe.ts');
   const jobFile = typeof target === 'string' ? target : null;
   return await withReport(options.report, { jobFile, options }, (observed, observer) =>
     runObserved(target, observed, observer),

@@ -32,7 +32,7 @@ Exit codes: 0 passed, 1 the job or a property failed, 2 invalid usage, job file 
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CheckCommand);
-    const { runCheck } = await import('../support/check.ts');
+    const { runCheck } = await import('../handlers/check/check.ts');
     return await runCheck(args.job, flags, this.argv, io);
   }
 }

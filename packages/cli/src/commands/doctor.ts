@@ -47,8 +47,8 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(DoctorCommand);
-    const { clusterOptions } = await import('../support/cluster.ts');
-    const { runDoctor } = await import('../support/doctor.ts');
+    const { clusterOptions } = await import('../api/submit/prepare.ts');
+    const { runDoctor } = await import('../handlers/doctor.ts');
     const options = {
       ...clusterOptions(toClusterOptions(flags)),
       inputs: flags.input ?? [],

@@ -36,7 +36,7 @@ Exit codes: 0 created, 2 invalid usage or DIR is not empty, 4 disk error, 130 in
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(InitCommand);
-    const { runInit } = await import('../support/init.ts');
+    const { runInit } = await import('../handlers/init.ts');
     return await runInit(args.dir, flags.template ?? 'word-count', io);
   }
 }

@@ -71,7 +71,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { flags } = await this.parse(PrimaryCommand);
-    const { remoteInput, runDaemon } = await import('../support/daemon.ts');
+    const { remoteInput, runDaemon } = await import('../handlers/daemon.ts');
     const { addLocalReplicas, startPrimary } = await import('@lisping/cluster');
     return await runDaemon(io, flags['log-level'], async (log) => {
       const { 'secret-file': secretFile, 'data-dir': dataDir, 'local-replicas': count = 0 } = flags;

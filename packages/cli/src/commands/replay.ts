@@ -4,7 +4,7 @@ import { replayFlags } from '../flags/simulation.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-import { shellQuote } from '../render/escape.ts';
+import { shellQuote } from '../render/terminal/escape.ts';
 
 export class ReplayCommand extends BaseCommand {
   static override summary = 'Reproduce a simulated schedule, event for event';
@@ -36,8 +36,8 @@ The exit codes are those of "lisping sim".`;
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ReplayCommand);
-    const { replayRequest } = await import('../support/sim-request.ts');
-    const { runSimulation } = await import('../support/simulation.ts');
+    const { replayRequest } = await import('../handlers/sim/request.ts');
+    const { runSimulation } = await import('../handlers/sim/simulation.ts');
     const words = ['lisping', 'replay', args.id];
     if (args.job !== undefined) words.push(args.job);
     for (const input of flags.input ?? []) words.push('--input', input);

@@ -85,7 +85,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       );
     }
     const { startReplica } = await import('@lisping/cluster');
-    const { remoteInput, runDaemon } = await import('../support/daemon.ts');
+    const { remoteInput, runDaemon } = await import('../handlers/daemon.ts');
     return await runDaemon(io, flags['log-level'], (log) =>
       startReplica({
         join: flags.join,

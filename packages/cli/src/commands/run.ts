@@ -106,7 +106,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RunCommand);
-    const { runJob } = await import('../support/run.ts');
+    const { runJob } = await import('../handlers/run.ts');
     const options = {
       input: flags.input,
       recursive: flags.recursive,

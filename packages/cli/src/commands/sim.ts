@@ -46,11 +46,11 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
     rejectConflicts(args.job === undefined ? passed : ['JOB', ...passed], flags);
     const workers = flags.workers ?? availableParallelism();
     if (flags.exhaustive) {
-      const { runExhaustive } = await import('../support/exhaustive.ts');
+      const { runExhaustive } = await import('../handlers/sim/exhaustive.ts');
       return await runExhaustive(flags['max-faults'], workers, io);
     }
-    const { simRequest, simCommandLine } = await import('../support/sim-request.ts');
-    const { runSimulation } = await import('../support/simulation.ts');
+    const { simRequest, simCommandLine } = await import('../handlers/sim/request.ts');
+    const { runSimulation } = await import('../handlers/sim/simulation.ts');
     const request = simRequest(args.job, flags, workers);
     return await runSimulation(request, simCommandLine(request), io);
   }

@@ -44,7 +44,7 @@ export class StatusCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(StatusCommand);
-    const { showStatus } = await import('../support/status/show.ts');
+    const { showStatus } = await import('../handlers/status/show.ts');
     const { watch, web, 'secret-file': secretFile } = flags;
     return await showStatus({ address: args['host:port'], secretFile, watch, web }, io);
   }

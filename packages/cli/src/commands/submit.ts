@@ -61,7 +61,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(SubmitCommand);
-    const { submitJob } = await import('../support/submit.ts');
+    const { submitJob } = await import('../handlers/submit.ts');
     const options = {
       input: flags.input,
       recursive: flags.recursive,

@@ -1,7 +1,7 @@
 // Flags, arguments and help text that several commands share.
 import { MAX_PARTS } from '@lisping/core';
 import { Flags, type Interfaces } from '@oclif/core';
-import type { ClusterOptions } from '../api/submit-options.ts';
+import type { ClusterOptions } from '../api/submit/options.ts';
 import {
   integerFlag,
   nameValueFlag,

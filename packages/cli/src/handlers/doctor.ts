@@ -2,11 +2,12 @@
 // each result as it arrives.
 import { isLispingError, LispingError } from '@lisping/core';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
+import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';
 import { formatDoctorCheck, formatDoctorSummary } from '../render/doctor.ts';
-import { formatBytes, plural } from '../render/numbers.ts';
-import { prepareJob, reportSubmitEvents, showSubmission } from './cluster.ts';
+import { showSubmission } from '../render/submit.ts';
+import { formatBytes, plural } from '../render/terminal/numbers.ts';
 
 const MIN_NODE = { major: 20, minor: 20 };
 

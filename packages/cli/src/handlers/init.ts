@@ -17,9 +17,9 @@ import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';
-import { escapeControls, shellQuote } from '../render/escape.ts';
-import { badge, header } from '../render/layout.ts';
-import type { Output } from '../render/output.ts';
+import { escapeControls, shellQuote } from '../render/terminal/escape.ts';
+import { badge, header } from '../render/terminal/layout.ts';
+import type { Output } from '../render/terminal/output.ts';
 
 const TEMPLATES = fileURLToPath(new URL('../../templates', import.meta.url));
 /** npm's limit on the length of a package name. */

@@ -6,11 +6,11 @@ import { run } from '../api/run.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, success, type Outcome } from '../outcome.ts';
-import type { Progress } from '../render/progress.ts';
-import { describeRunProgress } from '../render/run-progress.ts';
-import { formatJobSummary, reportRows } from '../render/run-summary.ts';
-import { warningLines } from '../render/warnings.ts';
-import type { ReportStatus } from '../report/run.ts';
+import { warningLines } from '../render/diagnostics/warnings.ts';
+import { describeRunProgress } from '../render/run/progress.ts';
+import { formatJobSummary, reportRows } from '../render/run/summary.ts';
+import type { Progress } from '../render/terminal/progress.ts';
+import type { ReportStatus } from '../report/run/observe.ts';
 
 export async function runJob(
   job: string,

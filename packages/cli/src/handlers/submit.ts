@@ -1,13 +1,13 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
 import { isLispingError } from '@lisping/core';
-import { JobSubmission } from '../api/submission.ts';
-import type { SubmitOptions } from '../api/submit-options.ts';
+import type { SubmitOptions } from '../api/submit/options.ts';
+import { JobSubmission } from '../api/submit/submission.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, success, type Outcome } from '../outcome.ts';
-import { confirm } from '../render/confirm.ts';
-import { formatJobSummary } from '../render/run-summary.ts';
+import { formatJobSummary } from '../render/run/summary.ts';
+import { showSubmission } from '../render/submit.ts';
+import { confirm } from '../render/terminal/confirm.ts';
 import type { StopReason } from '../signals.ts';
-import { showSubmission } from './cluster.ts';
 
 export async function submitJob(
   job: string,

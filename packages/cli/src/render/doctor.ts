@@ -1,8 +1,8 @@
 // Formats the output of `lisping doctor`: one line per check, with a hint below each problem.
 import type { Check } from '@lisping/hadoop-bridge';
-import { mark, row, wrap } from './layout.ts';
-import { plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import { mark, row, wrap } from './terminal/layout.ts';
+import { plural } from './terminal/numbers.ts';
+import type { Output } from './terminal/output.ts';
 
 const NAME_WIDTH = 18;
 const INDENT = ' '.repeat(NAME_WIDTH + 4);

@@ -1,11 +1,11 @@
 import stringWidth from 'string-width';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { formatError } from './error.ts';
-import { shellQuote } from './escape.ts';
-import { wrap, wrapItems } from './layout.ts';
-import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
-import { PLAIN } from './output.ts';
-import { createProgress, keepAlive, NO_PROGRESS } from './progress.ts';
+import { formatError } from './diagnostics/error.ts';
+import { shellQuote } from './terminal/escape.ts';
+import { wrap, wrapItems } from './terminal/layout.ts';
+import { formatBytes, formatCount, formatDuration, plural } from './terminal/numbers.ts';
+import { PLAIN } from './terminal/output.ts';
+import { createProgress, keepAlive, NO_PROGRESS } from './terminal/progress.ts';
 
 test.each([
   ['999', formatCount(999)],

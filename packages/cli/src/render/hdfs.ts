@@ -1,8 +1,8 @@
 // Formats the output of the `lisping hdfs` subcommands, one line per file.
 import type { FileStatus, Transferred } from '@lisping/hadoop-bridge';
-import { escapeLine } from './escape.ts';
-import { formatBytes } from './numbers.ts';
-import type { Output } from './output.ts';
+import { escapeLine } from './terminal/escape.ts';
+import { formatBytes } from './terminal/numbers.ts';
+import type { Output } from './terminal/output.ts';
 
 /** Formats a listing like `ls -l`. */
 export function formatListing(files: readonly FileStatus[], { style }: Output): string {

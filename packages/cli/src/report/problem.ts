@@ -8,10 +8,10 @@ import {
   shownRecords,
   tabulateOutputs,
   type FailingInput,
-} from '../render/counterexample.ts';
-import { escapeControls, escapeLine, escapeRecord } from '../render/escape.ts';
-import { evidenceOf, type Failure } from '../render/failure.ts';
-import { formatCount } from '../render/numbers.ts';
+} from '../render/diagnostics/counterexample.ts';
+import { evidenceOf, type Failure } from '../render/diagnostics/failure.ts';
+import { escapeControls, escapeLine, escapeRecord } from '../render/terminal/escape.ts';
+import { formatCount } from '../render/terminal/numbers.ts';
 
 /** The characters that fit in a row of the page, for a record and for one of two outputs. */
 const RECORD_WIDTH = 70;

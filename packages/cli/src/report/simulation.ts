@@ -3,10 +3,10 @@ import { DEFAULT_TIMING } from '@lisping/core';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
 import type { Recording, SimReply, SimRequest } from '@lisping/testing';
-import { otherWarnings, propertyFailure } from '../render/failure.ts';
-import { statusOf } from '../render/sim-checks.ts';
-import { reproduceCommands, simFailure } from '../render/sim-failure.ts';
-import { simError } from '../support/sim-outcome.ts';
+import { simError } from '../api/simulate/result.ts';
+import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
+import { statusOf } from '../render/sim/checks.ts';
+import { reproduceCommands, simFailure } from '../render/sim/failure.ts';
 import { lispingVersion } from '../version.ts';
 import { reportedProblem, reportedWarning } from './problem.ts';
 

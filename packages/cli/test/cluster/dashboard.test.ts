@@ -4,7 +4,7 @@ import { get } from 'node:http';
 import type { ClusterSnapshot } from '@lisping/report';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { serveStatus } from '../../src/support/status/web.ts';
+import { serveStatus } from '../../src/handlers/status/web.ts';
 import { findChromium, newStrictPage } from '../support/chromium.ts';
 import { busyCluster } from '../support/cluster-view.ts';
 

@@ -13,8 +13,8 @@ import { FAILURE_CASES } from '../support/failures/catalog.ts';
 import type { FailureCase } from '../support/failures/failure-case.ts';
 import { runCase, type CaseResult } from '../support/failures/run-case.ts';
 import { runsToday } from '../support/daily-sample.ts';
-import { formatError } from '../../src/render/error.ts';
-import { createOutput } from '../../src/render/output.ts';
+import { formatError } from '../../src/render/diagnostics/error.ts';
+import { createOutput } from '../../src/render/terminal/output.ts';
 
 const CASE_TIMEOUT_MS = 480_000; // Some cases wait for a Hadoop timeout of several minutes.
 const ROTATION_DAYS = 7;

@@ -1,7 +1,7 @@
 // The public `check()`, which checking.ts implements.
 import type { Job, Pipeline } from '@lisping/core';
 import type { CheckProgress, CheckResult } from '@lisping/testing';
-import type { TestOptions } from './test-options.ts';
+import type { TestOptions } from '../test-options.ts';
 
 /** The options of `check()`. They have the defaults of `lisping check`. */
 export type CheckOptions = TestOptions<CheckProgress>;

@@ -2,10 +2,10 @@
 import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/testing';
-import { RUNNING_COPY } from '../running-copy.ts';
-import { toJobPath } from './job-path.ts';
-import { inputsOf, randomSeed, TEST_RULES, untilStopped, validateTest } from './test-options.ts';
-import type { TestOptions } from './test-options.ts';
+import { RUNNING_COPY } from '../../running-copy.ts';
+import { toJobPath } from '../job-path.ts';
+import { inputsOf, randomSeed, TEST_RULES, untilStopped, validateTest } from '../test-options.ts';
+import type { TestOptions } from '../test-options.ts';
 
 export async function checkJob(
   given: Job | Pipeline | string | URL,

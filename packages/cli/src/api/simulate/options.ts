@@ -3,10 +3,10 @@ import { availableParallelism } from 'node:os';
 import type { ErrorReport } from '@lisping/core';
 import type { Fault, Knobs } from '@lisping/sim';
 import type { SimReply, SimRequest } from '@lisping/testing';
-import { usageError } from '../flags/usage-error.ts';
-import { RUNNING_COPY } from '../running-copy.ts';
-import { BOOLEAN, inputsOf, randomSeed, TEST_RULES, validateTest } from './test-options.ts';
-import type { Rule, TestOptions } from './test-options.ts';
+import { usageError } from '../../flags/usage-error.ts';
+import { RUNNING_COPY } from '../../running-copy.ts';
+import { BOOLEAN, inputsOf, randomSeed, TEST_RULES, validateTest } from '../test-options.ts';
+import type { Rule, TestOptions } from '../test-options.ts';
 
 /** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
 export interface BuiltInJob {

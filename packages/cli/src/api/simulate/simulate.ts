@@ -1,6 +1,6 @@
 // The public `simulate()`, which simulation.ts implements.
 import type { Job, Pipeline } from '@lisping/core';
-import type { BuiltInJob, SimulateOptions, SimulateResult } from './simulate-options.ts';
+import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 
 /**
  * Tests a job or a pipeline on a simulated cluster as `lisping sim` does, and resolves to what

@@ -3,12 +3,12 @@ import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/co
 import { processWarnings } from '@lisping/runtime';
 import { simulateInThread, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply } from '@lisping/testing';
-import { simError, simResult } from '../support/sim-outcome.ts';
-import { toJobPath } from './job-path.ts';
-import { simulationRequest, validateSimulation } from './simulate-options.ts';
-import type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate-options.ts';
-import type { BuiltInJob } from './simulate-options.ts';
-import { untilStopped } from './test-options.ts';
+import { toJobPath } from '../job-path.ts';
+import { untilStopped } from '../test-options.ts';
+import { simulationRequest, validateSimulation } from './options.ts';
+import type { SimulateOptions, SimulateProgress, SimulateResult } from './options.ts';
+import type { BuiltInJob } from './options.ts';
+import { simError, simResult } from './result.ts';
 
 /** Also returns the reply, from which a failure is rendered. */
 export async function simulateJob(

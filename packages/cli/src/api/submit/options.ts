@@ -1,8 +1,8 @@
 // The options of `submit()`, and their validation.
 import { assertKnownOptions, LispingError } from '@lisping/core';
 import { isRecordOfStrings, validateSharedOptions, type RunProgress } from '@lisping/runtime';
-import { parseServerUrls } from '../flags/server-url.ts';
-import { usageError } from '../flags/usage-error.ts';
+import { parseServerUrls } from '../../flags/server-url.ts';
+import { usageError } from '../../flags/usage-error.ts';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {

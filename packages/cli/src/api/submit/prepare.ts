@@ -1,5 +1,5 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
-// preparing the job, and showing a submission's progress.
+// preparing the job, and translating a submission's events.
 import { LispingError, reducesOf } from '@lisping/core';
 import {
   bundleForHadoop,
@@ -9,11 +9,10 @@ import {
   type SubmitEvent,
 } from '@lisping/hadoop-bridge';
 import { loadJob } from '@lisping/runtime';
-import type { ClusterOptions, SubmitOptions } from '../api/submit-options.ts';
-import { parseServerUrls } from '../flags/server-url.ts';
-import { usageError } from '../flags/usage-error.ts';
-import type { Progress } from '../render/progress.ts';
-import { RUNNING_COPY } from '../running-copy.ts';
+import { parseServerUrls } from '../../flags/server-url.ts';
+import { usageError } from '../../flags/usage-error.ts';
+import { RUNNING_COPY } from '../../running-copy.ts';
+import type { ClusterOptions, SubmitOptions } from './options.ts';
 
 /**
  * Combines the cluster options with the environment. Credentials come only from the environment,
@@ -106,16 +105,3 @@ export function reportSubmitEvents({
 }
 
 const UNKNOWN = Object.freeze({ done: 0, total: 0 });
-
-/** Returns the callbacks that show a submission on the terminal. */
-export function showSubmission(progress: Progress): Callbacks {
-  return {
-    onNotice: progress.note,
-    onProgress({ phase, tasks, fraction }) {
-      const label = phase === 'map' ? 'Map' : 'Reduce';
-      if (tasks.total > 0) progress.update({ label, ...tasks });
-      else
-        progress.update({ label, done: Math.round(100 * fraction), total: 100, unit: 'percent' });
-    },
-  };
-}

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { validateInputs } from '@lisping/runtime';
-import { clusterOptions, prepareJob, reportSubmitEvents } from '../support/cluster.ts';
-import { validateOptions, type SubmitOptions } from './submit-options.ts';
+import { validateOptions, type SubmitOptions } from './options.ts';
+import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
 
 /** How long an abort waits for cleanup if YARN has not received the job yet. */
 const CLEANUP_TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
 // The public `submit()`, which submission.ts implements.
 import type { SubmitResult } from '@lisping/hadoop-bridge';
-import { toJobPath } from './job-path.ts';
-import type { SubmitOptions } from './submit-options.ts';
+import { toJobPath } from '../job-path.ts';
+import type { SubmitOptions } from './options.ts';
 
 /**
  * Runs a job or a pipeline on a Hadoop cluster as `lisping submit` does, and resolves to what

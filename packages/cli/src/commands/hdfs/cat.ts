@@ -24,7 +24,7 @@ export class CatCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CatCommand);
-    const { cat } = await import('../../support/hdfs/operations.ts');
+    const { cat } = await import('../../handlers/hdfs/operations.ts');
     return await cat(args.path, flags, io);
   }
 }

@@ -33,7 +33,7 @@ export class GetCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(GetCommand);
-    const { get } = await import('../../support/hdfs/operations.ts');
+    const { get } = await import('../../handlers/hdfs/operations.ts');
     return await get(args.path, args.local, flags, io);
   }
 }

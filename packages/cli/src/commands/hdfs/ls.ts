@@ -27,7 +27,7 @@ export class LsCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(LsCommand);
-    const { ls } = await import('../../support/hdfs/operations.ts');
+    const { ls } = await import('../../handlers/hdfs/operations.ts');
     return await ls(args.path ?? [], flags, io);
   }
 }

@@ -19,7 +19,7 @@ export class MkdirCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(MkdirCommand);
-    const { mkdir } = await import('../../support/hdfs/operations.ts');
+    const { mkdir } = await import('../../handlers/hdfs/operations.ts');
     return await mkdir(args.path, flags, io);
   }
 }

@@ -26,7 +26,7 @@ export class PutCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(PutCommand);
-    const { put } = await import('../../support/hdfs/operations.ts');
+    const { put } = await import('../../handlers/hdfs/operations.ts');
     return await put(args.local, args.path, flags, io);
   }
 }

@@ -29,7 +29,7 @@ export class RmCommand extends BaseCommand {
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RmCommand);
-    const { rm } = await import('../../support/hdfs/operations.ts');
+    const { rm } = await import('../../handlers/hdfs/operations.ts');
     return await rm(args.path, flags, io);
   }
 }

@@ -2,8 +2,8 @@
 import { isLispingError } from '@lisping/core';
 import { localFiles } from '@lisping/runtime';
 import type { CheckResult, JobTest, PropertyResult } from '@lisping/testing';
-import { check, type CheckOptions } from '../api/check.ts';
-import { inputsOf, type InMemoryFile } from '../api/test-options.ts';
+import { check, type CheckOptions } from '../../api/check/check.ts';
+import { inputsOf, type InMemoryFile } from '../../api/test-options.ts';
 
 /** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
 export async function checkTest(

@@ -2,17 +2,17 @@
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { isLispingError, rejectWarnings } from '@lisping/core';
 import { assertTestFileIsNew, writeTest, type CheckProgress } from '@lisping/testing';
-import { check } from '../api/check.ts';
-import { randomSeed } from '../api/test-options.ts';
-import type { CheckFlags } from '../flags/check.ts';
-import { toRecord } from '../flags/types.ts';
-import type { CommandIO } from '../lifecycle.ts';
-import { elapsedMilliseconds, failure, interrupted, type Outcome } from '../outcome.ts';
-import { formatCheckHeader, formatCheckSummary } from '../render/check/summary.ts';
-import { shellQuote } from '../render/escape.ts';
-import { plural } from '../render/numbers.ts';
-import type { Progress } from '../render/progress.ts';
-import { checkTest } from './check-test.ts';
+import { check } from '../../api/check/check.ts';
+import { randomSeed } from '../../api/test-options.ts';
+import type { CheckFlags } from '../../flags/check.ts';
+import { toRecord } from '../../flags/types.ts';
+import type { CommandIO } from '../../lifecycle.ts';
+import { elapsedMilliseconds, failure, interrupted, type Outcome } from '../../outcome.ts';
+import { formatCheckHeader, formatCheckSummary } from '../../render/check/summary.ts';
+import { shellQuote } from '../../render/terminal/escape.ts';
+import { plural } from '../../render/terminal/numbers.ts';
+import type { Progress } from '../../render/terminal/progress.ts';
+import { checkTest } from './as-test.ts';
 
 /** `argv` holds the arguments of the command, which are repeated with the seed. */
 export async function runCheck(

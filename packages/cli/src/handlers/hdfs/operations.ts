@@ -13,7 +13,7 @@ import {
 import { usageError } from '../../flags/usage-error.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
-import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs-files.ts';
+import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';
 import { forEachPath } from './for-each-path.ts';
 import { expandDirectories, expandGlobs, type Resolve } from './sources.ts';
 import { needsDirectory, requireHdfsDirectory, requireLocalDirectory } from './target.ts';

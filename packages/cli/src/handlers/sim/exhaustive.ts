@@ -2,15 +2,15 @@
 import { variantOptions } from '@lisping/sim';
 import { protocolFingerprint, searchExhaustively } from '@lisping/testing';
 import type { ExhaustiveResult, ReplayRecord } from '@lisping/testing';
-import type { CommandIO } from '../lifecycle.ts';
-import { elapsedMilliseconds, interrupted, success, type Outcome } from '../outcome.ts';
+import type { CommandIO } from '../../lifecycle.ts';
+import { elapsedMilliseconds, interrupted, success, type Outcome } from '../../outcome.ts';
 import {
   exhaustiveTotals,
   formatExhaustiveHeader,
   formatExhaustiveSummary,
-} from '../render/exhaustive-summary.ts';
-import { plural } from '../render/numbers.ts';
-import { requestFromRecord } from './sim-request.ts';
+} from '../../render/sim/exhaustive.ts';
+import { plural } from '../../render/terminal/numbers.ts';
+import { requestFromRecord } from './request.ts';
 import { runSimulation } from './simulation.ts';
 
 export async function runExhaustive(

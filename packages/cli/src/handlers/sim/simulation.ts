@@ -5,13 +5,13 @@ import { isLispingError, LispingError } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
 import { createAtomicFile, discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
-import type { CommandIO } from '../lifecycle.ts';
-import { failure, interrupted, type Outcome } from '../outcome.ts';
-import { formatCount } from '../render/numbers.ts';
-import { keepAlive } from '../render/progress.ts';
-import { formatSimHeader } from '../render/sim-summary.ts';
-import { simulationReport } from '../report/simulation.ts';
-import { simOutcome } from './sim-outcome.ts';
+import type { CommandIO } from '../../lifecycle.ts';
+import { failure, interrupted, type Outcome } from '../../outcome.ts';
+import { formatSimHeader } from '../../render/sim/summary.ts';
+import { formatCount } from '../../render/terminal/numbers.ts';
+import { keepAlive } from '../../render/terminal/progress.ts';
+import { simulationReport } from '../../report/simulation.ts';
+import { simOutcome } from './outcome.ts';
 
 /** If minimizing takes this long, the failure is announced without waiting for the result. */
 const ANNOUNCE_AFTER_MS = 2_000;

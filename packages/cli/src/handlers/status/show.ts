@@ -5,9 +5,9 @@ import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import type { ClusterSnapshot, ClusterView } from '@lisping/report';
 import type { CommandIO } from '../../lifecycle.ts';
 import { interrupted, success, type Outcome } from '../../outcome.ts';
-import { formatError } from '../../render/error.ts';
-import { createScreen } from '../../render/screen.ts';
+import { formatError } from '../../render/diagnostics/error.ts';
 import { formatStatus } from '../../render/status.ts';
+import { createScreen } from '../../render/terminal/screen.ts';
 import { lispingVersion } from '../../version.ts';
 import { toClusterView } from './view.ts';
 

@@ -1,11 +1,11 @@
 // Formats the skew report of `lisping check`.
 import type { CheckResult } from '@lisping/testing';
 import stringWidth from 'string-width';
-import { fit } from '../counterexample.ts';
-import { escapeRecord } from '../escape.ts';
-import { row, unwrappedRow } from '../layout.ts';
-import { formatCount, plural } from '../numbers.ts';
-import type { Output } from '../output.ts';
+import { fit } from '../diagnostics/counterexample.ts';
+import { escapeRecord } from '../terminal/escape.ts';
+import { row, unwrappedRow } from '../terminal/layout.ts';
+import { formatCount, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 const KEY_WIDTH = 28;
 const BAR_WIDTH = 16;

@@ -1,7 +1,7 @@
 import type { CheckResult, PropertyResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { PLAIN, type Output } from '../output.ts';
+import { PLAIN, type Output } from '../terminal/output.ts';
 import { formatCheckSummary } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };

@@ -1,12 +1,12 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
 import type { CheckResult, PropertyResult } from '@lisping/testing';
-import { escapeLine } from '../escape.ts';
-import { formatFailure, otherWarnings, propertyFailure, sections } from '../failure.ts';
-import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../layout.ts';
-import { formatBytes, formatDuration, plural } from '../numbers.ts';
-import type { Output } from '../output.ts';
-import { successBadge, warningLines } from '../warnings.ts';
+import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
+import { successBadge, warningLines } from '../diagnostics/warnings.ts';
+import { escapeLine } from '../terminal/escape.ts';
+import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../terminal/layout.ts';
+import { formatBytes, formatDuration, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 import { skewLines } from './skew.ts';
 
 /** The header is printed first, so the seed is known even if the run crashes. */

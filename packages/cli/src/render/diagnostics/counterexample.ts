@@ -2,10 +2,10 @@
 import type { Counterexample } from '@lisping/testing';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
-import { escapeLine, escapeRecord } from './escape.ts';
-import { row, unwrappedRow, VALUE_COLUMN } from './layout.ts';
-import { formatCount, plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import { escapeLine, escapeRecord } from '../terminal/escape.ts';
+import { row, unwrappedRow, VALUE_COLUMN } from '../terminal/layout.ts';
+import { formatCount, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 const MAX_RECORDS = 5;
 const MAX_DIFFERENCES = 6;

@@ -1,9 +1,9 @@
 // Formats an error: the message and code, the source location, the record, and the hint.
 import type { ErrorReport, RecordRef } from '@lisping/core';
 import stringWidth from 'string-width';
-import { escapeControls } from './escape.ts';
-import { wrap } from './layout.ts';
-import type { Output } from './output.ts';
+import { escapeControls } from '../terminal/escape.ts';
+import { wrap } from '../terminal/layout.ts';
+import type { Output } from '../terminal/output.ts';
 
 const MESSAGE_INDENT = ' '.repeat('error '.length);
 const LABEL_WIDTH = 8;

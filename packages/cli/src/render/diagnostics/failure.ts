@@ -3,11 +3,11 @@
 import type { ErrorReport, Warning } from '@lisping/core';
 import type { Counterexample, PropertyResult } from '@lisping/testing';
 import stringWidth from 'string-width';
+import { escapeLine } from '../terminal/escape.ts';
+import { badge, row, unwrappedRow, wrap } from '../terminal/layout.ts';
+import type { Output } from '../terminal/output.ts';
 import { inputLines, outputLines, type FailingInput } from './counterexample.ts';
 import { describeRecord, stackLines } from './error.ts';
-import { escapeLine } from './escape.ts';
-import { badge, row, unwrappedRow, wrap } from './layout.ts';
-import type { Output } from './output.ts';
 
 export interface Failure extends Pick<ErrorReport, 'message'> {
   readonly verdict: 'FAILED' | 'NO CONVERGENCE' | 'WARNING';

@@ -1,8 +1,8 @@
 // Formats the warnings of a job for the summaries of `run`, `sim` and `submit`.
 import type { Warning } from '@lisping/core';
-import { badge, row } from './layout.ts';
-import { formatCount, plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import { badge, row } from '../terminal/layout.ts';
+import { formatCount, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 /** Returns a block per warning, with blank lines between them. */
 export function warningLines(warnings: readonly Warning[], output: Output): string[] {

@@ -1,7 +1,7 @@
 // Turns the progress of a run into updates with tasks, throughput and time left.
 import type { RunProgress } from '@lisping/runtime';
-import { formatBytes, formatCount, formatDuration } from './numbers.ts';
-import type { ProgressUpdate } from './progress.ts';
+import { formatBytes, formatCount, formatDuration } from '../terminal/numbers.ts';
+import type { ProgressUpdate } from '../terminal/progress.ts';
 
 /** Rates over a shorter time are too noisy to show. */
 const RATE_AFTER_MS = 500;

@@ -1,11 +1,11 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
-import { escapeControls } from './escape.ts';
-import { header, row, unwrappedRow } from './layout.ts';
-import { formatBytes, formatCount, formatDuration, plural } from './numbers.ts';
-import type { Output } from './output.ts';
-import { successBadge, warningLines } from './warnings.ts';
+import { successBadge, warningLines } from '../diagnostics/warnings.ts';
+import { escapeControls } from '../terminal/escape.ts';
+import { header, row, unwrappedRow } from '../terminal/layout.ts';
+import { formatBytes, formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 const MAX_PARTS_LISTED = 8;
 

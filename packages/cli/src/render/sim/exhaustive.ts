@@ -1,9 +1,9 @@
 // Formats the output of `lisping sim --exhaustive`.
 import { exhaustiveVariants } from '@lisping/sim';
 import type { ExhaustiveResult, VariantCounts } from '@lisping/testing';
-import { badge, header, mark, row, wrap } from './layout.ts';
-import { formatCount, formatDuration, plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import { badge, header, mark, row, wrap } from '../terminal/layout.ts';
+import { formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 export function formatExhaustiveHeader(maxFaults: number, output: Output): string {
   const faults = maxFaults === 0 ? 'no faults' : `up to ${plural(maxFaults, 'fault')}`;

@@ -3,12 +3,12 @@
 import type { ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import type { Counterexample, ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
-import type { FailingInput } from './counterexample.ts';
-import { describeRecord } from './error.ts';
-import { formatFailure, type Failure } from './failure.ts';
-import { unwrappedRow, row, wrap } from './layout.ts';
-import { formatDuration, plural } from './numbers.ts';
-import type { Output } from './output.ts';
+import type { FailingInput } from '../diagnostics/counterexample.ts';
+import { describeRecord } from '../diagnostics/error.ts';
+import { formatFailure, type Failure } from '../diagnostics/failure.ts';
+import { unwrappedRow, row, wrap } from '../terminal/layout.ts';
+import { formatDuration, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
 
 type Timeline = NonNullable<SimReply['failing']>['timeline'];
 

@@ -1,8 +1,8 @@
 import type { SimReply } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { PLAIN, type Output } from './output.ts';
-import { formatSimSummary, type SummaryOptions } from './sim-summary.ts';
+import { PLAIN, type Output } from '../terminal/output.ts';
+import { formatSimSummary, type SummaryOptions } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 

@@ -2,15 +2,15 @@
 import type { ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
-import { escapeControls } from './escape.ts';
-import { formatFailure, otherWarnings, propertyFailure, sections } from './failure.ts';
-import { unwrappedRow, header, row, wrapItems } from './layout.ts';
-import { formatCount, formatDuration, plural } from './numbers.ts';
-import type { Output } from './output.ts';
-import { checkCounts, checkLines } from './sim-checks.ts';
-import { failureLines } from './sim-failure.ts';
-import { successBadge, warningLines } from './warnings.ts';
-import { simNotes } from './sim-notes.ts';
+import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
+import { successBadge, warningLines } from '../diagnostics/warnings.ts';
+import { escapeControls } from '../terminal/escape.ts';
+import { unwrappedRow, header, row, wrapItems } from '../terminal/layout.ts';
+import { formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import type { Output } from '../terminal/output.ts';
+import { checkCounts, checkLines } from './checks.ts';
+import { failureLines } from './failure.ts';
+import { simNotes } from './notes.ts';
 
 /** The header is printed before the first event, so the seed is known even if the run crashes. */
 export function formatSimHeader(

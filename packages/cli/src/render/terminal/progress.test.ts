@@ -1,8 +1,8 @@
 import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
+import { describeRunProgress } from '../run/progress.ts';
 import { PLAIN } from './output.ts';
 import { createProgress } from './progress.ts';
-import { describeRunProgress } from './run-progress.ts';
 
 const CLEAR_LINE = '\r\u001B[2K';
 

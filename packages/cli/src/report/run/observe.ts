@@ -4,14 +4,14 @@ import { encodeRealRun, renderReport } from '@lisping/report';
 import type { RealRun, Report, ReportedProblem } from '@lisping/report';
 import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/testing';
-import { describeRecord } from '../render/error.ts';
-import { formatBytes, formatDuration, plural } from '../render/numbers.ts';
-import { lispingVersion } from '../version.ts';
-import { validateTraceFiles } from '../support/trace-files.ts';
-import { reportedProblem, reportedWarning } from './problem.ts';
-import { commandOf, withoutCredentials } from './run-command.ts';
-import { describePass, type PassLog } from './run-pass.ts';
-import { validateReportTarget } from './run-target.ts';
+import { describeRecord } from '../../render/diagnostics/error.ts';
+import { formatBytes, formatDuration, plural } from '../../render/terminal/numbers.ts';
+import { lispingVersion } from '../../version.ts';
+import { reportedProblem, reportedWarning } from '../problem.ts';
+import { validateTraceFiles } from '../trace-files.ts';
+import { commandOf, withoutCredentials } from './command-line.ts';
+import { describePass, type PassLog } from './pass.ts';
+import { validateReportTarget } from './target.ts';
 
 type Finished = Omit<RunResult, 'output'>;
 

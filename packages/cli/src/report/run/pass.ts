@@ -2,8 +2,8 @@
 import { jobWarnings, sumCounters, type Counters } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
 import type { AttemptEnded, AttemptEvent, AttemptStarted, ResolvedFile } from '@lisping/runtime';
-import { formatBytes, formatCount, plural } from '../render/numbers.ts';
-import { withoutCredentials } from './run-command.ts';
+import { formatBytes, formatCount, plural } from '../../render/terminal/numbers.ts';
+import { withoutCredentials } from './command-line.ts';
 
 /** What has been observed of a pass. Times are readings of `performance.now()`. */
 export interface PassLog {

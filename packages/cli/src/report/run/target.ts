@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { isPattern, LispingError, splitPathList } from '@lisping/core';
 import type { RunOptions } from '@lisping/runtime';
 import { withFileErrors } from '@lisping/testing';
-import { validateTraceFiles } from '../support/trace-files.ts';
+import { validateTraceFiles } from '../trace-files.ts';
 
 /** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */
 export function validateReportTarget(report: string, options: RunOptions): void {

@@ -1,0 +1,85 @@
+// Derives the error, the exit code and the public result from a simulation's reply.
+import { ERRORS, LispingError, type ErrorCode, type ErrorReport } from '@lisping/core';
+import type { SimReply, SimRequest } from '@lisping/testing';
+import { describeCheck } from '../../render/sim/checks.ts';
+import type { SimulateResult } from './options.ts';
+
+/** The checks that a bug in the job can violate. Any other violation is LISPING_E_INVARIANT. */
+const ERROR_CODE_BY_CHECK: ReadonlyMap<string, ErrorCode> = new Map([
+  ['output-equals-oracle', 'LISPING_E_OUTPUT_DIFFERS'],
+]);
+
+/** Returns the job's error, or one that describes the first violated check. */
+export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
+  if (error !== null && isSimulatedIoError(error)) {
+    return { ...error, hint: 'An injected fault caused this error in the simulated cluster.' };
+  }
+  if (verdict === 'passed' || error !== null) return error;
+  // Describe the minimized failure if there is one, because the summary shows its input.
+  const violated = shrunk?.check ?? checks.find((check) => !check.ok);
+  const code =
+    verdict === 'failed'
+      ? (ERROR_CODE_BY_CHECK.get(violated?.name ?? '') ?? 'LISPING_E_INVARIANT')
+      : 'LISPING_E_NO_CONVERGENCE';
+  const message = violated === undefined ? 'The simulation did not pass' : describeCheck(violated);
+  return new LispingError(code, message).toJSON();
+}
+
+/** Exit code 4 is for real disks and networks, so it does not apply to a simulated one. */
+function isSimulatedIoError({ code }: ErrorReport): boolean {
+  return ERRORS[code].exit === 4;
+}
+
+export function exitCode({ verdict, error }: SimReply): number {
+  switch (verdict) {
+    case 'passed':
+      return 0;
+    case 'failed':
+      return error === null || isSimulatedIoError(error) ? 1 : ERRORS[error.code].exit;
+    case 'no-convergence':
+      return 3;
+  }
+}
+
+/** The result of `simulate()`. `JSON.stringify` omits the fields that are undefined. */
+export function simResult(
+  reply: SimReply,
+  request: SimRequest,
+  error: ErrorReport | null,
+  wallMilliseconds: number,
+): SimulateResult {
+  return {
+    job: reply.title.job,
+    seed: request.seed,
+    replicas: request.replicas,
+    verdict: reply.verdict,
+    schedules: reply.schedules,
+    events: reply.events,
+    simulatedMicroseconds: reply.simulatedMicroseconds,
+    wallMilliseconds,
+    faults: reply.faults,
+    ineffectiveFaults: reply.ineffectiveFaults,
+    forcedRestarts: reply.forcedRestarts,
+    tasks: reply.tasks,
+    cancelled: reply.cancelled,
+    failedJobs: reply.failedJobs,
+    traceHash: reply.traceHash,
+    replay: reply.replay,
+    checks: reply.checks,
+    properties: reply.properties,
+    warnings: reply.warnings,
+    output: reply.output,
+    memo: reply.memo,
+    failing: failingJson(reply),
+    divergence: reply.divergence,
+    shrunk: reply.shrunk ?? undefined,
+    error: error ?? undefined,
+  };
+}
+
+/** Uses the field names of `shrunk`, and numbers the schedules from 1, as the text does. */
+function failingJson({ failing, replay }: SimReply): SimulateResult['failing'] {
+  if (failing === undefined) return undefined;
+  const { schedule, faults, ...rest } = failing;
+  return { number: schedule + 1, faults: faults.length, replay, schedule: faults, ...rest };
+}
