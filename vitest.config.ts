@@ -13,6 +13,11 @@ const source = (path: string): string =>
 // Set by .ci/run, which counts the tests from this file.
 const jsonFile = process.env['LISPING_TEST_JSON'];
 
+// Extra certificates triple Node's start-up time, and the tests start thousands of processes. Those
+// that reach the npm registry get them back from `REGISTRY_ENV` in tools/cli.ts.
+process.env['LISPING_REGISTRY_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '';
+delete process.env['NODE_EXTRA_CA_CERTS'];
+
 export default defineConfig({
   resolve: {
     alias: [

@@ -9,6 +9,13 @@ import { onTestFinished } from 'vitest';
 /** The repository root. */
 export const ROOT: string = fileURLToPath(new URL('..', import.meta.url));
 
+/** The variables for an `npm install`. See vitest.config.ts for the certificates. */
+export const REGISTRY_ENV: Readonly<Record<string, string>> = {
+  NODE_EXTRA_CA_CERTS: process.env['LISPING_REGISTRY_CA_CERTS'] ?? '',
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+};
+
 /** A finished process's exit code and output. */
 interface ProcessResult {
   readonly exit: number | null;

@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { lispingJson, partsIn, ROOT } from './cli.ts';
+import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from './cli.ts';
 
 const TEMPLATES = join(ROOT, 'packages/cli/templates');
 const ENTRY_POINTS = ['lisping', 'lisping/job', 'lisping/testing', 'lisping/sim'];
@@ -20,7 +20,7 @@ const project = join(home, 'word-count');
 
 /** Runs a command, which must succeed, and returns its stdout followed by its stderr. */
 function run(cwd: string, command: string, ...args: string[]): string {
-  const env = { ...process.env, NO_COLOR: '1' };
+  const env = { ...process.env, ...REGISTRY_ENV, NO_COLOR: '1' };
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     cwd,
     env,
@@ -40,8 +40,7 @@ beforeAll(() => {
   const { devDependencies } = JSON.parse(manifest) as { devDependencies: unknown };
   writeFileSync(join(home, 'package.json'), JSON.stringify({ type: 'module', devDependencies }));
   // The log level is explicit, because `npm test -s` would pass its own on and hide the warnings.
-  const options = ['--loglevel=warn', '--prefer-offline', '--no-audit'];
-  installLog = run(home, 'npm', 'install', ...options, './lisping.tgz');
+  installLog = run(home, 'npm', 'install', '--loglevel=warn', './lisping.tgz');
   for (const template of templates) run(home, lisping, 'init', template, '--template', template);
 }, 600_000);
 afterAll(() => rmSync(home, { recursive: true, force: true }), 120_000);

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { ROOT } from './cli.ts';
+import { REGISTRY_ENV, ROOT } from './cli.ts';
 import { freePorts } from './hadoop/src/ports.ts';
 import { searchPath, testPage } from './snippets.ts';
 
@@ -26,8 +26,7 @@ testPage('docs/tutorial.md', {
   env: {
     PATH: searchPath(join(prefix, 'bin')),
     npm_config_prefix: prefix,
-    npm_config_prefer_offline: 'true',
-    npm_config_audit: 'false',
+    ...REGISTRY_ENV,
   },
   adapt: (text) => text.replaceAll(':7070', `:${port}`),
 });
