@@ -12,7 +12,7 @@ const only = (name, reason, ...allowed) => ({
 
 // An import of another package resolves to its build output.
 const built = (name) => `^packages/${name}/dist/index\\.`;
-const core = built('core');
+const core = '^packages/core/dist/(index|strings)\\.';
 const sim = built('sim');
 const formats = built('formats');
 const bundle = '^packages/bundle/dist/(index|environment|native-code|source-map)\\.';

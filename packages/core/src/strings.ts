@@ -1,4 +1,5 @@
-// The operations on strings that core and its hosts share.
+// The operations on strings that core and its hosts share. The report's pages import this file
+// alone, as `@lisping/core/strings`, which keeps the rest of core out of their bundles.
 
 /** Orders strings by UTF-16 code units. Unlike `localeCompare`, it is the same on every machine. */
 export function compareStrings(a: string, b: string): number {
@@ -10,9 +11,19 @@ export function shorten(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** Formats an integer as in `5,801`, without the cost of loading `Intl`. */
-export function groupDigits(integer: number): string {
-  return String(integer).replaceAll(/\B(?=(\d{3})+$)/g, ',');
+/** Rounds to an integer and groups the digits, as in `5,801`, without the cost of loading `Intl`. */
+export function formatCount(value: number): string {
+  return String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** Formats a count with its noun: `1 crash`, `3 crashes`. */
+export function plural(count: number, one: string, many = `${one}s`): string {
+  return `${formatCount(count)} ${count === 1 ? one : many}`;
+}
+
+/** Quotes an argument for a POSIX shell, if it needs quoting. */
+export function shellQuote(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Returns undefined unless `text` is a string of valid JSON. */

@@ -1,10 +1,10 @@
 // `lisping replay`: reproduces one simulated schedule from its ID.
+import { shellQuote } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
 import { replayFlags } from '../flags/simulation.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-import { shellQuote } from '../render/terminal/escape.ts';
 
 export class ReplayCommand extends BaseCommand {
   static override summary = 'Reproduce a simulated schedule, event for event';

@@ -1,13 +1,13 @@
 // Implements `lisping doctor`: runs the local checks, then the bridge's cluster checks, and prints
 // each result as it arrives.
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, LispingError, plural } from '@lisping/core';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';
 import { formatDoctorCheck, formatDoctorSummary } from '../render/doctor.ts';
 import { showSubmission } from '../render/submit.ts';
-import { formatBytes, plural } from '../render/terminal/numbers.ts';
+import { formatBytes } from '../render/terminal/numbers.ts';
 
 const MIN_NODE = { major: 20, minor: 20 };
 

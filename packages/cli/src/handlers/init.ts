@@ -11,13 +11,13 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LispingError } from '@lisping/core';
+import { LispingError, shellQuote } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';
-import { escapeControls, shellQuote } from '../render/terminal/escape.ts';
+import { escapeControls } from '../render/terminal/escape.ts';
 import { badge, header } from '../render/terminal/layout.ts';
 import type { Output } from '../render/terminal/output.ts';
 

@@ -1,7 +1,7 @@
 // Formats the output of `lisping doctor`: one line per check, with a hint below each problem.
+import { plural } from '@lisping/core';
 import type { Check } from '@lisping/hadoop-bridge';
 import { mark, row, wrap } from './terminal/layout.ts';
-import { plural } from './terminal/numbers.ts';
 import type { Output } from './terminal/output.ts';
 
 const NAME_WIDTH = 18;

@@ -1,17 +1,12 @@
 import stringWidth from 'string-width';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { formatError } from './diagnostics/error.ts';
-import { shellQuote } from './terminal/escape.ts';
 import { wrap, wrapItems } from './terminal/layout.ts';
-import { formatBytes, formatCount, formatDuration, plural } from './terminal/numbers.ts';
+import { formatBytes, formatDuration } from './terminal/numbers.ts';
 import { PLAIN } from './terminal/output.ts';
 import { createProgress, keepAlive, NO_PROGRESS } from './terminal/progress.ts';
 
 test.each([
-  ['999', formatCount(999)],
-  ['1,234,567', formatCount(1_234_567)],
-  ['1 crash', plural(1, 'crash', 'crashes')],
-  ['2,000 crashes', plural(2000, 'crash', 'crashes')],
   ['41.118s', formatDuration(41_118)],
   ['1m 00s', formatDuration(59_999.9)],
   ['2m 03s', formatDuration(123_000)],
@@ -68,16 +63,6 @@ test('formatError moves the code to its own line when it does not fit', () => {
       expect(stringWidth(line)).toBeLessThanOrEqual(80);
     }
   }
-});
-
-test.each([
-  ['plain-1.ts', 'plain-1.ts'],
-  ['two words', "'two words'"],
-  ["it's", String.raw`'it'\''s'`],
-  ['*', "'*'"],
-  ['', "''"],
-])('shellQuote(%j)', (text, expected) => {
-  expect(shellQuote(text)).toBe(expected);
 });
 
 test('progress repeats the last update with its age until it is stopped', () => {

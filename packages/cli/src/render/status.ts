@@ -1,8 +1,9 @@
 // Formats the jobs, replicas and recent failures of a live cluster for `lisping status`.
+import { formatCount, plural } from '@lisping/core';
 import type { ClusterView, JobView } from '@lisping/report';
 import { escapeLine } from './terminal/escape.ts';
 import { header, table, wrap } from './terminal/layout.ts';
-import { formatCount, formatDuration, plural } from './terminal/numbers.ts';
+import { formatDuration } from './terminal/numbers.ts';
 import type { Output } from './terminal/output.ts';
 
 const MAX_ENDED_JOBS = 5;

@@ -1,5 +1,5 @@
 // Lays out a failure or a warning for the HTML report, from the data that the terminal prints.
-import type { Warning } from '@lisping/core';
+import { formatCount, type Warning } from '@lisping/core';
 import type { LabeledText, ReportedProblem } from '@lisping/report';
 import type { InputBytes } from '@lisping/sim';
 import {
@@ -11,7 +11,6 @@ import {
 } from '../render/diagnostics/counterexample.ts';
 import { evidenceOf, type Failure } from '../render/diagnostics/failure.ts';
 import { escapeControls, escapeLine, escapeRecord } from '../render/terminal/escape.ts';
-import { formatCount } from '../render/terminal/numbers.ts';
 
 /** The characters that fit in a row of the page, for a record and for one of two outputs. */
 const RECORD_WIDTH = 70;

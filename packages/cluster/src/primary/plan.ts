@@ -1,5 +1,5 @@
 // Plans a job from its manifest. The primary never runs user code, and never reads the input.
-import { BLOCK_BYTES_DEFAULT, compressionOf, groupDigits, toLispingError } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT, compressionOf, formatCount, toLispingError } from '@lisping/core';
 import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
 import type { EffectResult, JobSpec, Split } from '@lisping/core';
 import * as v from 'valibot';
@@ -58,7 +58,7 @@ function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[]
   const checkSize = (maps: number): void => {
     if (maps <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
     throw tooLargeError(
-      `${groupDigits(maps)} map tasks and ${groupDigits(reduces)} reduce tasks`,
+      `${formatCount(maps)} map tasks and ${formatCount(reduces)} reduce tasks`,
       'Raise --split-bytes or lower --reduces, or run the job on Hadoop.',
     );
   };

@@ -2,7 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { assert, createPrimary, errorCode, LispingError, timingForLease } from '@lisping/core';
+import {
+  assert,
+  createPrimary,
+  errorCode,
+  LispingError,
+  shellQuote,
+  timingForLease,
+} from '@lisping/core';
 import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
 import { withWriteErrors } from '@lisping/runtime';
 import * as v from 'valibot';
@@ -175,7 +182,7 @@ async function serve(
   if (isNewSecret) {
     log.info({ event: 'secret-created' }, `Created ${secretFile}. Copy it to every machine`);
   }
-  const command = `lisping replica --join ${reachableEndpoint(address)} --secret-file ${quote(secretFile)} --data-dir replica`;
+  const command = `lisping replica --join ${reachableEndpoint(address)} --secret-file ${shellQuote(secretFile)} --data-dir replica`;
   log.info({ event: 'join-command' }, `To add a replica, run: ${command}`);
   return { address, stopped, stop: () => finish() };
 }
@@ -214,9 +221,4 @@ function stepDownError({ reason }: StepDown, problem: string | null, path: strin
       ? `Another primary has taken over the journal in ${path}`
       : (problem ?? `The journal in ${path} is corrupt`);
   return new LispingError('LISPING_E_JOURNAL', message, { hint: hints[reason] });
-}
-
-/** Quotes a path for a POSIX shell, if necessary. */
-function quote(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -4,7 +4,7 @@
  */
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
-import { groupDigits, shorten } from '../strings.ts';
+import { formatCount, shorten } from '../strings.ts';
 import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
 
 /** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
@@ -27,12 +27,12 @@ export function checkJobLimits({
   parameters,
 }: Pick<JobSpec, 'reduces' | 'parameters'>): void {
   if (reduces > MAX_REDUCES) {
-    const message = `The job has ${groupDigits(reduces)} reduce tasks, and the limit is ${groupDigits(MAX_REDUCES)}`;
+    const message = `The job has ${formatCount(reduces)} reduce tasks, and the limit is ${formatCount(MAX_REDUCES)}`;
     throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint: 'Lower --reduces.' });
   }
   const bytes = jsonBytes(parameters);
   if (bytes > MAX_PARAMETER_BYTES) {
-    const message = `The job's parameters take ${groupDigits(bytes)} bytes, and the limit is ${groupDigits(MAX_PARAMETER_BYTES)}`;
+    const message = `The job's parameters take ${formatCount(bytes)} bytes, and the limit is ${formatCount(MAX_PARAMETER_BYTES)}`;
     const hint = 'Put large values into a module that the job imports.';
     throw new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
   }
@@ -44,7 +44,7 @@ export function counterLimitError(counters: TaskCounters): TaskError | null {
   if (bytes <= MAX_COUNTER_BYTES) return null;
   return {
     code: 'LISPING_E_CLUSTER_LIMIT',
-    message: `The job's counters take at least ${groupDigits(bytes)} bytes, and the limit is ${groupDigits(MAX_COUNTER_BYTES)}`,
+    message: `The job's counters take at least ${formatCount(bytes)} bytes, and the limit is ${formatCount(MAX_COUNTER_BYTES)}`,
     hint: 'Use fewer counter names. To count by key, emit the key and sum in reduce.',
   };
 }

@@ -1,4 +1,5 @@
 /** Renders a snapshot of the cluster. Names and error texts are untrusted, and stay text nodes. */
+import { formatCount, plural } from '@lisping/core/strings';
 import type {
   AttemptView,
   ClusterSnapshot,
@@ -8,7 +9,6 @@ import type {
   ReplicaView,
 } from '../format/cluster.ts';
 import { h, type Child } from '../page/dom.ts';
-import { plural, formatCount } from '../page/numbers.ts';
 
 const MAX_SLOTS_DRAWN = 32;
 

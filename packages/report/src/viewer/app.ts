@@ -1,4 +1,5 @@
 /** The viewer's root component. It owns the `View` state and repaints the page when that changes. */
+import { plural } from '@lisping/core/strings';
 import { updateHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './controls.ts';
 import { compareView } from './compare.ts';
 import { countersView } from './counters.ts';
@@ -20,7 +21,6 @@ import { summaryView } from './summary.ts';
 import { readPalette } from './palette.ts';
 import { firstRun, firstView, hashOf, spanWithin, tabsOf, viewOfHash } from './view.ts';
 import type { Tab, View } from './view.ts';
-import { plural } from '../page/numbers.ts';
 
 /** With fewer slots than this, the lanes of a real run are already tall. */
 const CROWDED_SLOTS = 20;

@@ -1,4 +1,5 @@
 /** Shows the minimized failing schedule next to the original. */
+import { plural } from '@lisping/core/strings';
 import { Diagram } from './diagram.ts';
 import type { DiagramState } from './diagram.ts';
 import { h } from '../page/dom.ts';
@@ -6,7 +7,6 @@ import type { Run } from './model.ts';
 import { faultsSection, keyEventsSection } from './summary.ts';
 import type { Palette } from './palette.ts';
 import { firstView, spanWithin } from './view.ts';
-import { plural } from '../page/numbers.ts';
 
 export function compareView(runs: readonly Run[], palette: Palette): HTMLElement {
   const minimal = runs.findLast(({ role }) => role === 'minimal');

@@ -1,6 +1,6 @@
 /** The controls around the views: header, tabs, run picker, legend and theme. */
+import { plural } from '@lisping/core/strings';
 import { button, h, type Child } from '../page/dom.ts';
-import { plural } from '../page/numbers.ts';
 import type { Report } from '../format/report.ts';
 import { outcomeOf, type Run } from './model.ts';
 import type { Tab } from './view.ts';

@@ -1,7 +1,7 @@
 /** The counters tab: the partition sizes and the counters of each pass. */
+import { formatCount, plural } from '@lisping/core/strings';
 import type { PartitionSize } from '../format/report.ts';
 import { h } from '../page/dom.ts';
-import { plural, formatCount } from '../page/numbers.ts';
 import type { Run } from './model.ts';
 
 /** With more partitions than this, the chart shows only the largest. */

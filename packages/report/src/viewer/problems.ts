@@ -1,4 +1,5 @@
 /** The first tab, which explains the failure and the warnings, and the banner that links to it. */
+import { formatCount } from '@lisping/core/strings';
 import type {
   LabeledText,
   Report,
@@ -8,7 +9,6 @@ import type {
   ReportedSchedule,
 } from '../format/report.ts';
 import { button, h, term, type Child } from '../page/dom.ts';
-import { formatCount } from '../page/numbers.ts';
 import { copyableCommand } from './controls.ts';
 import type { Run } from './model.ts';
 import { keyEventsSection, type SummaryEvents } from './summary.ts';

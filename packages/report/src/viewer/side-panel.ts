@@ -1,11 +1,11 @@
 /** The side panel, which shows the selected record and the state of the selected node after it. */
+import { formatCount, plural } from '@lisping/core/strings';
 import type { LabeledText } from '../format/report.ts';
 import { h, term } from '../page/dom.ts';
 import { faultsAt } from './draw/frame.ts';
 import { barOf, nodeName, outcomeOf, shapeOf, textOf } from './model.ts';
 import type { Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
-import { plural, formatCount } from '../page/numbers.ts';
 import { describeRecord, formatTime } from './describe.ts';
 
 export interface PanelEvents {

@@ -1,5 +1,5 @@
 /** The result of `simulateMachines`, and its plain-text report. */
-import { groupDigits } from '@lisping/core';
+import { formatCount, plural } from '@lisping/core';
 import type { Microseconds } from '@lisping/core';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { TimelineLine } from '../kernel/timeline.ts';
@@ -60,13 +60,13 @@ export function formatReport(
   twice: boolean,
 ): string {
   const { schedules, events, failure, simulatedMicroseconds, traceHash } = result;
-  const run = `${groupDigits(schedules)} ${schedules === 1 ? 'schedule' : 'schedules'}`;
+  const run = plural(schedules, 'schedule');
   const faultCounts = Object.entries(result.faults).map(([kind, count]) => `${count} × ${kind}`);
   if (result.ineffectiveFaults > 0)
-    faultCounts.push(`${groupDigits(result.ineffectiveFaults)} with no effect`);
+    faultCounts.push(`${formatCount(result.ineffectiveFaults)} with no effect`);
   const lines = [
     `  ran       ${run}${twice ? ', twice each' : ''}`,
-    `  events    ${groupDigits(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
+    `  events    ${formatCount(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
     ...wrapList('  faults    ', faultCounts.length === 0 ? ['none'] : faultCounts),
     '',
     ...(failure === null ? checks.map((name) => `  ✓ ${name}`) : [violationLine(failure)]),
@@ -88,17 +88,13 @@ function failureLines(failure: MachineFailure): string[] {
     return `${time}  ${node.padEnd(width)}  ${text}${isViolation ? '  ← violation' : ''}`;
   });
   return [
-    `  FAILED    in schedule ${schedule}, shrunk from ${formatFaultCount(original.faults)} and ${groupDigits(original.events)} events to ${formatFaultCount(faults.length)} and ${groupDigits(events)} events`,
+    `  FAILED    in schedule ${schedule}, shrunk from ${plural(original.faults, 'fault')} and ${formatCount(original.events)} events to ${plural(faults.length, 'fault')} and ${formatCount(events)} events`,
     ...lines,
     '',
     `  replay    seed: ${JSON.stringify(seed)}, faults: ${faults.length === 0 ? '[]' : '['}`,
     ...faults.map((fault) => `    ${JSON.stringify(fault)},`),
     ...(faults.length === 0 ? [] : ['  ]']),
   ];
-}
-
-function formatFaultCount(faults: number): string {
-  return `${faults} ${faults === 1 ? 'fault' : 'faults'}`;
 }
 
 function wrapList(head: string, words: readonly string[]): string[] {

@@ -3,7 +3,7 @@
  * or in an array, with the timing of their tasks. Hosts, queues, users and priorities are ignored,
  * because Lisping's scheduler places the tasks itself.
  */
-import type { Microseconds } from '@lisping/core';
+import { formatCount, type Microseconds } from '@lisping/core';
 import { parseJsonObjects } from './json-objects.ts';
 import type { ModelJob } from './model.ts';
 import type { Fail } from './parse-error.ts';
@@ -97,7 +97,7 @@ function readDurationMs(task: Fields, fail: Fail): number {
 function readCount(fields: Fields, name: string, fail: Fail): number {
   const count = readInteger(fields, name, fail) ?? 1;
   if (count >= 1 && count <= MAX_COUNT) return count;
-  return fail(`${name} must be between 1 and ${MAX_COUNT.toLocaleString('en-US')}, got ${count}`);
+  return fail(`${name} must be between 1 and ${formatCount(MAX_COUNT)}, got ${count}`);
 }
 
 /** Reads an optional non-negative integer. Some tools write numbers as strings. */

@@ -4,7 +4,7 @@
  * shuffle and output sizes in bytes. Further fields are ignored. A trace lists no tasks, so task
  * counts and durations are derived from the sizes.
  */
-import type { Microseconds } from '@lisping/core';
+import { formatCount, type Microseconds } from '@lisping/core';
 import type { ModelJob } from './model.ts';
 import type { Fail } from './parse-error.ts';
 
@@ -56,7 +56,7 @@ function parseLine(line: string, fail: Fail): ModelJob {
   const isMapOnly = shuffleBytes === 0;
   const reduces = isMapOnly ? 0 : Math.ceil(shuffleBytes / REDUCE_BYTES);
   if (Math.max(maps, reduces) > MAX_TASKS) {
-    fail(`Job "${id}" exceeds the limit of ${MAX_TASKS.toLocaleString('en-US')} maps or reduces`);
+    fail(`Job "${id}" exceeds the limit of ${formatCount(MAX_TASKS)} maps or reduces`);
   }
   const mapBytes = inputBytes + (isMapOnly ? outputBytes : shuffleBytes);
   return {

@@ -1,5 +1,5 @@
 /** Parses a workload file, detecting its format (SWIM or SLS) from the first character. */
-import { LispingError } from '@lisping/core';
+import { formatCount, LispingError } from '@lisping/core';
 import type { ModelJob, ModelWorkload } from './model.ts';
 import { parseSls } from './sls.ts';
 import { parseSwim } from './swim.ts';
@@ -27,9 +27,7 @@ export function parseWorkload(text: string, name: string): ModelWorkload {
   if (jobs.length === 0) return fail('The file contains no jobs');
   const tasks = jobs.reduce((sum, { maps, reduces }) => sum + maps.count + reduces.count, 0);
   if (tasks > MAX_TASKS) {
-    fail(
-      `The workload has ${tasks.toLocaleString('en-US')} tasks. The limit is ${MAX_TASKS.toLocaleString('en-US')}`,
-    );
+    fail(`The workload has ${formatCount(tasks)} tasks. The limit is ${formatCount(MAX_TASKS)}`);
   }
   return { name, jobs: relativeToFirstJob(jobs) };
 }

@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { jobWarnings } from '@lisping/core';
+import { jobWarnings, plural } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
@@ -113,7 +113,7 @@ function factsOf(
   const microseconds = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
   return [
     `seed ${seed}`,
-    `${replicas.toLocaleString('en-US')} ${replicas === 1 ? 'replica' : 'replicas'}`,
+    plural(replicas, 'replica'),
     `${(microseconds / 1e6).toFixed(1)} s simulated`,
   ];
 }

@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { evict, privateDirectory, sha256Of } from '@lisping/bundle';
-import { errorCode, isLispingError, LispingError, shorten } from '@lisping/core';
+import { errorCode, isLispingError, LispingError, shellQuote, shorten } from '@lisping/core';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';
@@ -37,7 +37,7 @@ export function printableReplayId(id: string, maxLength: number = TERMINAL_CHARA
     const home = join(homedir(), '/');
     const short = path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
     if (!existsSync(path)) return id;
-    return /^[\w~@./-]+$/.test(short) ? short : `'${path.replaceAll("'", `'\\''`)}'`;
+    return /^[\w~@./-]+$/.test(short) ? short : shellQuote(path);
   } catch {
     return id; // The directory is not writable, and the long id still works.
   }

@@ -1,6 +1,6 @@
 // Runs `lisping check`. Prints the header and the progress, and turns the result into an outcome.
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { isLispingError, rejectWarnings } from '@lisping/core';
+import { isLispingError, plural, rejectWarnings, shellQuote } from '@lisping/core';
 import { assertTestFileIsNew, writeTest, type CheckProgress } from '@lisping/testing';
 import { check } from '../../api/check/check.ts';
 import { randomSeed } from '../../api/test-options.ts';
@@ -9,8 +9,6 @@ import { toRecord } from '../../flags/types.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, type Outcome } from '../../outcome.ts';
 import { formatCheckHeader, formatCheckSummary } from '../../render/check/summary.ts';
-import { shellQuote } from '../../render/terminal/escape.ts';
-import { plural } from '../../render/terminal/numbers.ts';
 import type { Progress } from '../../render/terminal/progress.ts';
 import { checkTest } from './as-test.ts';
 

@@ -1,4 +1,5 @@
 // Implements `lisping sim --exhaustive`, which tries every placement of up to two faults.
+import { plural } from '@lisping/core';
 import { variantOptions } from '@lisping/sim';
 import { protocolFingerprint, searchExhaustively } from '@lisping/testing';
 import type { ExhaustiveResult, ReplayRecord } from '@lisping/testing';
@@ -9,7 +10,6 @@ import {
   formatExhaustiveHeader,
   formatExhaustiveSummary,
 } from '../../render/sim/exhaustive.ts';
-import { plural } from '../../render/terminal/numbers.ts';
 import { requestFromRecord } from './request.ts';
 import { runSimulation } from './simulation.ts';
 

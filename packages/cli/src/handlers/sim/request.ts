@@ -1,4 +1,5 @@
 // Converts between command lines and the requests that the simulation worker takes.
+import { shellQuote } from '@lisping/core';
 import { planOutput } from '@lisping/runtime';
 import { assertTestFileIsNew, decodeReplayId } from '@lisping/testing';
 import type { ReplayRecord, SimRequest } from '@lisping/testing';
@@ -6,7 +7,6 @@ import { simulationRequest } from '../../api/simulate/options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/simulation.ts';
 import { toRecord } from '../../flags/types.ts';
 import { usageError } from '../../flags/usage-error.ts';
-import { shellQuote } from '../../render/terminal/escape.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
 
 /** Builds the request for `lisping sim`, and validates the paths that it will write. */

@@ -1,14 +1,13 @@
 // Runs a simulation in a worker thread for `lisping sim` and `lisping replay`. Prints the header
 // and the progress, and turns the reply or an interruption into an outcome.
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { isLispingError, LispingError } from '@lisping/core';
+import { formatCount, isLispingError, LispingError } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
 import { createAtomicFile, discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, type Outcome } from '../../outcome.ts';
 import { formatSimHeader } from '../../render/sim/summary.ts';
-import { formatCount } from '../../render/terminal/numbers.ts';
 import { keepAlive } from '../../render/terminal/progress.ts';
 import { simulationReport } from '../../report/simulation.ts';
 import { simOutcome } from './outcome.ts';

@@ -1,10 +1,10 @@
 // Formats the skew report of `lisping check`.
+import { formatCount, plural } from '@lisping/core';
 import type { CheckResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { fit } from '../diagnostics/counterexample.ts';
 import { escapeRecord } from '../terminal/escape.ts';
 import { row, unwrappedRow } from '../terminal/layout.ts';
-import { formatCount, plural } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 const KEY_WIDTH = 28;

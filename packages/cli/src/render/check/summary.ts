@@ -1,11 +1,12 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
+import { plural } from '@lisping/core';
 import type { CheckResult, PropertyResult } from '@lisping/testing';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';
 import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../terminal/layout.ts';
-import { formatBytes, formatDuration, plural } from '../terminal/numbers.ts';
+import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { skewLines } from './skew.ts';
 

@@ -1,10 +1,10 @@
 // Formats a counterexample: its input records, and the two outputs that differ, side by side.
+import { formatCount, plural } from '@lisping/core';
 import type { Counterexample } from '@lisping/testing';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
 import { escapeLine, escapeRecord } from '../terminal/escape.ts';
 import { row, unwrappedRow, VALUE_COLUMN } from '../terminal/layout.ts';
-import { formatCount, plural } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 const MAX_RECORDS = 5;

@@ -1,7 +1,6 @@
 // Formats the warnings of a job for the summaries of `run`, `sim` and `submit`.
-import type { Warning } from '@lisping/core';
+import { formatCount, plural, type Warning } from '@lisping/core';
 import { badge, row } from '../terminal/layout.ts';
-import { formatCount, plural } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 /** Returns a block per warning, with blank lines between them. */

@@ -1,6 +1,7 @@
 // Turns the progress of a run into updates with tasks, throughput and time left.
+import { formatCount } from '@lisping/core';
 import type { RunProgress } from '@lisping/runtime';
-import { formatBytes, formatCount, formatDuration } from '../terminal/numbers.ts';
+import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { ProgressUpdate } from '../terminal/progress.ts';
 
 /** Rates over a shorter time are too noisy to show. */

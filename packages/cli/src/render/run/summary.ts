@@ -1,10 +1,11 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
+import { formatCount, plural } from '@lisping/core';
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
-import { formatBytes, formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 const MAX_PARTS_LISTED = 8;

@@ -1,8 +1,9 @@
 // Formats the output of `lisping sim --exhaustive`.
+import { formatCount, plural } from '@lisping/core';
 import { exhaustiveVariants } from '@lisping/sim';
 import type { ExhaustiveResult, VariantCounts } from '@lisping/testing';
 import { badge, header, mark, row, wrap } from '../terminal/layout.ts';
-import { formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 export function formatExhaustiveHeader(maxFaults: number, output: Output): string {

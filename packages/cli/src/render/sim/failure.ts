@@ -1,13 +1,13 @@
 // Formats a failed simulation: the failure, the faults and events that led to it, and the commands
 // that reproduce it.
-import type { ErrorReport } from '@lisping/core';
+import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import type { Counterexample, ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';
 import { unwrappedRow, row, wrap } from '../terminal/layout.ts';
-import { formatDuration, plural } from '../terminal/numbers.ts';
+import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
 type Timeline = NonNullable<SimReply['failing']>['timeline'];

@@ -1,6 +1,6 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
+import { formatCount, plural } from '@lisping/core';
 import type { SimReply } from '@lisping/testing';
-import { formatCount, plural } from '../terminal/numbers.ts';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   const { forcedRestarts, cancelled, failedJobs, passes, verdict, title } = reply;

@@ -1,12 +1,12 @@
 // Formats the header and the summary of `lisping sim` and `lisping replay`.
-import type { ErrorReport } from '@lisping/core';
+import { formatCount, plural, type ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
 import { unwrappedRow, header, row, wrapItems } from '../terminal/layout.ts';
-import { formatCount, formatDuration, plural } from '../terminal/numbers.ts';
+import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { checkCounts, checkLines } from './checks.ts';
 import { failureLines } from './failure.ts';

@@ -1,4 +1,4 @@
-// Escapes untrusted text for a terminal, and arguments for a shell.
+// Escapes untrusted text for a terminal.
 
 /**
  * Replaces control characters by escape sequences, so that a record or a server response cannot
@@ -34,9 +34,4 @@ function escapeCharacter(character: string): string {
   if (character === '\n') return String.raw`\n`;
   const hex = (character.codePointAt(0) ?? 0).toString(16).padStart(2, '0');
   return hex.length === 2 ? `\\x${hex}` : `\\u{${hex}}`;
-}
-
-/** Quotes an argument for a POSIX shell, if it needs quoting. */
-export function shellQuote(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

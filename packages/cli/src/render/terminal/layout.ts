@@ -1,8 +1,8 @@
 // The building blocks of a summary: wrapped text, headers, status marks and labeled rows.
+import { plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
 import { escapeControls } from './escape.ts';
-import { plural } from './numbers.ts';
 import type { Output } from './output.ts';
 
 const LABEL_WIDTH = 11;

@@ -1,16 +1,7 @@
-// Formats numbers, durations and sizes, independently of the locale.
+// Formats durations and sizes, independently of the locale.
+import { formatCount } from '@lisping/core';
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-
-/** Rounds to an integer and groups the digits: `12,412`. */
-export function formatCount(value: number): string {
-  return String(Math.round(value)).replaceAll(/\B(?=(\d{3})+(?!\d))/g, ',');
-}
-
-/** Formats a count with its noun: `1 crash`, `3 crashes`. */
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${formatCount(count)} ${count === 1 ? one : many}`;
-}
 
 /** Formats a duration as `41.118s`, `2m 03s` or `3h 05m`. */
 export function formatDuration(milliseconds: number): string {

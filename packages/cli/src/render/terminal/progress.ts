@@ -1,7 +1,8 @@
 // Shows progress on stderr: a bar on a terminal, or an occasional line in a log.
 import { Writable } from 'node:stream';
+import { formatCount } from '@lisping/core';
 import { escapeControls } from './escape.ts';
-import { formatBytes, formatCount, formatDuration } from './numbers.ts';
+import { formatBytes, formatDuration } from './numbers.ts';
 import type { Output } from './output.ts';
 
 export interface ProgressUpdate {

@@ -1,5 +1,5 @@
 // Shows a text that changes: in place on a terminal, or as a sequence of frames in a log.
-import { plural } from './numbers.ts';
+import { plural } from '@lisping/core';
 import type { Output } from './output.ts';
 
 const CLEAR_SCREEN = '\u001B[2J';

@@ -1,6 +1,6 @@
 // Formats the command line of a run for its report, which is often shared, so it hides secrets.
+import { shellQuote } from '@lisping/core';
 import type { RunOptions } from '@lisping/runtime';
-import { shellQuote } from '../../render/terminal/escape.ts';
 
 /** Returns the `lisping run` command without the values of `--param` and `--env`. */
 export function commandOf(jobFile: string, options: RunOptions): string {

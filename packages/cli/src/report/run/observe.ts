@@ -1,11 +1,11 @@
 // Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
-import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
+import { isLispingError, plural, toLispingError, type LispingError } from '@lisping/core';
 import { encodeRealRun, renderReport } from '@lisping/report';
 import type { RealRun, Report, ReportedProblem } from '@lisping/report';
 import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/testing';
 import { describeRecord } from '../../render/diagnostics/error.ts';
-import { formatBytes, formatDuration, plural } from '../../render/terminal/numbers.ts';
+import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
 import { lispingVersion } from '../../version.ts';
 import { reportedProblem, reportedWarning } from '../problem.ts';
 import { validateTraceFiles } from '../trace-files.ts';

@@ -1,8 +1,8 @@
 // Turns the events of one pass of a run into the bars, details and totals of its report.
-import { jobWarnings, sumCounters, type Counters } from '@lisping/core';
+import { formatCount, jobWarnings, plural, sumCounters, type Counters } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
 import type { AttemptEnded, AttemptEvent, AttemptStarted, ResolvedFile } from '@lisping/runtime';
-import { formatBytes, formatCount, plural } from '../../render/terminal/numbers.ts';
+import { formatBytes } from '../../render/terminal/numbers.ts';
 import { withoutCredentials } from './command-line.ts';
 
 /** What has been observed of a pass. Times are readings of `performance.now()`. */

@@ -1,6 +1,6 @@
 // Chooses the `-input` arguments of the `hadoop` command, which expands paths itself. Where its rules
 // differ from Lisping's, it gets the files one by one.
-import { escapeName, groupDigits, isPattern, LispingError, matchesAnyDepth } from '@lisping/core';
+import { escapeName, formatCount, isPattern, LispingError, matchesAnyDepth } from '@lisping/core';
 import type { Hdfs } from '../../hdfs/hdfs.ts';
 import { findPaths } from '../../input/find-inputs.ts';
 
@@ -31,7 +31,7 @@ export async function commandInputs(
   if (listed.length > 0 && bytes <= ARGUMENT_BYTES_MAX) return listed;
   throw new LispingError(
     'LISPING_E_USAGE',
-    `The hadoop command needs this input as a list of files, and cannot take a list of ${groupDigits(listed.length)}`,
+    `The hadoop command needs this input as a list of files, and cannot take a list of ${formatCount(listed.length)}`,
     { hint: 'Submit with `--via http`, or pass the directories that directly contain the files.' },
   );
 }
