@@ -66,7 +66,7 @@ test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, sc
 
   const live = await execute('live', 'run', ...cluster.flags);
   expect(live.files).toEqual(local.files);
-  for (const field of ['job', 'parts', 'counters', 'warnings', 'inputFiles']) {
+  for (const field of ['job', 'parts', 'counters', 'warnings', 'inputFiles', 'inputRecords']) {
     expect(live.json[field]).toEqual(local.json[field]);
   }
 });

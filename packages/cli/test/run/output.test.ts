@@ -154,8 +154,14 @@ describe('lisping run', () => {
       'in.txt': 'a b a c\n',
     });
     const json = await run('job.ts', '--input', 'in.txt', '--reduces', '1');
-    expect(json['job']).toBe('count + swap');
+    expect(json).toMatchObject({
+      job: 'count + swap',
+      inputRecords: 1,
+      counters: { 'lisping.map_input_records': 4 },
+    });
     expect(part(0)).toBe('1\tb,c\n2\ta\n');
+    const again = ['job.ts', '--input', 'in.txt', '--output', 'out', '--overwrite'];
+    expect((await sandbox.lisping('run', ...again)).stdout).toMatch(/Input +1 record\b/);
     expect(sandbox.listFiles()).toEqual([
       'in.txt',
       'job.ts',

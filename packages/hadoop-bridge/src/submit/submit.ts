@@ -132,6 +132,8 @@ export interface SubmitResult {
   readonly via: Via;
   /** One YARN application id per pass. */
   readonly applications: readonly string[];
+  /** The number of records that the first pass read, or null if Hadoop returned no counters. */
+  readonly inputRecords: number | null;
   /** The files of the output, in order. */
   readonly parts: readonly Part[];
   /** Summed over tasks and passes. */
@@ -282,7 +284,7 @@ class Submitter {
   async #summarize(
     { hdfs, output }: SubmitContext,
     passes: readonly Counters[],
-  ): Promise<Pick<SubmitResult, 'counters' | 'warnings'>> {
+  ): Promise<Pick<SubmitResult, 'inputRecords' | 'counters' | 'warnings'>> {
     const { parameters, strict } = this.#options;
     const isCounted = !this.#warnings.has('LISPING_W_NO_COUNTERS');
     const lastPhase = this.#options.passes.at(-1)?.reduces === 0 ? 'map' : 'reduce';
@@ -303,7 +305,8 @@ class Submitter {
       await removeQuietly(hdfs, output);
       rejectWarnings(warnings);
     }
-    return { counters: found.counters, warnings };
+    const inputRecords = passes[0]?.['lisping.map_input_records'] ?? (isCounted ? 0 : null);
+    return { inputRecords, counters: found.counters, warnings };
   }
 
   #createContext(route: Route): SubmitContext {

@@ -46,6 +46,8 @@ export interface RunResult {
   readonly output: string;
   /** The number of input files. */
   readonly inputFiles: number;
+  /** The number of input records. For a pipeline, those of its first pass. */
+  readonly inputRecords: number;
   /** The files of the output, in order. */
   readonly parts: readonly Part[];
   /** Counter totals over all tasks and passes. */
@@ -106,6 +108,7 @@ export async function runJobs(run: RunJobs): Promise<Omit<RunResult, 'output'>> 
   return {
     job: jobs.map((job) => job.name).join(' + '),
     inputFiles: resolved.length,
+    inputRecords: results[0]?.counters['lisping.map_input_records'] ?? 0,
     parts: results.at(-1)?.parts ?? [],
     ...jobWarnings(sumCounters(results.map((result) => result.counters)), {
       parameters: run.parameters,

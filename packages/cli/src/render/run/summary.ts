@@ -64,7 +64,8 @@ function partLines(parts: JobResult['parts'], { style, width }: Output): string[
 }
 
 function inputTotals(result: JobResult): string[] {
-  const records = plural(result.counters['lisping.map_input_records'] ?? 0, 'record');
+  const { inputRecords } = result;
+  const records = inputRecords === null ? 'not counted' : plural(inputRecords, 'record');
   const files = 'inputFiles' in result ? result.inputFiles : 0;
   return files === 0 ? [records] : [records, plural(files, 'file')];
 }
