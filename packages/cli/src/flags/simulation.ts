@@ -54,7 +54,10 @@ export const simFlags = {
       'Maximum number of threads; the result is the same for any N [default: the available cores]',
   }),
   'keep-going': Flags.boolean({ ...SIMULATION, summary: 'Continue after a schedule fails' }),
-  'no-shrink': Flags.boolean({ ...SIMULATION, summary: 'Do not minimize a failing schedule' }),
+  'no-shrink': Flags.boolean({
+    ...SIMULATION,
+    summary: 'Do not minimize (shrink) a failing schedule',
+  }),
   'no-memo': Flags.boolean({
     ...SIMULATION,
     summary: "Run the job's code for every attempt instead of caching task results",

@@ -24,7 +24,9 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   // The remaining notes are about weak tests. Replays and workload models do not test a job.
   if (isReplay || reply.model !== null) return notes;
   if (reply.isSplittable && passes[0]?.maps === 1) {
-    notes.push('The input is a single split. Test more with a smaller --split-bytes.');
+    notes.push(
+      'The input is a single split, so faults can hit only one map task. Try a smaller --split-bytes.',
+    );
   }
   if (title.failRate === 0 && (title.faults ?? 0) === 0) {
     notes.push('No faults were injected. Try --faults swarm.');

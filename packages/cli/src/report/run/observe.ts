@@ -117,7 +117,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
         code: '',
         message: `Some attempts may be missing from this report, because ${reason}`,
         facts: [
-          ['Counters', 'They and the partition sizes cover only the recorded attempts.'],
+          ['Counters', 'Counters and partition sizes cover only the recorded attempts.'],
           ['Output', 'It is not affected.'],
         ],
         hint: '',
@@ -133,7 +133,7 @@ function problemOf({ code, message, hint, where, record }: LispingError): Report
   const texts = { message: withoutCredentials(message), hint: withoutCredentials(hint) };
   const problem = reportedProblem({ verdict: 'FAILED', code, where, ...texts }, []);
   if (record === undefined) return problem;
-  // The input is not at hand to look up a line number, so the record is placed by its offset.
+  // The input is not in memory, so the record is located by its offset instead of its line.
   const [kind, text] = describeRecord({ ...record, input: withoutCredentials(record.input) });
   const facts = [...(problem.facts ?? []), [kind === 'key' ? 'Key' : 'Record', text] as const];
   return { ...problem, facts };
