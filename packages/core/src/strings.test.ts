@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatCount, plural, shellQuote } from './strings.ts';
+import { formatCount, plural, quoteRecord, shellQuote } from './strings.ts';
 
 test.each([
   ['999', formatCount(999)],
@@ -18,4 +18,14 @@ test.each([
   ['', "''"],
 ])('shellQuote(%j)', (text, expected) => {
   expect(shellQuote(text)).toBe(expected);
+});
+
+test.each([
+  ['a "b" ', String.raw`"a \"b\" "`],
+  [String.raw`{"order":"10\"09"}`, String.raw`{"order":"10\"09"}`],
+  ['["a",1]', '["a",1]'],
+  ['[INFO] ', '"[INFO] "'],
+  ['[INFO]\tup', String.raw`"[INFO]\tup"`],
+])('quoteRecord() escapes %j at most once', (text, quoted) => {
+  expect(quoteRecord(text)).toBe(quoted);
 });

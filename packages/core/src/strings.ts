@@ -26,6 +26,14 @@ export function shellQuote(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
+/**
+ * Quotes the text of a record or key, which makes spaces at either end and control characters
+ * visible. The JSON of an object or array is already escaped, and is left as it is.
+ */
+export function quoteRecord(text: string): string {
+  return /^[[{]\P{Cc}*(?<!\s)$/u.test(text) ? text : JSON.stringify(text);
+}
+
 /** Returns undefined unless `text` is a string of valid JSON. */
 export function parseJson(text: unknown): unknown {
   try {

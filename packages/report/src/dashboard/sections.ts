@@ -1,5 +1,5 @@
 /** Renders a snapshot of the cluster. Names and error texts are untrusted, and stay text nodes. */
-import { formatCount, plural } from '@lisping/core/strings';
+import { formatCount, plural, quoteRecord } from '@lisping/core/strings';
 import type {
   AttemptView,
   ClusterSnapshot,
@@ -196,7 +196,7 @@ function failures(status: ClusterView): Node {
 function errorDetails({ code, where, record }: ErrorView): string[] {
   const lines = [where ? `${code} at ${where.file}:${where.line}:${where.column}` : code];
   if (record)
-    lines.push(`${record.input}, offset ${record.offset}: ${JSON.stringify(record.text)}`);
+    lines.push(`${record.input}, offset ${record.offset}: ${quoteRecord(record.text)}`);
   return lines;
 }
 

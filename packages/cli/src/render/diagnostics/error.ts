@@ -1,5 +1,5 @@
 // Formats an error: the message and code, the source location, the record, and the hint.
-import type { ErrorReport, RecordRef } from '@lisping/core';
+import { quoteRecord, type ErrorReport, type RecordRef } from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeControls } from '../terminal/escape.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -35,8 +35,7 @@ export function describeRecord({
   offset,
   text,
 }: RecordRef): [label: 'key' | 'record', text: string] {
-  // Quoting makes leading and trailing spaces visible.
-  const quoted = JSON.stringify(text);
+  const quoted = quoteRecord(text);
   // In combine and reduce, `input` names the task and `offset` is the index of the key.
   return /^(map|reduce)-\d+$/.test(input)
     ? ['key', `${quoted} (key ${offset + 1} of ${input})`]

@@ -1,6 +1,6 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
 // The output lines should also be those of a single reduce task.
-import { recordText, type AnyJob } from '@lisping/core';
+import { quoteRecord, recordText, type AnyJob } from '@lisping/core';
 import { counterexampleOf, findDifference, shrinkable } from '../difference.ts';
 import { encodedText, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
@@ -98,7 +98,7 @@ function conflict(key: unknown, first: number, second: number): Finding {
   return {
     status: 'failed',
     code: 'LISPING_E_PARTITION',
-    message: `partition() sends the key ${JSON.stringify(recordText(key))} to different reduce tasks`,
+    message: `partition() sends the key ${quoteRecord(recordText(key))} to different reduce tasks`,
     hint: 'Compute the partition from the key alone, without counters, random numbers or variables that map() sets. To spread a heavy key, add a suffix to it in map(), and merge the results in a second pass.',
     counterexample: {
       records: [],
