@@ -35,11 +35,30 @@ const RECORDS_AFTER_FAILURE_MAX = 1000;
 
 type OnRerun = (done: number, total: number) => void;
 
-/** Reports the first job that lacks the property `retry` or `state`. */
-export async function findLeakedState(
+/**
+ * Prefers the counterexample of a property, whose records, outputs and source line say more than
+ * the two events at which a rerun of the schedule diverges.
+ */
+export async function findNondeterminism(
+  run: PipelineResult,
+  loaded: LoadedSimulation,
+  shouldRerun: boolean,
+  onRerun: OnRerun,
+): Promise<Nondeterminism | null> {
+  const found = await findFailedProperty(run, loaded, onRerun, thinned);
+  if (found !== null || !shouldRerun) return found;
+  const divergence = await findDivergence(run, loaded, onRerun);
+  if (divergence === null) return null;
+  // The cause may be in a record that was thinned out.
+  return (await findFailedProperty(run, loaded, onRerun, (records) => records)) ?? divergence;
+}
+
+/** Reports the first job that lacks the property `retry` or `state` on the selected records. */
+async function findFailedProperty(
   { passOptions, results, properties }: PipelineResult,
   { loadAnew }: LoadedSimulation,
   onRerun: OnRerun,
+  select: typeof thinned,
 ): Promise<Nondeterminism | null> {
   if (loadAnew === null) return null;
   const { jobs, locator } = await loadAnew();
@@ -50,7 +69,7 @@ export async function findLeakedState(
     const subject = createSubject({
       pass,
       job: jobs[pass] ?? job,
-      records: thinned(
+      records: select(
         readRecords(job, inputs),
         failedProperty(properties.filter((each) => each.pass === pass)),
       ),
@@ -80,7 +99,7 @@ function thinned(
 }
 
 /** Reruns the reported schedule, and reports where the two executions diverge. */
-export async function findDivergence(
+async function findDivergence(
   { passOptions, results }: PipelineResult,
   { jobs }: LoadedSimulation,
   onRerun: OnRerun,

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import {
+  errorCode,
   isLispingError,
   LispingError,
   partName,
@@ -53,7 +54,7 @@ import {
 } from './pipeline.ts';
 import { testProperties } from './job-properties.ts';
 import { propertyWarnings } from './check/verdict.ts';
-import { findLeakedState, findDivergence } from './nondeterminism.ts';
+import { findNondeterminism } from './nondeterminism.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { contentHash } from './files/content-hash.ts';
 import type { LoadedSimulation } from './load.ts';
@@ -85,8 +86,16 @@ export async function simulateLoaded(
   const faults = faultsOf(request, loaded);
   const title = titleOf(request, loaded, faults);
   progress({ kind: 'started', title });
+  const run = (task: WorkerTask): Promise<SimReply> =>
+    runSimulation(task, loaded, faults, title, progress, () => thread.settled());
   try {
-    return await runSimulation(request, loaded, faults, title, progress, () => thread.settled());
+    return await run(request).catch(async (error: unknown) => {
+      if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
+      // A helper thread got another result. One schedule, which needs no helper, looks for the cause.
+      const reply = await run({ ...request, schedules: 1, plan: null, shrink: false });
+      if (reply.error?.code !== 'LISPING_E_NONDETERMINISTIC') throw error;
+      return reply;
+    });
   } catch (error) {
     discardRecordings(request);
     throw isLispingError(error) ? located(error, loaded) : error;
@@ -160,11 +169,7 @@ async function runSimulation(
   const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
   const onRerun = (done: number, total: number): void =>
     progress({ kind: 'determinism', done, total });
-  const leaked = await findLeakedState(run, loaded, onRerun);
-  // Leaked state would make the rerun diverge too, and its records say more than two events.
-  const isState = leaked?.properties[0]?.name === 'state';
-  const divergence = shouldRerun && !isState ? await findDivergence(run, loaded, onRerun) : null;
-  const nondeterminism = divergence ?? leaked;
+  const nondeterminism = await findNondeterminism(run, loaded, shouldRerun, onRerun);
   const plan = nondeterminism === null ? request.plan : null;
   const reply = {
     ...replyOf({ ...request, plan }, loaded, faults, title, run),

@@ -124,12 +124,28 @@ describe('lisping sim', () => {
     expect(again).toMatchObject({ job: 'last', verdict: 'failed', events: shrunk.events });
   });
 
-  it('reports where two runs of a nondeterministic job diverge', async () => {
+  it.each([
+    ['Math.random()', 'Math.random()'],
+    ['Date.now()', 'the clock'],
+  ])('explains a job that calls %s with a record, two outputs and a line', async (call, cause) => {
+    writeFileSync(
+      sandbox.file('impure.ts'),
+      jobFile(`
+  map(line, emit) { emit(line, 1); },
+  reduce(key, values, emit) { emit(key, ${call}); },`),
+    );
+    const { stdout } = await sandbox.lisping('sim', 'impure.ts', ...ARGS, '--check-determinism');
+    expect(stdout).toContain(`FAILED  The output depends on ${cause}`);
+    expect(stdout).toMatch(/At {2}impure\.ts:\d+[^]*Input {2}1 [^]*(first attempt|on \d{4}-)/);
+  });
+
+  it('reports where two runs diverge if no property finds the cause', async () => {
+    // The properties try fixed and extreme random numbers, for which the two calls agree.
     writeFileSync(
       sandbox.file('random.ts'),
       jobFile(`
-  map(line, emit) { if (Math.random() < 0.5) emit(line, 1); },
-  reduce(key, values, emit) { emit(key); },`),
+  map(line, emit) { emit(line, Math.random() - Math.random()); },
+  reduce(key, values, emit) { emit(key, [...values].sort()); },`),
     );
     const json = parseJson(await sandbox.lisping('sim', 'random.ts', ...ARGS, '--json'));
     expect(json).toMatchObject({
