@@ -87,8 +87,11 @@ function failureLines(failure: MachineFailure): string[] {
     const time = seconds(at).padStart(11);
     return `${time}  ${node.padEnd(width)}  ${text}${isViolation ? '  ← violation' : ''}`;
   });
+  // Shrinking removes faults. The events may grow, because the violation can come later.
+  const from = faults.length < original.faults ? ` (shrunk from ${original.faults})` : '';
+  const size = `with ${plural(faults.length, 'fault')}${from}, after ${plural(events, 'event')}`;
   return [
-    `  FAILED    in schedule ${schedule}, shrunk from ${plural(original.faults, 'fault')} and ${formatCount(original.events)} events to ${plural(faults.length, 'fault')} and ${formatCount(events)} events`,
+    `  FAILED    in schedule ${schedule}, ${size}`,
     ...lines,
     '',
     `  replay    seed: ${JSON.stringify(seed)}, faults: ${faults.length === 0 ? '[]' : '['}`,
