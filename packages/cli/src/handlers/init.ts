@@ -5,20 +5,22 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LispingError, shellQuote } from '@lisping/core';
+import { createWarning, LispingError, shellQuote, type Warning } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';
+import { successBadge, warningLines } from '../render/diagnostics/warnings.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
-import { badge, header } from '../render/terminal/layout.ts';
+import { header } from '../render/terminal/layout.ts';
 import type { Output } from '../render/terminal/output.ts';
 
 const TEMPLATES = fileURLToPath(new URL('../../templates', import.meta.url));
@@ -37,13 +39,15 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
   files.set('vendor/lisping.tgz', await packTarball());
   writeProject(path, files);
 
+  const warnings = pathWarnings(realpathSync(directory));
   const json = {
     directory,
     name,
     template,
     files: [...files.keys()].sort((a, b) => (a < b ? -1 : 1)),
+    warnings,
   };
-  return success(json, formatSummary(directory, path, template, io.stdout));
+  return success(json, formatSummary(directory, path, template, warnings, io.stdout));
 }
 
 /** @throws LISPING_E_FILE unless `path` is missing or an empty directory. */
@@ -59,6 +63,19 @@ function requireEmpty(path: string): void {
   throw new LispingError('LISPING_E_FILE', `"${path}" ${problem}`, {
     hint: `Pass a new or empty directory, as in \`lisping init ${example}\`.`,
   });
+}
+
+/**
+ * Vite treats the path as a URL, Node refuses a backslash in the URL of a module, and npm adds the
+ * path to PATH. The test also passes it as an input, which is a comma-separated list of globs.
+ */
+function pathWarnings(directory: string): Warning[] {
+  const names = directory.replaceAll(sep, '');
+  const found = ['#', '?', '%', '\\', delimiter, ',', '*', '[', '{'].filter((each) => names.includes(each));
+  if (found.length === 0) return [];
+  const characters = found.map((each) => `"${each}"`).join(', ');
+  const message = `\`npm test\` will fail, because the path ${directory} contains ${characters}`;
+  return [createWarning('LISPING_W_PROJECT_PATH', message)];
 }
 
 /** Derives a valid npm package name, such as `sales-2026` from `Sales (2026)`. */
@@ -103,13 +120,14 @@ function writeProject(directory: string, files: Files): void {
   }
 }
 
-function formatSummary(directory: string, path: string, template: string, output: Output): string {
+function formatSummary(directory: string, path: string, template: string, warnings: readonly Warning[], output: Output): string {
   const step = (command: string, purpose: string): string =>
     `    ${command.padEnd(15)}${output.style('dim', `# ${purpose}`)}`;
   const cd = `    cd ${escapeControls(shellQuote(path.startsWith('-') ? `./${path}` : path))}`;
   return [
-    `${header('lisping init', [template], output)}${badge('green', 'DONE', output)} Created ${escapeControls(directory)}`,
+    `${header('lisping init', [template], output)}${successBadge('DONE', warnings, output)} Created ${escapeControls(directory)}`,
     '',
+    ...(warnings.length === 0 ? [] : [...warningLines(warnings, output), '']),
     '  The job is in job.ts, and its sample input in input/. Next:',
     '',
     ...(directory === process.cwd() ? [] : [cd]),

@@ -27,8 +27,16 @@ test('fills the current directory, and lists the files under --json', async () =
   const sandbox = emptySandbox();
   const json = parseJson(await sandbox.lisping('init', '.', '--json'));
   const files = sandbox.listFiles().filter((path) => path !== 'input' && path !== 'vendor');
-  expect(json).toMatchObject({ directory: sandbox.path, template: 'word-count', files });
+  expect(json).toMatchObject({ directory: sandbox.path, template: 'word-count', files, warnings: [] });
   expect(files).toEqual(expect.arrayContaining(['.gitignore', 'job.ts', 'vendor/lisping.tgz']));
+});
+
+test('warns about characters that break `npm test`, also in a parent directory', async () => {
+  const { code, stdout } = await emptySandbox().lisping('init', 'a#1/b?%\\:,*[{');
+  expect(code).toBe(0);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /1 warning\..*contains "#", "\?", "%", "\\", ":", ",", "\*", "\[", "\{".*LISPING_W_PROJECT_PATH/,
+  );
 });
 
 const occupied = createSandbox({ 'full/.env': 'mine', file: 'mine' });

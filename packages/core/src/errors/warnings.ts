@@ -47,6 +47,10 @@ export const WARNINGS = {
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
+  LISPING_W_PROJECT_PATH: {
+    summary: 'The path of a new project has a character that breaks `npm test`',
+    hint: 'Move the project to a path without any of # ? % \\ : , * [ {. These have a special meaning in a URL, in PATH or in an input pattern.',
+  },
   LISPING_W_PROPERTY: {
     summary: 'A property of the job may not hold',
     hint: 'Run `lisping check` to see the records, and decide whether the behavior is intended.',
@@ -78,6 +82,7 @@ export type WarningCode = keyof typeof WARNINGS;
 
 /** A problem that did not stop the job, but may have made its output wrong. */
 export interface Warning {
+  /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: WarningCode;
   /** Describes the first occurrence, with its location. */
   readonly message: string;
