@@ -1,5 +1,6 @@
 // The public functions that run a job from a program, with their options, results and errors.
-export { ERRORS, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+export { ERRORS, isLispingError, LispingError } from '@lisping/core';
+export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
 export type { SubmitResult } from '@lisping/hadoop-bridge';
 export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';

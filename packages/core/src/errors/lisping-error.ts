@@ -52,6 +52,7 @@ export interface ErrorReport {
  * throw new LispingError('LISPING_E_INPUT_MISSING', 'Input not found: data.txt');
  */
 export class LispingError extends Error {
+  /** Always `LispingError`. */
   override readonly name: string = 'LispingError';
   /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: ErrorCode;
@@ -62,6 +63,7 @@ export class LispingError extends Error {
   /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
 
+  /** Without a hint in `details`, the code's default applies. */
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     Object.defineProperty(this, BRAND, { value: true }); // non-enumerable, so it is not printed

@@ -46,7 +46,7 @@ import { checkRecordsRead, jobCounters } from './output/counters.ts';
 import { taskMemory, type TaskMemory } from './memory.ts';
 import { SHIPPED_NODE, shipNode } from './node-archive.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
-import { readParts, checkFetchDirectory, type Part } from './output/parts.ts';
+import { readParts, checkFetchDirectory, type HdfsPart } from './output/parts.ts';
 import { checkFiles, checkLists, checkMemory, checkQueue } from './preflight.ts';
 import {
   runOverHttp,
@@ -135,7 +135,7 @@ export interface SubmitResult {
   /** The number of records that the first pass read, or null if Hadoop returned no counters. */
   readonly inputRecords: number | null;
   /** The files of the output, in order. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly HdfsPart[];
   /** Summed over tasks and passes. */
   readonly counters: Counters;
   /** Problems that may have made the output wrong, one per code. */

@@ -21,16 +21,22 @@ export interface FaultRecord {
 
 /** A fault that is active during an interval. */
 export interface IntervalFault {
+  /** When the fault begins, in microseconds since the start. */
   readonly at: Microseconds;
+  /** When the fault ends, in microseconds since the start. */
   readonly until: Microseconds;
+  /** The name of the node. */
   readonly target: string;
 }
 
 /** A process crashes. Its pending operations never complete, and `disk` says what it loses. */
 export interface CrashFault {
+  /** When it happens, in microseconds since the start. */
   readonly at: Microseconds;
   readonly kind: 'crash';
+  /** The name of the node. */
   readonly target: string;
+  /** What remains on the disk. */
   readonly disk: DiskAfterCrash;
   /** When the process restarts. If null it stays down, even after the world heals. */
   readonly until: Microseconds | null;
@@ -57,6 +63,7 @@ interface PauseFault extends IntervalFault {
 /** A process takes `factor` times as long to compute. */
 interface SlowFault extends IntervalFault {
   readonly kind: 'slow';
+  /** How many times as long it takes. */
   readonly factor: number;
 }
 
@@ -67,7 +74,9 @@ interface SlowFault extends IntervalFault {
  */
 interface ClockFault extends IntervalFault {
   readonly kind: 'clock';
+  /** The jump in microseconds. A negative one goes backward. */
   readonly offset: Microseconds;
+  /** In parts per million. */
   readonly drift: number;
 }
 
@@ -79,6 +88,7 @@ interface DiskFullFault extends IntervalFault {
 /** A node's disk takes `factor` times as long to read and write. */
 export interface DiskSlowFault extends IntervalFault {
   readonly kind: 'disk-slow';
+  /** How many times as long it takes. */
   readonly factor: number;
 }
 
@@ -89,7 +99,9 @@ export interface DiskSlowFault extends IntervalFault {
 interface TieFault extends IntervalFault {
   readonly kind: 'tie';
   readonly target: '*';
+  /** In microseconds. */
   readonly grain: Microseconds;
+  /** The order of simultaneous events. */
   readonly prefer: 'last' | 'shuffled';
 }
 

@@ -2,7 +2,9 @@
 import type { Microseconds } from '@lisping/core';
 
 interface OnLink {
+  /** When the fault begins, in microseconds since the start. */
   readonly at: Microseconds;
+  /** When the fault ends, in microseconds since the start. */
   readonly until: Microseconds;
   /** `a->b` is one direction and `a<->b` is both. `*` matches any node, as in `a->*`. */
   readonly target: string;
@@ -35,12 +37,14 @@ export interface DuplicationFault extends PerPacket {
 /** Packets take `by` microseconds longer. */
 export interface DelayFault extends PerPacket {
   readonly kind: 'delay';
+  /** The extra delay in microseconds. */
   readonly by: Microseconds;
 }
 
 /** Each packet gets its own random delay of less than `by`, so packets overtake each other. */
 interface ReorderFault extends OnLink {
   readonly kind: 'reorder';
+  /** The limit of the delay in microseconds. */
   readonly by: Microseconds;
 }
 

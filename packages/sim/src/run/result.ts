@@ -71,8 +71,10 @@ export interface SimulationResult extends Totals {
   readonly failing?: {
     /** Its zero-based index. */
     readonly schedule: number;
+    /** The seed of this schedule. */
     readonly seed: string;
     readonly faults: readonly Fault[];
+    /** The cluster settings that differ from the defaults. */
     readonly knobs: Knobs;
     /** The names of the swarm scenarios that generated its faults, if any. */
     readonly scenarios: readonly string[];

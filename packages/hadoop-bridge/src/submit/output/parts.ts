@@ -29,7 +29,7 @@ import { inParallel } from '../in-parallel.ts';
 import { createRecordCounter } from './record-counter.ts';
 
 /** A part of the output in HDFS. */
-export interface Part {
+export interface HdfsPart {
   /** The file name, such as `part-00000`. */
   readonly name: string;
   /** The size of the file. For a compressed part, its compressed size. */
@@ -62,7 +62,7 @@ export async function readParts(
   hdfs: Hdfs,
   output: string,
   reading: ReadPartsOptions,
-): Promise<Part[]> {
+): Promise<HdfsPart[]> {
   try {
     return await readAllParts(hdfs, output, reading);
   } catch (error) {
@@ -89,13 +89,13 @@ async function readAllParts(
   hdfs: Hdfs,
   output: string,
   { count, compress, format = null, directory, stop }: ReadPartsOptions,
-): Promise<Part[]> {
+): Promise<HdfsPart[]> {
   const files = (await hdfs.list(output)).filter(({ kind }) => kind === 'file');
   const parts = files.filter(({ path }) => basename(path).startsWith('part-'));
   parts.sort((a, b) => compareStrings(a.path, b.path));
   assertPartCount(output, parts, count);
   assertCompression(parts, compress);
-  const readAll = async (copies: string | null): Promise<Part[]> =>
+  const readAll = async (copies: string | null): Promise<HdfsPart[]> =>
     await inParallel(CONCURRENCY, parts, (part, failed) =>
       readPart(hdfs, part, { format, directory: copies, stop: AbortSignal.any([stop, failed]) }),
     );
@@ -111,7 +111,7 @@ async function readAllParts(
   });
 }
 
-function listed({ path, length }: FileStatus): Part {
+function listed({ path, length }: FileStatus): HdfsPart {
   return { name: basename(path), bytes: length, records: null, sha256: null };
 }
 
@@ -189,7 +189,7 @@ async function readPart(
   hdfs: Hdfs,
   status: FileStatus,
   { format = null, directory, stop }: Omit<ReadPartsOptions, 'count'>,
-): Promise<Part> {
+): Promise<HdfsPart> {
   const name = basename(status.path);
   const hash = createHash('sha256');
   const copy = directory === null ? null : await open(join(directory, name), 'wx');

@@ -12,6 +12,7 @@ import type { BaseFault, IntervalFault } from '../../faults/fault.ts';
 
 /** A second primary starts, whether or not the first one is still running. */
 interface SuccessorFault {
+  /** When it happens, in microseconds since the start. */
   readonly at: Microseconds;
   readonly kind: 'successor';
   readonly target: 'successor';
@@ -19,8 +20,10 @@ interface SuccessorFault {
 
 /** Every map output that a replica currently stores is silently corrupted or deleted. */
 interface CorruptionFault {
+  /** When it happens, in microseconds since the start. */
   readonly at: Microseconds;
   readonly kind: 'corruption';
+  /** The name of the replica. */
   readonly target: string;
   /** The segment to corrupt, modulo the number of partitions. If null, the outputs are deleted. */
   readonly partition: number | null;
@@ -36,6 +39,7 @@ interface CorruptReadFault extends IntervalFault {
 
 /** The user cancels a job. */
 interface CancelFault {
+  /** When it happens, in microseconds since the start. */
   readonly at: Microseconds;
   readonly kind: 'cancel';
   readonly target: 'client';
@@ -46,6 +50,7 @@ interface CancelFault {
 /** Journal operations take `by` longer. A write that times out is reported failed but persists. */
 interface JournalSlowFault extends IntervalFault {
   readonly kind: 'journal-slow';
+  /** The extra delay in microseconds. */
   readonly by: Microseconds;
 }
 
@@ -75,11 +80,13 @@ interface StoreFullFault extends IntervalFault {
 interface StoreSlowFault extends IntervalFault {
   readonly kind: 'store-slow';
   readonly target: 'store';
+  /** The extra delay in microseconds. */
   readonly by: Microseconds;
 }
 
 /** The output directory of every running job is deleted from the store. */
 interface OutputDeletedFault {
+  /** When it happens, in microseconds since the start. */
   readonly at: Microseconds;
   readonly kind: 'output-deleted';
   readonly target: 'store';
