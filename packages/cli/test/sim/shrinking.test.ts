@@ -140,14 +140,14 @@ describe('lisping sim', () => {
   });
 
   it('reports where two runs diverge if no property finds the cause', async () => {
-    // The properties try fixed and extreme random numbers, for which the two calls agree.
+    // `retry` and `state` run only the first map task.
     writeFileSync(
       sandbox.file('random.ts'),
       jobFile(`
-  map(line, emit) { emit(line, Math.random() - Math.random()); },
+  map(line, emit, { task }) { emit(line, task > 0 ? Math.random() : 0); },
   reduce(key, values, emit) { emit(key, [...values].sort()); },`),
     );
-    const json = parseJson(await sandbox.lisping('sim', 'random.ts', ...ARGS, '--json'));
+    const json = parseJson(await sandbox.lisping('sim', 'random.ts', ...ARGS, '--check-determinism', '--json'));
     expect(json).toMatchObject({
       verdict: 'failed',
       error: { code: 'LISPING_E_NONDETERMINISTIC' },
