@@ -27,7 +27,15 @@ export { copyOf } from './bytes/copy-of.ts';
 export { hashKey } from './bytes/hash.ts';
 export { type Decoder, decodeUtf8, firstInvalidByte, isValidUtf8 } from './bytes/utf8-decode.ts';
 export { type Encoder, encodeUtf8 } from './bytes/utf8-encode.ts';
-export { compareStrings, formatCount, parseJson, plural, quoteRecord, shellQuote, shorten } from './strings.ts';
+export {
+  compareStrings,
+  formatCount,
+  parseJson,
+  plural,
+  quoteRecord,
+  shellQuote,
+  shorten,
+} from './strings.ts';
 export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';
 export { describeThrown, recordText } from './errors/describe.ts';

@@ -71,7 +71,9 @@ function requireEmpty(path: string): void {
  */
 function pathWarnings(directory: string): Warning[] {
   const names = directory.replaceAll(sep, '');
-  const found = ['#', '?', '%', '\\', delimiter, ',', '*', '[', '{'].filter((each) => names.includes(each));
+  const found = ['#', '?', '%', '\\', delimiter, ',', '*', '[', '{'].filter((each) =>
+    names.includes(each),
+  );
   if (found.length === 0) return [];
   const characters = found.map((each) => `"${each}"`).join(', ');
   const message = `\`npm test\` will fail, because the path ${directory} contains ${characters}`;
@@ -120,7 +122,13 @@ function writeProject(directory: string, files: Files): void {
   }
 }
 
-function formatSummary(directory: string, path: string, template: string, warnings: readonly Warning[], output: Output): string {
+function formatSummary(
+  directory: string,
+  path: string,
+  template: string,
+  warnings: readonly Warning[],
+  output: Output,
+): string {
   const step = (command: string, purpose: string): string =>
     `    ${command.padEnd(15)}${output.style('dim', `# ${purpose}`)}`;
   const cd = `    cd ${escapeControls(shellQuote(path.startsWith('-') ? `./${path}` : path))}`;

@@ -27,7 +27,12 @@ test('fills the current directory, and lists the files under --json', async () =
   const sandbox = emptySandbox();
   const json = parseJson(await sandbox.lisping('init', '.', '--json'));
   const files = sandbox.listFiles().filter((path) => path !== 'input' && path !== 'vendor');
-  expect(json).toMatchObject({ directory: sandbox.path, template: 'word-count', files, warnings: [] });
+  expect(json).toMatchObject({
+    directory: sandbox.path,
+    template: 'word-count',
+    files,
+    warnings: [],
+  });
   expect(files).toEqual(expect.arrayContaining(['.gitignore', 'job.ts', 'vendor/lisping.tgz']));
 });
 

@@ -147,7 +147,9 @@ describe('lisping sim', () => {
   map(line, emit, { task }) { emit(line, task > 0 ? Math.random() : 0); },
   reduce(key, values, emit) { emit(key, [...values].sort()); },`),
     );
-    const json = parseJson(await sandbox.lisping('sim', 'random.ts', ...ARGS, '--check-determinism', '--json'));
+    const json = parseJson(
+      await sandbox.lisping('sim', 'random.ts', ...ARGS, '--check-determinism', '--json'),
+    );
     expect(json).toMatchObject({
       verdict: 'failed',
       error: { code: 'LISPING_E_NONDETERMINISTIC' },

@@ -195,8 +195,7 @@ function failures(status: ClusterView): Node {
 
 function errorDetails({ code, where, record }: ErrorView): string[] {
   const lines = [where ? `${code} at ${where.file}:${where.line}:${where.column}` : code];
-  if (record)
-    lines.push(`${record.input}, offset ${record.offset}: ${quoteRecord(record.text)}`);
+  if (record) lines.push(`${record.input}, offset ${record.offset}: ${quoteRecord(record.text)}`);
   return lines;
 }
 
