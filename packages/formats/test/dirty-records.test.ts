@@ -72,6 +72,28 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     expect(offsets).toEqual([' à', 'b c'].map((row) => Buffer.from(text).indexOf(row)));
   });
 
+  test('supports trim together with relaxQuotes', () => {
+    const format = csv({ trim: true, relaxQuotes: true, comment: '#', quotedNewlines });
+    const text =
+      '\uFEFF"é" ,"Old" Town\r\n# "\n "Old"Town\t, " a " ,#b ,"""c"" ",""  \nd , e\n"f" "g" ';
+    expect(read(format, text).records).toEqual([
+      ['é', '"Old" Town'],
+      ['"Old"Town', ' a ', '#b', '"c" ', ''],
+      ['d', 'e'],
+      ['"f" "g"'],
+    ]);
+  });
+
+  test('suggests only options that are not set', () => {
+    const suggests = (options: object, hint: RegExp) =>
+      expect(() => read(csv({ ...options, quotedNewlines }), '"open')).toThrow(
+        expect.objectContaining({ hint: expect.stringMatching(hint) }),
+      );
+    suggests({}, /relaxQuotes.*`escape`/);
+    suggests({ relaxQuotes: true, escape: '\\' }, /^(?!.*(relaxQuotes|escape)).*quote: false/);
+    suggests({}, quotedNewlines ? /^(?!.*quotedNewlines)/ : /quotedNewlines: true/);
+  });
+
   test('supports relaxColumnCount', () => {
     const format = csv({ columns: ['a', 'b'], relaxColumnCount: true, quotedNewlines });
     const { records, warnings } = read(format, '1\n2,3,4\n');

@@ -17,16 +17,23 @@ export interface RecordBuilder {
   invalid(problem: string, offset: number, text: string): void;
 }
 
-const QUOTE_HINT =
-  'If quotes are part of the data, set `relaxQuotes: true` or `quote: false`. If they are escaped with a backslash, set `escape`.';
+/** Lists the remedies for a syntax error that the job does not use yet. */
+function quoteHint({ quote, escape, quotedNewlines, relaxQuotes }: CheckedCsvOptions): string {
+  return [
+    `If quotes are part of the data, set ${relaxQuotes ? '' : '`relaxQuotes: true` or '}\`quote: false\`.`,
+    ...(escape === quote ? ['If they are escaped with a backslash, set `escape`.'] : []),
+    ...(quotedNewlines ? [] : ['If fields contain line breaks, set `quotedNewlines: true`.']),
+  ].join(' ');
+}
 
 /** Creates the builder for one split. A malformed header is never skipped. */
 export function createRecordBuilder(
-  { header, columns, delimiter, relaxColumnCount, skipsMalformed }: CheckedCsvOptions,
+  options: CheckedCsvOptions,
   input: string,
   emit: EmitRecord,
   context: FormatContext,
 ): RecordBuilder {
+  const { header, columns, delimiter, relaxColumnCount, skipsMalformed } = options;
   const onMalformed = createMalformedHandler(skipsMalformed, context);
   const describeMismatch = (expected: number, actual: number, offset: number): string =>
     `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual} in ${input} at byte ${offset}`;
@@ -69,7 +76,7 @@ export function createRecordBuilder(
     },
     invalid(problem, offset, text) {
       const message = `Invalid CSV in ${input} at byte ${offset}: ${problem}`;
-      const details = { record: { input, offset, text }, hint: QUOTE_HINT };
+      const details = { record: { input, offset, text }, hint: quoteHint(options) };
       if (header && names === null) throw new LispingError('LISPING_E_RECORD', message, details);
       onMalformed({ message, ...details });
     },
