@@ -54,9 +54,7 @@ async function compute(
   const options = {
     ...callbacks,
     files: { stops: join(input, 'stops.txt') },
-    // With the defaults, 128 MiB and 1, most feeds would keep only one core busy.
-    splitBytes: 16 * 1024 * 1024,
-    reduces: 2,
+    reduces: 2, // the default, 1, would keep only one core busy
     onNotice: console.error,
   };
   if (on !== 'hadoop') return await run(JOB, { ...options, input, output, on, secretFile });

@@ -4,9 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
-import { parse } from 'csv-parse/sync';
 import yauzl from 'yauzl';
-import { DIALECT } from './job.ts';
 
 const REQUIRED_COLUMNS = {
   'stops.txt': ['stop_id'],
@@ -62,7 +60,10 @@ async function unzip(archive: string, directory: string, signal: AbortSignal) {
 
 async function readHeader(path: string): Promise<string[]> {
   for await (const chunk of createReadStream(path)) {
-    return parse(String(chunk), { ...DIALECT, to: 1 })[0] ?? [];
+    const [line = ''] = String(chunk)
+      .trim()
+      .split(/[\r\n]/, 1);
+    return line.split(',').map((name) => name.replaceAll('"', '').trim());
   }
   return [];
 }

@@ -1,12 +1,11 @@
 // The pipeline. It turns a GTFS feed into the stops, routes and transfers of a network:
 //   by trip            joins trips.txt with stop_times.txt, and puts each trip's stops in order
-//   by stop and route  joins those with stops.txt and routes.txt
-//   by pair of routes  lists the stops that the two routes share
-// Every pass writes one JSON object per line, and forwards the records that a later pass needs.
+//   by stop and route  joins those with stops.txt and routes.txt, and pairs the routes at each stop
+// Both passes write one JSON object per line. The first forwards the stops and routes to the second.
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parse } from 'csv-parse/sync';
-import { csv, job, json, jsonLines, pipeline, type Context } from 'lisping/job';
+import { csv, job, json, jsonLines, pipeline, type Emit } from 'lisping/job';
 
 export type Stop = {
   kind: 'stop';
@@ -24,50 +23,53 @@ export type Route = {
   color: string | null;
   patterns: string[][];
 };
-export type Transfer = { kind: 'transfer'; routes: [string, string]; stops: string[] };
+type Transfer = { kind: 'transfer'; routes: [string, string]; stop: string };
 export type Output = Stop | Route | Transfer;
 
 type Trip = { kind: 'trip'; route: string };
 type StopTime = { kind: 'stop-time'; sequence: number; stop: string };
 type Pattern = { kind: 'pattern'; route: string; stops: string[] };
+type Service = { kind: 'service'; route: string }; // the route serves the stop in the key
 type Row = Partial<Record<string, string>>;
 
-/** The CSV dialect of real feeds, for the files that are parsed outside Lisping. */
-export const DIALECT = {
-  bom: true,
-  trim: true,
-  relax_quotes: true,
-  relax_column_count: true,
-  skip_empty_lines: true,
-  skip_records_with_error: true, // csv() reports them, with their file and offset
-  record_delimiter: ['\r\n', '\n', '\r'],
-};
-
-/** Maps each platform to its station, and every other stop to itself. */
+/** Maps each stop to its topmost parent: a boarding area is in a platform, which is in a station. */
 let stations = new Map<string, string>();
+
+function readStations(path: string): Map<string, string> {
+  // csv-parse cannot combine `trim` with `relax_quotes`, so the ends of fields are trimmed here.
+  const rows = parse<Row>(readFileSync(path, 'utf8').replaceAll(/"[ \t]+(?=,|$)/gm, '"'), {
+    bom: true,
+    columns: (names) => names.map((name) => name.trim()),
+    ltrim: true,
+    relax_quotes: true,
+    relax_column_count: true,
+    skip_records_with_error: true, // csv() reports them, with their file and offset
+    record_delimiter: ['\r\n', '\n', '\r'],
+  });
+  const parents = new Map(
+    rows.map((row) => [row.stop_id?.trim() ?? '', row.parent_station?.trim() ?? '']),
+  );
+  parents.delete('');
+  const topmost = (id: string, below: string[]): string | undefined => {
+    const parent = parents.get(id)!;
+    if (!parents.has(parent)) return id;
+    return below.includes(id) ? undefined : topmost(parent, [...below, id]);
+  };
+  // A stop whose parents form a cycle stands for itself.
+  return new Map([...parents.keys()].map((id) => [id, topmost(id, []) ?? id]));
+}
 
 const byTrip = job({
   name: 'join-trips',
-  // Without line breaks in fields, which GTFS forbids, several tasks can share one file.
-  input: csv({
-    header: true,
-    quotedNewlines: false,
-    trim: true,
-    relaxQuotes: true,
-    relaxColumnCount: true,
-  }),
+  input: csv({ header: true, trim: true, relaxQuotes: true, relaxColumnCount: true }),
   value: json<Stop | Route | Trip | StopTime>(),
   // A map-side join: stops.txt is small, so every task loads it as a side file.
   mapSetup(context) {
-    const rows = parse<Row>(readFileSync(context.file('stops')), { ...DIALECT, columns: true });
-    const roots = new Set(rows.filter((row) => !row.parent_station).map((row) => row.stop_id));
-    stations = new Map();
-    for (const { stop_id: id, parent_station: parent } of rows) {
-      if (id) stations.set(id, parent && roots.has(parent) && !roots.has(id) ? parent : id);
-    }
+    stations = readStations(context.file('stops'));
   },
   map(row, emit, context) {
-    const { trip_id: trip = '', route_id: route = '', stop_id: id = '' } = row;
+    const { trip_id: trip = '', route_id: route = '' } = row;
+    const id = row.stop_id?.trim() ?? '';
     const stop = stations.get(id);
     switch (basename(context.input.file)) {
       case 'stop_times.txt': {
@@ -79,37 +81,15 @@ const byTrip = job({
       }
       case 'trips.txt':
         return emit(`trip:${trip}`, { kind: 'trip', route });
-      case 'routes.txt': {
-        const { route_short_name: short, route_long_name: long, route_color: hex = '' } = row;
-        const [name, description] = short ? [short, long ?? ''] : [long || route, ''];
-        const color = /^[\da-f]{6}$/i.test(hex) ? `#${hex}` : null;
-        return emit(`route:${route}`, {
-          kind: 'route',
-          id: route,
-          name,
-          description,
-          color,
-          patterns: [],
-        });
-      }
-      case 'stops.txt': {
-        // A platform is represented by its station. Type 4 is a part of a platform.
-        if (stop !== id || row.location_type === '4') return;
-        if (row.parent_station) context.counter('stops with an unknown parent_station');
-        const [lat, lon] = [Number(row.stop_lat || NaN), Number(row.stop_lon || NaN)];
-        // Some feeds write 0,0 for a position that they do not know.
-        const isPlaced = Math.abs(lat) <= 90 && Math.abs(lon) <= 180 && (lat !== 0 || lon !== 0);
-        return emit(`stop:${id}`, {
-          kind: 'stop',
-          id,
-          name: row.stop_name || id,
-          position: isPlaced ? [lat, lon] : null,
-          routes: [],
-        });
-      }
+      case 'routes.txt':
+        return emit(`route:${route}`, toRoute(route, row));
+      case 'stops.txt':
+        if (stop !== id) return; // its station represents it
+        if (row.parent_station) context.counter('stops with an unknown or circular parent_station');
+        return emit(`stop:${id}`, toStop(id, row));
     }
   },
-  reduce(_key, values, emit, context) {
+  reduce(_key, values, emit: Emit<Stop | Route | Pattern, undefined>, context) {
     const records = [...values];
     const [row, conflict] = distinct(records.filter((record) => record.kind !== 'stop-time'));
     if (!row) return context.counter('trips skipped because trips.txt lacks them');
@@ -117,9 +97,10 @@ const byTrip = job({
     if (row.kind !== 'trip') return emit(row);
     const times = records
       .filter((record) => record.kind === 'stop-time')
-      .sort((a, b) => a.sequence - b.sequence);
+      .sort((a, b) => a.sequence - b.sequence)
+      .filter((a, i, all) => a.sequence !== all[i - 1]?.sequence || a.stop !== all[i - 1]?.stop);
     if (times.some((time, i) => time.sequence === times[i - 1]?.sequence)) {
-      return context.counter('trips skipped for a repeated stop_sequence');
+      return context.counter('trips skipped for two stops with the same stop_sequence');
     }
     const stops = times.map((time) => time.stop);
     if (stops.length > 1) emit({ kind: 'pattern', route: row.route, stops });
@@ -131,63 +112,54 @@ const seenPatterns = new Set<string>();
 const byStopAndRoute = job({
   name: 'routes-at-stops',
   input: jsonLines<Stop | Route | Pattern>(),
-  value: json<Stop | Route | Pattern | Trip>(),
+  key: json<[kind: 'stop' | 'route', id: string]>(),
+  value: json<Stop | Route | Pattern | Service>(),
   mapSetup: () => seenPatterns.clear(),
   map(record, emit) {
-    if (record.kind !== 'pattern') return emit(`${record.kind}:${record.id}`, record);
+    if (record.kind !== 'pattern') return emit([record.kind, record.id], record);
     // Hundreds of trips follow the same pattern. Dropping them here removes most of the shuffle.
     const text = JSON.stringify(record);
     if (seenPatterns.has(text)) return;
     seenPatterns.add(text);
-    emit(`route:${record.route}`, record);
-    for (const stop of record.stops) emit(`stop:${stop}`, { kind: 'trip', route: record.route });
+    emit(['route', record.route], record);
+    for (const stop of record.stops) emit(['stop', stop], { kind: 'service', route: record.route });
   },
-  reduce(key, values, emit, context) {
+  reduce([kind, id], values, emit: Emit<Output, undefined>, context) {
     const records = distinct(values);
-    if (key.startsWith('stop:')) {
-      const routes = records.filter((record) => record.kind === 'trip').map((trip) => trip.route);
-      if (routes.length > 0) emit({ ...records.find((record) => record.kind === 'stop'), routes });
-    } else {
-      const patterns = records
-        .filter((record) => record.kind === 'pattern')
-        .map(({ stops }) => stops);
-      const route =
-        records.find((record) => record.kind === 'route') ??
-        unnamedRoute(key.slice('route:'.length), context);
-      if (patterns.length > 0) emit({ ...route, patterns });
-    }
-  },
-});
-
-const byPairOfRoutes = job({
-  name: 'transfer-stops',
-  input: jsonLines<Stop | Route>(),
-  key: json<[table: string, ...ids: string[]]>(),
-  value: json<Stop | Route | string>(),
-  map(record, emit) {
-    emit([record.kind, record.id], record);
-    if (record.kind !== 'stop') return;
+    const routes = records.flatMap((record) => (record.kind === 'service' ? record.route : []));
+    const patterns = records.flatMap((record) => (record.kind === 'pattern' ? [record.stops] : []));
+    if (routes.length + patterns.length === 0) return; // no trip uses it
+    let row = records.find((record) => record.kind === 'stop' || record.kind === 'route');
+    if (!row) context.counter(`${kind}s named by their id because ${kind}s.txt lacks them`);
+    row ??= kind === 'stop' ? toStop(id, {}) : toRoute(id, {});
+    emit(row.kind === 'stop' ? { ...row, routes } : { ...row, patterns });
     // A route is also paired with itself, since a rider can change between its branches.
-    for (const a of record.routes) {
-      for (const b of record.routes) if (a <= b) emit(['transfer', a, b], record.id);
+    for (const a of routes) {
+      for (const b of routes) if (a <= b) emit({ kind: 'transfer', routes: [a, b], stop: id });
     }
-  },
-  reduce([kind, ...routes], values, emit) {
-    const records = distinct(values);
-    emit(kind === 'transfer' ? { kind, routes, stops: records } : records[0]);
   },
 });
 
-export default pipeline([byTrip, byStopAndRoute, byPairOfRoutes]);
+export default pipeline([byTrip, byStopAndRoute]);
+
+function toStop(id: string, row: Row): Stop {
+  const [lat, lon] = [Number(row.stop_lat || NaN), Number(row.stop_lon || NaN)];
+  // Some feeds write 0,0 for a position that they do not know.
+  const isPlaced = Math.abs(lat) <= 90 && Math.abs(lon) <= 180 && (lat !== 0 || lon !== 0);
+  const name = (row.stop_name || id).replaceAll(/\s+/g, ' ');
+  return { kind: 'stop', id, name, position: isPlaced ? [lat, lon] : null, routes: [] };
+}
+
+function toRoute(id: string, row: Row): Route {
+  const { route_short_name: short, route_long_name: long = '', route_color: hex = '' } = row;
+  const [name, description] = short ? [short, long] : [long || id, ''];
+  const color = /^[\da-f]{6}$/i.test(hex) ? `#${hex}` : null;
+  return { kind: 'route', id, name, description, color, patterns: [] };
+}
 
 /** Removes duplicates, and sorts, because the values of a key arrive in no guaranteed order. */
 function distinct<T>(values: Iterable<T>): T[] {
   const byText = new Map<string, T>();
   for (const value of values) byText.set(JSON.stringify(value), value);
   return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
-}
-
-function unnamedRoute(id: string, context: Context): Route {
-  context.counter('routes named by their id because routes.txt lacks them');
-  return { kind: 'route', id, name: id, description: '', color: null, patterns: [] };
 }

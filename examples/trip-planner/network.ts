@@ -18,7 +18,11 @@ export class Network {
     for (const record of records) {
       if (record.kind === 'stop') this.stops.set(record.id, record);
       else if (record.kind === 'route') this.routes.set(record.id, record);
-      else this.#transfers.set(pairKey(...record.routes), record.stops);
+      else {
+        const key = pairKey(...record.routes);
+        if (!this.#transfers.has(key)) this.#transfers.set(key, []);
+        this.#transfers.get(key)!.push(record.stop);
+      }
     }
   }
 

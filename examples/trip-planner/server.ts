@@ -7,7 +7,7 @@ import type { Network } from './network.ts';
 
 type Status =
   | { state: 'building'; progress?: RunProgress }
-  | { state: 'ready' | 'cancelled' }
+  | { state: 'ready' | 'canceled' }
   | { state: 'failed'; error: string };
 
 /** Returns the request handler, and the functions that start and cancel a build. */
@@ -38,9 +38,9 @@ export function createPlanner(feed: string, options: Pick<BuildOptions, 'on' | '
       publish({ state: 'ready' });
     } catch (cause) {
       const error = cause instanceof Error ? withoutScratch(cause.message) : String(cause);
-      console.error(`${signal.aborted ? 'Cancelled' : 'Error'}: ${error}`);
+      console.error(`${signal.aborted ? 'Canceled' : 'Error'}: ${error}`);
       if (isLispingError(cause) && cause.hint) console.error(cause.hint);
-      publish(signal.aborted ? { state: 'cancelled' } : { state: 'failed', error });
+      publish(signal.aborted ? { state: 'canceled' } : { state: 'failed', error });
     }
   }
   function start() {
@@ -60,6 +60,7 @@ export function createPlanner(feed: string, options: Pick<BuildOptions, 'on' | '
     else response.sendStatus(403);
   });
   app.use(express.static(fileURLToPath(new URL('public', import.meta.url))));
+  app.use('/leaflet', express.static(fileURLToPath(new URL('.', import.meta.resolve('leaflet')))));
   app.get('/api/build', (_request, response) => {
     response.type('text/event-stream').write(event());
     subscribers.add(response.on('close', () => subscribers.delete(response)));
@@ -78,11 +79,13 @@ export function createPlanner(feed: string, options: Pick<BuildOptions, 'on' | '
     return response.json({ stops: [...stops.values()], routes: [...routes.values()], warnings });
   });
   app.get('/api/connections', ({ query }, response) => {
-    const [from, to] = [query.from, query.to].map(
-      (id) => typeof id === 'string' && network?.stops.get(id),
-    );
-    if (network && from && to) response.json(network.connections(from, to));
-    else response.status(404).json({ error: '"from" and "to" must be the ids of stops.' });
+    if (typeof query.from !== 'string' || typeof query.to !== 'string')
+      return response.status(400).json({ error: 'Pass one stop id each as "from" and "to".' });
+    const [from, to] = [network?.stops.get(query.from), network?.stops.get(query.to)];
+    if (network && from && to) return response.json(network.connections(from, to));
+    return response
+      .status(404)
+      .json({ error: `No stop has the id "${from ? query.to : query.from}".` });
   });
   return { app, start, cancel };
 }

@@ -166,20 +166,22 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
           .sort();
       await expect.poll(shown, WAIT).toEqual(Object.entries(expected).sort());
       if (kind === '') await textOf(page, '#results').toContain('No connection');
-      expect(await page.locator('#journey .line').count()).toBe(found[0]?.length ?? 0);
+      expect(await page.locator('#map .line').count()).toBe(found[0]?.length ?? 0);
     }
     expect([...kinds].sort()).toEqual(['', '1', '1,2', '2']);
+    expect((await fetch(`${url}api/connections`)).status).toBe(400);
+    expect((await fetch(`${url}api/connections?from=0-9&to=nowhere`)).status).toBe(404);
   });
 
   test('chooses the stop under a click on the map', async () => {
     const page = await open();
     await page.fill('#to', 'Castle Heights');
-    const { x, y, width, height } = (await page.locator('#journey circle').boundingBox())!;
+    const { x, y, width, height } = (await page.locator('#map .marker').boundingBox())!;
     await page.mouse.click(x + width / 2, y + height / 2);
     expect(await page.inputValue('#from')).toBe('Castle Heights');
   });
 
-  test('keeps serving the previous result after a failed or cancelled build', async () => {
+  test('keeps serving the previous result after a failed or canceled build', async () => {
     const page = await open();
     const { 'trips.txt': _, ...withoutTrips } = city;
     const withoutColumn = { ...city, 'stop_times.txt': 'trip_id,stop,stop_sequence\n' };
@@ -206,10 +208,10 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     // The page itself clicks at the first progress event, so that the build cannot finish first.
     await writeZip(quirky);
     await page.evaluate(`new MutationObserver(([{ target }]) => {
-      if (target.textContent.startsWith('Pass 1 of 3')) document.getElementById('cancel').click();
+      if (target.textContent.startsWith('Pass 1 of 2')) document.getElementById('cancel').click();
     }).observe(document.getElementById('status'), { childList: true })`);
     await page.click('#rebuild');
-    await textOf(page, '#status').toBe('Cancelled. Showing the previous result.');
+    await textOf(page, '#status').toBe('Canceled. Showing the previous result.');
     await search(page, 'Baker Bridge', 'Canal Bridge');
     await cardsOf(page).toEqual(['M1 to Canal Bridge 2 stops']);
   });
@@ -219,30 +221,46 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     const html = '<img src=x onerror=alert(1)>';
     const feed = { ...quirky };
     feed['stops.txt'] += `${html},"a\tb",11.5,48.1,,nowhere\n`;
+    feed['stops.txt'] += 'Egg,egg,,,,hen\nHen,hen,,,,egg\n';
+    feed['routes.txt'] += 'unused,"Two\nlines",U,\n';
     feed['trips.txt'] += 'ghost,daily,haunted\nzoo,daily,twice\n';
     feed['stop_times.txt'] +=
       'haunted,1,zoo\nhaunted,2,gone\nhaunted,x,harbor\nhaunted,3,a\tb\nlost,1,zoo\ntwice,1,zoo\ntwice,1,airport\n';
+    feed['stop_times.txt'] += 'haunted,4,egg\n';
     for (const file of FILES) feed[file] = feed[file]!.replaceAll('\n', '\r\n');
     await writeZip(feed);
     await page.click('#rebuild');
-    await textOf(page, '#summary').toBe('9 stops · 4 routes');
+    await textOf(page, '#summary').toBe('10 stops · 4 routes');
     expect((await page.textContent('#warnings'))!.split('\n').sort()).toEqual([
+      expect.stringMatching(/^A quote makes the record in routes.txt at byte \d+ span/),
       'Routes named by their id because routes.txt lacks them: 1',
       'Stop times skipped for an invalid stop_sequence: 1',
       'Stop times skipped for an unknown stop_id: 1',
-      'Stops with an unknown parent_station: 1',
+      'Stops with an unknown or circular parent_station: 3',
       'Trips skipped because trips.txt lacks them: 1',
-      'Trips skipped for a repeated stop_sequence: 1',
+      'Trips skipped for two stops with the same stop_sequence: 1',
     ]);
 
-    // The transfer is between two platforms, and route 1 serves Église only on its way out.
-    await search(page, 'Market (market-west)', 'Église');
+    await search(page, 'zoo', 'market');
+    await page.locator('#to').blur();
+    await textOf(page, '#results').toBe(
+      '2 stops are named “market”. Choose Market (market-east) or Market (market-west).',
+    );
+    // Route Z is white in the feed, and one of its stop times is listed twice.
+    await search(page, '"old" harbor', 'ZOO');
+    await cardsOf(page).toEqual(['Z to Zoo 1 stop']);
+    expect(await page.evaluate(`getComputedStyle(document.querySelector('.line')).stroke`)).toMatch(
+      /^oklch\(0\.75 /,
+    );
+
+    // The transfer is from a boarding area to another platform, and route 1 serves Église only on its way out.
+    await search(page, 'market (MARKET-west)', 'église');
     await cardsOf(page).toEqual(['Harbor Loop to Central Station 1 stop 1 to Église 1 stop']);
     await search(page, 'The "Old" Mill', 'Église');
     await cardsOf(page).toEqual(['1 to Église 2 stops']);
     await page.click('#swap');
     await cardsOf(page).toEqual(['1 to Airport 1 stop 1 to The "Old" Mill 2 stops']);
-    await search(page, 'Harbor', html);
+    await search(page, '"Old" Harbor', html);
     await cardsOf(page).toEqual([`Z to Zoo 1 stop ghost to ${html} 1 stop`]);
     expect(await page.locator('img').count()).toBe(0);
   });

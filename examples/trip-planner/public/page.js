@@ -1,12 +1,16 @@
 // The search form, the list of connections, and the status of the build.
 // Text from the feed enters the page only as text nodes, never as HTML.
-import { drawJourney, drawNetwork, onStopClick } from './map.js';
+import { drawJourney, drawNetwork } from './map.js';
 
 const $ = (id) => document.getElementById(id);
 const count = (n, noun) => `${n.toLocaleString('en-US')} ${noun}${n === 1 ? '' : 's'}`;
-const PASSES = ['join-trips', 'routes-at-stops', 'transfer-stops'];
+const PASSES = ['join-trips', 'routes-at-stops'];
 const [from, to] = [$('from'), $('to')];
-let [stops, routes, byLabel] = [new Map(), new Map(), new Map()];
+const fold = (text) => text.normalize().toLowerCase().trim();
+let [stops, routes, byName, byLabel] = [new Map(), new Map(), new Map(), new Map()];
+/** The stops that the text in an input can mean. */
+const matches = ({ value }) => byLabel.get(value) ?? byName.get(fold(value)) ?? [];
+const chosen = (input) => (matches(input).length === 1 ? matches(input)[0] : undefined);
 let builtAt;
 let latestSearch = 0;
 
@@ -24,19 +28,21 @@ async function request(path, method) {
 
 async function loadNetwork() {
   const network = await request('network');
-  routes = new Map(
-    network.routes.map((route, i) => [
-      route.id,
-      { ...route, color: route.color ?? `hsl(${i * 137.5} 60% 48%)` },
-    ]),
-  );
+  for (const [i, route] of network.routes.entries()) {
+    // Limit the lightness, so that white and black routes show on a light and on a dark map.
+    route.color = `oklch(from ${route.color ?? `hsl(${i * 137.5} 60% 48%)`} clamp(0.45, l, 0.75) c h)`;
+  }
+  routes = new Map(network.routes.map((route) => [route.id, route]));
   stops = new Map(network.stops.map((stop) => [stop.id, stop]));
   // Stops on opposite sides of a street often share a name, so those also show their id.
-  for (const [name, group] of Map.groupBy(network.stops, (stop) => stop.name)) {
-    for (const stop of group) stop.label = group.length === 1 ? name : `${name} (${stop.id})`;
+  byName = Map.groupBy(network.stops, (stop) => fold(stop.name));
+  for (const stop of network.stops) {
+    const isShared = byName.get(fold(stop.name)).length > 1;
+    stop.label = isShared ? `${stop.name} (${stop.id})` : stop.name;
   }
   network.stops.sort((a, b) => a.label.localeCompare(b.label));
-  byLabel = new Map(network.stops.map((stop) => [stop.label, stop]));
+  byLabel = Map.groupBy(network.stops, (stop) => stop.label);
+  byName = new Map([...Map.groupBy(network.stops, (stop) => fold(stop.label)), ...byName]);
   $('stops').replaceChildren();
   for (const stop of network.stops) {
     $('stops').append(
@@ -45,17 +51,23 @@ async function loadNetwork() {
   }
   $('summary').textContent = `${count(stops.size, 'stop')} · ${count(routes.size, 'route')}`;
   $('warnings').textContent = network.warnings.join('\n');
-  drawNetwork(stops, routes);
+  drawNetwork(stops, routes, choose);
   await search();
 }
 
 async function search() {
-  const ends = [from, to].map((input) => byLabel.get(input.value));
+  const ends = [from, to].map(chosen);
   const thisSearch = ++latestSearch;
-  const say = (text) => $('results').replaceChildren(element('p', { className: 'empty' }, text));
+  const say = (text) => $('results').replaceChildren(element('p', {}, text));
   drawJourney(ends, []);
-  const unknown = [from, to].find((input, i) => input.value && !ends[i]);
-  if (unknown) return say(`No stop is named “${unknown.value}”. Choose one of the suggestions.`);
+  const unclear = [from, to].find((input) => input.value && !chosen(input));
+  if (unclear) {
+    const labels = matches(unclear).map((stop) => stop.label);
+    const subject = labels.length > 0 ? `${labels.length} stops are` : 'No stop is';
+    return say(
+      `${subject} named “${unclear.value}”. Choose ${labels.join(' or ') || 'one of the suggestions'}.`,
+    );
+  }
   if (!ends[0] || !ends[1]) return say('Choose two stops to see how they connect.');
   if (ends[0] === ends[1]) return say('Choose two different stops.');
   const query = new URLSearchParams({ from: ends[0].id, to: ends[1].id });
@@ -102,10 +114,10 @@ function showStatus({ state, progress, error = '', on = 'this machine' }) {
   const fallback = builtAt ? ' Showing the previous result.' : '';
   $('status').textContent = {
     building: progress
-      ? `Pass ${PASSES.indexOf(progress.job) + 1} of 3, ${progress.phase}: ${progress.tasks.done} of ${count(progress.tasks.total, 'task')}`
+      ? `Pass ${PASSES.indexOf(progress.job) + 1} of ${PASSES.length}, ${progress.phase}: ${progress.tasks.done} of ${count(progress.tasks.total, 'task')}`
       : 'Reading the feed…',
     ready: `Indexed by Lisping on ${on}`,
-    cancelled: `Cancelled.${fallback}`,
+    canceled: `Canceled.${fallback}`,
     failed: `The build failed.${fallback}`,
     offline: 'The server is not responding.',
   }[state];
@@ -132,10 +144,11 @@ $('swap').onclick = () => {
   return search();
 };
 // Search as soon as a suggestion is chosen, but report an unknown name only once it is complete.
-$('search').oninput = ({ target }) => byLabel.has(target.value) && search();
-$('search').onchange = ({ target }) => byLabel.has(target.value) || search();
-onStopClick((stop) => {
-  if (byLabel.has(from.value) && !byLabel.has(to.value)) to.value = stop.label;
-  else [from.value, to.value] = [stop.label, byLabel.has(from.value) ? '' : to.value];
+$('search').oninput = ({ target }) => chosen(target) && search();
+$('search').onchange = ({ target }) => chosen(target) || search();
+
+function choose(stop) {
+  if (chosen(from) && !chosen(to)) to.value = stop.label;
+  else [from.value, to.value] = [stop.label, chosen(from) ? '' : to.value];
   return search();
-});
+}
