@@ -101,7 +101,7 @@ export const LEAKS: readonly Leak[] = [
     edits: [
       {
         file: 'core/src/task/counters.ts',
-        anchor: '.sort((a, b) => (a < b ? -1 : 1))',
+        anchor: '.sort(compareStrings)',
         replacement: '.sort((a, b) => a.localeCompare(b))',
       },
     ],
