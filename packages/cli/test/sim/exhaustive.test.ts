@@ -30,7 +30,7 @@ describe('lisping sim --exhaustive', () => {
     expect(result.code).toBe(0);
   });
 
-  // tools/snippets.test.ts runs `--max-faults 1`, as part of the guide.
+  // The search with faults is tested in sim/src/search/exhaustive.
   it('reports the counts per variant as JSON', async () => {
     const json = parseJson(
       await sandbox.lisping('sim', '--exhaustive', '--max-faults', '0', '--json'),

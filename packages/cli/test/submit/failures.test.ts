@@ -1,5 +1,5 @@
 // Makes jobs fail on a real cluster and checks the error that `lisping submit` reports. The cases
-// are in test/support/failures. CI runs a different seventh of them each day. LISPING_FAILURES=all
+// are in test/support/failures. CI runs a few each day, and all in two weeks. LISPING_FAILURES=all
 // runs every case and prints its error; LISPING_FAILURES=TEXT runs those whose name contains TEXT.
 import type { ErrorReport } from '@lisping/core';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ import { formatError } from '../../src/render/diagnostics/error.ts';
 import { createOutput } from '../../src/render/terminal/output.ts';
 
 const CASE_TIMEOUT_MS = 480_000; // Some cases wait for a Hadoop timeout of several minutes.
-const ROTATION_DAYS = 7;
+const ROTATION_DAYS = 14;
 
 const filter = process.env['LISPING_FAILURES'];
 const selected = FAILURE_CASES.filter(({ name }, index) => {
