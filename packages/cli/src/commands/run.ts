@@ -9,8 +9,9 @@ import {
   jobFlags,
   namenodeFlag,
   recursiveFlag,
+  toTaskOptions,
 } from '../flags/common.ts';
-import { integerFlag, memoryFlag, nonEmptyFlag, toRecord } from '../flags/types.ts';
+import { integerFlag, memoryFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
@@ -117,9 +118,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       splitBytes: flags['split-bytes'],
       workers: flags.workers,
       maxMemory: flags['max-memory'],
-      parameters: toRecord('param', flags.param),
-      files: toRecord('file', flags.file),
-      env: toRecord('env', flags.env),
+      ...toTaskOptions(flags),
       strict: flags.strict,
       valueOrder: flags['value-order'],
       nameNode: flags.namenode,

@@ -9,8 +9,9 @@ import {
   jobFlags,
   recursiveFlag,
   toClusterOptions,
+  toTaskOptions,
 } from '../flags/common.ts';
-import { nonEmptyFlag, toRecord } from '../flags/types.ts';
+import { nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
@@ -69,9 +70,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       compress: flags.compress,
       reduces: flags.reduces,
       splitBytes: flags['split-bytes'],
-      parameters: toRecord('param', flags.param),
-      files: toRecord('file', flags.file),
-      env: toRecord('env', flags.env),
+      ...toTaskOptions(flags),
       strict: flags.strict,
       fetch: flags.fetch,
       ...toClusterOptions(flags),

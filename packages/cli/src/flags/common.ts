@@ -11,6 +11,7 @@ import {
   sizeFlag,
   stringArg,
   toRecord,
+  type NameValue,
 } from './types.ts';
 
 export const JOB_DESCRIPTION = 'Job file (.ts, .mts, .js or .mjs), or a directory with a job.ts';
@@ -133,4 +134,17 @@ export function hdfsDescription(intro: string): string {
 ${HDFS_HELP}
 
 Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 130 interrupted.`;
+}
+
+/** Converts `--param`, `--file` and `--env` to the options of the public functions. */
+export function toTaskOptions(flags: {
+  readonly param?: readonly NameValue[] | undefined;
+  readonly file?: readonly NameValue[] | undefined;
+  readonly env?: readonly NameValue[] | undefined;
+}): Record<'parameters' | 'files' | 'env', Record<string, string>> {
+  return {
+    parameters: toRecord('param', flags.param),
+    files: toRecord('file', flags.file),
+    env: toRecord('env', flags.env),
+  };
 }

@@ -68,7 +68,7 @@ export const serverUrlsFlag = Flags.custom<string>({
   },
 });
 
-type NameValue = {
+export type NameValue = {
   readonly name: string;
   readonly value: string;
 };

@@ -5,7 +5,7 @@ import { assertTestFileIsNew, writeTest, type CheckProgress } from '@lisping/tes
 import { check } from '../../api/check/check.ts';
 import { randomSeed } from '../../api/test-options.ts';
 import type { CheckFlags } from '../../flags/check.ts';
-import { toRecord } from '../../flags/types.ts';
+import { toTaskOptions } from '../../flags/common.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, type Outcome } from '../../outcome.ts';
 import { formatCheckHeader, formatCheckSummary } from '../../render/check/summary.ts';
@@ -28,21 +28,18 @@ export async function runCheck(
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   if (flags.seed === undefined) words.splice(end, 0, '--seed', seed);
   const rerunCommand = ['lisping', 'check', ...words].map(shellQuote).join(' ');
-  const env = toRecord('env', flags.env);
   const stop = new AbortController();
   const options = {
     input: flags.input ?? [],
     recursive: flags.recursive,
     reduces: flags.reduces,
-    parameters: toRecord('param', flags.param),
-    files: toRecord('file', flags.file),
-    env,
+    ...toTaskOptions(flags),
     seed,
     signal: stop.signal,
     onProgress: progressReporter(io.progress),
     jobOutput: io.jobOutput,
   };
-  process.env['TZ'] = jobEnvironment(env, {}).passed.TZ; // threads share their process's zone
+  process.env['TZ'] = jobEnvironment(options.env, {}).passed.TZ; // threads share their process's zone
   if (!io.json) io.stdout.write(formatCheckHeader(job, seed, io.stdout));
   // The check rejects once its worker has stopped, which gives the same outcome below.
   const stopped = interrupted(

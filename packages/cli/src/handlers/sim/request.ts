@@ -5,7 +5,7 @@ import { assertTestFileIsNew, decodeReplayId } from '@lisping/testing';
 import type { ReplayRecord, SimRequest } from '@lisping/testing';
 import { simulationRequest } from '../../api/simulate/options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/simulation.ts';
-import { toRecord } from '../../flags/types.ts';
+import { toTaskOptions } from '../../flags/common.ts';
 import { usageError } from '../../flags/usage-error.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
 
@@ -27,9 +27,7 @@ export function simRequest(
     faults: faults === 'swarm' ? faults : undefined,
     reduces: flags.reduces,
     splitBytes: flags['split-bytes'],
-    parameters: toRecord('param', flags.param),
-    files: toRecord('file', flags.file),
-    env: toRecord('env', flags.env),
+    ...toTaskOptions(flags),
     strict: flags.strict,
     seed: flags.seed,
     schedules: flags.schedules,
