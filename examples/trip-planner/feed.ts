@@ -61,7 +61,7 @@ async function unzip(archive: string, directory: string, signal: AbortSignal) {
 async function readHeader(path: string): Promise<string[]> {
   for await (const chunk of createReadStream(path)) {
     const [line = ''] = String(chunk)
-      .trim()
+      .trim() // also removes a byte order mark
       .split(/[\r\n]/, 1);
     return line.split(',').map((name) => name.replaceAll('"', '').trim());
   }
