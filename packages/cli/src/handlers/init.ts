@@ -67,13 +67,11 @@ function requireEmpty(path: string): void {
 
 /**
  * Vite treats the path as a URL, Node refuses a backslash in the URL of a module, and npm adds the
- * path to PATH. The test also passes it as an input, which is a comma-separated list of globs.
+ * path to PATH.
  */
 function pathWarnings(directory: string): Warning[] {
   const names = directory.replaceAll(sep, '');
-  const found = ['#', '?', '%', '\\', delimiter, ',', '*', '[', '{'].filter((each) =>
-    names.includes(each),
-  );
+  const found = ['#', '?', '%', '\\', delimiter].filter((each) => names.includes(each));
   if (found.length === 0) return [];
   const characters = found.map((each) => `"${each}"`).join(', ');
   const message = `\`npm test\` will fail, because the path ${directory} contains ${characters}`;

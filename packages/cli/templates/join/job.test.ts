@@ -1,11 +1,11 @@
 // Tests the job's output, and that it stays the same on a cluster and under faults.
-import { join } from 'node:path';
 import { run } from 'lisping';
 import 'lisping/vitest';
 import { expect, test } from 'vitest';
 
-const job = join(import.meta.dirname, 'job.ts');
-const input = join(import.meta.dirname, 'input');
+// These paths are relative to the project's directory, in which `npm test` runs.
+const job = 'job.ts';
+const input = 'input';
 
 test('joins each order with its customer', async () => {
   const result = await run(job, { input });

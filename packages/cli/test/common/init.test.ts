@@ -37,10 +37,10 @@ test('fills the current directory, and lists the files under --json', async () =
 });
 
 test('warns about characters that break `npm test`, also in a parent directory', async () => {
-  const { code, stdout } = await emptySandbox().lisping('init', 'a#1/b?%\\:,*[{');
+  const { code, stdout } = await emptySandbox().lisping('init', 'a#1/b?%\\:');
   expect(code).toBe(0);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-    /1 warning\..*contains "#", "\?", "%", "\\", ":", ",", "\*", "\[", "\{".*LISPING_W_PROJECT_PATH/,
+    /1 warning\..*contains "#", "\?", "%", "\\", ":".*LISPING_W_PROJECT_PATH/,
   );
 });
 

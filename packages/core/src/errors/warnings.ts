@@ -49,7 +49,7 @@ export const WARNINGS = {
   },
   LISPING_W_PROJECT_PATH: {
     summary: 'The path of a new project has a character that breaks `npm test`',
-    hint: 'Move the project to a path without any of # ? % \\ : , * [ {. These have a special meaning in a URL, in PATH or in an input pattern.',
+    hint: 'Move the project to a path without any of # ? % \\ and :, which have a special meaning in a URL or in PATH.',
   },
   LISPING_W_PROPERTY: {
     summary: 'A property of the job may not hold',
