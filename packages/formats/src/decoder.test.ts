@@ -1,12 +1,12 @@
 import { LispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { createDecoder, encodeNative } from './decoder.ts';
+import { createDecoder, NATIVE_TEXT } from './decoder.ts';
 
 const TOO_LONG = 2 ** 29;
 
 test('encodes and decodes in a Uint8Array that is a view of part of its buffer', () => {
   const bytes = new Uint8Array(32).subarray(5);
-  expect(encodeNative('aé😀', bytes, 2)).toBe(7);
+  expect(NATIVE_TEXT.encode('aé😀', bytes, 2)).toBe(7);
   expect([...bytes.subarray(1, 5)]).toEqual([0, 0x61, 0xc3, 0xa9]);
   expect(createDecoder()(bytes, 3, 9)).toBe('é😀');
 });

@@ -10,7 +10,7 @@ import {
 } from './messages.ts';
 
 /** The version of the wire format. Nodes with different versions refuse to talk to each other. */
-export const PROTOCOL_VERSION = 1;
+export const PROTOCOL_VERSION = 2;
 
 /** The roles of a message's sender and receiver, which determine the kinds that it may have. */
 export type Route =

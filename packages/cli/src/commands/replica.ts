@@ -57,7 +57,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       summary: 'Tasks to run at the same time [default: the available cores]',
     }),
     'task-memory': memoryFlag({
-      summary: `Heap limit of a task. Its sort buffers take up to a quarter more [default: ${REPLICA_DEFAULTS.taskMemoryMiB}]`,
+      summary: `Heap limit of a task. Its sort buffers take up to 256 MiB more [default: ${REPLICA_DEFAULTS.taskMemoryMiB}]`,
     }),
     'task-timeout': integerFlag({
       min: 1,

@@ -41,6 +41,13 @@ const sandbox = createSandbox({
     `map(line, emit) { writeFileSync('edited.txt', 'b\\n'); emit(line); },`,
     `import { writeFileSync } from 'node:fs';`,
   ),
+  // The combiner runs while the engine spills, so its time does not count against a record.
+  'slow.ts': jobFile(
+    `map(line, emit, context) { if (context.input.file === 'edited.txt') sleep(); emit(line, 1); },
+    combine(key, values, emit, context) { if (context.task === 0 && !hasSlept) sleep(); emit(key, 1); }, reduce() {},`,
+    `let hasSlept = false;
+    function sleep() { hasSlept = true; Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 13_000); }`,
+  ),
   'endless.ts': jobFile(
     'map() { for (const sleep = new Int32Array(new SharedArrayBuffer(4)); ; ) Atomics.wait(sleep, 0, 0); },',
   ),
@@ -177,4 +184,14 @@ describe('kill -9', () => {
     await rerun();
     expect(workspaces()).toEqual([]);
   });
+});
+
+test('the stall notice names a slow record, and not the record at which a spill began', async () => {
+  const inputs = ['--input', 'big.txt', '--input', 'edited.txt'];
+  const flags = ['--output', 'slow', '--workers', '2', '--max-memory', '16'];
+  const { code, stderr } = await sandbox.lisping('run', 'slow.ts', ...inputs, ...flags);
+  expect(code, stderr).toBe(0);
+  expect(stderr.match(/The job has spent.*/g)).toEqual([
+    'The job has spent 10s on the record at byte 0 of edited.txt (Ctrl-C to stop)',
+  ]);
 });

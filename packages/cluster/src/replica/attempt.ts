@@ -12,6 +12,7 @@ import {
   partName,
   sideFileSuffix,
   toLispingError,
+  totalLength,
   type AttemptId,
   type EffectResult,
   type Fetch,
@@ -30,7 +31,7 @@ import { formatNodeId } from '../transport/address.ts';
 import type { Logger } from '../transport/log.ts';
 import type { Digest, PrimaryApi, Upload } from '../transport/primary-api.ts';
 import type { JobFiles, TaskInput } from './job-files.ts';
-import { totalLength } from './map-outputs.ts';
+import { readTaskIndex } from './map-outputs.ts';
 import type { Sandbox } from './sandbox.ts';
 import { FetchedSegments, type SegmentSources } from './shuffle.ts';
 import {
@@ -60,8 +61,11 @@ export interface AttemptHost extends SegmentSources {
  * mode, it starts after two failures.
  */
 const FIRST_TRACED_ATTEMPT = 2;
-/** A task's sort buffers may take this part of its heap limit. They lie outside the heap. */
-const BUFFER_SHARE = 1 / 4;
+/**
+ * The budget for a task's buffers. It is the same on every replica, because it determines the runs of
+ * a map's output, and two attempts with different output count as a nondeterministic job.
+ */
+const MEMORY_BYTES = 256 * 2 ** 20;
 
 /** Each method resolves to the effect's result, or to null if the workspace has been removed. */
 export class Attempt {
@@ -209,7 +213,7 @@ export class Attempt {
       files,
       capturesResults,
       valueOrder: undefined,
-      memoryBytes: Math.floor(this.#host.sandbox.heapMiB * 2 ** 20 * BUFFER_SHARE),
+      memoryBytes: MEMORY_BYTES,
       segments: scratch,
       plan: { displayPath: scratch, workspace: scratch, parts: scratch },
     };
@@ -223,14 +227,13 @@ export class Attempt {
     const { counters } = outcome;
     const writesPart = request.kind === 'reduce' || pass.reduces === 0;
     if (outcome.kind === 'mapped') {
-      const { segments } = outcome;
-      if (writesPart || segments.length !== pass.reduces) throw new InvalidResultError();
-      const path = new SegmentStore(pass.segments, pass.segments).dataPath(request.task);
-      const { checksums, lengths } = await this.#host.outputs.commit(path, {
-        attempt: this.#id,
-        counters,
-        segments,
-      });
+      if (writesPart) throw new InvalidResultError();
+      const store = new SegmentStore(pass.segments, pass.segments);
+      const segments = await readTaskIndex(store.pathOf(request.task, 'index'), pass.reduces);
+      const { checksums, lengths } = await this.#host.outputs.commit(
+        store.pathOf(request.task, 'data'),
+        { attempt: this.#id, counters, segments },
+      );
       return { kind: 'mapped', checksums, lengths, counters };
     }
     if (!writesPart) throw new InvalidResultError();

@@ -1,7 +1,7 @@
 // A replica's map outputs on disk. Each is one file, which is synced before it is moved here:
 //
-//   the segments, back to back in partition order
-//   the index, as JSON: the attempt, its counters, and the length, records and checksum per segment
+//   the sorted runs, as the task wrote them
+//   the index, as JSON: the attempt, its counters, and the runs and checksum of each segment
 //   the length and the checksum of the index, as two doubles
 //
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
@@ -9,15 +9,17 @@ import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promi
 import { join } from 'node:path';
 import {
   checksum,
+  totalLength,
   type AttemptId,
   type LocalMapOutput,
   type SegmentInfo,
   type TaskCounters,
 } from '@lisping/core';
-import { attemptIdSchema, countersSchema } from '@lisping/wire';
+import { decodeIndex } from '@lisping/runtime/task';
+import { attemptIdSchema, countersSchema, natural } from '@lisping/wire';
 import * as v from 'valibot';
 import { syncDirectory, writeAt } from '../disk.ts';
-import { InvalidResultError, openTaskFile, segmentInfoSchema } from './task-process.ts';
+import { InvalidResultError, openTaskFile } from './task-process.ts';
 import { attemptKey } from './workspace.ts';
 
 interface Index {
@@ -26,18 +28,23 @@ interface Index {
   readonly segments: readonly SegmentInfo[];
 }
 
+const segmentsSchema = v.array(
+  v.object({ runs: v.array(v.object({ offset: natural, length: natural })), checksum: natural }),
+);
+
 const indexSchema: v.GenericSchema<unknown, Index> = v.object({
   attempt: attemptIdSchema,
   counters: countersSchema,
-  segments: v.array(segmentInfoSchema),
+  segments: segmentsSchema,
 });
 
 const FOOTER_BYTES = 16;
+/** Enough for four million runs. */
+const TASK_INDEX_BYTES_MAX = 64 * 2 ** 20;
 
 /** An open segment. The caller closes `file`. */
 interface OpenSegment extends SegmentInfo {
   readonly file: FileHandle;
-  readonly offset: number;
 }
 
 export class MapOutputs {
@@ -66,7 +73,7 @@ export class MapOutputs {
     const file = await openTaskFile(path);
     try {
       const { size } = await file.stat();
-      if (size !== totalLength(index.segments)) throw new InvalidResultError(path);
+      if (size !== dataLength(index.segments)) throw new InvalidResultError(path);
       const json = Buffer.from(JSON.stringify(index));
       const footer = Buffer.alloc(FOOTER_BYTES);
       footer.writeDoubleLE(json.length, 0);
@@ -85,13 +92,12 @@ export class MapOutputs {
   /** Opens one segment of an output. Returns null if it is missing, truncated or unreadable. */
   async open(attempt: AttemptId, partition: number): Promise<OpenSegment | null> {
     const key = attemptKey(attempt);
-    const segments = this.#segments.get(key) ?? [];
-    const segment = segments[partition];
+    const segment = this.#segments.get(key)?.[partition];
     if (segment === undefined) return null;
-    const offset = totalLength(segments.slice(0, partition));
     const file = await open(join(this.#directory, key)).catch(() => null);
     const stats = await file?.stat().catch(() => null);
-    if (file && stats && stats.size >= offset + segment.length) return { ...segment, file, offset };
+    if (file && stats && segment.runs.every(({ offset, length }) => offset + length <= stats.size))
+      return { ...segment, file };
     await file?.close();
     return null;
   }
@@ -105,12 +111,25 @@ export class MapOutputs {
   #add({ attempt, counters, segments }: Index): LocalMapOutput {
     this.#segments.set(attemptKey(attempt), segments);
     const checksums = segments.map((segment) => segment.checksum);
-    return { attempt, counters, checksums, lengths: segments.map(({ length }) => length) };
+    return { attempt, counters, checksums, lengths: segments.map(({ runs }) => totalLength(runs)) };
   }
 }
 
-export function totalLength(segments: readonly { readonly length: number }[]): number {
-  return segments.reduce((sum, { length }) => sum + length, 0);
+/** Reads the index that a task process has left. */
+export async function readTaskIndex(path: string, partitions: number): Promise<SegmentInfo[]> {
+  const file = await openTaskFile(path);
+  try {
+    if ((await file.stat()).size > TASK_INDEX_BYTES_MAX) throw new InvalidResultError(path);
+    const segments = decodeIndex(await file.readFile(), partitions);
+    if (!v.is(segmentsSchema, segments)) throw new InvalidResultError(path);
+    return segments;
+  } finally {
+    await file.close();
+  }
+}
+
+function dataLength(segments: readonly SegmentInfo[]): number {
+  return totalLength(segments.flatMap(({ runs }) => runs));
 }
 
 /** Returns null or throws if the file is not a complete output. */
@@ -125,7 +144,7 @@ async function readIndex(path: string): Promise<Index | null> {
     const { buffer: json } = await file.read(Buffer.alloc(length), { position: end - length });
     if (checksum(json) !== footer.readDoubleLE(8)) return null;
     const index = v.parse(indexSchema, JSON.parse(json.toString()));
-    return totalLength(index.segments) === end - length ? index : null;
+    return dataLength(index.segments) === end - length ? index : null;
   } finally {
     await file.close();
   }

@@ -11,7 +11,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checksum, effectId, epoch, incarnation, jobId, nodeId } from '@lisping/core';
+import { crc32 } from 'node:zlib';
+import { effectId, epoch, incarnation, jobId, nodeId } from '@lisping/core';
 import type { AttemptId, Fetch, LocalMapOutput, MapOutputLocation } from '@lisping/core';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { HttpClient } from '../transport/http.ts';
@@ -41,12 +42,20 @@ function pathOf(task: number): string {
   return join(root, 'outputs', attemptKey(attemptOf(task)));
 }
 
+/** Each text is a segment with two runs, and the second one comes first in the file. */
 function commitFile(path: string, task: number, texts: string[]): Promise<LocalMapOutput> {
-  const segments = texts.map((text) => ({
-    length: text.length,
-    records: task + 1,
-    checksum: checksum(Buffer.from(text)),
-  }));
+  const segments = texts.map((text, partition) => {
+    const offset = texts.slice(0, partition).join('').length;
+    const half = text.length >> 1;
+    const runs = [
+      { offset: offset + half, length: text.length - half },
+      { offset, length: half },
+    ];
+    return {
+      runs: runs.filter(({ length }) => length > 0),
+      checksum: crc32(text.slice(half) + text.slice(0, half)),
+    };
+  });
   return outputs.commit(path, { attempt: attemptOf(task), counters: { n: task }, segments });
 }
 
@@ -150,15 +159,10 @@ describe.each([
     const { path, segments } = fetched.select([6, 0, 5].map((map) => locations[map]!));
     const stored = readFileSync(path, 'utf8');
     expect(
-      segments.map(({ offset, length, records }) => [
-        stored.slice(offset, offset + length),
-        records,
-      ]),
-    ).toEqual([
-      [texts[6], 7],
-      ['one', 1],
-      ['', 6],
-    ]);
+      segments.map(({ runs }) =>
+        runs.map(({ offset, length }) => stored.slice(offset, offset + length)),
+      ),
+    ).toEqual([['x'.repeat(350_000), 'x'.repeat(350_000)], ['ne', 'o'], []]);
   });
 });
 

@@ -1,18 +1,21 @@
 // The shuffle's data plane. `POST /segments` names a partition and some map attempts. For each
-// attempt, the response has two doubles, the segment's length and records, and then its bytes. A
-// length of -1 means that the segment is missing.
+// attempt, the response has the number of runs in the segment, or -1 if the segment is missing. Each
+// run follows as its length and its bytes. Numbers are doubles.
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
+import { crc32 } from 'node:zlib';
 import {
   assert,
-  createChecksummer,
+  totalLength,
   type AttemptId,
   type Fetch,
   type FetchStatus,
   type MapOutputLocation,
   type NodeId,
+  type RunExtent,
+  type SegmentInfo,
 } from '@lisping/core';
-import type { ReduceRequest, SegmentEntry } from '@lisping/runtime/task';
+import type { ReduceRequest } from '@lisping/runtime/task';
 import { attemptIdSchema, natural, nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { writeAt } from '../disk.ts';
@@ -22,7 +25,7 @@ import { badRequest, readJsonRequest, type Route } from '../transport/server.ts'
 import { type MapOutputs } from './map-outputs.ts';
 import { attemptKey } from './workspace.ts';
 
-const HEADER_BYTES = 16;
+const NUMBER_BYTES = 8;
 const MISSING = -1;
 const CHUNK_BYTES = 256 * 1024;
 /** Shorter than for other transfers, because the primary can have a source's maps run again. */
@@ -56,22 +59,26 @@ async function* encodeSegments(
   for (const attempt of attempts) {
     const segment = await outputs.open(attempt, partition);
     try {
-      const header = Buffer.alloc(HEADER_BYTES);
-      header.writeDoubleLE(segment?.length ?? MISSING, 0);
-      header.writeDoubleLE(segment?.records ?? 0, 8);
-      yield header;
-      if (segment === null || segment.length === 0) continue;
-      const { file, offset: start, length } = segment;
-      yield* file.createReadStream({
-        start,
-        end: start + length - 1,
-        highWaterMark: CHUNK_BYTES,
-        autoClose: false,
-      });
+      yield encodeNumber(segment?.runs.length ?? MISSING);
+      if (segment === null) continue;
+      for (const { offset, length } of segment.runs) {
+        yield encodeNumber(length);
+        for (let at = 0; at < length; at += CHUNK_BYTES) {
+          const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, length - at));
+          await segment.file.read(chunk, { position: offset + at }); // the checksum reveals a short read
+          yield chunk;
+        }
+      }
     } finally {
       await segment?.file.close();
     }
   }
+}
+
+function encodeNumber(value: number): Buffer {
+  const bytes = Buffer.alloc(NUMBER_BYTES);
+  bytes.writeDoubleLE(value);
+  return bytes;
 }
 
 /** Where a reducer gets segments from. */
@@ -85,7 +92,7 @@ export interface SegmentSources {
 export class FetchedSegments {
   readonly #path: string;
   /** The verified segments, by the key of their map attempt. */
-  readonly #entries = new Map<string, SegmentEntry>();
+  readonly #entries = new Map<string, SegmentInfo>();
   /** The end of the space that has been reserved. Concurrent fetches write to their own ranges. */
   #end = 0;
 
@@ -132,28 +139,23 @@ export class FetchedSegments {
     location: MapOutputLocation,
     file: FileHandle,
   ): Promise<FetchStatus> {
-    const chunks: Uint8Array[] = [];
-    await reader.read(HEADER_BYTES, (chunk) => void chunks.push(chunk));
-    const header = Buffer.concat(chunks);
-    const [length, records] = [header.readDoubleLE(0), header.readDoubleLE(8)];
-    if (length === MISSING) return 'missing';
-    if (!v.is(natural, length) || !v.is(natural, records)) throw reader.error('malformed response');
-    if (length !== location.length) {
-      await reader.read(length, () => undefined);
-      return 'corrupt';
+    const count = await reader.readNumber();
+    if (count === MISSING) return 'missing';
+    const runs: RunExtent[] = [];
+    const end = (this.#end += location.length);
+    let position = end - location.length;
+    let checksum = 0;
+    while (runs.length < count) {
+      const length = await reader.readNumber();
+      runs.push({ offset: position, length });
+      await reader.read(length, async (chunk) => {
+        checksum = crc32(chunk, checksum);
+        if (position + chunk.length <= end) await writeAt(file, chunk, position);
+        position += chunk.length;
+      });
     }
-    const offset = this.#end;
-    this.#end += length;
-    const checksummer = createChecksummer();
-    let position = offset;
-    await reader.read(length, async (chunk) => {
-      checksummer.update(chunk);
-      await writeAt(file, chunk, position);
-      position += chunk.length;
-    });
-    const checksum = checksummer.digest();
-    if (checksum !== location.checksum) return 'corrupt';
-    this.#entries.set(attemptKey(location.attempt), { offset, length, records, checksum });
+    if (totalLength(runs) !== location.length || checksum !== location.checksum) return 'corrupt';
+    this.#entries.set(attemptKey(location.attempt), { runs, checksum });
     return 'ok';
   }
 }
@@ -204,6 +206,14 @@ class ByteReader {
       left -= chunk.length;
       await onChunk(chunk);
     }
+  }
+
+  async readNumber(): Promise<number> {
+    const chunks: Uint8Array[] = [];
+    await this.read(NUMBER_BYTES, (chunk) => void chunks.push(chunk));
+    const value = Buffer.concat(chunks).readDoubleLE();
+    if (value !== MISSING && !v.is(natural, value)) throw this.error('malformed response');
+    return value;
   }
 
   /** Reads the end of the response, so that its connection can be reused. */

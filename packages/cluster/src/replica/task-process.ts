@@ -2,13 +2,7 @@
 // The process runs user code, so its messages and files are validated like those of a peer.
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import type { Duplex, Readable } from 'node:stream';
-import {
-  HEADER_BYTES_MAX,
-  assert,
-  type Checksum,
-  type SegmentInfo,
-  type TaskError,
-} from '@lisping/core';
+import { HEADER_BYTES_MAX, assert, type TaskError } from '@lisping/core';
 import { countersSchema, natural, taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from '../task/messages.ts';
@@ -36,15 +30,6 @@ export interface TaskProcessOptions {
 /** How a task process ended. */
 export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'header' | 'more' }>;
 
-export const segmentInfoSchema: v.GenericSchema<unknown, SegmentInfo> = v.object({
-  length: natural,
-  records: natural,
-  checksum: v.pipe(
-    natural,
-    v.transform((value) => value as Checksum),
-  ), // any natural number is one
-});
-
 const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
   v.string(),
   v.parseJson(),
@@ -52,11 +37,7 @@ const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
     v.object({ kind: v.literal('progress'), bytes: natural }),
     v.object({ kind: v.literal('header') }),
     v.object({ kind: v.literal('more') }),
-    v.object({
-      kind: v.literal('mapped'),
-      segments: v.array(segmentInfoSchema),
-      counters: countersSchema,
-    }),
+    v.object({ kind: v.literal('mapped'), counters: countersSchema }),
     v.object({ kind: v.literal('part'), records: natural, counters: countersSchema }),
     v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
   ]),

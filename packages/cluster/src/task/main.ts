@@ -21,7 +21,6 @@ import {
   jobsOf,
   listenForAsyncErrors,
   processExitError,
-  SegmentStore,
   TaskHost,
   unexpectedExitError,
   type OpenInput,
@@ -86,7 +85,7 @@ export async function main(
     await host.finish(() => late.settled());
     const counters = reportReads(result.counters, locator.find);
     if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
-    else send({ kind: 'mapped', segments: segmentsOf(order), counters });
+    else send({ kind: 'mapped', counters });
   } catch (error) {
     sendFailure(explainSandbox(toLispingError(error)));
   }
@@ -132,13 +131,6 @@ function openInput({ request }: TaskOrder, start: number): OpenInput {
     verify: () => undefined,
     close: () => undefined,
   };
-}
-
-function segmentsOf({ pass, request }: TaskOrder): ReturnType<SegmentStore['segment']>[] {
-  const store = new SegmentStore(pass.segments, pass.plan.displayPath);
-  return Array.from({ length: pass.reduces }, (_, partition) =>
-    store.segment(request.task, partition, () => undefined),
-  );
 }
 
 const DENIED = 'ERR_ACCESS_DENIED';

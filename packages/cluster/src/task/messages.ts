@@ -4,7 +4,7 @@
 //   stdout, stderr  whatever the job prints
 //   descriptor 3    to the replica: TaskMessages, one line of JSON each
 //                   to a map task: the bytes of its file that it requests
-import type { Counters, SegmentInfo, Split, TaskError } from '@lisping/core';
+import type { Counters, Split, TaskError } from '@lisping/core';
 import type { MapRequest, Pass, ReduceRequest } from '@lisping/runtime/task';
 
 export const CHANNEL_FD = 3;
@@ -27,11 +27,8 @@ export type TaskMessage =
   | { readonly kind: 'header' }
   /** The map needs the first of its `inputRanges`, or has read one and needs the next. */
   | { readonly kind: 'more' }
-  | {
-      readonly kind: 'mapped';
-      readonly segments: readonly SegmentInfo[];
-      readonly counters: Counters;
-    }
+  /** The map's output is in the segment store. */
+  | { readonly kind: 'mapped'; readonly counters: Counters }
   | { readonly kind: 'part'; readonly records: number; readonly counters: Counters }
   | { readonly kind: 'failed'; readonly error: TaskError };
 

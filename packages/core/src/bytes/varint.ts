@@ -1,12 +1,5 @@
 // Unsigned LEB128 varints, which encode the lengths in a segment.
 
-/** Returns the encoded size of `value` in bytes. */
-export function varintSize(value: number): number {
-  let size = 1;
-  for (let rest = value; rest > 0x7f; rest >>>= 7) size++;
-  return size;
-}
-
 /** Writes `value` at `start` and returns the end position. */
 export function putVarint(into: Uint8Array, start: number, value: number): number {
   let at = start;

@@ -34,7 +34,7 @@ export interface FoldDefinition<V, A = V> {
  * aggregate values or accumulators into the final result.
  */
 export interface Fold<V, A = V> extends FoldDefinition<V, A> {
-  readonly [FOLD]: true;
+  readonly [FOLD]: string;
   (values: Iterable<V | A>): V;
 }
 
@@ -48,7 +48,12 @@ export function createFold<V, A>(
     rejectSurplusValues(name, surplus);
     return ofValues(values);
   };
-  return Object.assign(call, definition, { [FOLD]: true } as const);
+  return Object.assign(call, definition, { [FOLD]: name });
+}
+
+/** Returns the name of a built-in fold, or null. A copy made by spreading may have other methods. */
+export function builtInFoldName(fold: FoldDefinition<unknown, unknown>): string | null {
+  return typeof fold === 'function' && FOLD in fold ? String(fold[FOLD]) : null;
 }
 
 /** Returns whether `value` is a built-in fold or an object with `start`, `add` and `merge`. */

@@ -1,4 +1,5 @@
 // Tests the task runner, and that bounded attempts give the same bytes for any memory budget.
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { runRecords, taskConfigOf } from '../../test/support/run-records.ts';
@@ -17,8 +18,8 @@ import { createMapTask } from './map/map-task.ts';
 import { executeReduce } from './reduce/reduce-task.ts';
 import { runBoundedMapTask, runBoundedReduceTask, runMapTask, type MapInput } from './runner.ts';
 import { segmentSource } from './segment/segment.ts';
-import type { ScratchFile } from './spill/scratch-file.ts';
-import type { StoredSegment } from './spill/stored-segment.ts';
+import type { ScratchFile } from './spill/pre-merge.ts';
+import { totalLength, type StoredSegment } from './spill/stored-run.ts';
 
 class MemoryScratchFile implements ScratchFile {
   readonly #contents = new ByteWriter();
@@ -28,15 +29,13 @@ class MemoryScratchFile implements ScratchFile {
     return this.#contents.bytes.subarray(0, this.#contents.length);
   }
 
-  append(bytes: Uint8Array): void {
-    this.#contents.writeBytes(bytes);
-  }
+  readonly append = (bytes: Uint8Array): void => this.#contents.writeBytes(bytes);
 
-  read(buffer: Uint8Array, position: number): number {
+  readonly read = (buffer: Uint8Array, position: number): number => {
     const found = this.bytes.subarray(position, position + buffer.length);
     buffer.set(found);
     return found.length;
-  }
+  };
 }
 
 /** A split with one chunk per record, at the same offsets as in `runRecords`. */
@@ -58,25 +57,18 @@ interface Options {
   readonly memoryBytes: number;
   readonly reduces?: number;
   readonly valueOrder?: 'hadoop';
-  readonly scratch?: ScratchFile;
+  readonly write?: (chunk: Uint8Array) => void;
+  readonly onRecord?: (offset: number | null) => void;
 }
 
 function boundedMap(one: AnyJob, records: readonly string[], options: Options, task = 0) {
-  const { memoryBytes, valueOrder } = options;
-  const [data, scratch] = [new MemoryScratchFile(), new MemoryScratchFile()];
+  const { memoryBytes, valueOrder, onRecord } = options;
+  const data = new MemoryScratchFile();
   const config = { ...taskConfigOf(one, options), valueOrder, task, file: 'in.txt' };
-  const output = runBoundedMapTask(config, inputOf(records), {
-    memoryBytes,
-    scratch: options.scratch ?? scratch,
-    write: (chunk) => data.append(chunk),
-  });
-  let end = 0;
-  const segments = output.segments.map((info): StoredSegment => {
-    const start = end;
-    end += info.length;
-    return { ...info, read: (buffer, position) => data.read(buffer, start + position) };
-  });
-  return { ...output, segments, bytes: data.bytes, spilled: scratch.bytes.length };
+  const host = { memoryBytes, crc32, write: options.write ?? data.append, onRecord };
+  const output = runBoundedMapTask(config, inputOf(records), host);
+  const segments = output.segments.map((info): StoredSegment => ({ ...info, read: data.read }));
+  return { ...output, segments, bytes: data.bytes };
 }
 
 function boundedReduce(
@@ -88,6 +80,7 @@ function boundedReduce(
   const [part, scratch] = [new MemoryScratchFile(), new MemoryScratchFile()];
   const output = runBoundedReduceTask({ ...taskConfigOf(one, options), task }, segments, {
     memoryBytes: options.memoryBytes,
+    crc32,
     scratch,
     write: (chunk) => part.append(chunk),
   });
@@ -164,9 +157,6 @@ describe('any memory budget', () => {
           expect(actual.parts).toEqual(expected.parts);
           if (name in COMBINED && memoryBytes < ROOMY) return; // each spill is combined separately
           expect(actual.counters).toEqual(expected.counters);
-          expect(
-            actual.maps.map((map) => map.segments.map((s) => [s.records, s.checksum])),
-          ).toEqual(expected.maps.map((map) => map.segments.map((s) => [s.records, s.checksum])));
         }),
         { numRuns: 60 },
       );
@@ -177,10 +167,37 @@ describe('any memory budget', () => {
 test.each(Object.entries({ ...UNCOMBINED, ...COMBINED }))(
   'a map task with %s spills only if its output exceeds the budget',
   (_name, one) => {
-    expect(boundedMap(one, LINES, { memoryBytes: ROOMY }).spilled).toBe(0);
-    expect(boundedMap(one, LINES, { memoryBytes: 2000 }).spilled).toBeGreaterThan(0);
+    expect(boundedMap(one, LINES, { memoryBytes: ROOMY }).spills).toBe(0);
+    expect(boundedMap(one, LINES, { memoryBytes: 2000 }).spills).toBeGreaterThan(0);
   },
 );
+
+test('the job is not on a record while the engine sorts and spills', () => {
+  let [current, writes] = [null as number | null, 0];
+  const one = job({
+    map(line: string, emit: Emit<string, string>, context) {
+      byInitial(line, emit);
+      expect(current).toBe(context.input.offset);
+    },
+    reduce: list,
+  });
+  boundedMap(one, LINES, {
+    memoryBytes: 2000,
+    onRecord: (offset) => void (current = offset),
+    write() {
+      writes++;
+      expect(current).toBeNull();
+    },
+  });
+  expect(writes).toBeGreaterThan(1);
+});
+
+test('the checksum of a segment covers all of its runs', () => {
+  const checksumOf = (lines: string[]) =>
+    boundedMap(listing, lines, { memoryBytes: 2000 }).segments[0]!.checksum;
+  const variants = [LINES, LINES.with(0, 'a1'), LINES.with(299, 'c0')];
+  expect(new Set([...variants, ...variants].map(checksumOf)).size).toBe(3);
+});
 
 test('a reduce task merges only its surplus segments on disk', () => {
   const [segment] = boundedMap(listing, ['a1'], { memoryBytes: ROOMY }).segments;
@@ -191,7 +208,7 @@ test('a reduce task merges only its surplus segments on disk', () => {
       { memoryBytes: ROOMY },
     ).spilled;
   expect(spilled(128)).toBe(0);
-  expect(spilled(130)).toBe(3 * segment!.length);
+  expect(spilled(130)).toBe(8 + 3 * (totalLength(segment!.runs) - 8)); // one block header
 });
 
 test('a large group streams through combine and reduce', () => {
@@ -209,7 +226,10 @@ test('a large group streams through combine and reduce', () => {
     },
   });
   const options = { memoryBytes: 2000 };
-  const segment = boundedMap(one, LINES, options).segments[0]!;
+  boundedMap(one, LINES, options);
+  expect(largestCombined).toBeLessThan(30);
+  const many = Array.from({ length: 60_000 }, () => '');
+  const segment = boundedMap(one, many, { memoryBytes: ROOMY }).segments[0]!;
   const counting: StoredSegment = {
     ...segment,
     read(buffer, position) {
@@ -217,9 +237,8 @@ test('a large group streams through combine and reduce', () => {
       return segment.read(buffer, position);
     },
   };
-  expect(decodeUtf8(boundedReduce(one, [counting], options).bytes)).toBe('k\t300\n');
-  expect(largestCombined).toBeLessThan(30);
-  expect(readAtFirstValue).toBeLessThan(segment.length / 2);
+  expect(decodeUtf8(boundedReduce(one, [counting], options).bytes)).toBe('k\t60000\n');
+  expect(readAtFirstValue).toBeLessThan(totalLength(segment.runs) / 2);
 });
 
 test('a map-only task writes before its input ends', () => {
@@ -229,9 +248,9 @@ test('a map-only task writes before its input ends', () => {
   const writtenAt: number[] = [];
   runBoundedMapTask(config, inputOf(LINES), {
     memoryBytes: ROOMY,
-    scratch: new MemoryScratchFile(),
+    crc32,
     write: () => void writtenAt.push(offset),
-    onRecord: (at) => void (offset = at),
+    onRecord: (at) => void (offset = at ?? offset),
   });
   expect(writtenAt[0]).toBeLessThan(290); // the offset of the 30th record
 });
@@ -287,32 +306,43 @@ describe('a storage error', () => {
   });
 
   test.each([listing, swallowing])('fails a map task, whatever the job does with it', (one) => {
-    const scratch = new MemoryScratchFile();
-    let appends = 0;
-    const flaky: ScratchFile = {
-      append: (bytes) => (appends++ === 1 ? fail() : scratch.append(bytes)),
-      read: (buffer, position) => scratch.read(buffer, position),
-    };
-    expect(() => boundedMap(one, LINES, { memoryBytes: 2000, scratch: flaky })).toThrow(failure);
+    let writes = 0;
+    const write = (): void => void (writes++ === 1 && fail());
+    expect(() => boundedMap(one, LINES, { memoryBytes: 2000, write })).toThrow(failure);
   });
 
   test.each([listing, swallowing])('fails a reduce task, whatever the job does with it', (one) => {
-    const segment = boundedMap(one, LINES, { memoryBytes: ROOMY }).segments[0]!;
+    const segment = boundedMap(
+      one,
+      Array.from({ length: 40_000 }, () => 'a'),
+      { memoryBytes: ROOMY },
+    ).segments[0]!;
     let reads = 0;
     const flaky: StoredSegment = {
       ...segment,
-      read: (buffer, position) => (reads++ === 1 ? fail() : segment.read(buffer, position)),
+      read: (buffer, position) => (reads++ === 2 ? fail() : segment.read(buffer, position)),
     };
     expect(() => boundedReduce(one, [flaky], { memoryBytes: 2000 })).toThrow(failure);
   });
 
-  test('is reported for a corrupt or truncated segment', () => {
-    const { segments, bytes } = boundedMap(listing, LINES, { memoryBytes: ROOMY });
+  test('is reported for any corrupt or missing byte of a segment', () => {
+    const options = { memoryBytes: 1000 };
+    const { segments, bytes } = boundedMap(
+      listing,
+      Array.from({ length: 9 }, () => 'a'.repeat(30)),
+      options,
+    );
     const corrupt = expect.objectContaining({ code: 'LISPING_E_SEGMENT_CORRUPT' });
-    const truncated = { ...segments[0]!, length: bytes.length + 1 };
-    expect(() => boundedReduce(listing, [truncated], { memoryBytes: 2000 })).toThrow(corrupt);
-    bytes[bytes.length - 2]! ^= 1;
-    expect(() => boundedReduce(listing, segments, { memoryBytes: 2000 })).toThrow(corrupt);
+    for (let at = 0; at < bytes.length; at++) {
+      const truncated: StoredSegment = {
+        ...segments[0]!,
+        read: (buffer, position) => Math.min(segments[0]!.read(buffer, position), at - position),
+      };
+      expect(() => boundedReduce(listing, [truncated], options)).toThrow(corrupt);
+      bytes[at]! ^= 1;
+      expect(() => boundedReduce(listing, segments, options)).toThrow(corrupt);
+      bytes[at]! ^= 1;
+    }
   });
 });
 

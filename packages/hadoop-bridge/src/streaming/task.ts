@@ -9,7 +9,7 @@ import {
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
-import { createDecoder, encodeNative } from '@lisping/formats';
+import { NATIVE_TEXT } from '@lisping/formats';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import { runMapChild, type ChildResult } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
@@ -50,8 +50,7 @@ export function runTask(options: Task): ChildResult {
     files: Object.fromEntries(
       Object.entries(settings.files ?? {}).map(([name, link]) => [name, resolve(link)]),
     ),
-    decode: createDecoder(),
-    encode: encodeNative,
+    ...NATIVE_TEXT,
     onStatus: options.onStatus,
     onLate: options.onLate,
   };

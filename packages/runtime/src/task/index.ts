@@ -4,6 +4,6 @@ export type { OpenInput } from '../input/input-port.ts';
 export { evaluateJobFile, jobsOf } from '../load/evaluate.ts';
 export { listenForAsyncErrors } from '../run/async-work.ts';
 export { processExitError, unexpectedExitError } from '../worker/supervise.ts';
-export type { MapRequest, Pass, ReduceRequest, SegmentEntry } from './messages.ts';
-export { SegmentStore } from './segment-store.ts';
+export type { MapRequest, Pass, ReduceRequest } from './messages.ts';
+export { decodeIndex, SegmentStore } from './segment-store.ts';
 export { TaskHost } from './task-host.ts';

@@ -6,12 +6,14 @@ import type { RecordRef } from '@lisping/core';
 export interface CurrentRecord {
   /** A map task starts reading `input`, or has finished reading if it is null. */
   readonly begin: (input: string | null) => void;
-  readonly at: (offset: number) => void;
+  /** The job is working on the record at `offset`. Null while the engine reads, sorts or spills. */
+  readonly at: (offset: number | null) => void;
 }
 
 /** A longer path is cut to its end, which is the more informative part. */
 const PATH_BYTES = 512;
 const HEADER_BYTES = 16;
+const NO_RECORD = -1;
 
 /** Two Float64 values (the offset and the path's length in bytes), followed by the path. */
 export type SharedRecord = SharedArrayBuffer;
@@ -25,10 +27,10 @@ export function createRecordWriter(shared: SharedRecord): CurrentRecord {
   const [offset, pathBytes, path] = viewsOf(shared);
   return {
     begin: (input) => {
-      offset[0] = 0;
+      offset[0] = NO_RECORD;
       pathBytes[0] = input === null ? 0 : path.write(input.slice(-PATH_BYTES / 4));
     },
-    at: (byte) => void (offset[0] = byte),
+    at: (byte) => void (offset[0] = byte ?? NO_RECORD),
   };
 }
 
@@ -36,8 +38,9 @@ export function createRecordWriter(shared: SharedRecord): CurrentRecord {
 export function readSharedRecord(shared: SharedRecord): Pick<RecordRef, 'input' | 'offset'> | null {
   const [offset, pathBytes, path] = viewsOf(shared);
   const [length = 0] = pathBytes;
-  if (length === 0) return null;
-  return { input: path.toString('utf8', 0, length), offset: offset[0] ?? 0 };
+  const [byte = NO_RECORD] = offset;
+  if (length === 0 || byte === NO_RECORD) return null;
+  return { input: path.toString('utf8', 0, length), offset: byte };
 }
 
 function viewsOf(shared: SharedRecord): [Float64Array, Float64Array, Buffer] {

@@ -202,7 +202,7 @@ export class JobWorkload {
       const output = runWithWatchdog(
         () =>
           executeReduce(this.taskConfig(partition, probe), segments.map(segmentSource), (chunk) =>
-            chunks.push(chunk),
+            chunks.push(chunk.slice()),
           ),
         this.taskTimeoutMs,
       );

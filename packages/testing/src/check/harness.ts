@@ -262,7 +262,7 @@ function runTasks(
       const output = executeReduce(
         { ...shared, job: withValueOrder(jobOfTask(), plan.valueOrder), task },
         input.map(segmentSource),
-        (chunk) => chunks.push(chunk),
+        (chunk) => chunks.push(chunk.slice()),
         {
           trackPosition: (where) => (tracker.where = where),
           ...(typeof plan.valueOrder === 'object' && {

@@ -14,16 +14,23 @@ const PAIR_BYTES = 16; // metadata per pair, which shares the sort buffer
 /** Returns the pair indices in Hadoop's order. Throws if Hadoop would spill more than once. */
 export function sortInHadoopOrder(store: RecordStore, keyPrefix: number): Uint32Array {
   assertSingleSpill(store, keyPrefix);
-  const { count, partitions, starts, middles } = store;
+  const { count } = store;
   const { bytes } = store.arena;
   const order = Uint32Array.from({ length: count }, (_, i) => count - 1 - i);
   hadoopSort(
     {
       compare(i, j) {
         const [a, b] = [order[i]!, order[j]!];
-        const byPartition = partitions[a]! - partitions[b]!;
+        const byPartition = store.partitionOf(a) - store.partitionOf(b);
         if (byPartition !== 0) return byPartition;
-        return compareRanges(bytes, starts[a]!, middles[a]!, bytes, starts[b]!, middles[b]!);
+        return compareRanges(
+          bytes,
+          store.startOf(a),
+          store.middleOf(a),
+          bytes,
+          store.startOf(b),
+          store.middleOf(b),
+        );
       },
       swap(i, j) {
         const moved = order[i]!;
@@ -37,11 +44,15 @@ export function sortInHadoopOrder(store: RecordStore, keyPrefix: number): Uint32
   return order;
 }
 
-function assertSingleSpill({ count, starts, middles, ends }: RecordStore, keyPrefix: number): void {
+function assertSingleSpill(store: RecordStore, keyPrefix: number): void {
   let size = 0;
-  for (let i = 0; i < count; i++) {
+  for (let i = 0; i < store.count; i++) {
     size +=
-      PAIR_BYTES + hadoopPairLength(keyPrefix + middles[i]! - starts[i]!, ends[i]! - middles[i]!);
+      PAIR_BYTES +
+      hadoopPairLength(
+        keyPrefix + store.middleOf(i) - store.startOf(i),
+        store.endOf(i) - store.middleOf(i),
+      );
   }
   if (size < SPILL_BYTES) return;
   const megabytes = Math.ceil(size / MEBIBYTE);

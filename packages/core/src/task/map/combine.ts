@@ -74,8 +74,8 @@ function combineGroup(
   const { job, failures, decode, combine, encoder, context, position } = config;
   const { bytes } = store.arena;
   const first = group[0]!;
-  const start = store.starts[first]!;
-  const end = keyEnd(job, bytes, start, store.middles[first]!);
+  const start = store.startOf(first);
+  const end = keyEnd(job, bytes, start, store.middleOf(first));
   position.text = () => decode(bytes, start, end);
   let isCombining = true;
 
@@ -93,7 +93,7 @@ function combineGroup(
         ),
       );
     }
-    pairs.finish(at, value, store.partitions[first]!);
+    pairs.finish(at, value, store.partitionOf(first));
   };
 
   const values = new Values(valuesOf(config, store, group), failures);
@@ -117,10 +117,10 @@ function valuesOf(config: CombineConfig, store: RecordStore, group: Uint32Array)
   return () => {
     if (at === group.length) return NO_VALUE;
     const pair = group[at++]!;
-    const middle = store.middles[pair]!;
-    const start = job.sortValues ? keyEnd(job, bytes, store.starts[pair]!, middle) + 1 : middle;
+    const middle = store.middleOf(pair);
+    const start = job.sortValues ? keyEnd(job, bytes, store.startOf(pair), middle) + 1 : middle;
     try {
-      return readValue(wire, bytes, start, store.ends[pair]!, decode);
+      return readValue(wire, bytes, start, store.endOf(pair), decode);
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
@@ -128,11 +128,11 @@ function valuesOf(config: CombineConfig, store: RecordStore, group: Uint32Array)
 }
 
 function sameGroup(job: AnyJob, store: RecordStore, left: number, right: number): boolean {
-  if (store.partitions[left] !== store.partitions[right]) return false;
+  if (store.partitionOf(left) !== store.partitionOf(right)) return false;
   const { bytes } = store.arena;
-  const leftStart = store.starts[left]!;
-  const rightStart = store.starts[right]!;
-  const leftEnd = keyEnd(job, bytes, leftStart, store.middles[left]!);
-  const rightEnd = keyEnd(job, bytes, rightStart, store.middles[right]!);
+  const leftStart = store.startOf(left);
+  const rightStart = store.startOf(right);
+  const leftEnd = keyEnd(job, bytes, leftStart, store.middleOf(left));
+  const rightEnd = keyEnd(job, bytes, rightStart, store.middleOf(right));
   return compareRanges(bytes, leftStart, leftEnd, bytes, rightStart, rightEnd) === 0;
 }

@@ -9,8 +9,14 @@ import { json } from '../../codec/json.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { sum } from '../../fold/sum.ts';
 import { job } from '../../job/job.ts';
+import { max, min } from '../../fold/min-max.ts';
+import { emitRange } from '../../job/emit-range.ts';
+import type { AnyJob } from '../../job/any-job.ts';
+import { isLispingError } from '../../errors/lisping-error.ts';
+import type { FoldDefinition } from '../../fold/fold.ts';
+import type { Emit } from '../../job/functions.ts';
 import { FailureTracker } from '../failure-tracker.ts';
-import { FoldTable } from './fold-table.ts';
+import { createFoldTable } from './fold-table.ts';
 import { PairEncoder } from './pair-encoder.ts';
 import { PairWriter } from './pair-writer.ts';
 
@@ -121,22 +127,81 @@ test('normalizes -0 to 0, as encoding would', () => {
   expect(seen).toStrictEqual([0]); // toStrictEqual distinguishes 0 from -0
 });
 
-test('is full when it reaches the key limit, until it is drained', () => {
-  const counting = job({ map() {}, combine: sum, reduce() {} });
-  const position = { input: 'in', offset: 0, text: () => '' };
-  const failures = new FailureTracker(position, undefined);
-  const encoder = new PairEncoder(counting, 1, failures);
-  if (counting.combine.kind !== 'fold') throw new Error('sum is a fold');
-  const table = new FoldTable(counting.combine.fold, encoder, failures, position, 2);
-  for (const key of ['a', 'a', 'a']) table.add(key, 1);
-  expect(table.isFull(Infinity)).toBe(false);
-  table.add('b', 1);
-  expect(table.isFull(Infinity)).toBe(true);
-  const pairs = new PairWriter(encoder);
-  table.drain(pairs);
-  expect(pairs.store.count).toBe(2);
-  expect(table.isFull(Infinity)).toBe(false);
-});
+/** A copy of a built-in fold is not recognized, and gets the table for any fold. */
+const copyOf = (fold: FoldDefinition<number>): FoldDefinition<number> => ({ ...fold });
+
+test.each([sum, copyOf(sum)])(
+  'is full when its keys exceed the limit, until it is drained',
+  (fold) => {
+    const counting = job({ map() {}, combine: fold, reduce() {} });
+    const position = { input: 'in', offset: 0, text: () => '' };
+    const failures = new FailureTracker(position, undefined);
+    const encoder = new PairEncoder(counting, 1, failures);
+    const table = createFoldTable(counting, fold, encoder, { failures, position });
+    for (const key of ['a', 'a', 'a']) table.add(key, 1);
+    expect(table.isFull(200)).toBe(false);
+    table.add('b', 1);
+    expect(table.isFull(200)).toBe(true);
+    const pairs = new PairWriter(encoder);
+    table.drain(pairs);
+    expect(pairs.store.count).toBe(2);
+    expect(table.isFull(200)).toBe(false);
+  },
+);
+
+/** Returns the segments of a map task, or its error. */
+function outcomeOf(one: AnyJob, records: readonly unknown[]): unknown {
+  try {
+    return runMap(one, records, { reduces: 2 }).segments;
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    return error.toJSON();
+  }
+}
+
+test.each(Object.entries({ sum, min, max }))(
+  '%s gives the same pairs and errors as a custom fold',
+  (_name, fold) => {
+    const unit = fc.constantFrom('a', 'b', '\\', '\0', 'é', '12345678');
+    const good = fc.tuple(fc.string({ unit, maxLength: 3 }), fc.integer({ min: -9, max: 9 }));
+    const rare = fc.tuple(
+      fc.constantFrom('a', 'b', '\t'),
+      fc.constantFrom<unknown>(
+        -0,
+        0.5,
+        2 ** 52,
+        -(2 ** 52),
+        2 ** 53 - 9,
+        Number.NaN,
+        '1',
+        undefined,
+      ),
+    );
+    const pairs = fc.array(
+      fc.oneof({ weight: 100, arbitrary: good }, { weight: 1, arbitrary: rare }),
+      { maxLength: 400, size: 'max' },
+    );
+    const load = job as (definition: unknown) => AnyJob;
+    const byText = {
+      map: ([key, value]: [string, unknown], emit: Emit<string, unknown>) => emit(key, value),
+    };
+    const byRange = {
+      key: bytesCodec,
+      map([key, value]: [string, unknown], emit: Emit<Uint8Array, unknown>) {
+        const bytes = Buffer.from(` ${key} `);
+        emitRange(emit, bytes, 1, bytes.length - 1, value);
+      },
+    };
+    fc.assert(
+      fc.property(pairs, fc.constantFrom(byText, byRange), (records, base) => {
+        const [builtIn, custom] = [fold, copyOf(fold)].map((combine) =>
+          outcomeOf(load({ ...base, combine, reduce() {} }), records),
+        );
+        expect(builtIn).toEqual(custom);
+      }),
+    );
+  },
+);
 
 test('adds up the counts of a word that occurs in several map tasks', () => {
   const wordCount = job({

@@ -1,63 +1,234 @@
-// In-mapper combining: a hash table from key to fold accumulator. This is the inner loop of a word
-// count. Emitting a known key usually costs one lookup and one `add`, without encoding the key.
+// In-mapper combining: a table from key to fold accumulator. This is the inner loop of a word count.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
-import type { FoldDefinition } from '../../fold/fold.ts';
-import type { FailureTracker } from '../failure-tracker.ts';
-import { KeyTable } from './key-table.ts';
+import { codecName } from '../../codec/wire.ts';
+import { builtInFoldName, type FoldDefinition } from '../../fold/fold.ts';
+import type { AnyJob } from '../../job/any-job.ts';
 import { estimateBytes, cloneValue } from './clone-value.ts';
+import type { CollectorContext } from './collector.ts';
+import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
-import type { Position } from '../position.ts';
 
 const KEY_BYTES = 160; // estimated overhead per key
 const KEYS_MAX = 2 ** 23; // a V8 Map holds at most 2^24 entries
+const BATCH = 128;
 
-/** The accumulators of one map task. Keys are numbered in order of first appearance. */
-export class FoldTable {
-  /** Estimated memory use. It assumes that the fold retains every value, so it can be too high. */
-  #heldBytes = 0;
-  #keyBytes = 0;
-  readonly #fold: FoldDefinition<unknown, unknown>;
+type AnyFold = FoldDefinition<unknown, unknown>;
+type TaskState = Pick<CollectorContext, 'failures' | 'position'>;
+
+/** The accumulators of one map task. */
+export interface FoldTable {
+  /** Folds a value into its key's accumulator. */
+  add(key: unknown, value: unknown): void;
+  /** Like `add`, for a key given as a byte range. Requires `encoder.takesRanges`. */
+  addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void;
+  /** Returns whether the table must be drained, given a limit for its memory. */
+  isFull(bytes: number): boolean;
+  /** Writes one pair per key, and empties the table. */
+  drain(pairs: EncodedPairs): void;
+}
+
+/** Creates the table for a job's fold. Both kinds give the same pairs and errors. */
+export function createFoldTable(
+  job: AnyJob,
+  fold: AnyFold,
+  encoder: PairEncoder,
+  task: TaskState,
+): FoldTable {
+  const name = builtInFoldName(fold);
+  const isNumeric =
+    (name === 'sum' || name === 'min' || name === 'max') &&
+    job.partition === null &&
+    ['text', 'bytes'].includes(codecName(job.key)) &&
+    codecName(job.value) === 'json';
+  return isNumeric
+    ? new NumberTable(name, fold, encoder, task)
+    : new AccumulatorTable(fold, encoder, task);
+}
+
+/**
+ * The table for `sum`, `min` and `max`, whose accumulators lie in the slots of their keys. Pairs that
+ * cannot fail are deferred and applied in batches, so that their cache misses overlap.
+ */
+class NumberTable implements FoldTable {
+  readonly #operation: 'sum' | 'min' | 'max';
+  readonly #fold: AnyFold;
   readonly #encoder: PairEncoder;
-  readonly #failures: FailureTracker;
-  readonly #position: Position;
-  readonly #keysMax: number;
+  readonly #task: TaskState;
   readonly #hasTextKeys: boolean;
-  readonly #numbers = new Map<unknown, number>(); // primitive keys of codecs other than text()
-  #keys = new KeyTable(); // all keys, encoded
+  readonly #keys: KeyTable;
+  readonly #batch = new KeyBatch(BATCH);
+  readonly #scratch = new ByteWriter();
+  #deferred = 0;
+  /** The sum of all absolute values. While it is a safe integer, no sum can overflow. */
+  readonly #magnitude = new Float64Array(1);
+
+  constructor(
+    operation: 'sum' | 'min' | 'max',
+    fold: AnyFold,
+    encoder: PairEncoder,
+    task: TaskState,
+  ) {
+    this.#operation = operation;
+    this.#fold = fold;
+    this.#encoder = encoder;
+    this.#task = task;
+    this.#hasTextKeys = encoder.keyWire.name === 'text';
+    this.#keys = new KeyTable(Number(fold.start()));
+  }
+
+  add(key: unknown, value: unknown): void {
+    const isSafe = this.#isSafe(value);
+    const isText = this.#hasTextKeys && typeof key === 'string';
+    if (isSafe && isText && this.#batch.setText(this.#deferred, key)) this.#defer(value);
+    else this.#addNow(key, value, isSafe);
+  }
+
+  addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void {
+    const isSafe = this.#isSafe(value);
+    const isShort = end - start <= SHORT_KEY_BYTES;
+    if (isSafe && isShort && this.#batch.setBytes(this.#deferred, bytes, start, end))
+      this.#defer(value);
+    else this.#addNow(bytes.subarray(start, end), value, isSafe);
+  }
+
+  isFull(bytes: number): boolean {
+    if (!this.#exceeds(bytes)) return false;
+    this.#flush();
+    return this.#exceeds(bytes);
+  }
+
+  drain(pairs: EncodedPairs): void {
+    this.#flush();
+    this.#keys.drain((bytes, start, end, value) => {
+      const partition = this.#encoder.partitionOf(undefined, bytes, start, end);
+      pairs.writeEncoded(bytes, start, end, value, partition);
+    });
+    this.#magnitude[0] = 0;
+  }
+
+  /** Assumes that every deferred pair has a new key. */
+  #exceeds(bytes: number): boolean {
+    const count = this.#keys.count + this.#deferred;
+    const keyBytes = this.#keys.keyBytes + this.#deferred * SHORT_KEY_BYTES;
+    return count >= KEYS_MAX || count * KEY_BYTES + keyBytes > bytes;
+  }
+
+  /** Returns whether the fold accepts the value, in any order with the earlier ones. */
+  #isSafe(value: unknown): value is number {
+    if (typeof value !== 'number') return false;
+    if (this.#operation !== 'sum') return Number.isFinite(value);
+    const magnitude = (this.#magnitude[0]! += Math.abs(value));
+    return magnitude <= Number.MAX_SAFE_INTEGER && Math.trunc(value) === value;
+  }
+
+  /** Completes the batch's next entry, whose key has been set. */
+  #defer(value: number): void {
+    this.#batch.setValue(this.#deferred, value + 0); // normalizes -0
+    if (++this.#deferred === BATCH) this.#flush();
+  }
+
+  #flush(): void {
+    const [keys, batch, count] = [this.#keys, this.#batch, this.#deferred];
+    const [isSum, isMax] = [this.#operation === 'sum', this.#operation === 'max'];
+    keys.prefetch(batch, count);
+    for (let entry = 0; entry < count; entry++) {
+      const index = keys.findInBatch(batch, entry);
+      const before = keys.values[index]!;
+      const value = batch.getValue(entry);
+      if (isSum) keys.values[index] = before + value;
+      else if (isMax ? value > before : value < before) keys.values[index] = value;
+    }
+    this.#deferred = 0;
+  }
+
+  /** Applies any pair at once, through the codec and the fold, which report the errors. */
+  #addNow(key: unknown, value: unknown, isSafe: boolean): void {
+    const keys = this.#keys;
+    this.#scratch.length = 0;
+    this.#encoder.writeKey(this.#scratch, key);
+    if (!isSafe && this.#deferred > 0) this.#flush(); // the fold must see the true total
+    const index = keys.find(this.#scratch);
+    try {
+      keys.values[index] = Number(this.#fold.add(keys.values[index], cloneValue(value)));
+    } catch (cause) {
+      throw foldError(this.#task, cause);
+    }
+  }
+}
+
+const NEW_KEY = -1;
+
+/** The table for any fold. Keys are numbered in order of first appearance. */
+class AccumulatorTable implements FoldTable {
+  readonly #fold: AnyFold;
+  readonly #encoder: PairEncoder;
+  readonly #task: TaskState;
+  readonly #hasTextKeys: boolean;
+  readonly #keys = new KeyTable(NEW_KEY);
+  /** Saves encoding a known primitive key, for codecs other than `text()`. */
+  readonly #primitives = new Map<unknown, number>();
+  readonly #shortKey = new KeyBatch(1);
+  readonly #scratch = new ByteWriter();
   #accumulators: unknown[] = [];
   #partitions: number[] = [];
   #offsets: number[] = []; // the first record of each key, for errors during `drain`
-  readonly #scratch = new ByteWriter();
+  /** Estimated size of the accumulators. It assumes that the fold retains every value. */
+  #valueBytes = 0;
 
-  constructor(
-    fold: FoldDefinition<unknown, unknown>,
-    encoder: PairEncoder,
-    failures: FailureTracker,
-    position: Position,
-    keysMax: number = KEYS_MAX,
-  ) {
+  constructor(fold: AnyFold, encoder: PairEncoder, task: TaskState) {
     this.#fold = fold;
     this.#encoder = encoder;
-    this.#failures = failures;
-    this.#position = position;
-    this.#keysMax = keysMax;
+    this.#task = task;
     this.#hasTextKeys = encoder.keyWire.name === 'text';
   }
 
-  /** Folds a value into its key's accumulator. */
   add(key: unknown, value: unknown): void {
-    let known = -1;
-    if (this.#hasTextKeys && typeof key === 'string') known = this.#keys.findText(key);
-    else if (isPrimitive(key)) known = this.#numbers.get(key) ?? -1;
-    this.#addTo(known >= 0 ? known : this.#numberOf(key), value);
+    let known = NEW_KEY;
+    if (!this.#hasTextKeys) known = isPrimitive(key) ? (this.#primitives.get(key) ?? known) : known;
+    else if (typeof key === 'string' && this.#shortKey.setText(0, key)) known = this.#findShort();
+    this.#addTo(known === NEW_KEY ? this.#numberOf(key) : known, value);
   }
 
-  /** Like `add`, for a key given as a byte range. Requires `encoder.takesRanges`. */
   addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void {
-    const known = this.#keys.find(bytes, start, end); // a known key has already been validated
-    this.#addTo(known >= 0 ? known : this.#numberOfRange(bytes, start, end), value);
+    const isShort = end - start <= SHORT_KEY_BYTES && this.#shortKey.setBytes(0, bytes, start, end);
+    const known = isShort ? this.#findShort() : NEW_KEY;
+    this.#addTo(known === NEW_KEY ? this.#numberOf(bytes.subarray(start, end)) : known, value);
+  }
+
+  /** Measures the accumulators only if the estimate exceeds `bytes`. */
+  isFull(bytes: number): boolean {
+    const { count, keyBytes } = this.#keys;
+    if (count >= KEYS_MAX) return true;
+    const overhead = count * KEY_BYTES + keyBytes;
+    if (overhead + this.#valueBytes <= bytes) return false;
+    this.#valueBytes = 0;
+    for (const accumulator of this.#accumulators) this.#valueBytes += estimateBytes(accumulator);
+    return overhead + this.#valueBytes > bytes / 2; // closer to the limit, it would measure too often
+  }
+
+  /** An error reports the key's first record. */
+  drain(pairs: EncodedPairs): void {
+    const { position } = this.#task;
+    const { offset, text } = position;
+    this.#keys.drain((bytes, start, end, number) => {
+      if (number === NEW_KEY) return; // the task has failed on this key
+      position.offset = this.#offsets[number]!;
+      position.text = () => decodeUtf8(bytes, start, end);
+      pairs.writeEncoded(bytes, start, end, this.#accumulators[number], this.#partitions[number]!);
+    });
+    Object.assign(position, { offset, text }); // the task may still be mapping
+    this.#primitives.clear();
+    this.#accumulators = [];
+    this.#partitions = [];
+    this.#offsets = [];
+    this.#valueBytes = 0;
+  }
+
+  #findShort(): number {
+    const index = this.#keys.findInBatch(this.#shortKey, 0);
+    return this.#keys.values[index]! | 0;
   }
 
   #addTo(number: number, value: unknown): void {
@@ -68,92 +239,35 @@ export class FoldTable {
       const accumulator = this.#fold.add(before, copy);
       this.#accumulators[number] = accumulator;
       if (typeof accumulator === 'object' || typeof accumulator === 'string') {
-        this.#heldBytes += estimateBytes(copy);
+        this.#valueBytes += estimateBytes(copy);
       }
     } catch (cause) {
-      throw this.#foldError(cause);
+      throw foldError(this.#task, cause);
     }
   }
 
-  /** Returns whether the table must be drained. Remeasures only if the estimate exceeds `bytes`. */
-  isFull(bytes: number): boolean {
-    if (this.#accumulators.length >= this.#keysMax) return true;
-    if (this.#heldBytes <= bytes) return false;
-    this.#heldBytes = this.#keyBytes;
-    for (const accumulator of this.#accumulators) this.#heldBytes += estimateBytes(accumulator);
-    return this.#heldBytes > bytes / 2; // closer to the limit, it would remeasure too often
-  }
-
-  /** Writes one pair per key and empties the table. An error reports the key's first record. */
-  drain(pairs: EncodedPairs): void {
-    const keys = this.#keys;
-    const { offset, text } = this.#position;
-    let number = 0;
-    this.#position.text = () =>
-      decodeUtf8(keys.arena.bytes, keys.startOf(number), keys.endOf(number));
-    for (; number < this.#accumulators.length; number++) {
-      this.#position.offset = this.#offsets[number]!;
-      pairs.writeEncoded(
-        keys.arena.bytes,
-        keys.startOf(number),
-        keys.endOf(number),
-        this.#accumulators[number],
-        this.#partitions[number]!,
-      );
-    }
-    Object.assign(this.#position, { offset, text }); // the task may still be mapping
-    this.#clear();
-  }
-
-  #clear(): void {
-    this.#numbers.clear();
-    this.#keys = new KeyTable();
-    this.#accumulators = [];
-    this.#partitions = [];
-    this.#offsets = [];
-    this.#heldBytes = 0;
-    this.#keyBytes = 0;
-  }
-
-  /** Returns the number of a key by encoding it, and adds the key if it is new. */
+  /** Returns the number of a key by encoding it, and starts an accumulator if the key is new. */
   #numberOf(key: unknown): number {
-    const scratch = this.#scratch;
+    const [keys, scratch] = [this.#keys, this.#scratch];
     scratch.length = 0;
     this.#encoder.writeKey(scratch, key);
-    // Codecs round-trip, so a primitive that the Map lacks has new bytes.
-    const usesMap = !this.#hasTextKeys && isPrimitive(key);
-    const number = usesMap ? this.#keys.append(scratch) : this.#keys.findOrAppend(scratch);
-    if (usesMap) this.#numbers.set(cloneValue(key), number);
-    if (number === this.#accumulators.length) this.#begin(key);
-    return number;
-  }
-
-  #numberOfRange(bytes: Uint8Array, start: number, end: number): number {
-    const scratch = this.#scratch;
-    scratch.length = 0;
-    this.#encoder.writeKeyRange(scratch, bytes, start, end);
-    const number = this.#keys.findOrAppend(scratch);
-    this.#begin(undefined);
-    return number;
-  }
-
-  /** Starts an accumulator for the key that is encoded in `#scratch`. */
-  #begin(key: unknown): void {
-    const { bytes, length } = this.#scratch;
-    this.#partitions.push(this.#encoder.partitionOf(key, bytes, 0, length));
-    this.#offsets.push(this.#position.offset);
-    this.#keyBytes += length + KEY_BYTES;
-    this.#heldBytes += length + KEY_BYTES;
+    const index = keys.find(scratch);
+    if (keys.values[index] !== NEW_KEY) return keys.values[index]! | 0;
+    const number = this.#accumulators.length;
+    this.#partitions[number] = this.#encoder.partitionOf(key, scratch.bytes, 0, scratch.length);
+    this.#offsets[number] = this.#task.position.offset;
     try {
       this.#accumulators.push(this.#fold.start());
     } catch (cause) {
-      throw this.#foldError(cause);
+      throw foldError(this.#task, cause);
     }
+    if (!this.#hasTextKeys && isPrimitive(key)) this.#primitives.set(cloneValue(key), number);
+    return (keys.values[index] = number);
   }
+}
 
-  #foldError(cause: unknown): Error {
-    return this.#failures.rejectedOrThrew('value', 'LISPING_E_COMBINE_THREW', 'combine', cause);
-  }
+function foldError({ failures }: TaskState, cause: unknown): Error {
+  return failures.rejectedOrThrew('value', 'LISPING_E_COMBINE_THREW', 'combine', cause);
 }
 
 /** Objects skip the Map lookup, which would be slow and could only match by identity. */

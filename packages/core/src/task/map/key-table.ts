@@ -1,140 +1,215 @@
-// Numbers encoded keys in order of first appearance. The keys share one buffer and are indexed by an
-// open-addressing hash table, so a lookup allocates nothing. A slot also holds the last eight bytes
-// of its key, so that looking up a short key touches only one cache line.
+// A hash table from encoded keys to numbers, with open addressing. A slot holds its number and a key
+// of up to 16 bytes, so a typical lookup touches one cache line and allocates nothing.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { compareRanges } from '../../bytes/compare.ts';
 
-// A slot is four integers: the tag, the key's number plus 1 (0 if empty), and two words of key bytes.
-// The tag is 28 bits of hash above 4 bits of length, where all lengths above INLINE_BYTES are alike.
-const SLOT = 4;
+// A slot is eight integers: four of key bytes, the key's length plus 1 (0 if the slot is empty), the
+// hash, and two for a double. For a longer key, the first integer is its position in `#longKeys`.
+const SLOT = 8;
+const LENGTH = 4;
+const HASH = 5;
+const VALUE = 3; // in doubles
 const SLOTS_MIN = 64;
-const INLINE_BYTES = 8;
-const FNV_OFFSET = 0x811c9dc5 | 0; // the hash is FNV-1a
-const FNV_PRIME = 0x01000193;
+/** Up to this number of slots, the load is at most 1/2. Beyond, it is at most 3/4. */
+const SPARSE_SLOTS_MAX = 2 ** 17;
 const BACKSLASH = 0x5c;
-const TEXT_MAX = 256; // `findText` does not look up longer strings
 
-const textBytes = new Uint8Array(TEXT_MAX); // used only during a call of `findText`
+/** The length of the longest key that fits in a slot. */
+export const SHORT_KEY_BYTES = 16;
 
-/** An append-only set of byte strings. */
-export class KeyTable {
-  readonly arena: ByteWriter = new ByteWriter();
-  readonly #ends: number[] = [];
-  #slots: Int32Array = new Int32Array(SLOTS_MIN * SLOT);
-  #indexed = 0;
+/** A row of short keys that are about to be looked up, each with a number. They are laid out like slots. */
+export class KeyBatch {
+  readonly words: Int32Array;
+  readonly #bytes: Uint8Array;
+  readonly #values: Float64Array;
 
-  get count(): number {
-    return this.#ends.length;
+  constructor(capacity: number) {
+    this.words = new Int32Array(capacity * SLOT);
+    this.#bytes = new Uint8Array(this.words.buffer);
+    this.#values = new Float64Array(this.words.buffer);
   }
 
-  startOf(number: number): number {
-    return number === 0 ? 0 : this.#ends[number - 1]!;
-  }
-
-  endOf(number: number): number {
-    return this.#ends[number]!;
-  }
-
-  /** Adds a key that is known to be new, without indexing it. Returns its number. */
-  append(key: ByteWriter): number {
-    this.arena.writeBytes(key.bytes, 0, key.length);
-    return this.#ends.push(this.arena.length) - 1;
-  }
-
-  /** Returns the number of a key that was added by `findOrAppend`, or -1. */
-  find(bytes: Uint8Array, start: number, end: number): number {
-    return this.#slots[this.#slotOf(bytes, start, end) + 1]! - 1;
-  }
-
-  /**
-   * Like `find`, for a key of the `text()` codec that is not encoded yet. Also returns -1 if the
-   * string is long or might differ from its encoded form, so the caller must then encode it.
-   */
-  findText(text: string): number {
+  /** Stores a key of the `text()` codec, unless it is long or may differ from its encoded form. */
+  setText(entry: number, text: string): boolean {
     const { length } = text;
-    if (length > TEXT_MAX) return -1;
-    let hash = FNV_OFFSET;
-    let high = 0;
-    let low = 0;
+    if (length > SHORT_KEY_BYTES) return false;
+    const bytes = this.#bytes;
+    const at = this.#reset(entry, length);
     for (let i = 0; i < length; i++) {
       const unit = text.charCodeAt(i);
-      // TAB, LF and CR need no check: no encoded key contains them, so the lookup misses.
-      if (unit >= 0x80 || unit === BACKSLASH) return -1;
-      textBytes[i] = unit;
-      hash = Math.imul(hash ^ unit, FNV_PRIME);
-      high = (high << 8) | (low >>> 24);
-      low = (low << 8) | unit;
+      if (unit < 0x20 || unit >= 0x80 || unit === BACKSLASH) return false;
+      bytes[at + i] = unit;
     }
-    return this.#slots[this.#probe(hash, high, low, textBytes, 0, length) + 1]! - 1;
+    return true;
   }
 
-  /** Returns the number of a key, adding and indexing it if it is new. */
-  findOrAppend(key: ByteWriter): number {
-    const slot = this.#slotOf(key.bytes, 0, key.length);
-    const found = this.#slots[slot + 1]! - 1;
-    if (found >= 0) return found;
-    const number = this.append(key);
-    this.#slots[slot + 1] = number + 1;
-    if (++this.#indexed * 2 * SLOT > this.#slots.length) this.#grow();
-    return number;
-  }
-
-  #slotOf(bytes: Uint8Array, start: number, end: number): number {
-    let hash = FNV_OFFSET;
-    let high = 0;
-    let low = 0;
-    for (let i = start; i < end; i++) {
-      const byte = bytes[i]!;
-      hash = Math.imul(hash ^ byte, FNV_PRIME);
-      high = (high << 8) | (low >>> 24);
-      low = (low << 8) | byte;
+  /** Stores a short key. Returns false if it has a control character, which a codec may reject. */
+  setBytes(entry: number, source: Uint8Array, start: number, end: number): boolean {
+    const bytes = this.#bytes;
+    let signs = 0;
+    for (let from = start, to = this.#reset(entry, end - start); from < end; from++, to++) {
+      signs |= (bytes[to] = source[from]!) - 0x20;
     }
-    return this.#probe(hash, high, low, bytes, start, end);
+    return signs >= 0;
   }
 
-  /** Returns the slot that holds the key, or an empty slot that lacks only the key's number. */
-  #probe(
-    hash: number,
-    high: number,
-    low: number,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): number {
+  getValue(entry: number): number {
+    return this.#values[(entry * SLOT) / 2 + VALUE]!;
+  }
+
+  setValue(entry: number, value: number): void {
+    this.#values[(entry * SLOT) / 2 + VALUE] = value;
+  }
+
+  /** Returns the position of the entry's key in `#bytes`. */
+  #reset(entry: number, length: number): number {
+    const { words } = this;
+    const at = entry * SLOT;
+    words[at] = words[at + 1] = words[at + 2] = words[at + 3] = 0;
+    words[at + LENGTH] = length + 1;
+    return at * 4;
+  }
+}
+
+/** The `find` methods add a key that is missing, and return the index of its number in `values`. */
+export class KeyTable {
+  /** An index is valid, and this array current, until the next call of a `find` method. */
+  values: Float64Array;
+  count = 0;
+  /** The total length of all keys. */
+  keyBytes = 0;
+  readonly #initialValue: number;
+  readonly #longKeys = new ByteWriter();
+  readonly #single = new KeyBatch(1);
+  #slots = new Int32Array(SLOTS_MIN * SLOT);
+
+  /** @param initialValue - The number of a new key. */
+  constructor(initialValue: number) {
+    this.#initialValue = initialValue;
+    this.values = new Float64Array(this.#slots.buffer);
+  }
+
+  /** Looks up the encoded key in `key`. */
+  find(key: ByteWriter): number {
+    if (key.length > SHORT_KEY_BYTES) return this.#findLong(key);
+    this.#single.setBytes(0, key.bytes, 0, key.length);
+    return this.findInBatch(this.#single, 0);
+  }
+
+  /** Reads the slots of the first `count` keys, so that the processor overlaps their cache misses. */
+  prefetch({ words }: KeyBatch, count: number): void {
     const slots = this.#slots;
     const mask = slots.length - SLOT;
-    const length = end - start;
-    const tag = ((hash ^ (hash >>> 15)) << 4) | Math.min(length, INLINE_BYTES + 1);
-    let slot = (tag >>> 2) & mask;
-    for (; slots[slot + 1] !== 0; slot = (slot + SLOT) & mask) {
-      if (slots[slot] !== tag || slots[slot + 2] !== high || slots[slot + 3] !== low) continue;
-      if (length <= INLINE_BYTES || this.#isKey(slots[slot + 1]! - 1, bytes, start, end)) {
-        return slot;
-      }
+    let prefetched = 0;
+    for (let at = 0; at < count * SLOT; at += SLOT) {
+      const slot = (hashShort(words, at) * SLOT) & mask;
+      prefetched |= slots[slot]! | slots[slot + SLOT - 1]!; // a slot may span two cache lines
     }
-    slots[slot] = tag;
-    slots[slot + 2] = high;
-    slots[slot + 3] = low;
+    words[HASH] = prefetched; // keeps the compiler from removing the loop
+  }
+
+  findInBatch({ words }: KeyBatch, entry: number): number {
+    const at = entry * SLOT;
+    const slots = this.#slots;
+    const mask = slots.length - SLOT;
+    const hash = hashShort(words, at);
+    let slot = (hash * SLOT) & mask;
+    for (; slots[slot + LENGTH] !== 0; slot = (slot + SLOT) & mask) {
+      const difference =
+        (slots[slot]! ^ words[at]!) |
+        (slots[slot + 1]! ^ words[at + 1]!) |
+        (slots[slot + 2]! ^ words[at + 2]!) |
+        (slots[slot + 3]! ^ words[at + 3]!) |
+        (slots[slot + LENGTH]! ^ words[at + LENGTH]!);
+      if (difference === 0) return (slot >> 1) + VALUE;
+    }
+    slot = this.#add(slot, hash, words[at + LENGTH]! - 1);
+    for (let i = 0; i < LENGTH; i++) this.#slots[slot + i] = words[at + i]!;
+    return (slot >> 1) + VALUE;
+  }
+
+  /** Visits every key and its number in an arbitrary but repeatable order, and empties the table. */
+  drain(visit: (bytes: Uint8Array, start: number, end: number, value: number) => void): void {
+    const slots = this.#slots;
+    const shortKeys = new Uint8Array(slots.buffer);
+    for (let slot = 0; slot < slots.length; slot += SLOT) {
+      const length = slots[slot + LENGTH]! - 1;
+      if (length < 0) continue;
+      const isLong = length > SHORT_KEY_BYTES;
+      const start = isLong ? slots[slot]! : slot * 4;
+      const value = this.values[(slot >> 1) + VALUE]!;
+      visit(isLong ? this.#longKeys.bytes : shortKeys, start, start + length, value);
+    }
+    slots.fill(0);
+    this.count = this.keyBytes = this.#longKeys.length = 0;
+  }
+
+  #findLong({ bytes, length, view }: ByteWriter): number {
+    const keys = this.#longKeys;
+    const slots = this.#slots;
+    const mask = slots.length - SLOT;
+    let hash = mix(length, view.getInt32(length - 4, true));
+    for (let at = 0; at < length - 4; at += 4) hash = mix(hash, view.getInt32(at, true));
+    hash = finish(hash);
+    let slot = (hash * SLOT) & mask;
+    for (; slots[slot + LENGTH] !== 0; slot = (slot + SLOT) & mask) {
+      if (slots[slot + HASH] !== hash || slots[slot + LENGTH] !== length + 1) continue;
+      const start = slots[slot]!;
+      if (compareRanges(keys.bytes, start, start + length, bytes, 0, length) === 0)
+        return (slot >> 1) + VALUE;
+    }
+    slot = this.#add(slot, hash, length);
+    this.#slots[slot] = keys.length;
+    keys.writeBytes(bytes, 0, length);
+    return (slot >> 1) + VALUE;
+  }
+
+  /** Takes the empty slot `free`, or another if the table has to grow. The caller stores the key. */
+  #add(free: number, hash: number, length: number): number {
+    let slot = free;
+    const capacity = this.#slots.length / SLOT;
+    if (++this.count > capacity * (capacity <= SPARSE_SLOTS_MAX ? 1 / 2 : 3 / 4)) {
+      this.#slots = doubled(this.#slots);
+      this.values = new Float64Array(this.#slots.buffer);
+      slot = emptySlot(this.#slots, hash);
+    }
+    this.#slots[slot + LENGTH] = length + 1;
+    this.#slots[slot + HASH] = hash;
+    this.values[(slot >> 1) + VALUE] = this.#initialValue;
+    this.keyBytes += length;
     return slot;
   }
+}
 
-  /** Compares all but the last eight bytes, which the slot has already matched. */
-  #isKey(number: number, bytes: Uint8Array, start: number, end: number): boolean {
-    const from = this.startOf(number);
-    const to = this.endOf(number) - INLINE_BYTES;
-    return compareRanges(this.arena.bytes, from, to, bytes, start, end - INLINE_BYTES) === 0;
+function doubled(old: Int32Array): Int32Array<ArrayBuffer> {
+  // Writing first gives each page one fault. A read followed by a write would give it two.
+  const slots = new Int32Array(old.length * 2).fill(0);
+  for (let from = 0; from < old.length; from += SLOT) {
+    if (old[from + LENGTH] === 0) continue;
+    const to = emptySlot(slots, old[from + HASH]!);
+    for (let i = 0; i < SLOT; i++) slots[to + i] = old[from + i]!;
   }
+  return slots;
+}
 
-  #grow(): void {
-    const old = this.#slots;
-    const slots = new Int32Array(old.length * 2);
-    const mask = slots.length - SLOT;
-    for (let from = 0; from < old.length; from += SLOT) {
-      if (old[from + 1] === 0) continue;
-      let to = (old[from]! >>> 2) & mask;
-      while (slots[to + 1] !== 0) to = (to + SLOT) & mask;
-      for (let i = 0; i < SLOT; i++) slots[to + i] = old[from + i]!;
-    }
-    this.#slots = slots;
-  }
+function emptySlot(slots: Int32Array, hash: number): number {
+  const mask = slots.length - SLOT;
+  let slot = (hash * SLOT) & mask;
+  while (slots[slot + LENGTH] !== 0) slot = (slot + SLOT) & mask;
+  return slot;
+}
+
+function hashShort(words: Int32Array, at: number): number {
+  return finish(mix(mix(mix(mix(0, words[at]!), words[at + 1]!), words[at + 2]!), words[at + 3]!));
+}
+
+/** One round of Fibonacci hashing, which then folds the high bits into the low ones. */
+function mix(hash: number, word: number): number {
+  const product = Math.imul(hash ^ word, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
+
+/** Keeps the 27 best bits, so that a hash times `SLOT` is still a small integer. */
+function finish(hash: number): number {
+  return Math.imul(hash, 0x9e3779b1) >>> 5;
 }

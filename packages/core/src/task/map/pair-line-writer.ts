@@ -85,14 +85,14 @@ export class PairLineWriter implements EncodedPairs {
   }
 
   /** Writes a pair from a store. With `sortValues`, its sort key already contains the value. */
-  writeStored({ arena, starts, middles, ends, partitions }: RecordStore, pair: number): void {
+  writeStored(store: RecordStore, pair: number): void {
     const lines = this.#lines;
     const start = this.#skipHead();
-    lines.writeBytes(arena.bytes, starts[pair], middles[pair]);
+    lines.writeBytes(store.arena.bytes, store.startOf(pair), store.middleOf(pair));
     lines.writeByte(TAB);
-    lines.writeBytes(arena.bytes, middles[pair], ends[pair]);
+    lines.writeBytes(store.arena.bytes, store.middleOf(pair), store.endOf(pair));
     lines.writeByte(LF);
-    this.#end(start, partitions[pair]!);
+    this.#end(start, store.partitionOf(pair));
   }
 
   /** Passes the buffered lines to the host. */

@@ -3,7 +3,7 @@
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { combineGroups } from './combine.ts';
-import { FoldTable } from './fold-table.ts';
+import { createFoldTable } from './fold-table.ts';
 import type { StreamingOutput } from './streaming-output.ts';
 import { PairEncoder } from './pair-encoder.ts';
 import { PairLineWriter } from './pair-line-writer.ts';
@@ -32,7 +32,7 @@ export function createStreamingCollector(
   const { combine } = job;
   switch (combine.kind) {
     case 'fold': {
-      const table = new FoldTable(combine.fold, encoder, shared.failures, shared.position);
+      const table = createFoldTable(job, combine.fold, encoder, shared);
       const flushIfFull = (): void => {
         if (table.isFull(output.combineBytes)) table.drain(writer);
       };

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { runRecords } from '../../../test/support/run-records.ts';
 import { sortableInt } from '../../codec/sortable-int.ts';
 import { count } from '../../fold/count.ts';
+import type { Emit } from '../../job/functions.ts';
 import { job } from '../../job/job.ts';
 
 const counting = job({
@@ -31,3 +32,33 @@ test('merges any number of segments of any length into sorted, distinct groups',
     { numRuns: 300 },
   );
 });
+
+test.each([false, true])(
+  'groups keys around the length of a prefix, with sortValues %s',
+  (sortValues) => {
+    const grouping = job({
+      sortValues,
+      map: (line: string, emit: Emit<string, string>) => emit(line.slice(1), line.slice(0, 1)),
+      reduce: (key, values, emit) => emit(key, count(values)),
+    });
+    const line = fc
+      .tuple(
+        fc.constantFrom('a', 'z'),
+        fc.integer({ min: 0, max: 13 }),
+        fc.stringMatching(/^[ka]{0,2}$/),
+      )
+      .map(([value, length, tail]) => value + 'k'.repeat(length) + tail);
+    fc.assert(
+      fc.property(
+        fc.array(fc.array(line, { maxLength: 40, size: 'max' }), { maxLength: 4 }),
+        (inputs) => {
+          const keys = inputs.flat().map((each) => each.slice(1));
+          const expected = [...new Set(keys)]
+            .sort()
+            .map((key) => `${key}\t${keys.filter((each) => each === key).length}\n`);
+          expect(runRecords(grouping, inputs).parts).toEqual([expected.join('')]);
+        },
+      ),
+    );
+  },
+);

@@ -3,10 +3,10 @@
 import { copyBytes } from '../../bytes/byte-writer.ts';
 import { putVarint } from '../../bytes/varint.ts';
 import { LispingError } from '../../errors/lisping-error.ts';
+import { LENGTHS_BYTES_MAX } from '../segment/segment.ts';
 
 const TAB = 0x09;
 const LF = 0x0a;
-const HEADER_MAX = 10; // two varints
 const GROWTH_FACTOR = 1.1; // the varints outgrow the TAB and LF only for fields of 128 bytes or more
 
 /** Converts lines to segment pairs. */
@@ -30,7 +30,7 @@ export class PairLineReader {
 
   /** Converts the complete lines in `bytes[from, to)`. */
   add(bytes: Uint8Array, from: number, to: number): void {
-    const pairs = this.#reserve(Math.ceil((to - from) * GROWTH_FACTOR) + HEADER_MAX);
+    const pairs = this.#reserve(Math.ceil((to - from) * GROWTH_FACTOR) + LENGTHS_BYTES_MAX);
     let length = this.#length;
     for (let at = from; at < to;) {
       if (this.#hasTokens) at = bytes.indexOf(TAB, at) + 1;

@@ -5,7 +5,6 @@ import type { AnyJob } from '../../job/any-job.ts';
 import type { EmitOutput } from '../../job/functions.ts';
 import { job } from '../../job/job.ts';
 import { executeReduce } from './reduce-task.ts';
-import { segmentSource } from '../segment/segment.ts';
 
 function reducing(
   reduce: (values: Iterable<unknown>, emit: EmitOutput, key: string) => void,
@@ -127,42 +126,6 @@ test('segments are read lazily, as reduce consumes the values', () => {
     },
   };
   executeReduce({ ...taskConfigOf(all), task: 0 }, [source], () => {});
-});
-
-test('segments may be chunked anywhere, in a reused buffer', () => {
-  const all = reducing((values, emit, key) => emit(key, [...values]));
-  const maps = [
-    ['a1', 'b'.repeat(300), 'a2'],
-    ['a3', 'c'.repeat(7)],
-  ].map((lines) => runMap(all, lines));
-  const whole: string[] = [];
-  executeReduce(
-    { ...taskConfigOf(all), task: 0 },
-    maps.map((map) => segmentSource(map.segments[0]!)),
-    (chunk) => whole.push(Buffer.from(chunk).toString()),
-  );
-  for (const size of [1, 2, 3, 7, 64, 1000]) {
-    const sources = maps.map((map) => {
-      const { bytes } = map.segments[0]!;
-      const buffer = new Uint8Array(size);
-      let at = 0;
-      return {
-        next() {
-          if (at >= bytes.length) return null;
-          const piece = bytes.subarray(at, (at += size));
-          buffer.fill(0xff);
-          buffer.set(piece);
-          return buffer.subarray(0, piece.length);
-        },
-      };
-    });
-    const cut: string[] = [];
-    executeReduce({ ...taskConfigOf(all), task: 0 }, sources, (chunk) =>
-      cut.push(Buffer.from(chunk).toString()),
-    );
-    expect(cut.join('')).toBe(whole.join(''));
-  }
-  expect(whole.join('')).toContain('a\t["a1","a2","a3"]');
 });
 
 test('a truncated segment is detected', () => {

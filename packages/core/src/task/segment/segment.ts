@@ -1,12 +1,12 @@
 // A segment is the sorted, checksummed output of one map attempt for one partition. Each pair is
 // stored as the key length and value length (varints), followed by the key and the value.
+import { appendWords, ByteWriter, WORD_SLACK } from '../../bytes/byte-writer.ts';
 import { checksum, type Checksum } from '../../bytes/checksum.ts';
-import { putVarint, varintSize } from '../../bytes/varint.ts';
+import { putVarint } from '../../bytes/varint.ts';
 import type { RecordStore } from './record-store.ts';
+import { partitionSizes } from './sort-records.ts';
 
-const WORD_COPY_MAX = 256; // longer pairs are copied natively, which needs a subarray
-
-/** Pairs sorted by key. Equal keys are in emit order, or in Hadoop's order if that was requested. */
+/** A segment in memory. Equal keys are in emit order, or in Hadoop's order if that was requested. */
 export interface Segment {
   readonly bytes: Uint8Array;
   readonly records: number;
@@ -15,9 +15,9 @@ export interface Segment {
   readonly hadoopLength?: number;
 }
 
-/** A segment that is read in chunks. */
+/** A sorted sequence of pairs that is read in blocks. */
 export interface SegmentSource {
-  /** Returns the next chunk, which must stay unchanged until the next call, or null at the end. */
+  /** Returns some whole pairs, which stay unchanged until the next call, or null at the end. */
   next(): Uint8Array | null;
 }
 
@@ -25,71 +25,84 @@ export interface SegmentSource {
  * Creates a source for an in-memory segment.
  *
  * @example
- * executeReduce(config, segments.map(segmentSource), (chunk) => file.push(chunk));
+ * executeReduce(config, segments.map(segmentSource), (chunk) => file.push(chunk.slice()));
  */
 export function segmentSource(segment: Segment): SegmentSource {
-  let rest: Uint8Array | null = segment.bytes;
-  return {
-    next() {
-      const chunk = rest;
-      rest = null;
-      return chunk;
-    },
-  };
+  const blocks = [segment.bytes];
+  return { next: () => blocks.pop() ?? null };
 }
 
-/** Writes one segment per partition. `order` lists the pairs sorted by partition and key. */
-export function writeSegments(
+/** Divides `order`, which lists the pairs sorted by partition and key, into one list per partition. */
+export function splitByPartition(
   store: RecordStore,
   order: Uint32Array,
   reduces: number,
-): readonly Segment[] {
-  const segments: Segment[] = [];
-  let from = 0;
-  for (let partition = 0; partition < reduces; partition++) {
-    let to = from;
-    let size = 0;
-    while (to < order.length && store.partitions[order[to]!] === partition) {
-      size += pairSize(store, order[to++]!);
-    }
-    const bytes = new Uint8Array(size);
-    const view = new DataView(bytes.buffer);
-    let at = 0;
-    for (let i = from; i < to; i++) at = putPair(bytes, view, at, store, order[i]!);
-    segments.push({ bytes, records: to - from, checksum: checksum(bytes) });
-    from = to;
-  }
-  return segments;
+): Uint32Array[] {
+  const sizes = partitionSizes(store);
+  let end = 0;
+  return Array.from({ length: reduces }, (_, partition) =>
+    order.subarray(end, (end += sizes[partition] ?? 0)),
+  );
 }
 
-/** Returns the number of bytes that `putPair` writes. */
-export function pairSize({ starts, middles, ends }: RecordStore, pair: number): number {
-  const keyLength = middles[pair]! - starts[pair]!;
-  const valueLength = ends[pair]! - middles[pair]!;
-  return varintSize(keyLength) + varintSize(valueLength) + keyLength + valueLength;
+/** Writes the segment that consists of the pairs in `order`. */
+export function writeSegment(store: RecordStore, order: Uint32Array): Segment {
+  const out = new ByteWriter();
+  for (let at = 0; at < order.length;) at = appendPairs(out, Infinity, store, order, at);
+  const bytes = out.take();
+  return { bytes, records: order.length, checksum: checksum(bytes) };
 }
 
-/** Writes a pair and returns the end position. `view` covers the same bytes as `into`. */
-export function putPair(
-  into: Uint8Array,
-  view: DataView,
-  at: number,
+const BATCH = 64;
+/** The start, middle and end of each pair in a batch. Used only during a call of `appendPairs`. */
+const bounds = new Int32Array(3 * BATCH + 1);
+
+/**
+ * Appends a batch of pairs from `order[from]` on, but stops once `out` has `bytesMax` bytes. Returns
+ * the position of the next pair in `order`.
+ *
+ * Sorted order is random access. The first two loops only read, so that the processor waits for
+ * many cache misses at once.
+ */
+export function appendPairs(
+  out: ByteWriter,
+  bytesMax: number,
   store: RecordStore,
-  pair: number,
+  order: Uint32Array,
+  from: number,
 ): number {
-  const start = store.starts[pair]!;
-  const middle = store.middles[pair]!;
-  const end = store.ends[pair]!;
-  const body = putVarint(into, putVarint(into, at, middle - start), end - middle);
-  const { bytes, view: source } = store.arena;
-  if (end - start > WORD_COPY_MAX) {
-    into.set(bytes.subarray(start, end), body);
-  } else {
-    let from = start;
-    let to = body;
-    for (; from + 4 <= end; from += 4, to += 4)
-      view.setInt32(to, source.getInt32(from, true), true);
-    while (from < end) into[to++] = bytes[from++]!;
+  const count = Math.min(BATCH, order.length - from);
+  store.arena.reserve(WORD_SLACK);
+  const { bytes, view } = store.arena;
+  for (let i = 0; i < count; i++) {
+    const pair = order[from + i]!;
+    bounds[3 * i] = store.startOf(pair);
+    bounds[3 * i + 1] = store.middleOf(pair);
+    bounds[3 * i + 2] = store.endOf(pair);
   }
-  return body + end - start;
+  let prefetched = 0;
+  for (let i = 0; i < count; i++) {
+    const start = bounds[3 * i]!;
+    const end = bounds[3 * i + 2]!;
+    prefetched |= bytes[start]! | bytes[(start + end) >>> 1]! | bytes[end]!;
+  }
+  bounds[3 * BATCH] = prefetched; // keeps the compiler from removing the loop
+  let i = 0;
+  for (; i < count && out.length < bytesMax; i++) {
+    const start = bounds[3 * i]!;
+    const middle = bounds[3 * i + 1]!;
+    const end = bounds[3 * i + 2]!;
+    appendLengths(out, middle - start, end - middle);
+    appendWords(out, bytes, view, start, end);
+  }
+  return from + i;
+}
+
+/** The size of two varints. */
+export const LENGTHS_BYTES_MAX = 10;
+
+/** Starts a pair. The caller appends its key and value. */
+export function appendLengths(out: ByteWriter, keyLength: number, valueLength: number): void {
+  out.reserve(LENGTHS_BYTES_MAX);
+  out.length = putVarint(out.bytes, putVarint(out.bytes, out.length, keyLength), valueLength);
 }

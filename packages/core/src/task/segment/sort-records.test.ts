@@ -58,3 +58,12 @@ test('sorts equal 1 MB keys without overflowing the stack', () => {
   }));
   expect([...sortRecords(stored(list))]).toEqual([1, 0, 2]);
 });
+
+test('sorts enough pairs for 16-bit digits', () => {
+  const list = Array.from({ length: 40_000 }, (_, i) => ({
+    partition: 0,
+    key: new Uint8Array(Int32Array.of(Math.imul(i % 30_011, 0x9e3779b1)).buffer),
+  }));
+  const expected = [...list.keys()].sort((a, b) => Buffer.compare(list[a]!.key, list[b]!.key));
+  expect(sortRecords(stored(list)).join()).toBe(expected.join());
+});

@@ -1,0 +1,69 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { runMap, taskConfigOf } from '../../../test/support/run-records.ts';
+import { decodeUtf8, type Decoder } from '../../bytes/utf8-decode.ts';
+import { json } from '../../codec/json.ts';
+import { text } from '../../codec/text.ts';
+import type { AnyJob } from '../../job/any-job.ts';
+import type { Emit } from '../../job/functions.ts';
+import { job } from '../../job/job.ts';
+import { segmentSource } from '../segment/segment.ts';
+import { executeReduce } from './reduce-task.ts';
+
+const unit = fc.constantFrom('a', 'b', '"', '\\', '\t', '\n', '\x01', 'é', 'word'.repeat(900));
+const string = fc.oneof(fc.string({ unit, maxLength: 6 }), fc.stringMatching(/^[ab]{0,14}$/));
+const inputs = fc.array(fc.array(fc.tuple(string, string), { maxLength: 30, size: 'max' }), {
+  maxLength: 3,
+});
+
+function reduceWith(one: AnyJob, pairs: string[][][], decodeLatin1?: Decoder) {
+  const sources = pairs.map((records) =>
+    segmentSource(
+      runMap(
+        one,
+        records.map((pair) => JSON.stringify(pair)),
+      ).segments[0]!,
+    ),
+  );
+  const config = { ...taskConfigOf(one), task: 0, ...(decodeLatin1 && { decodeLatin1 }) };
+  let part = '';
+  const { counters } = executeReduce(config, sources, (chunk) => (part += decodeUtf8(chunk)));
+  return { part, counters };
+}
+
+test.each([
+  ['text', text(), false],
+  ['json', json<string>(), false],
+  ['sorted text', text(), true],
+])(
+  'reading and printing %s strings gives the same output as the codecs',
+  (_name, codec, sortValues) => {
+    const one = job({
+      key: codec,
+      value: codec,
+      sortValues,
+      map: (line, emit: Emit<string, string>) => emit(...(JSON.parse(line) as [string, string])),
+      reduce(key, values, emit) {
+        let last = '';
+        for (const value of values) {
+          emit(key, last);
+          emit(key, (last = value));
+          emit(value.length, value);
+        }
+        emit(key, last); // the reader has moved on
+      },
+    });
+    let calls = 0;
+    const decodeLatin1: Decoder = (bytes, start, end) => {
+      calls++;
+      return Buffer.from(bytes.subarray(start, end)).toString('latin1');
+    };
+    fc.assert(
+      fc.property(inputs, (pairs) => {
+        expect(reduceWith(one, pairs, decodeLatin1)).toEqual(reduceWith(one, pairs));
+      }),
+      { numRuns: 50 },
+    );
+    expect(calls).toBeGreaterThan(0);
+  },
+);
