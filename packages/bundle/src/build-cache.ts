@@ -1,21 +1,11 @@
 // Caches builds on disk, so that running an unchanged job does not start esbuild. An entry is used
 // only if its probes find the file system as it was during the build. The cache is optional: any
 // problem with it results in an ordinary build.
-import { randomUUID } from 'node:crypto';
-import {
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
+import { evict, nullOnError, privateDirectory, writeEntry } from './cache-directory.ts';
 import { probesOf, stateOf, type Probe } from './probes.ts';
 import { sha256Of } from './sha256.ts';
 
@@ -30,9 +20,6 @@ interface Entry {
   readonly state: string;
   readonly built: BuiltModule;
 }
-
-const MAX_ENTRIES = 100;
-const MAX_BYTES = 64 * 1024 * 1024;
 
 /**
  * Returns the cached result of `build`, or else calls it.
@@ -62,24 +49,10 @@ export async function cachedBuild(
   const second = await build();
   const after = nullOnError(() => entryOf(second));
   if (after?.state === before.state) {
-    nullOnError(() => write(file, after));
+    nullOnError(() => writeEntry(file, JSON.stringify(after)));
     nullOnError(() => evict(directory));
   }
   return second;
-}
-
-/**
- * Creates a directory in the user's cache. Returns null if another user could read or write it,
- * because entries are executed as code and can contain secrets.
- */
-export function privateDirectory(name: string): string | null {
-  const base = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
-  if (!isAbsolute(base)) return null;
-  const directory = join(base, 'lisping', name);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const { uid, mode } = lstatSync(directory);
-  const user = process.getuid?.(); // undefined on Windows, where the profile is private
-  return user === undefined || (uid === user && (mode & 0o077) === 0) ? directory : null;
 }
 
 /** Includes this package's code, which changes without a new version during development. */
@@ -94,41 +67,8 @@ function builderVersion(): string[] {
 }
 
 function read(file: string): BuiltModule | null {
-  const { probes, state, built } = JSON.parse(readFileSync(file, 'utf8')) as Entry; // from `write`
+  const { probes, state, built } = JSON.parse(readFileSync(file, 'utf8')) as Entry; // from `cachedBuild`
   if (stateOf(probes) !== state) return null;
   nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
   return built;
-}
-
-/** Renames a complete file into place, so that concurrent runs never read a partial entry. */
-function write(file: string, entry: Entry): void {
-  const temporary = `${file}.${randomUUID()}`;
-  try {
-    writeFileSync(temporary, JSON.stringify(entry), { mode: 0o600 });
-    renameSync(temporary, file);
-  } finally {
-    rmSync(temporary, { force: true });
-  }
-}
-
-/** Removes the least recently used files, including those that a killed run left behind. */
-export function evict(directory: string): void {
-  const files = readdirSync(directory).flatMap((name) => {
-    const path = join(directory, name);
-    const stats = lstatSync(path, { throwIfNoEntry: false });
-    return stats === undefined ? [] : [{ path, size: stats.size, usedAt: stats.mtimeMs }];
-  });
-  let bytes = 0;
-  for (const [index, { path, size }] of files.sort((a, b) => b.usedAt - a.usedAt).entries()) {
-    bytes += size;
-    if (index >= MAX_ENTRIES || bytes > MAX_BYTES) rmSync(path, { force: true });
-  }
-}
-
-function nullOnError<T>(action: () => T): T | null {
-  try {
-    return action();
-  } catch {
-    return null;
-  }
 }
