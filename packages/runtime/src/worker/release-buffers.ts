@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
-let gc: (() => void) | undefined;
+let gc = globalThis.gc;
 
 /** Runs a full collection if this thread holds a significant part of a task's memory budget. */
 export function releaseBuffers(memoryBytes: number): void {
@@ -17,9 +17,12 @@ export function releaseBuffers(memoryBytes: number): void {
 
 /** Runs a full collection, even if Node was started without `--expose-gc`. */
 export function collectGarbage(): void {
-  if (gc === undefined) {
+  // V8 rejects cached code while the flag differs, so restore it. All threads share the flag, and
+  // another thread may restore it too early, so retry.
+  while (gc === undefined) {
     setFlagsFromString('--expose-gc'); // adds `gc` to new contexts only
-    gc = runInNewContext('gc') as () => void;
+    gc = runInNewContext('globalThis.gc') as typeof gc;
+    setFlagsFromString('--no-expose-gc');
   }
   gc();
 }
