@@ -11,7 +11,7 @@ const ENVIRONMENT = {
   LISPING_HDFS_TOKEN: 'A delegation token for WebHDFS',
   HADOOP_CONF_DIR: "The directory of Hadoop's configuration files, which name the cluster",
   HADOOP_USER_NAME: 'The user on a Hadoop cluster without Kerberos',
-  XDG_CACHE_HOME: 'Where compiled jobs and replay ids are kept, instead of ~/.cache',
+  XDG_CACHE_HOME: 'Where compiled code and replay ids are kept, instead of ~/.cache',
   NO_COLOR: 'Turns color off',
   FORCE_COLOR: 'Turns color on, even if the output is not a terminal',
 };

@@ -1,5 +1,5 @@
 // Help, version, shell completion, and the modules that are loaded at startup.
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { parseJson, createSandbox } from '../support/lisping.ts';
 
@@ -53,10 +53,13 @@ test('autocomplete generates a script with the commands and their flags', async 
 });
 
 test('startup loads no Lisping package except core', async () => {
-  const { stderr } = await sandbox.lispingWithEnv({ NODE_DEBUG: 'esm' }, '--help');
-  const chunks = new Set(stderr.match(/file:\/\/\S*\/dist\/bundle\/[\w-]+\.js/g));
+  // A coverage report lists every script that ran.
+  await sandbox.lispingWithEnv({ NODE_V8_COVERAGE: sandbox.file('coverage') }, '--help');
+  const [report] = readdirSync(sandbox.file('coverage'));
+  const coverage = readFileSync(sandbox.file(`coverage/${report}`), 'utf8');
+  const chunks = new Set(coverage.match(/file:\/\/[^"]*\.script\.js/g));
   // esbuild precedes each module in a chunk with a comment that gives its path.
   const code = [...chunks].map((url) => readFileSync(new URL(url), 'utf8')).join('\n');
-  const packages = [...code.matchAll(/^\/\/ \.\.\/([\w-]+)\/dist\//gm)].map((match) => match[1]);
+  const packages = [...code.matchAll(/^\/\/! \.\.\/([\w-]+)\/dist\//gm)].map((match) => match[1]);
   expect(new Set(packages)).toEqual(new Set(['core']));
 });
