@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkJobLimits, jsonBytes, shortenError } from './limits.ts';
+import { checkJobLimits, counterLimitError, jsonBytes, shortenError } from './limits.ts';
 
 test('a job may have 5,000 reduces and 100 KB of parameters', () => {
   const parameters = { a: 'x'.repeat(99_992) };
@@ -8,6 +8,14 @@ test('a job may have 5,000 reduces and 100 KB of parameters', () => {
   expect(() => checkJobLimits({ reduces: 1, parameters: { a: 'é'.repeat(50_000) } })).toThrow(
     'take 100,008 bytes',
   );
+});
+
+test('counters may take 100 KB, even with escaped names and the longest numbers', () => {
+  const longest = -0.0000012345678901234567;
+  const counters = (length: number) => ({ ['\0'.repeat(length)]: longest, '\x01': longest });
+  expect(jsonBytes(counters(16_655))).toBe(99_995);
+  expect(counterLimitError(counters(16_655))).toBeNull();
+  expect(counterLimitError(counters(16_656))?.message).toContain('100,001 bytes');
 });
 
 test('a shortened error fits into a message even if every character is escaped', () => {

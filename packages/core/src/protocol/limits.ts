@@ -40,6 +40,11 @@ export function checkJobLimits({
 
 /** Returns an error if the counters of a task or job are too large to send, and otherwise null. */
 export function counterLimitError(counters: TaskCounters): TaskError | null {
+  // Most counters are far below the limit, which an upper bound shows without encoding them.
+  // A code unit takes at most 6 bytes of JSON, a number 25, and the punctuation of an entry 4.
+  let bound = 2;
+  for (const name in counters) bound += 6 * name.length + 29;
+  if (bound <= MAX_COUNTER_BYTES) return null;
   const bytes = jsonBytes(counters);
   if (bytes <= MAX_COUNTER_BYTES) return null;
   return {
