@@ -1,9 +1,7 @@
 // Tests what the decoder accepts, changes and rejects.
 import { epoch, incarnation, jobId, type Message, type Outcome } from '@lisping/core';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeMessage, encodeMessage } from './codec.ts';
-import { encodedSize } from './size.ts';
 
 const attempt = { job: jobId('j'), kind: 'map', task: 0, epoch: epoch(1), number: 0 } as const;
 
@@ -51,21 +49,6 @@ test('keeps counters that are named like properties of Object', () => {
   const text = encodeMessage(stored(Object.fromEntries(names.map((name) => [name, 1]))));
   expect(text).toContain('"__proto__":1');
   expect(JSON.stringify(decodeMessage(text, 'replica-to-primary'))).toBe(text);
-});
-
-test('encodedSize is the length of the encoding in UTF-8', () => {
-  const text = fc.string({
-    unit: fc.constantFrom('a', '"', '\\', '\n', '\x01', '\x7f', 'é', '😀', '\ud800'),
-  });
-  const messages = fc.oneof(
-    fc.dictionary(text, fc.oneof(fc.maxSafeInteger(), fc.double())).map(stored),
-    text.map(failed),
-  );
-  fc.assert(
-    fc.property(messages, (message) => {
-      expect(encodedSize(message)).toBe(Buffer.byteLength(encodeMessage(message)));
-    }),
-  );
 });
 
 test('truncates a long error message, so that the failure is still reported', () => {

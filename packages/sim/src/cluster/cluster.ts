@@ -39,7 +39,7 @@ import {
 } from './deadline.ts';
 import type { RemainingWork } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
-import { ROUND_TRIP, SIZE_ONLY } from './codec.ts';
+import { ROUND_TRIP } from './codec.ts';
 import { Draws, mixKey } from '../kernel/random.ts';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
@@ -160,7 +160,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const network = new Network<MapReduce>(seed, options.config.network);
     this.world = new World<MapReduce>(options.arena, network);
     this.world.controller = this;
-    this.world.codec = options.config.roundTripsMessages ? ROUND_TRIP : SIZE_ONLY;
+    if (options.config.roundTripsMessages) this.world.codec = ROUND_TRIP;
     this.world.queue.reserveLanes([
       timing.heartbeatInterval,
       timing.tickInterval,

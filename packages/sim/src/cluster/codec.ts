@@ -7,13 +7,7 @@ import type { MessageCodec } from '../kernel/machine.ts';
 import { CLIENT, isPrimary } from './nodes.ts';
 import type { MapReduce } from './protocol.ts';
 
-/** Gives each message its encoded size, and delivers the object that was sent. */
-export const SIZE_ONLY: MessageCodec<MapReduce> = {
-  sizeOf: encodedSize,
-  transmit: (_from, _to, message) => message,
-};
-
-/** Also encodes each message, and delivers the result of decoding it. */
+/** Gives each message its encoded size, and delivers the result of encoding and decoding it. */
 export const ROUND_TRIP: MessageCodec<MapReduce> = {
   sizeOf: encodedSize,
   transmit(from, to, message): Message {

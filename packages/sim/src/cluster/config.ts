@@ -15,7 +15,7 @@ export interface ClusterConfig {
   readonly network: NetworkConfig;
   /** Lengthens every transfer of segments or of a part, as if the data were large. */
   readonly extraTransferTime: Microseconds;
-  /** Whether control messages are encoded and decoded, as in a live cluster. */
+  /** Whether control messages are encoded and decoded, as in a live cluster. If not, they have no size. */
   readonly roundTripsMessages: boolean;
   /** A map attempt, from its start until its segments are synced. */
   readonly map: StepDuration;

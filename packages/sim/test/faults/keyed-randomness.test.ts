@@ -1,5 +1,4 @@
 import type { Message, Microseconds, NodeId } from '@lisping/core';
-import { encodedSize } from '@lisping/wire';
 import { expect, test } from 'vitest';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -11,7 +10,7 @@ import { simulate } from '../../src/run/simulate.ts';
 
 const REPLICAS = 6;
 
-/** Records the latency of every message under its key, its occurrence count and its size. */
+/** Records the latency of every message under its key and its occurrence count. */
 class Delays implements Observer {
   readonly byKey = new Map<string, Microseconds>();
   private readonly keys = new MessageKeys();
@@ -22,7 +21,7 @@ class Delays implements Observer {
     this.keys.read(from, to, message);
     const { low, high } = this.keys;
     const occurrence = this.occurrences.next(low, high, at);
-    const key = `${from}>${to} ${message.kind} ${low} ${high} ${occurrence} ${encodedSize(message)}`;
+    const key = `${from}>${to} ${message.kind} ${low} ${high} ${occurrence}`;
     this.sentAt.set(message, { key, at });
   }
 

@@ -1,4 +1,4 @@
-// Control messages have their encoded size, and a fault can cut a long transfer of data.
+// Control messages have their encoded size only with the codec, and a fault can cut a long transfer of data.
 import type { Effect, EffectResult, Message, NodeId } from '@lisping/core';
 import { encodeMessage } from '@lisping/wire';
 import { describe, expect, test } from 'vitest';
@@ -18,36 +18,32 @@ function run(knobs: Knobs, faults: readonly Fault[], ...observers: Observer[]): 
 }
 
 describe('control messages', () => {
-  test('take as long as their encoding, and the largest is recorded', () => {
-    const sentAt = new Map<Message, number>();
+  test.each([
+    ['arrive as they are, after the latency', {}],
+    ['arrive as equal copies, later by their size, with the codec', { roundTripsMessages: true }],
+  ] as const)('%s, and the largest is recorded', (_, knobs) => {
+    const hasCodec = 'roundTripsMessages' in knobs;
+    // By the time of arrival and the link.
+    const inFlight = new Map<string, Message[]>();
     const sizes: number[] = [];
     const cost = noCost();
     const { bytesPerMicrosecond, latency } = DEFAULT_CLUSTER_CONFIG.network;
     const observer: Observer = {
-      sent: (now, _from, _to, message) => sentAt.set(message, now),
-      delivered(now, _node, _from, message) {
+      sent(now, from, to, message) {
         const size = Buffer.byteLength(encodeMessage(message));
         sizes.push(size);
-        expect(sentAt.get(message)).toBe(now - latency - Math.floor(size / bytesPerMicrosecond));
+        const due = now + latency + (hasCodec ? Math.floor(size / bytesPerMicrosecond) : 0);
+        const key = `${due} ${from} ${to}`;
+        inFlight.set(key, [...(inFlight.get(key) ?? []), message]);
+      },
+      delivered(now, to, from, message) {
+        const due = inFlight.get(`${now} ${from} ${to}`) ?? [];
+        expect(due).toContainEqual(message);
+        expect(due.includes(message)).toBe(!hasCodec);
       },
     };
-    run({ jitter: 1 }, [], observer, new CostObserver(cost));
+    run({ jitter: 1, ...knobs }, [], observer, new CostObserver(cost));
     expect(cost.largestMessageBytes).toBe(Math.max(...sizes));
-  });
-
-  test('arrive as equal copies when they pass through the codec', () => {
-    function deliveries(knobs: Knobs): { messages: Message[]; copies: number } {
-      const sent = new Set<Message>();
-      const messages: Message[] = [];
-      run(knobs, [], {
-        sent: (_now, _from, _to, message) => sent.add(message),
-        delivered: (_now, _node, _from, message) => messages.push(message),
-      });
-      return { messages, copies: messages.filter((message) => !sent.has(message)).length };
-    }
-    const { messages, copies } = deliveries({});
-    expect(copies).toBe(0);
-    expect(deliveries({ roundTripsMessages: true })).toEqual({ messages, copies: messages.length });
   });
 });
 
