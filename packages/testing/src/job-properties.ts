@@ -7,11 +7,11 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
-import { createSubject, type SubjectOptions } from './check/harness.ts';
 import { PROPERTIES } from './check/properties/index.ts';
 import type { Counterexample, PropertyName, PropertyResult } from './check/result.ts';
+import { samplePass, selectsAll, type Sample, type SampleOptions } from './check/sample/sample.ts';
 import { propertyError } from './check/verdict.ts';
-import type { SimProgress } from './messages.ts';
+import type { SimProgress, SimReply } from './messages.ts';
 
 const SHARED: ReadonlySet<PropertyName> = new Set([
   'combiner-types',
@@ -21,42 +21,61 @@ const SHARED: ReadonlySet<PropertyName> = new Set([
   'value-order',
 ]);
 
-/** Tests the whole input of a pass, and stops at the first property that fails. */
-export function testProperties(
+/** The properties of one pass. */
+export interface TestedPass {
+  readonly properties: readonly PropertyResult[];
+  /** Absent if they were tested on the whole input. */
+  readonly sample?: SimReply['sample'];
+}
+
+/** What the properties need besides the options of the simulation. */
+type PropertyOptions = Pick<SampleOptions, 'pass' | 'sample'> &
+  Partial<Pick<SampleOptions, 'locate' | 'progress' | 'allowsSideEffects'>>;
+
+/** Samples the input of a simulated pass as `lisping check` does. */
+export function sampleInput(
   { job, inputs, seed, reduces, parameters, files, onLate }: SimulationOptions,
-  pass: number,
-  locate: SubjectOptions['locate'] = () => undefined,
+  { locate = () => undefined, progress = () => {}, ...options }: PropertyOptions,
+): Sample {
+  return samplePass(
+    { ...options, job, seed, reduces, parameters, files, onLate, locate, progress },
+    inputs.map((input) => ({ ...input, isSimulated: true })),
+    true,
+  );
+}
+
+/** Tests a pass that runs without an error, and stops at the first property that fails. */
+export function testProperties(
+  simulation: SimulationOptions,
+  options: Pick<PropertyOptions, 'pass' | 'sample' | 'locate'>,
   onProgress: (progress: SimProgress) => void = () => {},
-): PropertyResult[] {
-  const records = readRecords(job, inputs);
-  if (records.length === 0) return [];
-  const subject = createSubject({
-    pass,
-    job,
-    records,
-    seed,
-    reduces,
-    parameters,
-    files,
-    onLate,
-    locate,
+): TestedPass {
+  const shared = PROPERTIES.filter(([name]) => SHARED.has(name));
+  onProgress({ kind: 'properties', done: 0, total: shared.length });
+  const sample: Sample = sampleInput(simulation, {
+    ...options,
     allowsSideEffects: true,
     progress(event) {
       if (event.kind !== 'shrinking') return;
       // Shrinking mostly halves the records.
-      const share = 1 - Math.log(event.records) / Math.log(records.length + 1);
+      const share = 1 - Math.log(event.records) / Math.log(sample.selected.records.length + 1);
       onProgress({ kind: 'shrinking', share });
     },
   });
-  const shared = PROPERTIES.filter(([name]) => SHARED.has(name));
-  const results: PropertyResult[] = [];
+  // A sample on which the job fails or emits nothing would pass every property.
+  const pairs = sample.outcome.counters['lisping.map_output_records'] ?? 0;
+  if (pairs === 0 && !selectsAll(sample))
+    return testProperties(simulation, { ...options, sample: 'all' }, onProgress);
+  const records = sample.selected.records.length;
+  if (records === 0) return { properties: [] };
+  const properties: PropertyResult[] = [];
   for (const [, property] of shared) {
-    onProgress({ kind: 'properties', done: results.length, total: shared.length });
-    const result = property(subject);
-    results.push(result);
+    onProgress({ kind: 'properties', done: properties.length, total: shared.length });
+    const result = property(sample.selected);
+    properties.push(result);
     if (result.status === 'failed') break;
   }
-  return results;
+  return { properties, ...(!selectsAll(sample) && { sample: { pass: options.pass, records } }) };
 }
 
 export function failedProperty(properties: readonly PropertyResult[]): PropertyResult | undefined {

@@ -46,6 +46,8 @@ export interface SimRequest {
   readonly workers: number;
   readonly keepGoing: boolean;
   readonly memo: boolean;
+  /** `all` tests the job's properties on the whole input. */
+  readonly sample?: 'all' | undefined;
   /** The cluster variant, for a schedule found by the exhaustive search. */
   readonly variant: string | null;
   /** Whether to shrink a failing schedule. */
@@ -121,6 +123,11 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
    * is made from it, `failing` is absent, and `shrunk` replays its counterexample without faults.
    */
   readonly properties: readonly PropertyResult[];
+  /**
+   * Present if the properties were tested on a sample: the index of the first pass for which that
+   * holds, and the number of records in its sample. Schedules always run on the whole input.
+   */
+  readonly sample?: { readonly pass: number; readonly records: number } | undefined;
   /** Problems that may have made the output wrong, one per code. */
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;

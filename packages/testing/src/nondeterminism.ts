@@ -1,22 +1,16 @@
 // Detects nondeterministic jobs in two ways: by testing the properties `retry` and `state`, and by
 // rerunning a whole schedule and comparing the traces.
-import { LispingError, type ErrorReport } from '@lisping/core';
-import {
-  checkDeterminism,
-  describeDivergence,
-  readRecords,
-  type SimulationResult,
-} from '@lisping/sim';
-import { createSubject } from './check/harness.ts';
+import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
+import { checkDeterminism, describeDivergence, type SimulationResult } from '@lisping/sim';
+import type { Subject } from './check/harness.ts';
 import { retry } from './check/properties/retry.ts';
 import { state } from './check/properties/state.ts';
-import type { InputRecord } from './check/records.ts';
 import type { PropertyResult } from './check/result.ts';
-import { spread } from './check/sample/read.ts';
 import { propertyError } from './check/verdict.ts';
-import { failedProperty } from './job-properties.ts';
+import { failedProperty, sampleInput } from './job-properties.ts';
 import type { PipelineResult } from './pipeline.ts';
 import type { LoadedSimulation } from './load.ts';
+import type { SimRequest } from './messages.ts';
 
 interface Nondeterminism {
   readonly verdict: 'failed';
@@ -28,11 +22,6 @@ interface Nondeterminism {
   readonly properties: readonly PropertyResult[];
 }
 
-/** State and the clock usually show within a few records, so larger input is thinned out. */
-const RECORDS_MAX = 20_000;
-/** Once a property has failed, the only question is whether its counterexample has this cause. */
-const RECORDS_AFTER_FAILURE_MAX = 1000;
-
 type OnRerun = (done: number, total: number) => void;
 
 /**
@@ -42,45 +31,35 @@ type OnRerun = (done: number, total: number) => void;
 export async function findNondeterminism(
   run: PipelineResult,
   loaded: LoadedSimulation,
+  sample: SimRequest['sample'],
   shouldRerun: boolean,
   onRerun: OnRerun,
 ): Promise<Nondeterminism | null> {
-  const found = await findFailedProperty(run, loaded, onRerun, thinned);
+  const found = await findFailedProperty(run, loaded, onRerun, sample);
   if (found !== null || !shouldRerun) return found;
   const divergence = await findDivergence(run, loaded, onRerun);
-  if (divergence === null) return null;
-  // The cause may be in a record that was thinned out.
-  return (await findFailedProperty(run, loaded, onRerun, (records) => records)) ?? divergence;
+  if (divergence === null || sample === 'all') return divergence;
+  // The cause may be in a record outside the sample.
+  return (await findFailedProperty(run, loaded, onRerun, 'all')) ?? divergence;
 }
 
-/** Reports the first job that lacks the property `retry` or `state` on the selected records. */
+/** Reports the first job that lacks the property `retry` or `state` on its sample. */
 async function findFailedProperty(
-  { passOptions, results, properties }: PipelineResult,
+  { passOptions, results }: PipelineResult,
   { loadAnew }: LoadedSimulation,
   onRerun: OnRerun,
-  select: typeof thinned,
+  sample: SimRequest['sample'],
 ): Promise<Nondeterminism | null> {
   if (loadAnew === null) return null;
   const { jobs, locator } = await loadAnew();
   for (const [pass, options] of passOptions.entries()) {
     if (isStuck(results[pass])) continue; // A rerun would only time out again.
     onRerun(pass, passOptions.length);
-    const { job, inputs, seed, reduces, parameters, files } = options;
-    const subject = createSubject({
-      pass,
-      job: jobs[pass] ?? job,
-      records: select(
-        readRecords(job, inputs),
-        failedProperty(properties.filter((each) => each.pass === pass)),
-      ),
-      seed,
-      reduces,
-      parameters,
-      files,
-      locate: (error) => locator?.find(error),
-      progress: () => {},
-    });
-    if (subject.records.length === 0) continue;
+    const subject = subjectOf(
+      { ...options, job: jobs[pass] ?? options.job },
+      { pass, sample, locate: (error) => locator?.find(error) },
+    );
+    if (subject === null || subject.records.length === 0) continue;
     const failed = failedProperty([retry(subject), state(subject)]);
     if (failed !== undefined)
       return { ...asFailure(propertyError(failed), []), properties: [failed] };
@@ -88,14 +67,14 @@ async function findFailedProperty(
   return null;
 }
 
-function thinned(
-  records: readonly InputRecord[],
-  failed: PropertyResult | undefined,
-): readonly InputRecord[] {
-  if (failed?.counterexample === undefined) return spread(records, RECORDS_MAX);
-  const kept = new Set(spread(records, RECORDS_AFTER_FAILURE_MAX));
-  const offsets = new Set(failed.counterexample.records.map(({ offset }) => offset));
-  return records.filter((record) => kept.has(record) || offsets.has(record.offset));
+/** Returns null if the input cannot be read, which the simulation has already reported. */
+function subjectOf(...args: Parameters<typeof sampleInput>): Subject | null {
+  try {
+    return sampleInput(...args).selected;
+  } catch (error) {
+    if (isLispingError(error)) return null;
+    throw error;
+  }
 }
 
 /** Reruns the reported schedule, and reports where the two executions diverge. */

@@ -12,7 +12,7 @@ import {
 } from '@lisping/sim';
 import type { PropertyResult } from './check/result.ts';
 import { contentHash } from './files/content-hash.ts';
-import { failedProperty, withProperties } from './job-properties.ts';
+import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
@@ -34,7 +34,7 @@ export interface SharedOptions extends Omit<
   /** [default: one thread] */
   readonly withPool?: WithPool;
   /** Tests the job's own properties on the input of a pass. [default: none] */
-  readonly propertiesOf?: (options: SimulationOptions, pass: number) => readonly PropertyResult[];
+  readonly propertiesOf?: (options: SimulationOptions, pass: number) => TestedPass;
 }
 
 /** Returns the trace listener for a pass (counted from 0), or `null` to skip tracing. */
@@ -51,6 +51,8 @@ export interface PipelineResult {
   readonly total: SimulationResult;
   /** The properties of all passes. */
   readonly properties: readonly PropertyResult[];
+  /** The sample of the first pass whose properties were not tested on its whole input. */
+  readonly sample?: TestedPass['sample'];
   /** The options of each pass. Empty for a workload model. */
   readonly passOptions: readonly SimulationOptions[];
   /** The summary of a workload model, or `null` for jobs. */
@@ -65,13 +67,14 @@ export function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult
 /** Simulates the passes in order, until one fails or produces no output. */
 export function simulatePipeline(
   { jobs, inputs, reduces, splitBytes }: LoadedSimulation,
-  { faultsOf, knobsOf, withPool = withoutPool, propertiesOf = () => [], ...shared }: SharedOptions,
+  { faultsOf, knobsOf, withPool = withoutPool, propertiesOf, ...shared }: SharedOptions,
   makespans: readonly number[],
   traceOf: TraceOfPass,
 ): PipelineResult {
   const results: SimulationResult[] = [];
   const passOptions: SimulationOptions[] = [];
   const properties: PropertyResult[] = [];
+  let sample: TestedPass['sample'];
   let passInputs: readonly InputBytes[] = inputs;
   for (const [pass, job] of jobs.entries()) {
     const makespan = makespans[pass];
@@ -89,20 +92,31 @@ export function simulatePipeline(
       ...(trace === null ? {} : { trace }),
     };
     passOptions.push(options);
-    let tested: readonly PropertyResult[] = [];
+    let tested: TestedPass = { properties: [] };
     // The first schedule shows that the job runs. The others are pointless if a property fails.
     const onSchedule = (done: number, hasFailed: boolean): boolean => {
-      if (done === 1 && !hasFailed) tested = propertiesOf(options, pass);
-      return failedProperty(tested) === undefined && (shared.onSchedule?.(done, hasFailed) ?? true);
+      if (done === 1 && !hasFailed && propertiesOf) tested = propertiesOf(options, pass);
+      return (
+        failedProperty(tested.properties) === undefined &&
+        (shared.onSchedule?.(done, hasFailed) ?? true)
+      );
     };
     const simulated = withPool(pass, options, (pool) => simulate({ ...options, onSchedule }, pool));
-    const result = withProperties(simulated, tested);
-    properties.push(...tested);
+    const result = withProperties(simulated, tested.properties);
+    properties.push(...tested.properties);
+    sample ??= tested.sample;
     results.push(result);
     if (result.verdict !== 'passed' || !hasOutput(result)) break;
     passInputs = partsAsInputs(result, pass);
   }
-  return { model: null, results, total: sumResults(results, jobs), properties, passOptions };
+  return {
+    model: null,
+    results,
+    total: sumResults(results, jobs),
+    properties,
+    sample,
+    passOptions,
+  };
 }
 
 /** Simulates a workload model and reports it as a single pass. */

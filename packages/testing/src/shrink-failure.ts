@@ -42,7 +42,8 @@ export function shrinkFailure(
   const { trace: _, observe: __, onSchedule: ___, onTasks: ____, ...rest } = last;
   const { failing } = failed;
   if (failing === undefined) {
-    const shrunk = smallestSchedule(rest, failed, failedProperty(run.properties)?.counterexample);
+    const counterexample = failedProperty(run.properties)?.counterexample;
+    const shrunk = smallestSchedule(rest, request.record.sample, failed, counterexample);
     return shrunk === null ? null : { shrunk, reply: replyOf(shrunk, request) };
   }
   const isStuck = failed.error?.code === 'LISPING_E_TASK_STUCK';
@@ -69,6 +70,7 @@ export function shrinkFailure(
  */
 function smallestSchedule(
   options: SimulationOptions,
+  sample: ReplayRecord['sample'],
   original: SimulationResult,
   counterexample: Counterexample | undefined,
 ): ShrinkResult | null {
@@ -77,7 +79,7 @@ function smallestSchedule(
     const { seed, reduces } = options;
     const splitBytes = BLOCK_BYTES_DEFAULT;
     const small = { seed, faults: [], knobs: NO_KNOBS, replicas: 1, reduces, splitBytes, inputs };
-    const result = replayed({ ...options, ...small, schedules: 1, makespan: 0 });
+    const result = replayed({ ...options, ...small, schedules: 1, makespan: 0 }, sample);
     if (result === null) continue;
     return {
       ...small,
@@ -99,11 +101,14 @@ function smallestSchedule(
 }
 
 /** Runs a pass as its replay would. Returns `null` unless a property fails. */
-function replayed(options: SimulationOptions): SimulationResult | null {
+function replayed(
+  options: SimulationOptions,
+  sample: ReplayRecord['sample'],
+): SimulationResult | null {
   try {
     const result = simulate(options);
     if (result.verdict !== 'passed') return null;
-    const tested = withProperties(result, testProperties(options, 0));
+    const tested = withProperties(result, testProperties(options, { pass: 0, sample }).properties);
     return tested.verdict === 'passed' ? null : tested;
   } catch (error) {
     // In some formats, records cannot be cut out of their file.

@@ -122,6 +122,8 @@ async function runSimulation(
 ): Promise<SimReply> {
   const began = performance.now();
   const { workload } = loaded;
+  const { sample } = request;
+  const locate = (error: unknown) => loaded.locator?.find(error);
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
   const { onSchedule, onTasks, onProperty } = progressReporters(progress);
@@ -149,10 +151,10 @@ async function runSimulation(
     onLate: late.onLate,
     onSchedule,
     onTasks,
-    propertiesOf: (options, pass) =>
-      loaded.isBuiltIn === true
-        ? []
-        : testProperties(options, pass, (error) => loaded.locator?.find(error), onProperty),
+    ...(loaded.isBuiltIn !== true && {
+      propertiesOf: (options, pass) =>
+        testProperties(options, { pass, sample, locate }, onProperty),
+    }),
   };
   const makespans = makespansOf(request);
   const run =
@@ -169,7 +171,7 @@ async function runSimulation(
   const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
   const onRerun = (done: number, total: number): void =>
     progress({ kind: 'determinism', done, total });
-  const nondeterminism = await findNondeterminism(run, loaded, shouldRerun, onRerun);
+  const nondeterminism = await findNondeterminism(run, loaded, sample, shouldRerun, onRerun);
   const plan = nondeterminism === null ? request.plan : null;
   const reply = {
     ...replyOf({ ...request, plan }, loaded, faults, title, run),
@@ -317,7 +319,7 @@ function replyOf(
   loaded: LoadedSimulation,
   faults: SimFaults,
   title: SimHeader,
-  { results, total, model, properties }: PipelineResult,
+  { results, total, model, properties, sample }: PipelineResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { output, error, resolved: _, ...figures } = total;
   const named = error === undefined ? null : located(error, loaded);
@@ -355,6 +357,7 @@ function replyOf(
     model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
     properties,
+    sample,
     warnings,
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
@@ -395,6 +398,7 @@ function recordOf(
     ...(Object.keys(loaded.sideFiles).length > 0 && { files: loaded.sideFiles }),
     ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
+    sample: request.sample,
     ...(request.variant === null ? {} : { variant: request.variant }),
     seed: results.at(-1)?.resolved.seed ?? request.seed,
     generator:

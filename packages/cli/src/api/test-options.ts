@@ -40,6 +40,8 @@ export interface TestOptions<Progress> {
    * [default: `{ TZ: 'UTC' }`]
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
+  /** `all` tests the job's properties on the whole input, in memory. [default: a sample by key] */
+  readonly sample?: 'all' | undefined;
   /** Rejects with `LISPING_E_STRICT` if the job passes with warnings. [default: false] */
   readonly strict?: boolean | undefined;
   /** Any string. The same seed gives the same result. [default: random] */
@@ -71,6 +73,7 @@ export const TEST_RULES = {
   parameters: STRINGS,
   files: null,
   env: STRINGS,
+  sample: ['"all"', (value) => value === 'all'],
   strict: BOOLEAN,
   seed: ['a string', (value) => typeof value === 'string'],
   signal: null,

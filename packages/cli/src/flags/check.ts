@@ -1,6 +1,6 @@
 // The flags of `lisping check`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, jobFlags, recursiveFlag } from './common.ts';
+import { inputFlag, jobFlags, recursiveFlag, sampleFlag } from './common.ts';
 import { nonEmptyFlag } from './types.ts';
 
 export const checkFlags = {
@@ -10,6 +10,7 @@ export const checkFlags = {
   param: jobFlags.param,
   file: jobFlags.file,
   env: jobFlags.env,
+  sample: sampleFlag(),
   strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
   seed: Flags.string({
     helpValue: 'S',

@@ -32,6 +32,12 @@ export const compressFlag = Flags.option({
   summary: 'Compress the part files, as part-00000.gz and so on',
 });
 
+export const sampleFlag = Flags.option({
+  options: ['all'] as const,
+  helpValue: 'all',
+  summary: "Test the job's properties on the whole input, in memory [default: a sample by key]",
+});
+
 /** The flags that configure a job, wherever it runs. */
 export const jobFlags = {
   reduces: integerFlag({

@@ -1,6 +1,13 @@
 // The flags of `lisping sim` and `lisping replay`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { compressFlag, inputFlag, jobFlags, recursiveFlag, reportFlags } from './common.ts';
+import {
+  compressFlag,
+  inputFlag,
+  jobFlags,
+  recursiveFlag,
+  reportFlags,
+  sampleFlag,
+} from './common.ts';
 import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
@@ -53,6 +60,7 @@ export const simFlags = {
     summary:
       'Maximum number of threads; the result is the same for any N [default: the available cores]',
   }),
+  sample: sampleFlag(SIMULATION),
   'keep-going': Flags.boolean({ ...SIMULATION, summary: 'Continue after a schedule fails' }),
   'no-shrink': Flags.boolean({
     ...SIMULATION,

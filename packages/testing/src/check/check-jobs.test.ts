@@ -32,7 +32,7 @@ const check = (jobs: readonly AnyJob[], ...inputs: InputBytes[]) =>
   checkJobs(jobs, { inputs, seed: 'a' });
 
 describe('reading', () => {
-  const budget = { records: 1000, bytes: 100_000 };
+  const budget = { files: 2, records: 1000, bytes: 100_000 };
   const large = fileOf('large', 50_000, (i) => (i === 0 ? 'id,name' : `${i},x`));
 
   it('reads a small file whole, and a large one at several places with its header', () => {

@@ -22,7 +22,7 @@ import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
 import type { CheckResult, PropertyName, PropertyResult, Skew } from './result.ts';
 import { bytesOf, fileSize, type SampledFile } from './sample/read.ts';
-import { samplePass, type Sample } from './sample/sample.ts';
+import { samplePass, selectsAll, type Sample } from './sample/sample.ts';
 import { measureSkew } from './skew.ts';
 import { propertyError, propertyWarnings } from './verdict.ts';
 
@@ -32,6 +32,8 @@ export interface CheckSettings {
   readonly inputs: readonly (string | InputBytes)[];
   readonly recursive?: boolean | undefined;
   readonly seed: string;
+  /** `all` tests the whole input. */
+  readonly sample?: 'all' | undefined;
   readonly reduces?: number | null | undefined;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The variables of `--env`. */
@@ -76,11 +78,13 @@ export async function checkJobs(
   for (const [pass, job] of jobs.entries()) {
     const reduces = reducesOf(job, settings.reduces ?? undefined, jobs.length > 1);
     const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate };
-    const sample = located(locate, () => samplePass({ ...options, env }, input, isWhole));
+    const sample = located(locate, () =>
+      samplePass({ ...options, env, sample: settings.sample }, input, isWhole),
+    );
     const { records } = sample.selected;
     if (records.length === 0) throw noRecordsError(job);
     size ??= { records: records.length, bytes: bytesOf(records), inputBytes, isWhole: true };
-    if (!sample.isWhole || records !== sample.scanned.records) size = { ...size, isWhole: false };
+    if (!selectsAll(sample)) size = { ...size, isWhole: false };
     isWhole = sample.isWhole;
     properties.push(...(await testPass(sample)));
     const { error, parts } = sample.outcome;

@@ -50,6 +50,7 @@ export function regressionTest(
       allowFatalFaults: (hasFaults && typeof last?.faults === 'function') || undefined,
       knobs: hasFaults ? knobs : undefined,
       memo: request.memo ? undefined : false,
+      sample: request.sample,
       checkDeterminism: isNondeterministic || undefined,
       // Shrinking would wait for the timeout again.
       shrink: total.error?.code === 'LISPING_E_TASK_STUCK' ? false : undefined,

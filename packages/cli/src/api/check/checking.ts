@@ -13,7 +13,7 @@ export async function checkJob(
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateTest('check', job, options, TEST_RULES);
-  const { recursive, reduces, parameters, files, env, seed = randomSeed() } = options;
+  const { recursive, reduces, parameters, files, env, sample, seed = randomSeed() } = options;
   const settings = {
     inputs: inputsOf(options.input),
     recursive,
@@ -21,6 +21,7 @@ export async function checkJob(
     parameters,
     files,
     env,
+    sample,
     seed,
   };
   const ofProcess = processWarnings(job, { env });

@@ -73,6 +73,7 @@ export interface SimulateResult extends Pick<
   | 'traceHash'
   | 'checks'
   | 'properties'
+  | 'sample'
   | 'warnings'
   | 'output'
   | 'memo'
@@ -178,6 +179,7 @@ export function simulationRequest(job: string | null, options: SimulateOptions):
     workers: options.workers ?? availableParallelism(),
     keepGoing: options.keepGoing ?? false,
     memo: options.memo ?? true,
+    sample: options.sample,
     shrink: options.shrink ?? true,
     checkDeterminism: options.checkDeterminism ?? false,
     taskTimeoutMs: options.taskTimeoutMs,

@@ -67,6 +67,7 @@ export function simResult(
     replay: reply.replay,
     checks: reply.checks,
     properties: reply.properties,
+    sample: reply.sample,
     warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,

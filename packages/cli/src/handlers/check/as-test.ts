@@ -31,6 +31,7 @@ export async function checkTest(
       recursive: (recursive && embedded === null) || undefined,
       reduces,
       parameters,
+      sample: options.sample,
       // A few records can cause warnings that the whole input does not.
       strict: (strict && embedded === null) || undefined,
       seed,

@@ -32,6 +32,7 @@ export function simRequest(
     seed: flags.seed,
     schedules: flags.schedules,
     workers,
+    sample: flags.sample,
     keepGoing: flags['keep-going'],
     memo: !flags['no-memo'],
     shrink: !flags['no-shrink'],
@@ -72,7 +73,7 @@ export function replayRequest(
 
 /** Builds a request that runs a recorded schedule once, on a built-in job, and writes no files. */
 export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimRequest {
-  const { generator, replicas, parameters, seed, memo, pass, env } = record;
+  const { generator, replicas, parameters, seed, memo, sample, pass, env } = record;
   const request = simulationRequest(null, {
     replicas,
     failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
@@ -85,6 +86,7 @@ export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimReq
     env,
     seed,
     memo,
+    sample,
     pass,
     shrink: false,
   });
@@ -114,6 +116,7 @@ export function simCommandLine(request: SimRequest): string {
   if (request.strict) words.push('--strict');
   if (faults.kind !== 'rate') add('--faults', faults.kind === 'file' ? faults.path : 'swarm');
   if (request.schedules > 1) add('--schedules', request.schedules);
+  add('--sample', request.sample ?? null);
   if (!request.memo) words.push('--no-memo');
   if (request.checkDeterminism) words.push('--check-determinism');
   add('--seed', request.seed);

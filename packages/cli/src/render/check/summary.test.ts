@@ -94,7 +94,7 @@ test.each([
 
 test.each([
   [true, /PASSED +Rerun with: again\n$/],
-  [false, /PASSED +On a sample only.*`lisping sim`.\n +Rerun +again\n$/],
+  [false, /PASSED +On a sample only.*--sample all.\n +Rerun +again\n$/],
 ])('says whether a pass is on a sample: whole input %s', (isWhole, expected) => {
   const sample = { records: 9, bytes: 90, inputBytes: 900, isWhole };
   const empty = { job: 'job', seed: 's', properties: [], skew: [], warnings: [] };

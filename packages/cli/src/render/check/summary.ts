@@ -85,7 +85,7 @@ function verdictRows(
   if (verdict !== 'passed') return [rerun];
   const badge = successBadge('PASSED', warnings, output);
   if (sample.isWhole) return [`${badge} Rerun with: ${rerunCommand}`];
-  return [`${badge} On a sample only. To test every record, use \`lisping sim\`.`, rerun];
+  return [`${badge} On a sample only. To test every record, add --sample all.`, rerun];
 }
 
 function testRows(

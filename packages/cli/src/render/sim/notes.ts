@@ -3,7 +3,7 @@ import { formatCount, plural } from '@lisping/core';
 import type { SimReply } from '@lisping/testing';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
-  const { forcedRestarts, cancelled, failedJobs, passes, verdict, title } = reply;
+  const { forcedRestarts, cancelled, failedJobs, passes, verdict, title, sample } = reply;
   const schedules = passes.reduce((sum, pass) => sum + pass.schedules, 0);
   const inSchedules = (count: number): string =>
     schedules === 1 ? '' : ` in ${formatCount(count)} of ${formatCount(schedules)} schedules`;
@@ -17,6 +17,12 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
     notes.push(`${subject} was canceled${inSchedules(cancelled)} and wrote no output.`);
   }
   if (verdict !== 'passed') return notes;
+  if (sample !== undefined) {
+    const owner =
+      passes.length === 1 ? "The job's properties" : `The properties of pass ${sample.pass + 1}`;
+    const hint = isReplay ? '' : ' To test every record, add --sample all.';
+    notes.push(`${owner} were tested on a sample of ${plural(sample.records, 'record')}.${hint}`);
+  }
   if (failedJobs > 0) {
     notes.push(`${subject} failed${inSchedules(failedJobs)}, as expected under these faults.`);
   }

@@ -37,7 +37,7 @@ export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyR
     code,
     message,
     hint: mayBeIncomplete
-      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete, or use \`lisping sim\`.${untested}`
+      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete, or pass \`--sample all\`.${untested}`
       : hint,
     ...(where && { where }),
     ...(records.length > 0 && { counterexample: { records, outputs: [] } }),

@@ -3,6 +3,8 @@
 import {
   compressionOf,
   CounterSet,
+  HEADER_BYTES_MAX,
+  headerOf,
   readSource,
   recordText,
   feedParser,
@@ -11,6 +13,7 @@ import {
   warningCodeOf,
   type AnyJob,
   type Counters,
+  type MapInput,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
 import { localFiles, readSplit, type OpenInput, type ResolvedFile } from '@lisping/runtime';
@@ -18,8 +21,8 @@ import type { InputBytes } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { snapshot, type InputRecord } from '../records.ts';
 
-/** A local file, or a file in memory. */
-export type SampledFile = ResolvedFile | InputBytes;
+/** A local file, a file in memory, or the input of a simulation, which is already decompressed. */
+export type SampledFile = ResolvedFile | InputBytes | (InputBytes & { readonly isSimulated: true });
 
 /** An amount of input. */
 interface Budget {
@@ -37,7 +40,6 @@ interface Reading {
   readonly counters: Counters;
 }
 
-const FILES_MAX = 1000;
 /** The number of places at which a splittable file is read if it exceeds its share. */
 const WINDOWS = 16;
 /** A smaller share than this is not divided any further. */
@@ -47,6 +49,9 @@ const STRIDE_MAX = 8;
 /** Records are dropped in blocks, because neighbors often share a key. */
 const BLOCK_RECORDS = 32;
 
+const LF = 0x0a;
+const CR = 0x0d;
+
 /** Stops a parser or a source. */
 const FULL = new Error('The budget is spent');
 
@@ -54,7 +59,7 @@ const FULL = new Error('The budget is spent');
 export function readRecords(
   job: AnyJob,
   files: readonly SampledFile[],
-  budget: Budget,
+  budget: Budget & { readonly files: number },
   onShare: (share: number) => void,
 ): Reading {
   if (job.source !== null)
@@ -63,7 +68,7 @@ export function readRecords(
     );
   const bySize = spread(
     files.toSorted((a, b) => fileSize(a) - fileSize(b)),
-    FILES_MAX,
+    budget.files,
   );
   const readings = new Map<SampledFile, Reading>();
   divide(budget, bySize, (file, share) => {
@@ -157,15 +162,44 @@ function readRange(
     onRead: () => {},
     currentRecord: undefined,
   };
-  return collect(path, quota, (onRecord, counters) =>
-    readSplit(options, (input) =>
+  return collect(path, quota, (onRecord, counters) => {
+    const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
         count: (counter, n) => counters.add(counter, n),
         warn: (code, describe) => counters.warn(code, describe),
+      });
+    if ('isSimulated' in file) parse(lineByLine(job, file, start, end));
+    else readSplit(options, parse);
+  });
+}
+
+/** Feeds the parser as the simulator's oracle does, so a record of `lineBlocks()` is one line. */
+function lineByLine(
+  job: AnyJob,
+  { path, bytes }: InputBytes,
+  start: number,
+  end: number,
+): MapInput {
+  const format = inputFormatOf(job);
+  const split = { file: path, fileSize: bytes.length, start, length: end - start };
+  const head = bytes.subarray(0, HEADER_BYTES_MAX);
+  let at = start;
+  return {
+    start,
+    open: (onRecord, context) =>
+      format.open(split, onRecord, {
+        ...context,
+        header: start > 0 ? headerOf(format, path, head) : undefined,
       }),
-    ),
-  );
+    next() {
+      if (at >= bytes.length) return null;
+      const from = at;
+      while (at < bytes.length && bytes[at] !== LF && bytes[at] !== CR) at++;
+      at = Math.min(at + 1, bytes.length);
+      return bytes.subarray(from, at);
+    },
+  };
 }
 
 /**

@@ -12,9 +12,15 @@ import { readRecords, spread, type SampledFile } from './read.ts';
 import { select, survey, type Survey } from './select.ts';
 
 /** The limits of the scan. */
-const SCAN = { records: 100_000, bytes: 2 * 1024 * 1024, pairs: 500_000 };
+const SCAN = { files: 1000, records: 100_000, bytes: 2 * 1024 * 1024, pairs: 500_000 };
+const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity, pairs: Infinity };
 /** How often records are removed from a selection on which `reduce` throws. */
 const PRUNINGS_MAX = 4;
+
+export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
+  /** `all` scans and selects every record. */
+  readonly sample?: 'all' | undefined;
+}
 
 export interface Sample {
   /** The pass on all the records that were read, which are spread evenly over the input. */
@@ -41,7 +47,7 @@ interface Scan {
 
 /** `isInputWhole` is false if the files are the output of a pass that ran on part of its input. */
 export function samplePass(
-  options: Omit<SubjectOptions, 'records'>,
+  options: SampleOptions,
   files: readonly SampledFile[],
   isInputWhole: boolean,
 ): Sample {
@@ -57,7 +63,9 @@ export function samplePass(
   const { outcome, rejected } = runScanned(scanned, isWhole);
   if (outcome.error !== null) return failed(outcome.error);
 
-  const selected = selectRunnable(scan, rejected !== null);
+  const records = options.sample === 'all' ? scanned.records : select(scanned.records, scan.survey);
+  const isRunnable = records === scanned.records && rejected === null;
+  const selected = isRunnable ? scanned : prune(createSubject({ ...scanned, records }));
   // If `reduce` rejects every key, nothing is left to test.
   if (selected === null && rejected !== null) return failed(rejected);
   const counters = sumCounters([scan.counters, outcome.counters]);
@@ -70,18 +78,24 @@ export function samplePass(
   };
 }
 
+/** Whether the properties get every record that the pass would get in a real run. */
+export function selectsAll({ isWhole, scanned, selected }: Sample): boolean {
+  return isWhole && selected.records === scanned.records;
+}
+
 /** Reads records within the limits of the scan, and thins them out if they give too many pairs. */
-function scanFiles(options: Omit<SubjectOptions, 'records'>, files: readonly SampledFile[]): Scan {
-  const { records, counters, isWhole } = readRecords(options.job, files, SCAN, (share) =>
+function scanFiles(options: SampleOptions, files: readonly SampledFile[]): Scan {
+  const limits = options.sample === 'all' ? UNLIMITED : SCAN;
+  const { records, counters, isWhole } = readRecords(options.job, files, limits, (share) =>
     options.progress({ kind: 'sampling', share }),
   );
   const subject = createSubject({ ...options, records });
-  const first = survey(subject, SCAN.pairs);
+  const first = survey(subject, limits.pairs);
   // This was the job's first run, with which the property `state` compares later ones.
   for (const { record, pairs } of first.mapped) subject.history.firstPairs.set(record, pairs);
-  if (first.error !== null || first.pairs <= SCAN.pairs)
+  if (first.error !== null || first.pairs <= limits.pairs)
     return { subject, survey: first, counters, hasGaps: !isWhole };
-  const count = Math.ceil((records.length * SCAN.pairs) / first.pairs);
+  const count = Math.ceil((records.length * limits.pairs) / first.pairs);
   const thinned = createSubject({ ...subject, records: spread(records, count) });
   const hasGaps = !isWhole || count < records.length;
   return { subject: thinned, survey: survey(thinned, Infinity), counters, hasGaps };
@@ -96,13 +110,6 @@ function runScanned(
   if (isWhole || outcome.error?.code !== 'LISPING_E_REDUCE_THREW')
     return { outcome, rejected: null };
   return { outcome: runLeniently(subject).outcome, rejected: outcome.error };
-}
-
-/** Selects the records for the properties. Returns null if the pass runs on none of them. */
-function selectRunnable({ subject, ...scan }: Scan, hasRejectedKeys: boolean): Subject | null {
-  const records = select(subject.records, scan.survey);
-  if (records === subject.records && !hasRejectedKeys) return subject;
-  return prune(createSubject({ ...subject, records }));
 }
 
 /** Runs the pass, and skips the keys for which `reduce` throws. */

@@ -1,0 +1,72 @@
+// `sim` and `check` test the properties of a job on a sample, unless they get `--sample all`.
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, test } from 'vitest';
+import { check } from '../../src/api/check/check.ts';
+import { simulate } from '../../src/api/simulate/simulate.ts';
+import { jobFile } from '../support/jobs.ts';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+
+/** A sample has at most 5,000 records, so it never shows a bug that needs all of these. */
+const RECORDS = 5001;
+const lines = (count: number): string =>
+  Array.from({ length: count }, (_, number) => `${number}\n`).join('');
+const FIRST_OF_MANY = `
+  map(line, emit) { emit('all', line); },
+  reduce(key, values, emit) { const all = [...values]; emit(key, all.length < ${RECORDS} ? 'few' : all[0]); },`;
+
+const sandbox = createSandbox({
+  'large.txt': lines(RECORDS),
+  'small.txt': lines(10),
+  'job.ts': jobFile(FIRST_OF_MANY),
+  'two-passes.ts': `import { job, pipeline } from 'lisping';
+    export default pipeline([
+      job({ map(line, emit) { if (line === '0') for (let n = 0; n < ${RECORDS}; n++) emit(n); } }),
+      job({ ${FIRST_OF_MANY} }),
+    ]);`,
+});
+afterAll(() => sandbox.remove());
+
+const SIM = ['--replicas=2', '--seed=s'];
+const VALUE_ORDER = { error: { code: 'LISPING_E_VALUE_ORDER' } };
+
+async function json(...args: readonly string[]): Promise<Record<string, unknown>> {
+  return parseJson(await sandbox.lisping(...args, '--json'));
+}
+
+test('sim reports a sample only if there is one', async () => {
+  const { stdout } = await sandbox.lisping('sim', 'job.ts', '--input=large.txt', ...SIM);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/sample of 5,000 records.* --sample all.*PASSED/);
+  const small = await json('sim', 'job.ts', '--input=small.txt', ...SIM);
+  expect(small['verdict']).toBe('passed');
+  expect(small).not.toHaveProperty('sample');
+  expect(await json('sim', 'two-passes.ts', '--input=small.txt', ...SIM)).toMatchObject({
+    verdict: 'passed',
+    sample: { pass: 1, records: 5000 },
+  });
+});
+
+test('a failure that needs --sample all can be reproduced', { tags: 'long' }, async () => {
+  const args = ['sim', 'two-passes.ts', '--input=small.txt', ...SIM, '--sample=all'];
+  const found = await json(...args);
+  expect(found).toMatchObject(VALUE_ORDER);
+  const { replay } = found['shrunk'] as { replay: string };
+  expect(await json('replay', replay, '--as-test=sim.test.ts')).toMatchObject(VALUE_ORDER);
+  expect(readFileSync(sandbox.file('sim.test.ts'), 'utf8')).toContain("sample: 'all'");
+  const { stdout } = await sandbox.lisping(...args.with(1, 'job.ts'));
+  expect(stdout).toMatch(/Rerun with: lisping sim .*--sample all/);
+});
+
+test('check tests every record with --sample all', { tags: 'long' }, async () => {
+  const args = ['check', 'job.ts', '--input=large.txt', '--seed=s'];
+  expect(await json(...args)).toMatchObject({ verdict: 'passed', sample: { isWhole: false } });
+  expect(await json(...args, '--sample=all', '--as-test=check.test.ts')).toMatchObject({
+    ...VALUE_ORDER,
+    sample: { records: RECORDS, isWhole: true },
+  });
+  expect(readFileSync(sandbox.file('check.test.ts'), 'utf8')).toContain("sample: 'all'");
+});
+
+test.each(Object.entries({ simulate, check }))('%s() validates "sample"', async (_, run) => {
+  // @ts-expect-error JavaScript callers can pass anything.
+  await expect(run('job.ts', { sample: 100 })).rejects.toThrow('"sample" must be "all"');
+});
