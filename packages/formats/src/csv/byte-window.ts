@@ -1,53 +1,36 @@
 // A sliding window over a byte stream, addressed by file position.
-import { copyOf } from '@lisping/core';
 
-/** Retains recent chunks, so that the raw bytes of the current record can be inspected. */
+/** Retains recent bytes. It never overwrites them, so the caller may keep the views that it gets. */
 export class ByteWindow {
-  readonly #chunks: Uint8Array[] = [];
-  #end: number;
-  #start: number; // the file position of the first chunk
-
-  constructor(start: number) {
-    this.#start = start;
-    this.#end = start;
-  }
+  #buffer = Buffer.alloc(0);
+  #base = 0; // the file position of `#buffer[0]`
+  #start = 0; // `#base <= #start <= #end`
+  #end = 0;
 
   /** Appends a copy of the chunk. */
   add(chunk: Uint8Array): void {
-    this.#chunks.push(copyOf(chunk));
+    if (this.#end + chunk.length > this.#base + this.#buffer.length) {
+      const kept = this.from(this.#start);
+      this.#buffer = Buffer.allocUnsafe(2 * kept.length + chunk.length);
+      this.#buffer.set(kept);
+      this.#base = this.#start;
+    }
+    this.#buffer.set(chunk, this.#end - this.#base);
     this.#end += chunk.length;
   }
 
-  /** Drops the chunks that end at or before `position`. */
+  /** Releases the bytes before `position`, which must not be requested again. */
   discardBefore(position: number): void {
-    for (let chunk = this.#chunks[0]; chunk !== undefined; chunk = this.#chunks[0]) {
-      if (this.#start + chunk.length > position) break;
-      this.#start += chunk.length;
-      this.#chunks.shift();
-    }
+    this.#start = position;
   }
 
-  /** Returns the bytes from `position` to the end of their chunk. Empty at the end of the window. */
-  from(position: number): Uint8Array {
-    // Search from the end: nearly every position is in the last chunk.
-    for (let i = this.#chunks.length - 1, at = this.#end; i >= 0 && position < at; i--) {
-      const chunk = this.#chunks[i]!;
-      at -= chunk.length;
-      if (position >= at) return chunk.subarray(position - at);
-    }
-    return new Uint8Array(0);
+  /** Returns the bytes from `position` to the end of the window. */
+  from(position: number): Buffer {
+    return this.between(position, this.#end);
   }
 
-  /** Returns the part of `[from, to)` that is in the window. */
-  between(from: number, to: number): Uint8Array {
-    const pieces: number[] = [];
-    let at = this.#start;
-    for (const chunk of this.#chunks) {
-      const first = Math.max(0, from - at);
-      const last = Math.min(chunk.length, to - at);
-      for (let i = first; i < last; i++) pieces.push(chunk[i]!);
-      at += chunk.length;
-    }
-    return Uint8Array.from(pieces);
+  /** Returns the bytes from `from` to `to`, or to the end of the window if that comes first. */
+  between(from: number, to: number): Buffer {
+    return this.#buffer.subarray(from - this.#base, Math.min(to, this.#end) - this.#base);
   }
 }

@@ -67,7 +67,8 @@ export function csv(
   return { ...textFormat(format, options, !format.splittable), ...output };
 }
 
-function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
+/** Creates the input format for UTF-8, without the check for binary files. */
+export function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
   if (checked.quotedNewlines) {
     return {
       name: 'csv',

@@ -50,6 +50,8 @@ export interface CheckedCsvOptions {
   readonly trim: boolean;
   readonly comment: string | null;
   readonly skipsMalformed: boolean;
+  /** Whether the scanner supports the dialect. If not, csv-parse reads every record. */
+  readonly isScannable: boolean;
   readonly header: boolean;
   readonly columns: readonly string[] | null;
 }
@@ -130,7 +132,13 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     // Most tab-separated files have no quoting, so a stray quote would merge their lines.
     warnsOfNewlines: (delimiter === '\t' || relaxQuotes) && options.quotedNewlines === undefined,
     skipsMalformed: skipsMalformed('csv', options),
+    isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),
   };
+}
+
+/** Whether `text` is one ASCII character other than NUL or a line break. */
+function isPlainByte(text: string): boolean {
+  return text.length === 1 && text < '\x80' && !'\0\r\n'.includes(text);
 }
 
 /** Returns the first name that occurs more than once. */

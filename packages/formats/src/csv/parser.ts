@@ -36,7 +36,7 @@ export function createCsvRows(
   onRow: (row: CsvRow) => void,
 ): CsvRows {
   // With both options, csv-parse rejects `"Old" Town`. It is then left to trim only the start of a field.
-  const unread = options.trim && options.relaxQuotes ? new ByteWindow(0) : null;
+  const unread = options.trim && options.relaxQuotes ? new ByteWindow() : null;
   let start = 0; // of the next row
   const dialect: Options = {
     bom: options.bom,
@@ -58,7 +58,7 @@ export function createCsvRows(
       const row = parser.read() as CsvRow | null; // narrows `any`
       if (row === null) break;
       if (unread !== null && row.fields.some(endsWithSpace)) {
-        const source = Buffer.from(unread.between(start, row.end));
+        const source = unread.between(start, row.end);
         const bom = options.bom && start === 0;
         onRow({ ...row, fields: trimEnds(row.fields, source, { ...dialect, bom }) });
       } else onRow(row);
