@@ -1,0 +1,361 @@
+// The fast paths must be invisible. The CSV scanner is compared with csv-parse alone, and compiled
+// JSON shapes with JSON.parse alone. LISPING_FAST_PATH_RUNS sets the number of cases.
+import { spawnSync } from 'node:child_process';
+import { type FormatContext, type InputFormat, LispingError } from '@lisping/core';
+import { Parser } from 'csv-parse';
+import fc from 'fast-check';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { utf8Csv } from '../src/csv/csv.ts';
+import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
+import { createDecoder, csv, jsonLines } from '../src/index.ts';
+
+const numRuns = Number(process.env['LISPING_FAST_PATH_RUNS'] ?? 500);
+const TIMEOUT = 300_000 + 50 * numRuns;
+const HOSTILE_NAMES = ['"', '\\', '`${process.exit(9)}`', '": process.exit(9), "', '\\u0061', '.*'];
+const NAMES = [
+  'a',
+  '',
+  '__proto__',
+  'constructor',
+  '0',
+  '10',
+  '-0',
+  '\u2028',
+  '(',
+  ...HOSTILE_NAMES,
+];
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** Keeps what `toEqual` or JSON would ignore: the order of keys, the prototype, holes and -0. */
+function snapshot(value: unknown): unknown {
+  if (typeof value === 'number') return { number: Object.is(value, -0) ? '-0' : String(value) };
+  if (typeof value !== 'object' || value === null) return value ?? { missing: String(value) };
+  const entries = Object.entries(value).map(([key, member]) => [key, snapshot(member)]);
+  return [
+    Array.isArray(value) ? value.length : Object.getPrototypeOf(value) === Object.prototype,
+    entries,
+  ];
+}
+
+/** Reads a file in chunks of the given sizes, which repeat. Returns everything that a job can see. */
+function read(format: InputFormat<unknown>, file: Buffer | string, sizes = [65_536]) {
+  const bytes = Buffer.from(file);
+  const records: string[] = [];
+  const notices: string[] = [];
+  const context: FormatContext = {
+    decode: createDecoder(),
+    warn: (code, describe) => notices.push(`${code}: ${describe().message}`),
+    count: (counter, n) => notices.push(`${counter} + ${n}`),
+  };
+  const parser = format.open(
+    { file: 'f', fileSize: bytes.length, start: 0, length: bytes.length },
+    (record, offset) => records.push(`${offset} ${JSON.stringify(snapshot(record))}`),
+    context,
+  );
+  try {
+    for (let at = 0, i = 0; at < bytes.length; i++) {
+      const chunk = Uint8Array.from(bytes.subarray(at, (at += sizes[i % sizes.length]!)));
+      parser.write(chunk);
+      chunk.fill(0x2a); // the parser must not retain it
+    }
+    parser.end();
+  } catch (error) {
+    if (!(error instanceof LispingError)) throw error;
+    return { records, error: [error.message, Object.entries(error)] };
+  }
+  // csv-parse lags behind the line splitter, so their warnings interleave differently.
+  return { records, notices: notices.sort() };
+}
+
+const chunkSizes = fc.array(
+  fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 10, max: 4000 })),
+  {
+    minLength: 1,
+    maxLength: 4,
+  },
+);
+
+/** Mostly `usual`. */
+function rarely<T>(rare: fc.Arbitrary<T>, usual: fc.Arbitrary<T>, weight = 6): fc.Arbitrary<T> {
+  return fc.oneof({ arbitrary: usual, weight }, { arbitrary: rare, weight: 1 });
+}
+
+function textOf(...pieces: string[]): fc.Arbitrary<string> {
+  return fc.string({ unit: fc.constantFrom(...pieces), maxLength: 4 });
+}
+
+/** Encodes a text, with an invalid byte in place of each `¤`. */
+function corrupt(text: string): Buffer {
+  return Buffer.from(Buffer.from(text).toString('latin1').replaceAll('\xc2\xa4', '\xe9'), 'latin1');
+}
+
+describe('CSV', () => {
+  const dialects = fc
+    .tuple(
+      fc.constantFrom<CsvOptions>(
+        {},
+        { quotedNewlines: false },
+        { quote: false },
+        { quote: false, quotedNewlines: true },
+        { quote: "'" },
+        { escape: '\\' },
+        { escape: '\\', quotedNewlines: false },
+      ),
+      fc.constantFrom<CsvOptions>({}, { header: true }, { columns: ['__proto__', '1'] }),
+      fc.record({
+        delimiter: fc.constantFrom(',', '\t', '\x01'),
+        relaxQuotes: fc.boolean(),
+        relaxColumnCount: fc.boolean(),
+        malformed: fc.constantFrom('skip', 'skip', 'fail'),
+      }),
+      rarely<CsvOptions>(fc.constant({ comment: '#' }), fc.constant({}), 3),
+    )
+    .map(([quoting, names, rest, comment]): CsvOptions => ({
+      ...quoting,
+      ...names,
+      ...rest,
+      ...comment,
+    }));
+  const plain = textOf('a', 'bc', ' ', 'é', '世', '𝒳');
+  const quoted = textOf('a', ',', '""', '\n', '\r', '\r\n', 'é').map((text) => `"${text}"`);
+  const awkward = textOf(...`"""',a#\\\r\n\0\uFEFF\uFFFD¤`.split(''));
+  const field = rarely(fc.oneof(awkward, fc.constantFrom(...NAMES)), rarely(quoted, plain, 2), 4);
+  const row = fc
+    .tuple(
+      rarely(fc.array(field, { maxLength: 4 }), fc.tuple(field, field), 3),
+      fc.constantFrom('\n', '\n', '\r\n', '\r'),
+    )
+    .map(([fields, ending]) => fields.join(',') + ending);
+  // The scanner resumes only after a kilobyte.
+  const filler = fc.integer({ min: 900, max: 1100 }).map((n) => `${'x'.repeat(n)},y\n`);
+  const files = fc
+    .tuple(
+      rarely(fc.constant('\uFEFF'), fc.constant('')),
+      fc.array(rarely(filler, row), { maxLength: 24, size: 'max' }),
+      fc.array(field, { maxLength: 2 }),
+    )
+    .map(([bom, rows, last]) => bom + rows.join('') + last.join(','));
+
+  function readBoth(options: CsvOptions, file: Buffer | string, sizes?: number[]) {
+    const checked = checkCsvOptions(options);
+    const expected = read(utf8Csv({ ...checked, isScannable: false }), file);
+    expect(read(utf8Csv(checked), file, sizes)).toEqual(expected);
+  }
+
+  test('the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
+    fc.assert(
+      fc.property(dialects, files, chunkSizes, (options, text, sizes) => {
+        const local = text
+          .replaceAll(',', options.delimiter!)
+          .replaceAll('"', options.quote || '"');
+        readBoth(options, corrupt(local), sizes);
+      }),
+      { numRuns },
+    );
+  });
+
+  test('a record that is too long for the scanner is read by csv-parse', () => {
+    readBoth({}, `a,b\n"${'x\n'.repeat(600_000)}",c\nd,e\n`);
+  });
+
+  /** Returns the number of bytes that csv-parse reads, and the number of parsers that read them. */
+  function fallbackOf(options: CsvOptions, file: string): { bytes: number; parsers: number } {
+    const write = vi.spyOn(Parser.prototype, 'write');
+    expect(read(csv(options as { header?: false }), file)).not.toHaveProperty('error');
+    const bytes = write.mock.calls.reduce((sum, [chunk]) => sum + chunk.length, 0);
+    return { bytes, parsers: new Set(write.mock.contexts).size };
+  }
+
+  describe.each([true, false])('with quotedNewlines: %s', (quotedNewlines) => {
+    const usual = 'one,"t,w""o",thrée\r\n'.repeat(10_000);
+
+    test('csv-parse reads nothing of a well-formed file', () => {
+      const multiline = quotedNewlines ? '"a\nb"\n' : '';
+      expect(fallbackOf({ quotedNewlines }, usual + multiline).bytes).toBe(0);
+    });
+
+    test.each<CsvOptions>([{ relaxQuotes: true }, { malformed: 'skip' }])(
+      'the scanner resumes after a stray quote, with %o',
+      (options) => {
+        const file = `${usual}5" disk\n`.repeat(3) + usual;
+        const { bytes, parsers } = fallbackOf({ quotedNewlines, ...options }, file);
+        expect(parsers).toBe(3);
+        expect(bytes).toBeLessThan(4000);
+      },
+    );
+
+    test('a file of unusual records needs few parsers, and is read once', () => {
+      const file = '5" disk,3" disk\n'.repeat(10_000);
+      const { bytes, parsers } = fallbackOf({ quotedNewlines, relaxQuotes: true }, file);
+      expect(parsers).toBeLessThan(20);
+      expect(bytes).toBeLessThan(1.01 * file.length);
+    });
+  });
+
+  test.each([NAMES.length, 300])('any text can name one of %i columns', (length) => {
+    const columns = Array.from({ length }, (_, i) => NAMES[i] ?? `c${i}`);
+    const expected = Object.fromEntries(columns.map((name, i) => [name, `${i}`]));
+    expect(read(csv({ columns }), columns.map((_, i) => i).join(',')).records).toEqual([
+      `0 ${JSON.stringify(snapshot(expected))}`,
+    ]);
+  });
+});
+
+describe('JSON Lines', () => {
+  const SAMPLED_LINE = 64;
+  const usualScalar = fc.oneof(
+    textOf('a', ' ', 'é', '𝒳', ',', ':', '}', '\u2028', '\x7f').map((text) => `"${text}"`),
+    fc.constantFrom('true', 'false', 'null', '0', '-0', '-0.0', '0.1', '999999999999999'),
+    fc.double({ min: -1e6, max: 1e6, noNaN: true }).map((number) => number.toFixed(20)),
+    fc.integer().map(String),
+  );
+  const awkwardScalar = fc.oneof(
+    textOf('\\', '\\n', '\\"', '"', '\\u0061', '\t', '\0', '\x1f', '¤', 'a').map(
+      (text) => `"${text}"`,
+    ),
+    textOf('0', '1', '-', '+', '.', 'e', 'e999', ' '),
+    fc.constantFrom(
+      '9007199254740991',
+      '9007199254740993',
+      '-9007199254740993.0',
+      '01',
+      '1.',
+      '.5',
+    ),
+    fc.constantFrom('[]', '[1]', '{}', 'True', 'nul', 'undefined', 'NaN', '1,"a":2'),
+  );
+  const key = fc.constantFrom(...NAMES, '\ud800').map((name) => JSON.stringify(name));
+  /** JSON text with `§` in place of each scalar. Keys may repeat. */
+  const { template } = fc.letrec<{ template: string }>((tie) => ({
+    template: fc
+      .tuple(
+        fc.array(
+          fc.tuple(
+            key,
+            fc.oneof({ maxDepth: 2 }, fc.constant('§'), fc.constant('§'), tie('template')),
+          ),
+          {
+            maxLength: 3,
+          },
+        ),
+        fc.constantFrom('', ' '),
+      )
+      .map(([members, space]) => `{${members.map((m) => m.join(`:${space}`)).join(`,${space}`)}}`),
+  }));
+  const variant = fc.record({
+    scalars: fc.array(rarely(awkwardScalar, usualScalar, 3), { minLength: 1, maxLength: 4 }),
+    edit: fc.option(fc.tuple(fc.nat(), fc.nat(1), textOf(' ', 'a', '}', ',', '"', '\n')), {
+      freq: 2,
+    }),
+  });
+
+  test('a compiled shape agrees with JSON.parse', { timeout: TIMEOUT }, () => {
+    const options = fc.record({
+      malformed: fc.constantFrom('skip', 'skip', 'fail'),
+      bigints: fc.constantFrom('string', 'fail'),
+    });
+    const shapes = rarely(fc.constantFrom('§', '[§]'), template);
+    const variants = fc.array(variant, { maxLength: 12, size: 'max' });
+    fc.assert(
+      fc.property(options, shapes, variants, chunkSizes, (options, shape, variants, sizes) => {
+        const lines = variants.map(({ scalars, edit }) => {
+          let i = 0;
+          const line = shape.replaceAll('§', () => scalars[i++ % scalars.length]!);
+          if (edit === null) return line;
+          const [position, deleted, inserted] = edit;
+          const at = position % (line.length + 1);
+          return line.slice(0, at) + inserted + line.slice(at + deleted);
+        });
+        const tail = corrupt(lines.join('\n'));
+        const head = Buffer.from(`${shape.replaceAll('§', '1')}\n`.repeat(SAMPLED_LINE));
+        // Blank lines keep the offsets, and leave too few records for a sample.
+        const blank = Buffer.alloc(head.length, ' ').fill('\n', head.length - 1);
+        const actual = read(jsonLines(options), Buffer.concat([head, tail]), sizes);
+        actual.records.splice(0, SAMPLED_LINE);
+        expect(actual).toEqual(read(jsonLines(options), Buffer.concat([blank, tail])));
+      }),
+      { numRuns },
+    );
+  });
+
+  function parsedLines(file: string): number {
+    const parse = vi.spyOn(JSON, 'parse');
+    expect(read(jsonLines(), file)).not.toHaveProperty('error');
+    return parse.mock.calls.length;
+  }
+
+  test('JSON.parse reads only the lines up to the sample, and those of another shape', () => {
+    const usual = '{"a":1,"__proto__":{"b":"x"}}\n{"a": null, "__proto__": {"b": true}}\n';
+    expect(parsedLines(`${usual.repeat(50)}[]\n`.repeat(100))).toBe(SAMPLED_LINE + 100);
+  });
+
+  test('a new shape is learned when the lines change', () => {
+    expect(parsedLines('{"a":1}\n'.repeat(100) + '{"b":1}\n'.repeat(30_000))).toBeLessThan(20_000);
+  });
+
+  test.each([
+    ['wide', (n: number) => JSON.stringify(Object.fromEntries(new Uint8Array(n).entries()))],
+    ['deep', (n: number) => `${'{"":'.repeat(n)}0${'}'.repeat(n)}`],
+    ['long', (n: number) => `{"${'é'.repeat(8 * n)}":0}`],
+  ])('a %s sample does not exceed the limits of a regular expression', (_, lineOf) => {
+    for (const n of [250, 20_000]) {
+      const file = `${'0\n'.repeat(SAMPLED_LINE - 1)}${lineOf(n)}\n${lineOf(n)}\n`;
+      let count = 0;
+      const context = { decode: createDecoder(), warn() {}, count() {} };
+      const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
+      jsonLines()
+        .open(split, () => count++, context)
+        .write(Buffer.from(file));
+      expect(count).toBe(SAMPLED_LINE + 1);
+    }
+  });
+});
+
+describe('in a process of its own', () => {
+  /** Runs `body` with the built package. It can call `read(format, text, onRecord)`. */
+  function run(flag: string, body: string): string {
+    const script = `
+      import { createDecoder, csv, jsonLines } from '${new URL('../dist/index.js', import.meta.url).href}';
+      function read(format, text, onRecord) {
+        const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
+        const parser = format.open(split, onRecord, { decode: createDecoder() });
+        parser.write(Buffer.from(text));
+        parser.end();
+      }
+      ${body}`;
+    const args = [flag, '--input-type=module', '--eval', script];
+    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    expect(stderr).toBe('');
+    return stdout;
+  }
+
+  test('both formats work without code generation', () => {
+    const line = '{"__proto__":"1","b":"2"}\n';
+    const stdout = run(
+      '--disallow-code-generation-from-strings',
+      `const print = (record) => console.log(JSON.stringify(record));
+      read(csv({ header: true }), '__proto__,b\\n1,2\\n', print);
+      read(jsonLines(), ${JSON.stringify(line)}.repeat(100), print);`,
+    );
+    expect(stdout).toBe(line.repeat(101));
+  });
+
+  test.each([
+    ['csv()', 'a-field-that-is-sliced,b'],
+    ['csv({ quotedNewlines: false })', 'a-field-that-is-sliced,b'],
+    ['jsonLines()', '{"0":"a-field-that-is-sliced"}'],
+  ])('a field of %s does not retain its chunk', (format, line) => {
+    const retained = run(
+      '--expose-gc',
+      `const text = '${line}\\n'.repeat(2000);
+      const kept = [];
+      gc();
+      const before = process.memoryUsage().heapUsed;
+      for (let i = 0; i < 100; i++) read(${format}, text, (record) => (kept[i] = record[0]));
+      gc();
+      console.log((process.memoryUsage().heapUsed - before) / (kept.length * text.length));`,
+    );
+    expect(Number.parseFloat(retained)).toBeLessThan(0.5);
+  });
+});
