@@ -1,5 +1,6 @@
 // The programs that take part in the comparison, as bash commands.
 import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Workload } from './workloads.ts';
 
@@ -11,13 +12,16 @@ export interface Contender {
   readonly probe?: string;
 }
 
+/** Lisping runs with its defaults for the limits that are not set. */
 export interface Limits {
-  readonly workers: readonly number[];
-  readonly memoryMegabytes: number;
+  readonly workers: readonly number[] | undefined;
+  readonly memoryMegabytes: number | undefined;
 }
 
 /** The contender that the others are measured against. */
-export const BASELINE = 'Node';
+export const BASELINE = 'DuckDB';
+
+const DEFAULT_MEMORY_MEGABYTES = 512; // that of `lisping run`
 
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
@@ -43,25 +47,27 @@ function peer(name: string, probe: string, command: string): Contender {
 /** Lists the contenders of a workload. Peers that use threads get as many as Lisping's most. */
 export function contendersOf({ name, coreutils }: Workload, limits: Limits): Contender[] {
   const { workers, memoryMegabytes } = limits;
-  const threads = Math.max(...workers);
-  const lisping = (label: string, job: string): Contender[] =>
-    workers.map((n) => ({
+  const threads = Math.max(...(workers ?? [availableParallelism()]));
+  const memory = memoryMegabytes === undefined ? '' : ` --max-memory ${memoryMegabytes}`;
+  const lisping = (label: string, job: string): Contender[] => {
+    const command = `${LISPING} run ${path(`jobs/${job}.js`)} --input "$1" \${2:+--input "$2"} --output "$OUT"${memory}`;
+    if (workers === undefined) return [{ name: label, command }];
+    return workers.map((n) => ({
       name: `${label}, ${n} ${n === 1 ? 'worker' : 'workers'}`,
-      command: `${LISPING} run ${path(`jobs/${job}.js`)} --input "$1" \${2:+--input "$2"} --output "$OUT" --reduces 1 --workers ${n} --max-memory ${memoryMegabytes}`,
+      command: `${command} --workers ${n}`,
     }));
-  const sort = `SORT='sort -S ${memoryMegabytes}M --parallel ${threads}'`;
+  };
+  const sort = `SORT='sort -S ${memoryMegabytes ?? DEFAULT_MEMORY_MEGABYTES}M --parallel ${threads}'`;
   return [
-    peer(
-      BASELINE,
-      'true',
-      `${NODE} --max-old-space-size=8192 ${path('peers/node.js')} ${name} "$@"`,
-    ),
+    peer('Node', 'true', `${NODE} --max-old-space-size=8192 ${path('peers/node.js')} ${name} "$@"`),
     ...lisping('Lisping', name),
     ...(name === 'word-count' ? lisping('Lisping byte API', 'word-count-bytes') : []),
     peer('Python', `${PYTHON} -c pass`, `${python('plain.py')} ${name} "$@"`),
-    peer('coreutils', `${sort}; $SORT /dev/null && type awk`, `${sort}; ${coreutils}`),
+    ...(coreutils === undefined
+      ? []
+      : [peer('coreutils', `${sort}; $SORT /dev/null && type awk`, `${sort}; ${coreutils}`)]),
     peer(
-      'DuckDB',
+      BASELINE,
       `${PYTHON} -c 'import duckdb'`,
       `${python('with_duckdb.py')} ${threads} ${name} "$@"`,
     ),

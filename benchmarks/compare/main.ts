@@ -16,8 +16,8 @@ const { values: options } = parseArgs({
   options: {
     mb: { type: 'string', default: '64' },
     rounds: { type: 'string', default: '5' },
-    workers: { type: 'string', default: `1,${availableParallelism()}` },
-    'max-memory': { type: 'string', default: '256' },
+    workers: { type: 'string' },
+    'max-memory': { type: 'string' },
     timeout: { type: 'string', default: '120' },
     skip: { type: 'string', default: '' },
     output: { type: 'string', default: 'benchmarks/results' },
@@ -26,8 +26,11 @@ const { values: options } = parseArgs({
 const megabytes = positive(options.mb);
 const rounds = positive(options.rounds);
 const timeout = positive(options.timeout);
-const workers = [...new Set(options.workers.split(',').map(positive))];
-const limits = { workers, memoryMegabytes: positive(options['max-memory']) };
+const { workers, 'max-memory': memory } = options;
+const limits = {
+  workers: workers === undefined ? undefined : [...new Set(workers.split(',').map(positive))],
+  memoryMegabytes: memory === undefined ? undefined : positive(memory),
+};
 const skipped = options.skip.toLowerCase().split(',');
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));
 const out = join(scratch, 'out');

@@ -12,24 +12,32 @@ export interface Result {
   problem?: string;
 }
 
+const MEASURES = ['wallSeconds', 'cpuSeconds'] as const;
+
 /** Returns the median of the ratios to the baseline in the same round, which cancels drift. */
-function ratio({ workload, wallSeconds }: Result, results: readonly Result[]): string {
+function ratio(
+  result: Result,
+  measure: (typeof MEASURES)[number],
+  results: readonly Result[],
+): string {
   const baseline = results.find(
-    (each) => each.workload === workload && each.contender === BASELINE,
+    (each) => each.workload === result.workload && each.contender === BASELINE,
   );
   if (baseline === undefined || baseline.problem !== undefined) return '';
-  return median(wallSeconds.map((time, round) => time / baseline.wallSeconds[round]!)).toFixed(2);
+  return median(result[measure].map((time, round) => time / baseline[measure][round]!)).toFixed(2);
 }
 
 export function formatTable(results: readonly Result[]): string {
   const rows = results.map((result) => {
-    const { workload, contender, wallSeconds, cpuSeconds, problem } = result;
-    if (problem !== undefined) return [workload, contender, problem, '', ''];
-    const times = [wallSeconds, cpuSeconds].map((seconds) => median(seconds).toFixed(2));
-    return [workload, contender, ...times, ratio(result, results)];
+    const { workload, contender, problem } = result;
+    if (problem !== undefined) return [workload, contender, problem, '', '', ''];
+    const times = MEASURES.map((measure) => median(result[measure]).toFixed(2));
+    const ratios = MEASURES.map((measure) => ratio(result, measure, results));
+    return [workload, contender, ...times, ...ratios];
   });
-  const header = ['workload', 'program', 'seconds', 'CPU seconds', `time against ${BASELINE}`];
-  const lines = [header, ['---', '---', '--:', '--:', '--:'], ...rows];
+  const against = [`time against ${BASELINE}`, `CPU against ${BASELINE}`];
+  const header = ['workload', 'program', 'seconds', 'CPU seconds', ...against];
+  const lines = [header, ['---', '---', '--:', '--:', '--:', '--:'], ...rows];
   return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 

@@ -8,7 +8,7 @@ export interface Workload {
   /** Returns the lines of each input file, for about `bytes` in total. */
   readonly inputs: (bytes: number) => Readonly<Record<string, Iterable<string>>>;
   /** A bash pipeline that reads the inputs `$1` and `$2`. `$SORT` is `sort` with its limits. */
-  readonly coreutils: string;
+  readonly coreutils?: string;
 }
 
 const VOCABULARY = 50_000;
@@ -39,6 +39,30 @@ function* text(bytes: number): Iterable<string> {
     written += line.length + 1;
     yield line;
   }
+}
+
+const CITIES = Array.from({ length: 1000 }, (_, seed) => letters(seed, 5 + (seed % 9)));
+
+/** An order with eight fields. One note in ten has a comma, and one in a hundred has quotes. */
+function order(row: number): Record<string, string | number> {
+  const kind = hash(row, 0) % 100;
+  return {
+    id: row,
+    date: new Date(1.7e12 + row * 1e4).toISOString().slice(0, 19),
+    user: `u${keyOf(hash(row, 1) % 200_000)}`,
+    city: CITIES[hash(row, 2) % CITIES.length]!,
+    product: letters(hash(row, 3) % 500, 14),
+    quantity: 1 + (hash(row, 4) % 9),
+    cents: hash(row, 5) % 100_000,
+    note: kind === 0 ? 'the "big" one' : kind <= 10 ? 'ring twice, then wait' : 'none',
+  };
+}
+
+function csvLine(values: readonly (string | number)[]): string {
+  return values
+    .map(String)
+    .map((field) => (/[",]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
+    .join(',');
 }
 
 /** Writes an input file, and returns its path. */
@@ -94,5 +118,17 @@ export const WORKLOADS: readonly Workload[] = [
       };
     },
     coreutils: `join -t $'\\t' <($SORT "$1") <($SORT "$2")`,
+  },
+  {
+    name: 'csv',
+    inputs(bytes) {
+      const rowOf = (row: number): string =>
+        csvLine(row === 0 ? Object.keys(order(row)) : Object.values(order(row)));
+      return { 'orders.csv': rows(bytes / 75, rowOf) };
+    },
+  },
+  {
+    name: 'json-lines',
+    inputs: (bytes) => ({ 'orders.jsonl': rows(bytes / 149, (row) => JSON.stringify(order(row))) }),
   },
 ];

@@ -28,9 +28,13 @@ function printSorted(keys: string[], lineOf = (key: string): string => key): voi
 
 const numbers = new Map<string, number>();
 const rows: string[] = [];
+function add(key: string, number: number): void {
+  numbers.set(key, (numbers.get(key) ?? 0) + number);
+}
+
 if (workload === 'word-count') {
   await forEachLine(first, (line) => {
-    for (const word of line.split(' ')) if (word) numbers.set(word, (numbers.get(word) ?? 0) + 1);
+    for (const word of line.split(' ')) if (word) add(word, 1);
   });
 } else if (workload === 'group-by') {
   await forEachLine(first, (line) => {
@@ -41,6 +45,17 @@ if (workload === 'word-count') {
   });
 } else if (workload === 'sort') {
   await forEachLine(first, (line) => void rows.push(line));
+} else if (workload === 'csv') {
+  // This is not a CSV parser: it relies on only the last column being quoted.
+  await forEachLine(first, (line) => {
+    const fields = line.split(',');
+    if (fields[0] !== 'id') add(fields[3]!, Number(fields[6]));
+  });
+} else if (workload === 'json-lines') {
+  await forEachLine(first, (line) => {
+    const { city, cents } = JSON.parse(line) as { city: string; cents: number };
+    add(city, cents);
+  });
 } else {
   const users = new Map<string, string>();
   await forEachLine(first, (line) => void users.set(line.slice(0, line.indexOf('\t')), line));

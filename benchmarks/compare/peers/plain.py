@@ -1,4 +1,7 @@
 """The workloads in plain Python, in memory. Usage: plain.py WORKLOAD INPUT..."""
+import csv
+import io
+import json
 import sys
 from collections import Counter
 
@@ -29,7 +32,21 @@ def join(users, orders):
             yield b"\t".join((user, names[user], amount))
 
 
-WORKLOADS = {"word-count": word_count, "group-by": group_by, "sort": iter, "join": join}
+def totals(orders):
+    cents = Counter()
+    for order in orders:
+        cents[order["city"]] += int(order["cents"])
+    return (b"%s\t%d\n" % (city.encode(), total) for city, total in cents.items())
+
+
+WORKLOADS = {
+    "word-count": word_count,
+    "group-by": group_by,
+    "sort": iter,
+    "join": join,
+    "csv": lambda file: totals(csv.DictReader(io.TextIOWrapper(file, "utf-8", newline=""))),
+    "json-lines": lambda file: totals(map(json.loads, io.TextIOWrapper(file, "utf-8"))),
+}
 rows = WORKLOADS[sys.argv[1]](*(open(path, "rb") for path in sys.argv[2:]))
 with open(sys.stdout.fileno(), "wb") as output:
     output.writelines(sorted(rows))

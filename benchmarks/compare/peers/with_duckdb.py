@@ -6,9 +6,12 @@ import duckdb
 threads, workload, *inputs = sys.argv[1:]
 
 
+def path(index):
+    return inputs[index].replace("'", "''")
+
+
 def table(index, delimiter, **columns):
-    path = inputs[index].replace("'", "''")
-    return f"read_csv('{path}', columns={columns}, delim='{delimiter}', header=false, auto_detect=false)"
+    return f"read_csv('{path(index)}', columns={columns}, delim='{delimiter}', header=false, auto_detect=false)"
 
 
 if workload == "word-count":
@@ -20,6 +23,9 @@ elif workload == "group-by":
 elif workload == "sort":
     rows = table(0, "\t", id="text", payload="text")
     query = f"select * from {rows} order by id"
+elif workload in ("csv", "json-lines"):
+    reader = "read_csv" if workload == "csv" else "read_json"
+    query = f"select city, sum(cents) from {reader}('{path(0)}') group by city order by city"
 else:
     users = table(0, "\t", id="text", name="text")
     orders = table(1, "\t", id="text", amount="text")

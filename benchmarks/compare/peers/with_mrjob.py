@@ -1,4 +1,6 @@
 """The workloads in mrjob. Usage: WORKLOAD=NAME with_mrjob.py INPUT..."""
+import csv
+import json
 import os
 
 from mrjob.compat import jobconf_from_env
@@ -65,6 +67,26 @@ class Join(MRJob):
                 yield user, f"{name}\t{value[1:]}"
 
 
+class Csv(WordCount):
+    def mapper(self, _, line):
+        fields = next(csv.reader([line]))
+        if fields[0] != "id":
+            yield fields[3], int(fields[6])
+
+
+class JsonLines(WordCount):
+    def mapper(self, _, line):
+        order = json.loads(line)
+        yield order["city"], order["cents"]
+
+
 if __name__ == "__main__":
-    JOBS = {"word-count": WordCount, "group-by": GroupBy, "sort": Sort, "join": Join}
+    JOBS = {
+        "word-count": WordCount,
+        "group-by": GroupBy,
+        "sort": Sort,
+        "join": Join,
+        "csv": Csv,
+        "json-lines": JsonLines,
+    }
     JOBS[os.environ["WORKLOAD"]].run()
