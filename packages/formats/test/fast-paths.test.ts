@@ -161,7 +161,7 @@ describe('CSV', () => {
 
   /** Returns the number of bytes that csv-parse reads, and the number of parsers that read them. */
   function fallbackOf(options: CsvOptions, file: string): { bytes: number; parsers: number } {
-    const write = vi.spyOn(Parser.prototype, 'write');
+    const write = vi.spyOn(Parser.prototype, '_transform');
     expect(read(csv(options as { header?: false }), file)).not.toHaveProperty('error');
     const bytes = write.mock.calls.reduce((sum, [chunk]) => sum + chunk.length, 0);
     return { bytes, parsers: new Set(write.mock.contexts).size };
@@ -339,6 +339,20 @@ describe('in a process of its own', () => {
       read(jsonLines(), ${JSON.stringify(line)}.repeat(100), print);`,
     );
     expect(stdout).toBe(line.repeat(101));
+  });
+
+  test('a dropped parser is freed before the task yields', () => {
+    const retained = run(
+      '--expose-gc',
+      `const block = '5" disk\\n' + ('x'.repeat(99) + '\\n').repeat(30);
+      const file = Buffer.alloc(2000 * block.length, block);
+      gc();
+      const before = process.memoryUsage().heapUsed;
+      read(csv({ relaxQuotes: true }), file, () => {});
+      gc();
+      console.log((process.memoryUsage().heapUsed - before) / 2000);`,
+    );
+    expect(Number.parseFloat(retained)).toBeLessThan(1000);
   });
 
   test.each([

@@ -1,5 +1,5 @@
-// Drives csv-parse's stream synchronously: write a chunk, then read until it returns null. Errors
-// are thrown rather than emitted, and each row comes with its end position.
+// Drives csv-parse synchronously through `_transform` and `_flush`. The stream's `write` and `read`
+// schedule callbacks, which would retain every dropped parser until the task ends.
 import { CsvError, Parser, type Options } from 'csv-parse';
 import { parse } from 'csv-parse/sync';
 import { ByteWindow } from './byte-window.ts';
@@ -15,13 +15,6 @@ export interface CsvRow {
 export interface CsvRows {
   write(chunk: Uint8Array): void;
   end(): void;
-}
-
-/** Adds the end position to each row. The `info` option would too, but copies much more per row. */
-class RowParser extends Parser {
-  override push(fields: string[] | null): boolean {
-    return super.push(fields && ({ fields, end: this.info.bytes } satisfies CsvRow));
-  }
 }
 
 /** Returns the message of a csv-parse syntax error, or undefined for any other error. */
@@ -51,33 +44,31 @@ export function createCsvRows(
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true, // record.ts checks the count and reports the offset
   };
-  const parser = new RowParser(dialect);
-  parser.on('error', () => {}); // `drain` throws the error synchronously instead
-  const drain = (): void => {
-    for (;;) {
-      const row = parser.read() as CsvRow | null; // narrows `any`
-      if (row === null) break;
-      if (unread !== null && row.fields.some(endsWithSpace)) {
-        const source = unread.between(start, row.end);
-        const bom = options.bom && start === 0;
-        onRow({ ...row, fields: trimEnds(row.fields, source, { ...dialect, bom }) });
-      } else onRow(row);
-      start = row.end;
-    }
-    unread?.discardBefore(start);
-    if (parser.errored !== null) throw parser.errored;
+  const parser = new Parser(dialect);
+  // The `info` option would give the end position too, but copies much more per row.
+  parser.push = (fields: string[] | null): boolean => {
+    if (fields === null) return true;
+    const end = parser.info.bytes;
+    if (unread !== null && fields.some(endsWithSpace)) {
+      const bom = options.bom && start === 0;
+      onRow({ fields: trimEnds(fields, unread.between(start, end), { ...dialect, bom }), end });
+    } else onRow({ fields, end });
+    start = end;
+    return true;
   };
   return {
     write(chunk) {
       unread?.add(chunk);
-      parser.write(chunk);
-      drain();
+      const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+      parser._transform(bytes, 'binary', throwIfError);
+      unread?.discardBefore(start);
     },
-    end() {
-      parser.end();
-      drain();
-    },
+    end: () => parser._flush(throwIfError),
   };
+}
+
+function throwIfError(error?: Error | null): void {
+  if (error) throw error;
 }
 
 const endsWithSpace = (field: string): boolean => field.trimEnd().length < field.length;
