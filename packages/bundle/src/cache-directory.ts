@@ -1,8 +1,16 @@
 // Lisping's directories in the user's cache: their access check, atomic writes and eviction.
 import { randomUUID } from 'node:crypto';
-import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 
 const MAX_ENTRIES = 100;
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -15,10 +23,17 @@ export function privateDirectory(name: string): string | null {
   const base = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   if (!isAbsolute(base)) return null;
   const directory = join(base, 'lisping', name);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  createDirectory(directory);
   const { uid, mode } = lstatSync(directory);
   const user = process.getuid?.(); // undefined on Windows, where the profile is private
   return user === undefined || (uid === user && (mode & 0o077) === 0) ? directory : null;
+}
+
+/** Node's recursive `mkdirSync` never returns on a file system such as /proc. */
+function createDirectory(path: string): void {
+  if (existsSync(path)) return;
+  createDirectory(dirname(path));
+  nullOnError(() => mkdirSync(path, 0o700)); // another process may have created it meanwhile
 }
 
 /** Renames a complete file into place, so that concurrent runs never read a partial entry. */
@@ -32,7 +47,7 @@ export function writeEntry(file: string, contents: string | Uint8Array): void {
   }
 }
 
-/** Removes the least recently used files, including those that a killed run left behind. */
+/** Removes the files with the oldest modification times, including those that a killed run left behind. */
 export function evict(directory: string): void {
   const files = readdirSync(directory).flatMap((name) => {
     const path = join(directory, name);

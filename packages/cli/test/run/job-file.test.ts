@@ -1,6 +1,6 @@
 // A bundled job file keeps the semantics of ordinary JavaScript and TypeScript modules.
 import { readFileSync } from 'node:fs';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
@@ -122,4 +122,16 @@ test('a package that requires native code by a computed path is named', async ()
   });
   const result = await sandbox.lisping('run', 'job.ts', '--output', 'out');
   expect(result.stderr).toContain('Package "images" uses native code');
+});
+
+test('the command runs a CSV job where code cannot be generated from strings', async () => {
+  const own = createSandbox({
+    'in.csv': 'a,b\n1,2\n',
+    'job.ts': `import { csv, job } from 'lisping';
+      export default job({ input: csv({ header: true }), map(row, emit) { emit(row['b']); } });`,
+  });
+  onTestFinished(() => own.remove());
+  const environment = { NODE_OPTIONS: '--disallow-code-generation-from-strings' };
+  const run = own.startWithEnv(environment, 'run', 'job.ts', '--input', 'in.csv', '--output', '-');
+  expect(await run.result).toMatchObject({ code: 0, stdout: '2\n' });
 });
