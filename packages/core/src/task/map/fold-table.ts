@@ -61,7 +61,10 @@ class NumberTable implements FoldTable {
   readonly #batch = new KeyBatch(BATCH);
   readonly #scratch = new ByteWriter();
   #deferred = 0;
-  /** The sum of all absolute values. While it is a safe integer, no sum can overflow. */
+  /**
+   * The sum of all absolute values. While it is a safe integer, no sum can overflow. It lies in an
+   * array, where V8 updates a double without allocating.
+   */
   readonly #magnitude = new Float64Array(1);
 
   constructor(
@@ -79,14 +82,14 @@ class NumberTable implements FoldTable {
   }
 
   add(key: unknown, value: unknown): void {
-    const isSafe = this.#isSafe(value);
+    const isSafe = this.#admit(value);
     const isText = this.#hasTextKeys && typeof key === 'string';
     if (isSafe && isText && this.#batch.setText(this.#deferred, key)) this.#defer(value);
     else this.#addNow(key, value, isSafe);
   }
 
   addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void {
-    const isSafe = this.#isSafe(value);
+    const isSafe = this.#admit(value);
     const isShort = end - start <= SHORT_KEY_BYTES;
     if (isSafe && isShort && this.#batch.setBytes(this.#deferred, bytes, start, end))
       this.#defer(value);
@@ -115,8 +118,8 @@ class NumberTable implements FoldTable {
     return count >= KEYS_MAX || count * KEY_BYTES + keyBytes > bytes;
   }
 
-  /** Returns whether the fold accepts the value, in any order with the earlier ones. */
-  #isSafe(value: unknown): value is number {
+  /** Adds a value to `#magnitude`, and returns whether the fold accepts it in any order with the others. */
+  #admit(value: unknown): value is number {
     if (typeof value !== 'number') return false;
     if (this.#operation !== 'sum') return Number.isFinite(value);
     const magnitude = (this.#magnitude[0]! += Math.abs(value));

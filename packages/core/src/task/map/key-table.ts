@@ -6,6 +6,7 @@ import { compareRanges } from '../../bytes/compare.ts';
 // A slot is eight integers: four of key bytes, the key's length plus 1 (0 if the slot is empty), the
 // hash, and two for a double. For a longer key, the first integer is its position in `#longKeys`.
 const SLOT = 8;
+const KEY_WORDS = 4;
 const LENGTH = 4;
 const HASH = 5;
 const VALUE = 3; // in doubles
@@ -43,7 +44,7 @@ export class KeyBatch {
     return true;
   }
 
-  /** Stores a short key. Returns false if it has a control character, which a codec may reject. */
+  /** Stores any short key, and returns false if it has a control character, which a codec may reject. */
   setBytes(entry: number, source: Uint8Array, start: number, end: number): boolean {
     const bytes = this.#bytes;
     let signs = 0;
@@ -124,7 +125,7 @@ export class KeyTable {
       if (difference === 0) return (slot >> 1) + VALUE;
     }
     slot = this.#add(slot, hash, words[at + LENGTH]! - 1);
-    for (let i = 0; i < LENGTH; i++) this.#slots[slot + i] = words[at + i]!;
+    for (let i = 0; i < KEY_WORDS; i++) this.#slots[slot + i] = words[at + i]!;
     return (slot >> 1) + VALUE;
   }
 
