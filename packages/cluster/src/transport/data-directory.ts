@@ -5,10 +5,19 @@
 // outlives a crash. Each contender binds its own socket before it probes the others.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
-import { errorCode, LispingError, parseJson } from '@lisping/core';
+import { errorCode, LispingError, parseJson, shellQuote } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/runtime';
 import * as v from 'valibot';
 import { replaceFile, syncDirectory } from '../disk.ts';
@@ -30,7 +39,7 @@ export interface DataDirectory {
 }
 
 /**
- * Creates a data directory if necessary, and locks it. `folders` are the names that the daemon
+ * Creates a data directory if necessary, makes it private, and locks it. `folders` are the names that the daemon
  * manages in it. A new directory must not have them, because the daemon deletes files there.
  *
  * @throws LISPING_E_DATA_DIR_IN_USE, or LISPING_E_FILE if the directory has another purpose.
@@ -44,14 +53,19 @@ export async function openDataDirectory(
   const file = join(path, `${role}.json`);
   withWriteErrors(given, () => mkdirSync(path, { recursive: true, mode: 0o700 }));
   const close = await lock(path, given);
-  const hint = `Give each primary and replica a --data-dir of its own.`;
-  const foreign = ['primary.json', 'replica.json', ...folders].find((name) =>
-    existsSync(join(path, name)),
-  );
-  if (foreign !== undefined && !existsSync(file)) {
+  try {
+    const foreign = ['primary.json', 'replica.json', ...folders].find((name) =>
+      existsSync(join(path, name)),
+    );
+    if (foreign !== undefined && !existsSync(file)) {
+      const message = `${given} is not the data directory of a ${role}, but contains ${foreign}`;
+      const hint = 'Give each primary and replica a --data-dir of its own.';
+      throw new LispingError('LISPING_E_FILE', message, { hint });
+    }
+    makePrivate(path, given, [`${role}.json`, ...folders]);
+  } catch (error) {
     close();
-    const message = `${given} is not the data directory of a ${role}, but contains ${foreign}`;
-    throw new LispingError('LISPING_E_FILE', message, { hint });
+    throw error;
   }
   return {
     path,
@@ -73,6 +87,25 @@ export async function openDataDirectory(
     },
     close,
   };
+}
+
+/** Closes a directory to other users. It refuses one that has other uses, such as /tmp. */
+function makePrivate(path: string, given: string, own: readonly string[]): void {
+  if ((statSync(path).mode & 0o077) === 0) return;
+  const refuse = (reason: string): never => {
+    const message = `Other users can access the data directory ${given}, and ${reason}`;
+    const hint = `Pass a new directory inside it, such as --data-dir ${shellQuote(join(given, 'lisping'))}. To keep using this one, have its owner run \`chmod 700\` on it.`;
+    throw new LispingError('LISPING_E_FILE', message, { hint });
+  };
+  const isOwn = (name: string): boolean =>
+    LOCK.test(name) || name === 'lost+found' || own.some((each) => name.startsWith(each));
+  const foreign = readdirSync(path).find((name) => !isOwn(name));
+  if (foreign !== undefined) refuse(`it also holds ${foreign}, which they may need`);
+  try {
+    chmodSync(path, 0o700);
+  } catch (error) {
+    refuse(`its permissions cannot be changed (${errorCode(error)})`);
+  }
 }
 
 /** Returns the function that releases the lock. */

@@ -1,0 +1,34 @@
+import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { openDataDirectory } from './data-directory.ts';
+
+function directoryWith(mode: number, file: string): string {
+  const path = mkdtempSync(join(tmpdir(), 'lisping-test-'));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  writeFileSync(join(path, file), '');
+  chmodSync(path, mode);
+  return path;
+}
+
+const modeOf = (path: string): number => statSync(path).mode & 0o777;
+
+test.each([
+  [0o755, 'primary.json'],
+  [0o770, 'lost+found'],
+  [0o700, 'secret'],
+])('an existing directory with mode %i and the file %s ends up private', async (mode, file) => {
+  const path = directoryWith(mode, file);
+  (await openDataDirectory(path, 'primary', ['journal'])).close();
+  expect(modeOf(path)).toBe(0o700);
+});
+
+test('a directory that other users may need is refused, and left as it is', async () => {
+  const path = directoryWith(0o777, 'notes.txt');
+  await expect(openDataDirectory(path, 'primary', ['journal'])).rejects.toMatchObject({
+    message: expect.stringContaining('also holds notes.txt'),
+    hint: expect.stringContaining(`--data-dir ${path}/lisping`),
+  });
+  expect(modeOf(path)).toBe(0o777);
+});
