@@ -6,3 +6,12 @@ export function lispingVersion(): string {
   const manifest = new URL('../package.json', import.meta.url);
   return (JSON.parse(readFileSync(manifest, 'utf8')) as { version: string }).version;
 }
+
+/**
+ * Returns the version and a hash of the code, such as `0.1.0+3fa91c20`. The nodes of a cluster compare
+ * it, because two builds of one version may differ in their formats.
+ */
+export function lispingBuild(): string {
+  const hash = readFileSync(new URL('../dist/bundle/build-id', import.meta.url), 'utf8');
+  return `${lispingVersion()}+${hash}`;
+}

@@ -111,7 +111,15 @@ test.each([0, 600, 300_000])(
     const stores = createStores();
     await putOutput(stores, 'job', 'a'.repeat(400_000));
     renameSync(join(stores.outputs.directory, 'job'), join(root, 'primary/jobs/job'));
-    const read = () => buffer(api.read({ kind: 'part', job: 'job', name: 'part-00000' }));
+    const read = () =>
+      buffer(
+        api.read({
+          kind: 'part',
+          job: 'job',
+          name: 'part-00000',
+          sha256: sha256Of('a'.repeat(400_000)),
+        }),
+      );
     expect(String(await read())).toBe('a'.repeat(400_000));
     flipByte(join(root, 'primary/jobs/job/part-00000'), position);
     await expect(read()).rejects.toMatchObject(CORRUPT);
@@ -157,7 +165,13 @@ test("keeps a running job's files across a restart, and deletes them after it", 
     return JSON.parse(String((await once(link, 'message'))[0]));
   };
   const files = [{ path: 'a', size: 1, source: { kind: 'blob', sha256: await put('a') } } as const];
-  const manifest = { files, isSplittable: true, hasSource: false, capturesResults: false };
+  const manifest = {
+    version: VERSION,
+    files,
+    isSplittable: true,
+    hasSource: false,
+    capturesResults: false,
+  };
   const names = { job: 'job', name: 'job', output: 'job' };
   const spec = {
     ...names,

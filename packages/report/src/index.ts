@@ -4,6 +4,6 @@ export { chromeEvents } from './chrome-trace/events.ts';
 export { encodeRealRun } from './write/encode-real-run.ts';
 export type { RealAttempt, RealEvent, RealRun } from './write/encode-real-run.ts';
 export { encodeRun, type ReportRun } from './write/encode-run.ts';
-export type { ClusterSnapshot, ClusterView, JobView } from './format/cluster.ts';
+export type { ClusterSnapshot, ClusterView, ErrorView, JobView } from './format/cluster.ts';
 export type { EncodedRun, LabeledText, Report, ReportedProblem } from './format/report.ts';
 export { renderDashboard, renderReport, REPORT_SIGNATURE } from './write/html.ts';

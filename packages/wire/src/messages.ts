@@ -89,6 +89,7 @@ const timing: Schema<core.Timing> = exact(
     fetchFailuresPerSource: natural,
     failedSourcesPerReporter: natural,
     fetchesInFlight: integer(1),
+    shuffleTimeout: natural,
     storeRetryDelay: natural,
     maxUploadTries: natural,
     maxStoreFullAborts: natural,
@@ -130,6 +131,21 @@ const jobProgress: Schema<core.JobProgress> = exact(
   }),
 );
 
+const wait: Schema<core.WaitReason> = exact(
+  v.object({
+    kind: v.picklist([
+      'no-replicas',
+      'newer-epoch',
+      'queued',
+      'retrying',
+      'fetch-failures',
+      'output-store',
+    ]),
+    message: text(4096),
+    error: v.nullable(error),
+  }),
+);
+
 const clusterStatus: Schema<core.ClusterStatus> = exact(
   v.object({
     epoch,
@@ -146,6 +162,7 @@ const clusterStatus: Schema<core.ClusterStatus> = exact(
           'draining',
           'suspect',
           'lost',
+          'newer-epoch',
         ]),
         slots: natural,
         running: natural,
@@ -161,6 +178,7 @@ const clusterStatus: Schema<core.ClusterStatus> = exact(
         progress: jobProgress,
         counters: totals,
         omittedCounters: natural,
+        wait: v.nullable(wait),
         error: v.nullable(error),
       }),
     ),
@@ -190,7 +208,8 @@ export const primaryToClient: Schema<core.ToClient> = exact(
       progress: jobProgress,
       error: v.nullable(error),
       counters: v.nullable(totals),
-      replicas: natural,
+      partsDigest: v.nullable(digest),
+      wait: v.nullable(wait),
     }),
     message('cluster-status', { status: clusterStatus }),
   ]),

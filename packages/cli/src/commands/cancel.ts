@@ -4,7 +4,7 @@ import { addressFlag, secretFileFlag } from '../flags/cluster.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, success, type Outcome } from '../outcome.ts';
-import { lispingVersion } from '../version.ts';
+import { lispingBuild } from '../version.ts';
 
 const ENDINGS = {
   succeeded: 'has already succeeded',
@@ -47,7 +47,7 @@ Exit codes: 0 the job was canceled or had already ended, 2 invalid usage or unkn
     const { status, hadEnded } = await cancelJob(jobId, {
       on: flags.on,
       secretFile: flags['secret-file'],
-      version: lispingVersion(),
+      version: lispingBuild(),
       onNotice: io.progress.note,
     });
     const text = hadEnded ? `Job ${jobId} ${ENDINGS[status]}` : `Canceled job ${jobId}`;

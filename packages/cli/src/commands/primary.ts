@@ -12,7 +12,7 @@ import {
 import { integerFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-import { lispingVersion } from '../version.ts';
+import { lispingBuild } from '../version.ts';
 
 export class PrimaryCommand extends BaseCommand {
   static override summary = 'Start the primary of a cluster';
@@ -59,6 +59,13 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
       summary:
         'Time after which a replica that cannot reach the primary stops its tasks; they restart elsewhere soon after [default: 10]',
     }),
+    'shuffle-timeout': integerFlag({
+      min: 1,
+      max: 86_400,
+      helpValue: 'SECONDS',
+      summary:
+        'Time after which a job fails if its replicas keep failing to fetch from each other [default: 60]',
+    }),
     retention: integerFlag({
       min: 1,
       max: 100_000,
@@ -75,11 +82,12 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
     const { addLocalReplicas, startPrimary } = await import('@lisping/cluster');
     return await runDaemon(io, flags['log-level'], async (log) => {
       const { 'secret-file': secretFile, 'data-dir': dataDir, 'local-replicas': count = 0 } = flags;
-      const common = { secretFile, dataDir, version: lispingVersion(), log };
+      const common = { secretFile, dataDir, version: lispingBuild(), log };
       const primary = await startPrimary({
         ...common,
         listen: flags.listen,
         leaseMs: (flags.lease ?? 10) * 1000,
+        shuffleTimeoutMs: flags['shuffle-timeout'] && flags['shuffle-timeout'] * 1000,
         retentionMs: (flags.retention ?? 24) * 3_600_000,
       });
       return addLocalReplicas(primary, count, {

@@ -14,7 +14,7 @@ import { integerFlag, memoryFlag } from '../flags/types.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-import { lispingVersion } from '../version.ts';
+import { lispingBuild } from '../version.ts';
 
 const TASK_MEMORY_MIB_MIN = 32;
 const SECONDS_MAX = 7 * 24 * 3600;
@@ -97,7 +97,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
         taskMemoryMiB,
         taskTimeoutSeconds: flags['task-timeout'] ?? REPLICA_DEFAULTS.taskTimeoutSeconds,
         drainTimeoutSeconds: flags['drain-timeout'] ?? REPLICA_DEFAULTS.drainTimeoutSeconds,
-        version: lispingVersion(),
+        version: lispingBuild(),
         log,
         connectRemote: remoteInput(log),
       }),

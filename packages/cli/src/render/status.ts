@@ -17,10 +17,13 @@ const COLORS: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
   failing: 'red',
   failed: 'red',
   lost: 'red',
+  'newer-epoch': 'red',
 };
 
 export function formatStatus(address: string, status: ClusterView, output: Output): string {
-  const members = status.replicas.filter(({ state }) => state !== 'lost');
+  const members = status.replicas.filter(
+    ({ state }) => state !== 'lost' && state !== 'newer-epoch',
+  );
   const sum = (key: 'slots' | 'running'): string =>
     formatCount(members.reduce((total, replica) => total + replica[key], 0));
   const lost = status.replicas.length - members.length;
@@ -30,8 +33,17 @@ export function formatStatus(address: string, status: ClusterView, output: Outpu
     plural(members.length, 'replica') + (lost === 0 ? '' : ` (and ${lost} lost)`),
     `${sum('running')}/${sum('slots')} slots in use`,
   ];
-  const blocks = [jobs(status, output), replicas(status, output), ...failures(status, output)];
-  if (members.length === 0) {
+  const blocks = [
+    jobs(status, output),
+    waits(status, output),
+    replicas(status, output),
+    ...failures(status, output),
+  ];
+  if (status.replicas.some(({ state }) => state === 'newer-epoch')) {
+    const problem =
+      'Some replicas follow a newer epoch than the primary, as after a restore from a backup.';
+    blocks.push(`${output.style('yellow', problem)}\nThey get no work until you restart them.`);
+  } else if (members.length === 0) {
     const join = `lisping replica --join ${address} --secret-file FILE --data-dir DIR`;
     blocks.push(`${output.style('yellow', 'No replicas.')} Jobs wait until one joins:\n  ${join}`);
   }
@@ -56,6 +68,15 @@ function jobs(status: ClusterView, output: Output): string {
   return `${text}\n${output.style('dim', `… and ${plural(unlisted, 'more job')}`)}`;
 }
 
+function waits(status: ClusterView, { style, width }: Output): string {
+  const lines = status.jobs.flatMap(({ id, wait }) => {
+    if (wait === null) return [];
+    const cause = wait.error === null ? '' : `: ${wait.error.message}`;
+    return `${id}\n  ${wrap(wait.message + cause, 2, width)}`;
+  });
+  return lines.length === 0 ? '' : [style('dim', 'WAITING'), ...lines].join('\n');
+}
+
 function phase(fraction: number, done: number, total: number): string {
   if (total === 0) return '–';
   return `${`${Math.floor(100 * fraction)}%`.padEnd(4)} ${formatCount(done)}/${formatCount(total)}`;
@@ -78,7 +99,7 @@ function replicas(status: ClusterView, output: Output): string {
 
 function failures(status: ClusterView, { style, width }: Output): string[] {
   const lines = status.failures.slice(0, MAX_FAILURES).map(({ attempt, job, replica, error }) => {
-    const { message, where } = error;
+    const { code, message = code, where } = error;
     const source = where === undefined ? '' : ` (${where.file}:${where.line}:${where.column})`;
     return `${attempt} of ${job} on ${replica}\n  ${wrap(message + source, 2, width)}`;
   });

@@ -9,7 +9,7 @@ import { readStatus } from '@lisping/cluster';
 import type { ClusterStatus } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { lispingVersion } from '../../src/version.ts';
+import { lispingBuild } from '../../src/version.ts';
 import { FaultyCluster, LEASE_SECONDS, REPLICAS, type Fault } from '../support/faulty-cluster.ts';
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox, parseJson, type Sandbox } from '../support/lisping.ts';
@@ -154,7 +154,7 @@ class ChaosRun {
   /** Bypasses the proxies. Returns null while the primary is down. */
   status(): Promise<ClusterStatus | null> {
     const [on, secretFile] = [this.cluster.primary.address, this.sandbox.file('secret')];
-    return readStatus({ on, secretFile, version: lispingVersion() }).catch(() => null);
+    return readStatus({ on, secretFile, version: lispingBuild() }).catch(() => null);
   }
 
   async stop(): Promise<void> {

@@ -32,6 +32,15 @@ test.each([
   expect(code).toBe(expected);
 });
 
+test("neither the status nor the metrics have an error's message or record", async () => {
+  const { url } = await serve(busyCluster(3));
+  const [status, metrics] = await Promise.all(
+    ['status.json', 'metrics'].map(async (path) => await (await fetch(url + path)).text()),
+  );
+  expect(status).toContain('"offset":48211');
+  expect(`${status}${metrics}`).not.toMatch(/Invalid date|31\/Feb/);
+});
+
 test('/metrics escapes names, and has no outdated values while the primary is down', async () => {
   const server = await serve(busyCluster(3, 'a"b\\c\nd'));
   const metrics = async (): Promise<string[]> => {
@@ -78,7 +87,10 @@ describe.skipIf(executablePath === undefined)('the page', () => {
     expect(await page.innerText('#tasks')).toMatch(
       /map-0\/2\.0\s+sessions\s+10\.0\.0\.11:7071\s+81%/,
     );
-    expect(await page.innerText('#failures')).toMatch(/Invalid date[^]*sessions\.ts:14:11[^]*Feb/);
+    expect(await page.innerText('#failures')).toMatch(
+      /LISPING_E_MAP_THREW at sessions\.ts:14:11 \(logs\/03\.log, offset 48211\)/,
+    );
+    expect(await page.innerText('#jobs')).toContain('Retrying map task 7');
     expect(await page.innerText('#counters')).toMatch(/bots\s+18,204/);
 
     await page.click('text=word-count');
@@ -101,7 +113,7 @@ describe.skipIf(executablePath === undefined)('the page', () => {
     await page.getByRole('alert').getByText('does not answer').waitFor();
   });
 
-  test('shows hostile names and errors as text, within the width of the window', async () => {
+  test('shows hostile names as text, within the width of the window', async () => {
     const page = await open((await serve(busyCluster(3, HOSTILE, HOSTILE))).url);
     for (const section of ['#jobs', '#counters', '#tasks', '#failures']) {
       expect(await page.textContent(section)).toContain(HOSTILE);

@@ -66,6 +66,7 @@ export function busyCluster(
         progress: progress(152, 0),
         counters,
         omittedCounters: 0,
+        wait: { kind: 'retrying', message: 'Retrying map task 7 after LISPING_E_MAP_THREW', error },
         error: null,
       },
       {
@@ -75,6 +76,7 @@ export function busyCluster(
         progress: progress(31, 0),
         counters: {},
         omittedCounters: 0,
+        wait: null,
         error,
       },
       {
@@ -84,6 +86,7 @@ export function busyCluster(
         progress: progress(240, 16),
         counters: { words: 7 },
         omittedCounters: 0,
+        wait: null,
         error: null,
       },
     ],

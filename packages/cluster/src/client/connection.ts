@@ -30,6 +30,8 @@ type ClientEvent = HostEffect | JobStatus | { readonly kind: 'connected' };
 
 /** A client uses only the poll interval, which does not depend on the lease. */
 const TIMING = timingForLease(10_000_000);
+/** Longer than a link takes to notice that the primary is paused. */
+const SILENCE_NOTICE_SECONDS = 15;
 const RETRY_DELAY_SECONDS = 0.25;
 
 export class Connection {
@@ -47,6 +49,8 @@ export class Connection {
   readonly #failure = new AbortController();
   #state: 'connecting' | 'up' | 'down' = 'connecting';
   #silentSeconds = 0;
+  /** The last failure to reconnect, if the server had another secret. */
+  #refusal: LispingError | null = null;
 
   /** @throws LISPING_E_CLUSTER_UNREACHABLE, _SECRET or _VERSION, without retrying. */
   static async open(options: ConnectionOptions): Promise<Connection> {
@@ -86,6 +90,7 @@ export class Connection {
       onUp: () => {
         if (this.#state === 'down') onNotice?.('Reconnected to the primary');
         this.#state = 'up';
+        this.#refusal = null;
         this.#emit({ kind: 'connected' });
       },
       onDown: (error) => {
@@ -95,6 +100,10 @@ export class Connection {
             `Lost the primary at ${endpoint}. Waiting up to ${this.#timeout}s for it to return`,
           );
         }
+        if (error.code === 'LISPING_E_CLUSTER_SECRET' && this.#refusal === null) {
+          onNotice?.(`${error.message}. Still waiting for the primary`);
+        }
+        this.#refusal = error.code === 'LISPING_E_CLUSTER_SECRET' ? error : null;
         this.#state = 'down';
       },
       onMessage: (message) => {
@@ -110,9 +119,16 @@ export class Connection {
       const isWaiting =
         this.#state === 'down' || (this.#state === 'up' && this.#listeners.size > 0);
       this.#silentSeconds = isWaiting ? this.#silentSeconds + 1 : 0;
+      if (this.#state === 'up' && this.#silentSeconds === SILENCE_NOTICE_SECONDS) {
+        onNotice?.(
+          `The primary accepts connections, but has not responded for ${SILENCE_NOTICE_SECONDS}s. If it was restored from a backup, stop this command and run it again`,
+        );
+      }
       if (this.#silentSeconds <= this.#timeout) return;
       const message = `The primary at ${endpoint} has not responded for ${this.#timeout}s`;
-      this.#failure.abort(new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message));
+      this.#failure.abort(
+        this.#refusal ?? new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message),
+      );
     }, 1000);
     this.driver.call('start');
   }

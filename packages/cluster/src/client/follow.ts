@@ -2,7 +2,7 @@
 // local run would throw.
 import { dirname, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
-import type { Counters, JobCompleted, JobId, JobProgress } from '@lisping/core';
+import type { Counters, JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/core';
 import { displayPath, type PassRequest, type RunProgress } from '@lisping/runtime';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';
@@ -12,9 +12,9 @@ export function follow(
   { connection, signal, onProgress, onNotice }: TransferContext,
   request: PassRequest,
   job: JobId,
-  { on, secretFile }: ConnectionOptions,
+  options: ConnectionOptions,
 ): Promise<JobCompleted> {
-  let hasReplicas = true;
+  const onWait = createWaitReporter(onNotice, options);
   let hasEndedMaps = false;
   const report = (): void => {
     const progress = connection.client.progress(job);
@@ -29,14 +29,39 @@ export function follow(
     if (event.job !== job) return undefined;
     report();
     if (event.kind === 'job-completed') return event;
-    if (event.status !== 'running') return undefined;
-    if (hasReplicas && event.replicas === 0) {
-      const command = `lisping replica --join ${on} --secret-file ${secretFile} --data-dir DIR`;
-      onNotice(`Waiting for a replica, since the cluster has none. Start one with: ${command}`);
-    }
-    hasReplicas = event.replicas > 0;
+    onWait(event.wait);
     return undefined;
   }, signal);
+}
+
+/** A wait that is shorter than this is normal, and not worth a notice. */
+const WAIT_NOTICE_DELAY_MS = 2000;
+
+/** Returns a function that reports a reason once it has lasted, and again only when it changes. */
+function createWaitReporter(
+  onNotice: (message: string) => void,
+  { on, secretFile }: ConnectionOptions,
+): (wait: WaitReason | null) => void {
+  let reported = '';
+  let since = performance.now();
+  return (wait) => {
+    if (wait === null) {
+      reported = '';
+      since = performance.now();
+      return;
+    }
+    const { kind, message, error } = wait;
+    const advice = {
+      'no-replicas': `. Start one with: lisping replica --join ${on} --secret-file ${secretFile} --data-dir DIR`,
+      'output-store': ". Check the primary's log, and the free space of its --data-dir",
+      retrying: `: ${error?.message}`,
+      'newer-epoch': '',
+      queued: '',
+      'fetch-failures': '. Retrying on other replicas',
+    }[kind];
+    const hasLasted = error !== null || performance.now() - since >= WAIT_NOTICE_DELAY_MS;
+    if (hasLasted && message + advice !== reported) onNotice((reported = message + advice));
+  };
 }
 
 function phaseProgress(

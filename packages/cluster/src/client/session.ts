@@ -23,7 +23,13 @@ import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
 import { passIds } from './job-ids.ts';
 import { ENVIRONMENT_PARAMETER } from '../task/messages.ts';
-import { downloadOutput, uploadBytes, uploadInput, type TransferContext } from './transfers.ts';
+import {
+  downloadOutput,
+  uploadBytes,
+  uploadInput,
+  verifyParts,
+  type TransferContext,
+} from './transfers.ts';
 import { watchAttempts } from './watch-attempts.ts';
 
 const RECONNECT_TIMEOUT_DEFAULT = 600;
@@ -66,6 +72,8 @@ class Session implements ClusterSession {
   #ids: readonly JobId[] = [];
   /** They are uploaded with the first pass, and every pass names them. */
   #sideFiles: readonly SideFile[] = [];
+  /** The verified output of the last pass that has ended, which is the input of the next. */
+  #parts: readonly Extract<FileSource, { kind: 'part' }>[] = [];
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
@@ -177,6 +185,13 @@ class Session implements ClusterSession {
 
     try {
       const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
+      verifyParts(job, parts, connection.statuses.get(job)!);
+      this.#parts = parts.map(({ part: { name: part, sha256 } }) => ({
+        kind: 'part',
+        job,
+        name: part,
+        sha256,
+      }));
       const withParts = index === passes - 1 && output !== undefined;
       await downloadOutput(context, request, { job, parts, withParts });
       return { parts: parts.map(({ part }) => part), counters };
@@ -237,18 +252,18 @@ class Session implements ClusterSession {
     return sources.slice(0, files.length);
   }
 
-  /** The input of a later pass is the output of the one before. */
-  #partsOf({ index, files }: PassRequest): FileSource[] {
-    const job = this.#ids[index - 1]!;
-    return files.map(({ path }) => ({ kind: 'part', job, name: basename(path) }));
+  #partsOf({ files }: PassRequest): FileSource[] {
+    const byName = new Map(this.#parts.map((part) => [part.name, part]));
+    return files.map(({ path }) => byName.get(basename(path))!);
   }
 
   #manifestOf(
     { job, files, capturesResults }: PassRequest,
     sources: readonly FileSource[],
   ): Buffer {
-    const { nameNode } = this.#options;
+    const { nameNode, version } = this.#options;
     return encodeManifest({
+      version,
       files: files.map(({ path, size, blockSize }, file) => ({
         path,
         size,

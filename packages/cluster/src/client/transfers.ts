@@ -3,8 +3,21 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
-import { LispingError, type JobId } from '@lisping/core';
-import { createPart, localFiles, PROGRESS_INTERVAL_MS, resultsFileName } from '@lisping/runtime';
+import {
+  LispingError,
+  partName,
+  partsDigest,
+  plural,
+  type JobId,
+  type JobStatus,
+} from '@lisping/core';
+import {
+  createPart,
+  identityOf,
+  localFiles,
+  PROGRESS_INTERVAL_MS,
+  resultsFileName,
+} from '@lisping/runtime';
 import type { EngineContext, PassRequest, ResolvedFile, RunProgress } from '@lisping/runtime';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
@@ -91,6 +104,36 @@ async function* chunksOf(
   }
 }
 
+/**
+ * Checks the parts that the primary's disk holds against those that its journal has committed.
+ *
+ * @throws LISPING_E_CLUSTER_CORRUPT if a part is missing, surplus or different.
+ */
+export function verifyParts(job: JobId, stored: readonly StoredPart[], status: JobStatus): void {
+  const { maps, reduces } = status.progress;
+  const committed = Array.from({ length: reduces === 0 ? maps : reduces }, (_, task) =>
+    partName(task),
+  );
+  const names = new Set(stored.map(({ part }) => part.name));
+  const missing = committed.filter((name) => !names.has(name));
+  if (
+    missing.length === 0 &&
+    partsDigest(stored.map(({ part }) => identityOf(part))) === status.partsDigest
+  )
+    return;
+  const problem =
+    missing.length === 0
+      ? 'differs from what the job committed'
+      : `lacks ${missing[0]}${missing.length > 1 ? ` and ${plural(missing.length - 1, 'more part')}` : ''}`;
+  throw new LispingError(
+    'LISPING_E_CLUSTER_CORRUPT',
+    `The primary's copy of the output of job ${job} ${problem}`,
+    {
+      hint: "Run the job again, without --attach. Check the primary's disk, and that nothing else changes files in its --data-dir.",
+    },
+  );
+}
+
 /** Downloads and verifies a job's captured results, and its parts if `withParts` is set. */
 export function downloadOutput(
   context: TransferContext,
@@ -129,11 +172,16 @@ export function downloadOutput(
     },
   });
   const transfers = parts.flatMap(({ part, results }, task) => {
-    const { name } = part;
+    const { name, sha256 } = part;
     return [
-      withParts ? transfer({ kind: 'part', job, name }, part, plan.parts, name) : null,
+      withParts ? transfer({ kind: 'part', job, name, sha256 }, part, plan.parts, name) : null,
       results &&
-        transfer({ kind: 'results', job, name }, results, plan.workspace, resultsFileName(task)),
+        transfer(
+          { kind: 'results', job, name, sha256 },
+          results,
+          plan.workspace,
+          resultsFileName(task),
+        ),
     ].filter((each) => each !== null);
   });
   return runTransfers(context, request.job.name, 'download', transfers);

@@ -5,6 +5,9 @@ import { startReplica, type ReplicaDaemonOptions } from '../replica/replica.ts';
 import { formatEndpoint, parseEndpoint, reachableEndpoint } from '../transport/address.ts';
 import type { Daemon } from '../transport/daemon.ts';
 
+/** The folder of the primary's data directory that holds those of its local replicas. */
+export const LOCAL_REPLICAS = 'replicas';
+
 /**
  * Adds `count` replicas to a running primary. `options.dataDir` is the primary's. The result stops
  * the replicas first, so that they can report their last attempts, and fails if any node does.
@@ -22,7 +25,7 @@ export function addLocalReplicas(
       ...options,
       join: endpoint,
       listen,
-      dataDir: join(options.dataDir, 'replicas', String(index)),
+      dataDir: join(options.dataDir, LOCAL_REPLICAS, String(index)),
       log: options.log.child({ localReplica: index }),
       isLocal: true,
     }),

@@ -44,17 +44,19 @@ test('commits a job although every operation is repeated, and shows it only then
   await twice(() => upload(0, 'a\t1\n'));
   await twice(() => publish(0, 'a\t1\n'));
   expect(outputs.list(job)).toBeNull();
-  expect(outputs.locate({ kind: 'part', job, name: 'part-00000' })).toBeNull();
+  expect(outputs.locate({ kind: 'part', job, name: 'part-00000', sha256: '' })).toBeNull();
   await twice(() => perform('make-success'));
   await twice(() => perform('delete-temporary'));
 
   const part = { name: 'part-00000', ...digestOf('a\t1\n'), records: 1 };
   expect(outputs.list(job)).toEqual([{ part, results: digestOf('pairs') }]);
   const contents = (['part', 'results'] as const).map((kind) => {
-    const { path, start, length } = outputs.locate({ kind, job, name: part.name })!;
+    const { path, start, length } = outputs.locate({ kind, job, ...part })!;
     return readFileSync(path).toString('utf8', start, start + length);
   });
   expect(contents).toEqual(['a\t1\n', 'pairs']);
+  const other = { kind: 'part', job, name: part.name, ...digestOf('b\t1\n') } as const;
+  expect(() => outputs.locate(other)).toThrow('is corrupt');
   await twice(() => perform('delete-output'));
   expect(readdirSync(outputs.directory)).toEqual([]);
 });

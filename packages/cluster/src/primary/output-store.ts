@@ -79,11 +79,12 @@ export class OutputStore {
   }
 
   /** Finds a part or its captured pairs, and renews the job's retention. */
-  locate({ kind, job, name }: Exclude<StoredFile, { kind: 'blob' }>): Extent | null {
+  locate({ kind, job, name, sha256 }: Exclude<StoredFile, { kind: 'blob' }>): Extent | null {
     const path = join(this.directory, job, name);
     if (!this.#renewIfSucceeded(job) || !existsSync(path)) return null;
     const header = this.#header(path);
     const { part, results } = header;
+    if (part.sha256 !== sha256) throw this.#onCorrupt(path);
     const file = { path, contentBytes: lengthOf(header), onCorrupt: () => this.#onCorrupt(path) };
     if (kind === 'part') return { ...file, start: HEADER_BYTES, length: part.bytes };
     return results && { ...file, start: HEADER_BYTES + part.bytes, length: results.bytes };

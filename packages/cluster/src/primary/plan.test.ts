@@ -2,6 +2,7 @@
 import { planSplits } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { createStores, putBlob, putJob } from '../../test/support/fixtures.ts';
+import { VERSION } from '../../test/support/nodes.ts';
 import { planJob } from './plan.ts';
 
 const source = { kind: 'url', url: 'hdfs://host/a', version: '1' } as const;
@@ -12,16 +13,16 @@ test.each([0, 100])('plans the splits of a local run with splitBytes %i', async 
     { path: 'a', size: 209, blockSize: 50, source },
     { path: 'b.gz', size: 1e12, source },
   ];
-  expect(await planJob({ ...(await putJob(stores, { files })), splitBytes }, stores)).toMatchObject(
-    {
-      plan: { splits: planSplits(files, splitBytes || null, true) },
-    },
-  );
+  expect(
+    await planJob({ ...(await putJob(stores, { files })), splitBytes }, stores, VERSION),
+  ).toMatchObject({
+    plan: { splits: planSplits(files, splitBytes || null, true) },
+  });
 });
 
 test('gives a job with a source one empty split', async () => {
   const stores = createStores();
-  expect(await planJob(await putJob(stores, { hasSource: true }), stores)).toMatchObject({
+  expect(await planJob(await putJob(stores, { hasSource: true }), stores, VERSION)).toMatchObject({
     plan: { splits: [{ start: 0, length: 0 }] },
   });
 });
@@ -39,10 +40,15 @@ test('rejects a job that is too large, has unsafe names, or lacks a file', async
     [{ code: '../primary.json' }, 'malformed name'],
     [{ code: '0'.repeat(64) }, "does not have the job's code"],
     [{ input: spec.code }, 'manifest is malformed'],
+    [
+      await putJob(stores, { version: '0.9.0' }),
+      'submitted with Lisping 0.9.0, but the cluster runs Lisping 1.0.0',
+    ],
+    [{ input: await putBlob(stores, '{"inputs":[]}') }, 'submitted with an older version'],
     [await putJob(stores, { files: [{ path: 'a', size: 5, source: blob }] }), 'the input a'],
   ] as const;
   for (const [change, message] of cases) {
-    expect(await planJob({ ...spec, ...change }, stores)).toMatchObject({
+    expect(await planJob({ ...spec, ...change }, stores, VERSION)).toMatchObject({
       kind: 'plan-failed',
       error: { message: expect.stringContaining(message) },
     });

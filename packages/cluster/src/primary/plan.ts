@@ -16,10 +16,14 @@ const TASKS_MAX = 100_000;
 const SEGMENTS_MAX = 10_000_000;
 
 /** Performs the effect `plan`, and renews the retention of the job's files. Never rejects. */
-export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResult> {
+export async function planJob(
+  spec: JobSpec,
+  stores: Stores,
+  version: string,
+): Promise<EffectResult> {
   try {
     checkJobLimits(spec);
-    const splits = splitsOf(spec, await checkFiles(spec, stores));
+    const splits = splitsOf(spec, await checkFiles(spec, stores, version));
     // The manifest fixes the content of every file, so a split needs no fingerprint of its own.
     const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
     return { kind: 'planned', plan };
@@ -30,7 +34,11 @@ export async function planJob(spec: JobSpec, stores: Stores): Promise<EffectResu
 }
 
 /** Returns the manifest, having checked that the primary has everything that the job needs. */
-async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Manifest> {
+async function checkFiles(
+  spec: JobSpec,
+  { blobs, outputs }: Stores,
+  version: string,
+): Promise<Manifest> {
   if (
     spec.output !== spec.job ||
     !v.is(sha256Schema, spec.input) ||
@@ -44,7 +52,7 @@ async function checkFiles(spec: JobSpec, { blobs, outputs }: Stores): Promise<Ma
   if (manifestBytes > MANIFEST_BYTES_MAX) {
     throw tooLargeError('it has too many input files', 'Merge small files.');
   }
-  const manifest = decodeManifest(await blobs.read(spec.input));
+  const manifest = decodeManifest(await blobs.read(spec.input), version);
   for (const { path, size, source } of allFilesOf(manifest)) {
     if (source.kind === 'url') continue;
     const stored = source.kind === 'blob' ? blobs.locate(source.sha256) : outputs.locate(source);

@@ -14,22 +14,24 @@ import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
 import { withWriteErrors } from '@lisping/runtime';
 import * as v from 'valibot';
 import { syncDirectory } from '../disk.ts';
-import { PRIMARY, reachableEndpoint } from '../transport/address.ts';
+import { formatNodeId, PRIMARY, reachableEndpoint } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory } from '../transport/data-directory.ts';
 import type { DataDirectory } from '../transport/data-directory.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
 import { acceptLinks, type LinkServer } from '../transport/links.ts';
-import type { Logger } from '../transport/log.ts';
+import { throttledWarning, type Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
 import { startServer } from '../transport/server.ts';
 import { AttemptLog } from './attempt-log.ts';
 import { BlobStore } from './blob-store.ts';
 import { CredentialStore } from './credential-store.ts';
 import { JournalFiles } from './journal-files.ts';
+import { LOCAL_REPLICAS } from './local-replicas.ts';
 import { logEntry } from './log-entries.ts';
 import { OutputStore } from './output-store.ts';
 import { planJob } from './plan.ts';
+import { probeRoute } from './probe.ts';
 import { sweep, type Stores } from './retention.ts';
 import { primaryRoutes } from './routes.ts';
 
@@ -44,6 +46,8 @@ export interface PrimaryOptions {
   readonly log: Logger;
   /** How long a replica may run attempts without reaching the primary. */
   readonly leaseMs: number;
+  /** A job fails when its fetches have made no progress for this long. [default: a minute] */
+  readonly shuffleTimeoutMs?: number | undefined;
   /** How long uploads, and output that no client has fetched, are kept after their last use. */
   readonly retentionMs: number;
 }
@@ -61,7 +65,10 @@ const DRAIN_MS = 5000;
  * @throws LISPING_E_DATA_DIR_IN_USE, LISPING_E_PORT_IN_USE or LISPING_E_JOURNAL.
  */
 export async function startPrimary(options: PrimaryOptions): Promise<Daemon> {
-  const directory = await openDataDirectory(options.dataDir, 'primary', FOLDERS);
+  const directory = await openDataDirectory(options.dataDir, 'primary', [
+    ...FOLDERS,
+    LOCAL_REPLICAS,
+  ]);
   try {
     return await serve(options, directory, await prepare(directory));
   } catch (error) {
@@ -115,7 +122,7 @@ async function serve(
   };
 
   const perform = async (effect: HostEffect): Promise<EffectResult | null> => {
-    if (effect.kind === 'plan') return await planJob(effect.spec, stores);
+    if (effect.kind === 'plan') return await planJob(effect.spec, stores, version);
     if (effect.kind === 'store') {
       return { kind: 'store', status: await stores.outputs.perform(effect.operation) };
     }
@@ -135,7 +142,12 @@ async function serve(
     if (machine.epoch === 0) setImmediate(() => machine.epoch > 0 && onOpened());
     return result;
   };
-  const machineOptions = { self: PRIMARY, timing: timingForLease(options.leaseMs * 1000) };
+  const timing = timingForLease(options.leaseMs * 1000);
+  const shuffleTimeout =
+    options.shuffleTimeoutMs === undefined
+      ? timing.shuffleTimeout
+      : options.shuffleTimeoutMs * 1000;
+  const machineOptions = { self: PRIMARY, timing: { ...timing, shuffleTimeout } };
   const machine = createPrimary(machineOptions);
   const attempts = new AttemptLog(machine);
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
@@ -149,16 +161,26 @@ async function serve(
     perform: (effect) => track(perform(effect)),
     onError: (error) => finish(error),
   });
+  const warnNewerEpoch = throttledWarning(log, 'newer-epoch');
   const links: LinkServer = acceptLinks({
     version,
     cluster,
     log,
     onMessage(from, message) {
+      if (machine.epoch > 0 && message.epoch > machine.epoch) {
+        warnNewerEpoch(
+          { node: formatNodeId(from) },
+          `Ignoring a node that follows epoch ${message.epoch}, since this is epoch ${machine.epoch}. After a restore from a backup, restart all replicas and clients`,
+        );
+      }
       attempts.received(from, message);
       driver.call('receive', from, message);
     },
   });
-  const routes = primaryRoutes(stores, credentials, attempts, running);
+  const routes = [
+    ...primaryRoutes(stores, credentials, attempts, running),
+    probeRoute(secret, log),
+  ];
   const { listen } = options;
   const server = await startServer({ listen, secret, log, routes, onUpgrade: links.onUpgrade });
   driver.call('start');

@@ -1,8 +1,10 @@
 // Tests which files the primary deletes.
 import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { sha256Of } from '@lisping/bundle';
 import { expect, test } from 'vitest';
 import { createStores, putBlob, putJob, putOutput } from '../../test/support/fixtures.ts';
+import { VERSION } from '../../test/support/nodes.ts';
 import { planJob } from './plan.ts';
 import { sweep } from './retention.ts';
 
@@ -15,7 +17,11 @@ async function createExpiredFiles() {
   for (const job of ['job', 'previous', 'unfetched']) await putOutput(stores, job, 'a');
   const spec = await putJob(stores, {
     files: [
-      { path: 'a', size: 1, source: { kind: 'part', job: 'previous', name: 'part-00000' } },
+      {
+        path: 'a',
+        size: 1,
+        source: { kind: 'part', job: 'previous', name: 'part-00000', sha256: sha256Of('a') },
+      },
       { path: 'b', size: 1, source: { kind: 'blob', sha256: await putBlob(stores, 'b') } },
     ],
   });
@@ -42,7 +48,7 @@ test("keeps a running job's files however old they are, and for a full period af
 
 test('keeps the input of a job that is planned but not yet journaled', async () => {
   const { stores, spec } = await createExpiredFiles();
-  await planJob(spec, stores);
+  await planJob(spec, stores, VERSION);
   await sweep(stores, [], CUTOFF);
-  expect(await planJob(spec, stores)).toMatchObject({ kind: 'planned' });
+  expect(await planJob(spec, stores, VERSION)).toMatchObject({ kind: 'planned' });
 });

@@ -19,7 +19,8 @@ import type { CredentialStore } from './credential-store.ts';
 import { missingError } from './files.ts';
 import { usedBy, type Stores } from './retention.ts';
 
-const BLOB = /^\/blobs\/([0-9a-f]{64})$/;
+const SHA256 = '([0-9a-f]{64})';
+const BLOB = new RegExp(`^/blobs/${SHA256}$`);
 const PART = String.raw`(part-\d{5,10})`;
 const ATTEMPT = String.raw`((?:map|reduce)-\d{1,16}\.\d{1,16}\.\d{1,16})`;
 
@@ -77,9 +78,14 @@ export function primaryRoutes(
     },
     {
       method: 'GET',
-      path: jobPath(`/(parts|results)/${PART}`),
-      handle: (request, response, job, folder, name) => {
-        const extent = outputs.locate({ kind: folder === 'parts' ? 'part' : 'results', job, name });
+      path: jobPath(`/(parts|results)/${PART}/${SHA256}`),
+      handle: (request, response, job, folder, name, sha256) => {
+        const extent = outputs.locate({
+          kind: folder === 'parts' ? 'part' : 'results',
+          job,
+          name,
+          sha256,
+        });
         return sendRange(request, response, extent ?? notFound(`${name} of job ${job}`));
       },
     },

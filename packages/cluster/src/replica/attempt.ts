@@ -257,6 +257,7 @@ export class Attempt {
     const isFinal =
       error.code === 'LISPING_E_INPUT_CHANGED' ||
       error.code === 'LISPING_E_DISK_FULL' ||
+      error.code === 'LISPING_E_CLUSTER_VERSION' ||
       error.code === 'LISPING_E_CLUSTER_CORRUPT';
     return isFinal ? failed(error) : { kind: 'unavailable', error };
   }

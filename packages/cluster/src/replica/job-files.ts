@@ -35,13 +35,13 @@ export class JobFiles {
   readonly #connect: ConnectRemote;
 
   /** `signal` stops the downloads into the caches, which attempts share. */
-  constructor(primary: PrimaryApi, connect: ConnectRemote, signal: AbortSignal) {
+  constructor(primary: PrimaryApi, connect: ConnectRemote, version: string, signal: AbortSignal) {
     this.#primary = primary;
     this.#connect = connect;
     const download = (sha256: string): Promise<Buffer> =>
       withRetries(() => primary.getBlob(sha256, signal), signal);
     this.bundles = new BlobCache(download, (data) => data);
-    this.manifests = new BlobCache(download, decodeManifest);
+    this.manifests = new BlobCache(download, (data) => decodeManifest(data, version));
   }
 
   /** Reads are streams, so the network's buffers read ahead while the task maps. */

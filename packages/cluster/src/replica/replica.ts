@@ -94,7 +94,8 @@ const WAITING_LOG_INTERVAL_MS = 60_000;
 
 /**
  * Starts a replica. It resolves once the replica listens, and then waits for the primary as long as
- * it takes. `stopped` rejects if the primary has another secret, version or cluster.
+ * it takes. `stopped` rejects if the primary has another version or cluster, or if a replica that has
+ * never joined a cluster finds another secret.
  *
  * @throws `LISPING_E_DATA_DIR_IN_USE`, `LISPING_E_PORT_IN_USE`, or an error about one of its files.
  */
@@ -174,7 +175,8 @@ class ReplicaDaemon implements Daemon {
   #machine: { readonly replica: Replica; readonly driver: Driver<Replica> } | null = null;
   #hasConnected = false;
   #isConnected = false;
-  #loggedWaitingAt = Number.NEGATIVE_INFINITY;
+  /** When each kind of failure to connect was last logged. */
+  readonly #loggedWaitingAt = new Map<string, number>();
   #drainTimer: NodeJS.Timeout | undefined;
   #failure: { readonly error: unknown } | null = null;
 
@@ -192,7 +194,7 @@ class ReplicaDaemon implements Daemon {
       http,
       primary,
       directory: join(resources.path, ATTEMPTS),
-      files: new JobFiles(primary, options.connectRemote, signal),
+      files: new JobFiles(primary, options.connectRemote, options.version, signal),
       sandbox: new Sandbox(options.taskMemoryMiB),
       timeoutSeconds: options.taskTimeoutSeconds,
       log: options.log,
@@ -242,7 +244,7 @@ class ReplicaDaemon implements Daemon {
     const { log, slots, advertise, join: primary } = this.#options;
     const { identity, directory, recovered } = this.#resources;
     this.#isConnected = true;
-    this.#loggedWaitingAt = Number.NEGATIVE_INFINITY;
+    this.#loggedWaitingAt.clear();
     log.info({ event: 'connected', cluster }, `Connected to the primary at ${primary}`);
     if (this.#hasConnected) return;
     this.#hasConnected = true;
@@ -269,16 +271,27 @@ class ReplicaDaemon implements Daemon {
     });
     this.#machine = { replica, driver };
     driver.call('start');
+    // The probe only adds a warning, so a primary that goes away meanwhile is of no concern.
+    const failure = await this.#host.primary
+      .probe(identity.node, endpoint, this.#ended.signal)
+      .catch(() => null);
+    if (failure !== null) log.warn({ event: 'unreachable-endpoint', endpoint }, failure);
   }
 
   #onDown(error: LispingError): void {
     this.#isConnected = false;
-    if (!isTransient(error)) return this.#fail(error);
-    if (performance.now() - this.#loggedWaitingAt < WAITING_LOG_INTERVAL_MS) return;
-    this.#loggedWaitingAt = performance.now();
+    const isRefused = error.code === 'LISPING_E_CLUSTER_SECRET';
+    const hasJoined = this.#hasConnected || this.#resources.identity.cluster !== null;
+    if (!isTransient(error) || (isRefused && !hasJoined)) return this.#fail(error);
+    const loggedAt = this.#loggedWaitingAt.get(error.code) ?? Number.NEGATIVE_INFINITY;
+    if (performance.now() - loggedAt < WAITING_LOG_INTERVAL_MS) return;
+    this.#loggedWaitingAt.set(error.code, performance.now());
+    const advice = isRefused
+      ? '. If the secret has changed, copy its file and restart this replica'
+      : '';
     this.#options.log.warn(
-      { event: 'primary-unreachable' },
-      `Waiting for the primary. ${error.message}`,
+      { event: isRefused ? 'secret-refused' : 'primary-unreachable' },
+      `Waiting for the primary. ${error.message}${advice}`,
     );
   }
 

@@ -23,7 +23,10 @@ export function connectionError(endpoint: string, cause: unknown): LispingError 
   return new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, { cause });
 }
 
-/** Returns whether a request that failed with `error` is worth retrying. */
+/**
+ * Returns whether a request to a node that has authenticated before is worth retrying. That includes
+ * a wrong secret, which any process can claim while it holds the node's port.
+ */
 export function isTransient(error: unknown): boolean {
-  return isLispingError(error) && error.code === 'LISPING_E_CLUSTER_UNREACHABLE';
+  return ['LISPING_E_CLUSTER_UNREACHABLE', 'LISPING_E_CLUSTER_SECRET'].includes(errorCode(error));
 }

@@ -55,7 +55,7 @@ export interface LinkOptions extends Hello {
   readonly onUp: (link: { readonly cluster: string; readonly localAddress: string }) => void;
   /**
    * Called whenever a connection fails or ends. The link reconnects until it is closed, which is
-   * futile unless the code is LISPING_E_CLUSTER_UNREACHABLE.
+   * futile unless the error `isTransient`.
    */
   readonly onDown: (error: LispingError) => void;
   readonly onMessage: (message: Message) => void;

@@ -1,7 +1,7 @@
 // The primary's data plane as replicas and clients call it. primary/routes.ts is the other side.
 import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
-import type { AttemptId, StoreStatus } from '@lisping/core';
+import type { AttemptId, NodeId, StoreStatus } from '@lisping/core';
 import { isLispingError } from '@lisping/core';
 import type { AttemptEvent, Part } from '@lisping/runtime';
 import { natural } from '@lisping/wire';
@@ -29,7 +29,13 @@ export interface StoredPart extends Upload {
 /** A file on the primary: a blob, a part of a finished job, or that part's captured pairs. */
 export type StoredFile =
   | { readonly kind: 'blob'; readonly sha256: string }
-  | { readonly kind: 'part' | 'results'; readonly job: string; readonly name: string };
+  | {
+      readonly kind: 'part' | 'results';
+      readonly job: string;
+      readonly name: string;
+      /** The hash of the part. The primary refuses to serve another under its name. */
+      readonly sha256: string;
+    };
 
 /** A part of the primary's log of a job's attempts. Times are milliseconds on its own clock. */
 export interface AttemptPage {
@@ -150,7 +156,9 @@ export class PrimaryApi {
     const { length = Infinity, signal } = options;
     const folder = file.kind === 'part' ? 'parts' : 'results';
     const path =
-      file.kind === 'blob' ? `/blobs/${file.sha256}` : `/jobs/${file.job}/${folder}/${file.name}`;
+      file.kind === 'blob'
+        ? `/blobs/${file.sha256}`
+        : `/jobs/${file.job}/${folder}/${file.name}/${file.sha256}`;
     let offset = options.offset ?? 0;
     const end = offset + length;
     while (offset < end) {
@@ -202,6 +210,13 @@ export class PrimaryApi {
   readAttempts(job: string, from: number, signal?: AbortSignal): Promise<AttemptPage> {
     const request = { method: 'GET', path: `/jobs/${job}/attempt-log/${from}`, signal };
     return this.#http.json(this.#endpoint, request, attemptPageSchema);
+  }
+
+  /** Asks the primary to connect to a replica. Resolves to a description of the failure, or null. */
+  probe(node: NodeId, endpoint: string, signal?: AbortSignal): Promise<string | null> {
+    const body = JSON.stringify({ node, endpoint });
+    const request = { method: 'POST', path: '/probe', body, signal };
+    return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
   }
 
   /** Stores the credentials for a job's remote input. */

@@ -8,6 +8,7 @@ import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/core';
 import { identityOf } from '@lisping/runtime';
 import { onTestFinished } from 'vitest';
 import { encodeManifest, type Manifest } from '../../src/manifest.ts';
+import { VERSION } from './nodes.ts';
 import { BlobStore } from '../../src/primary/blob-store.ts';
 import { OutputStore } from '../../src/primary/output-store.ts';
 import type { Stores } from '../../src/primary/retention.ts';
@@ -61,7 +62,13 @@ export async function putOutput({ outputs }: Stores, name: string, text: string)
 
 /** Stores a job's code and manifest, and returns the job. */
 export async function putJob(stores: Stores, manifest: Partial<Manifest>): Promise<JobSpec> {
-  const defaults = { files: [], isSplittable: true, hasSource: false, capturesResults: false };
+  const defaults = {
+    version: VERSION,
+    files: [],
+    isSplittable: true,
+    hasSource: false,
+    capturesResults: false,
+  };
   return {
     job: jobId('job'),
     name: 'job',

@@ -462,6 +462,11 @@ export const ERRORS = {
     title: 'Cannot reach a node of the cluster',
     hint: 'Check the address, that `lisping primary` is running there, and that no firewall blocks the port.',
   },
+  LISPING_E_SHUFFLE_STALLED: {
+    exit: 4,
+    title: 'The replicas cannot fetch map output from each other',
+    hint: 'Every replica must reach every other. Give each a fixed port with `lisping replica --listen 0.0.0.0:PORT`, and open it in the firewall. Behind NAT or in a container, also pass --advertise HOST:PORT. To wait longer for a network that recovers, raise `lisping primary --shuffle-timeout`.',
+  },
   LISPING_E_PORT_IN_USE: {
     exit: 4,
     title: 'The port is already in use',

@@ -2,12 +2,31 @@
 import type { AttemptId, Endpoint, Epoch, JobId, Microseconds, NodeId } from './ids.ts';
 import type { JobProgress, JobState, TaskCounters, TaskError } from './plan.ts';
 
+/** What holds up a job. */
+export interface WaitReason {
+  readonly kind:
+    'no-replicas' | 'newer-epoch' | 'queued' | 'retrying' | 'fetch-failures' | 'output-store';
+  /** Such as `Queued behind job 3f2a`. It never quotes the user's data. */
+  readonly message: string;
+  /** For `retrying`, the error of the latest attempt. */
+  readonly error: TaskError | null;
+}
+
 /** The primary's view of one replica. */
 export interface ScoreboardEntry {
   readonly id: NodeId;
   readonly endpoint: Endpoint;
+  /** `newer-epoch`: the replica knew a later state of the primary than the one that was restored. */
   readonly state:
-    'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'draining' | 'suspect' | 'lost';
+    | 'joining'
+    | 'idle'
+    | 'mapping'
+    | 'shuffling'
+    | 'reducing'
+    | 'draining'
+    | 'suspect'
+    | 'lost'
+    | 'newer-epoch';
   readonly slots: number;
   /** The number of live attempts on the replica. */
   readonly running: number;
@@ -28,6 +47,7 @@ export interface JobSummary {
   readonly counters: TaskCounters;
   /** The number of counters that were left out for lack of space. */
   readonly omittedCounters: number;
+  readonly wait: WaitReason | null;
   readonly error: TaskError | null;
 }
 

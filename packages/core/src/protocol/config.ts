@@ -28,6 +28,8 @@ export interface Timing {
   readonly failedSourcesPerReporter: number;
   /** The maximum number of concurrent fetch requests per reduce attempt. */
   readonly fetchesInFlight: number;
+  /** A job fails when the fetches of a reduce have failed for this long, and it has got no further. */
+  readonly shuffleTimeout: Microseconds;
   /** The delay before an unsuccessful store operation is retried. */
   readonly storeRetryDelay: Microseconds;
   /** How many times an attempt tries to upload its part before it aborts. */
@@ -72,6 +74,7 @@ export const DEFAULT_TIMING: Timing = {
   fetchFailuresPerSource: 3,
   failedSourcesPerReporter: 2,
   fetchesInFlight: 5,
+  shuffleTimeout: 300_000_000, // longer than any generated fault that heals
   storeRetryDelay: 1_000_000,
   maxUploadTries: 5,
   maxStoreFullAborts: 8,
@@ -88,6 +91,9 @@ export const DEFAULT_TIMING: Timing = {
   retainedJobs: 200,
   lostReplicaRetention: 3_600_000_000,
 };
+
+/** The default `shuffleTimeout` of a cluster of real machines. */
+export const LIVE_SHUFFLE_TIMEOUT: Microseconds = 60_000_000;
 
 /**
  * Derives a consistent configuration from the lease duration, for a cluster of real machines. The
@@ -107,5 +113,6 @@ export function timingForLease(leaseDuration: Microseconds): Timing {
     expiryTimeout: scaled(expiryTimeout),
     tickInterval: interval,
     clientPollInterval: 500_000,
+    shuffleTimeout: LIVE_SHUFFLE_TIMEOUT,
   };
 }

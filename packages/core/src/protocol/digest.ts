@@ -4,6 +4,7 @@
  * element takes constant time.
  */
 import type { AttemptId, ContentChecksum, JobId } from './ids.ts';
+import type { PartIdentity } from './plan.ts';
 
 /**
  * Mixes the bits of a 32-bit integer with MurmurHash3's finalizer (Austin Appleby, public domain).
@@ -43,6 +44,11 @@ export function checksumsDigest(checksums: readonly ContentChecksum[]): number {
     h = mix32(h ^ Math.floor(checksum / 0x1_0000_0000));
   }
   return h;
+}
+
+/** Hashes the lengths and checksums of a job's parts, in order, for a reader to verify its output. */
+export function partsDigest(parts: readonly PartIdentity[]): number {
+  return checksumsDigest(parts.flatMap(({ length, checksum }) => [length, checksum]));
 }
 
 /** A map output in a replica's snapshot: its attempt and its {@link checksumsDigest}. */

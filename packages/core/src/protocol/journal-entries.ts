@@ -12,6 +12,8 @@ export interface EndedJob {
   readonly status: 'succeeded' | 'failed' | 'cancelled';
   readonly error: TaskError | null;
   readonly counters: TaskCounters | null;
+  /** The `partsDigest` of the committed parts. Absent unless the job has succeeded. */
+  readonly partsDigest?: number;
   readonly progress: JobProgress;
 }
 

@@ -18,7 +18,7 @@ import type {
   Outcome,
   TaskSpec,
 } from './plan.ts';
-import type { ClusterStatus } from './cluster-status.ts';
+import type { ClusterStatus, WaitReason } from './cluster-status.ts';
 import type { MapOutputSummary } from './digest.ts';
 import type { TaskCounters, TaskError } from './plan.ts';
 
@@ -74,8 +74,9 @@ export interface JobStatus extends Envelope {
   readonly error: TaskError | null;
   /** The sums over committed attempts. Null unless the job has succeeded. */
   readonly counters: TaskCounters | null;
-  /** The number of registered replicas. With none, the job waits for one to join. */
-  readonly replicas: number;
+  /** Identifies the committed parts. Null unless the job has succeeded. See `partsDigest`. */
+  readonly partsDigest: number | null;
+  readonly wait: WaitReason | null;
 }
 
 /** The response to {@link GetClusterStatus}. */

@@ -1,5 +1,5 @@
-/** Renders a snapshot of the cluster. Names and error texts are untrusted, and stay text nodes. */
-import { formatCount, plural, quoteRecord } from '@lisping/core/strings';
+/** Renders a snapshot of the cluster. Names and paths are untrusted, and stay text nodes. */
+import { formatCount, plural } from '@lisping/core/strings';
 import type {
   AttemptView,
   ClusterSnapshot,
@@ -69,14 +69,16 @@ function totals(status: ClusterView): Node {
       h('dt', {}, label),
       h('dd', {}, h('b', {}, value), h('span', { class: isBad ? 'bad' : 'faint' }, detail)),
     );
-  const unhealthy = inState('suspect', 'lost');
+  const unhealthy = inState('suspect', 'lost', 'newer-epoch');
   return h(
     'dl',
     { id: 'totals' },
     tile(
       'Healthy replicas',
       formatCount(status.replicas.length - unhealthy),
-      unhealthy === 0 ? '' : `${inState('suspect')} suspect, ${inState('lost')} lost`,
+      unhealthy === 0
+        ? ''
+        : `${inState('suspect')} suspect, ${inState('lost', 'newer-epoch')} lost`,
       true,
     ),
     tile('Slots in use', sum('running'), `of ${sum('slots')}`),
@@ -99,7 +101,8 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
         {},
         h('a', link, job.name),
         h('code', { class: 'faint id' }, job.id),
-        h('div', { class: 'bad' }, job.error?.message ?? ''),
+        h('div', { class: 'bad' }, job.error === null ? '' : describeError(job.error)),
+        h('div', { class: 'wait' }, job.wait?.message ?? ''),
       ),
       h('span', { class: `status ${job.status}` }, job.status),
       meter('map', mapProgress, `${formatCount(mapsDone)}/${formatCount(maps)}`),
@@ -149,10 +152,9 @@ function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Nod
   });
   const age = replica.heartbeatAgeMilliseconds;
   const heartbeat = age === null ? 'no heartbeat yet' : `last heartbeat ${duration(age)} ago`;
-  const detail =
-    state === 'suspect' || state === 'lost'
-      ? heartbeat
-      : `${replica.running}/${slots} slots · ${plural(mapOutputs, 'map output')}`;
+  let detail = `${replica.running}/${slots} slots · ${plural(mapOutputs, 'map output')}`;
+  if (state === 'suspect' || state === 'lost') detail = heartbeat;
+  if (state === 'newer-epoch') detail = 'predates a restore of the primary; restart it';
   return h(
     'li',
     { class: state, title: `Replica ${id} at ${address}, ${heartbeat}` },
@@ -185,18 +187,20 @@ function failures(status: ClusterView): Node {
       'li',
       {},
       h('div', {}, h('code', {}, attempt), place),
-      h('div', { class: 'bad' }, error.message),
-      ...errorDetails(error).map((text) => h('code', { class: 'faint' }, text)),
+      h('div', { class: 'bad' }, describeError(error)),
     );
   });
   const content = items.length === 0 ? h('p', {}, 'No failures.') : h('ul', {}, ...items);
   return section('failures', 'Recent failures', content, status.omitted.failures);
 }
 
-function errorDetails({ code, where, record }: ErrorView): string[] {
-  const lines = [where ? `${code} at ${where.file}:${where.line}:${where.column}` : code];
-  if (record) lines.push(`${record.input}, offset ${record.offset}: ${quoteRecord(record.text)}`);
-  return lines;
+function describeError({ code, exhausted, where, record }: ErrorView): string {
+  return [
+    code,
+    exhausted ? ` in ${exhausted.kind} task ${exhausted.task}` : '',
+    where ? ` at ${where.file}:${where.line}:${where.column}` : '',
+    record ? ` (${record.input}, offset ${record.offset})` : '',
+  ].join('');
 }
 
 function jobName(status: ClusterView, id: string): string {

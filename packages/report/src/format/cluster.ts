@@ -30,7 +30,15 @@ export interface ReplicaView {
   readonly id: string;
   readonly address: string;
   readonly state:
-    'joining' | 'idle' | 'mapping' | 'shuffling' | 'reducing' | 'draining' | 'suspect' | 'lost';
+    | 'joining'
+    | 'idle'
+    | 'mapping'
+    | 'shuffling'
+    | 'reducing'
+    | 'draining'
+    | 'suspect'
+    | 'lost'
+    | 'newer-epoch';
   readonly slots: number;
   readonly running: number;
   readonly mapOutputs: number;
@@ -53,6 +61,12 @@ export interface JobView {
   };
   readonly counters: Readonly<Record<string, number>>;
   readonly omittedCounters: number;
+  /** What holds up the job. `error` is that of the attempt that is being retried. */
+  readonly wait: {
+    readonly kind: string;
+    readonly message: string;
+    readonly error: ErrorView | null;
+  } | null;
   readonly error: ErrorView | null;
 }
 
@@ -74,9 +88,12 @@ interface FailureView {
   readonly error: ErrorView;
 }
 
+/** The dashboard gets no `message` or `text`, because they can quote the user's data. */
 export interface ErrorView {
   readonly code: string;
-  readonly message: string;
+  readonly message?: string;
+  /** The task that used up its retries. */
+  readonly exhausted?: { readonly kind: string; readonly task: number };
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
-  readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
+  readonly record?: { readonly input: string; readonly offset: number; readonly text?: string };
 }

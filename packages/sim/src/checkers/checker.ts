@@ -23,6 +23,8 @@ export interface CheckContext {
   /** 0 for a map-only job, in which every map commits a part. */
   readonly reduces: number;
   readonly faults: readonly Fault[];
+  /** Some replicas can never fetch from each other, so the job may fail for that reason. */
+  readonly isPartitioned: boolean;
   /** The oracle's output, or the errors that the job may fail with. */
   readonly expected: Expected;
   /** How long the protocol may take to detect a fault and resume work, including long transfers. */

@@ -44,6 +44,10 @@ const WORKLOADS: Record<string, SimulationOptions> = {
     ...small,
     faults: [{ kind: 'cut', target: 'replica-0<->replica-1', ...untilTheEnd }],
   },
+  "a reducer's disk is full": {
+    ...small,
+    faults: [{ kind: 'disk-full', target: 'replica-0', ...untilTheEnd, at: 12_000_000 }],
+  },
   'reader-side corruption': {
     ...small,
     faults: [{ kind: 'corrupt-reads', target: 'replica-0', ...untilTheEnd }],

@@ -34,6 +34,7 @@ import {
   extraTransferBound,
   journalOpenTime,
   makespanBound,
+  partitionedBound,
   recoveryDelay,
   sourcesAtRisk,
 } from './deadline.ts';
@@ -460,7 +461,11 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   bound(): Microseconds {
     if (this.timeAllowed !== null) return this.timeAllowed;
     const usual = convergenceBound(this.timing, this.options.config, this.remainingMakespan());
-    return usual * deadlineFactor(this.minority);
+    const { config, work } = this.options;
+    const bound = usual * deadlineFactor(this.minority);
+    if (config.replicaGroups === 1) return bound;
+    const plans = work.jobs.map(({ spec }) => work.plan(spec));
+    return partitionedBound(this.timing, bound, plans);
   }
 
   /** An upper bound on the time that the remaining work takes without further faults. */

@@ -17,6 +17,8 @@ export interface ClusterConfig {
   readonly extraTransferTime: Microseconds;
   /** Whether control messages are encoded and decoded, as in a live cluster. If not, they have no size. */
   readonly roundTripsMessages: boolean;
+  /** Replicas can fetch from each other only if their indexes are equal modulo this number. */
+  readonly replicaGroups: number;
   /** A map attempt, from its start until its segments are synced. */
   readonly map: StepDuration;
   /** A reduce attempt, from when it holds all its segments. */
@@ -54,6 +56,7 @@ export const DEFAULT_CLUSTER_CONFIG: ClusterConfig = {
   network: { latency: 300, jitter: 1_200, bytesPerMicrosecond: 100 },
   extraTransferTime: 0,
   roundTripsMessages: false,
+  replicaGroups: 1,
   map: { base: 3_000_000, jitter: 6_400_000, bytesPerMicrosecond: 20 },
   reduce: { base: 3_000_000, jitter: 6_400_000, bytesPerMicrosecond: 20 },
   attemptJitter: 500_000,

@@ -3,7 +3,7 @@
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
  * surviving replicas.
  */
-import type { AttemptId, Microseconds, Timing } from '@lisping/core';
+import type { AttemptId, JobPlan, Microseconds, Timing } from '@lisping/core';
 import type { ClusterConfig } from './config.ts';
 import type { Fault } from './faults/fault.ts';
 import { nodeOfName, replicaNode } from './nodes.ts';
@@ -106,6 +106,19 @@ export function convergenceBound(
   makespan: Microseconds,
 ): Microseconds {
   return recoveryDelay(timing, config) + 2 * makespan;
+}
+
+/**
+ * The time in which the jobs must succeed or fail under a permanent partition, given the `usual` one.
+ * Each segment that a reduce gets for the first time may restart the shuffle timeout.
+ */
+export function partitionedBound(
+  { shuffleTimeout }: Timing,
+  usual: Microseconds,
+  plans: readonly JobPlan[],
+): Microseconds {
+  const segments = plans.reduce((sum, { splits, reduces }) => sum + splits.length * reduces, 0);
+  return (segments + 1) * (shuffleTimeout + usual);
 }
 
 /**

@@ -2,6 +2,7 @@
  * Knobs are per-schedule overrides of the cluster's configuration, network and workload. Like
  * faults, they are plain data that can be generated, shrunk and replayed.
  */
+import { LIVE_SHUFFLE_TIMEOUT, plural } from '@lisping/core';
 import type { Microseconds, Timing } from '@lisping/core';
 import type { ClusterConfig } from './config.ts';
 
@@ -11,6 +12,8 @@ export interface Knobs {
   readonly page?: number | undefined;
   /** The number of attempts that each replica can run concurrently. */
   readonly slots?: number | undefined;
+  /** Shrinks the cluster to at most this many replicas, so that reduces outnumber the slots. */
+  readonly maxReplicas?: number | undefined;
   /** The maximum number of concurrent fetch requests of one reduce. */
   readonly fetchesInFlight?: number | undefined;
   /** The interval between a replica's heartbeats. */
@@ -41,12 +44,19 @@ export interface Knobs {
   readonly compaction?: true | undefined;
   /** Faults of a minority of the replicas stay active until the jobs have finished. */
   readonly livenessMode?: true | undefined;
+  /**
+   * A partition that never heals divides the replicas into this many groups, by their index modulo
+   * that number. All reach the primary, but fetch only within their group, so the job may fail.
+   */
+  readonly permanentPartition?: number | undefined;
 }
 
 /** The information that a {@link KnobGenerator} receives. */
 export interface KnobContext {
   /** The duration of the job with no faults and no knobs. */
   readonly makespan: Microseconds;
+  /** The job's number of reduce tasks. */
+  readonly reduces: number;
 }
 
 /** Generates the knobs of one schedule. It must be a pure function of its arguments. */
@@ -70,6 +80,7 @@ export function timingWithKnobs(timing: Timing, knobs: Knobs): Timing {
     fetchesInFlight,
     attemptsPerTask,
     speculationDelay,
+    ...(knobs.permanentPartition !== undefined && { shuffleTimeout: LIVE_SHUFFLE_TIMEOUT }),
     ...(knobs.compaction && { checkpointEntries: 1, retainedJobs: 1 }),
   };
 }
@@ -84,7 +95,12 @@ export function configWithKnobs(config: ClusterConfig, knobs: Knobs): ClusterCon
     network: { ...network, latency, jitter },
     extraTransferTime,
     roundTripsMessages,
+    replicaGroups: knobs.permanentPartition ?? config.replicaGroups,
   };
+}
+
+export function replicasWithKnobs(replicas: number, { maxReplicas = replicas }: Knobs): number {
+  return Math.min(replicas, maxReplicas);
 }
 
 /**
@@ -98,7 +114,9 @@ export function describeKnobs(knobs: Knobs): string[] {
   const phrases: string[] = [];
   const time = (microseconds: Microseconds): string => `${microseconds / 1000} ms`;
   if (page !== undefined) phrases.push(`page size ${page}`);
-  if (slots !== undefined) phrases.push(`${slots} ${slots === 1 ? 'slot' : 'slots'} per replica`);
+  if (slots !== undefined) phrases.push(`${plural(slots, 'slot')} per replica`);
+  if (knobs.maxReplicas !== undefined)
+    phrases.push(`at most ${plural(knobs.maxReplicas, 'replica')}`);
   if (fetchesInFlight !== undefined) phrases.push(`concurrent fetch limit ${fetchesInFlight}`);
   if (heartbeat !== undefined) phrases.push(`heartbeat interval ${time(heartbeat)}`);
   if (attemptsPerTask !== undefined) phrases.push(`attempt limit ${attemptsPerTask}`);
@@ -116,6 +134,9 @@ export function describeKnobs(knobs: Knobs): string[] {
   if (knobs.noSpeculation === true) phrases.push('speculation off');
   if (knobs.compaction === true) phrases.push('frequent journal compaction');
   if (knobs.livenessMode === true) phrases.push('a minority of the replicas never heals');
+  if (knobs.permanentPartition !== undefined) {
+    phrases.push(`up to ${knobs.permanentPartition} groups of replicas never reach each other`);
+  }
   return phrases;
 }
 

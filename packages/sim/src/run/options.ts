@@ -2,6 +2,7 @@
 import { LispingError, requireInteger } from '@lisping/core';
 import type { AnyJob, Microseconds, Timing } from '@lisping/core';
 import type { ClusterConfig } from '../cluster/config.ts';
+import { replicasWithKnobs } from '../cluster/knobs.ts';
 import type { KnobGenerator, Knobs } from '../cluster/knobs.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { FaultGenerator } from '../cluster/faults/generator.ts';
@@ -94,5 +95,6 @@ export function validateOptions(options: SimulationOptions): void {
     throw new LispingError('LISPING_E_USAGE', `failRate must be from 0 to 1, got ${failRate}`);
   }
   // A fault with a misspelled target would have no effect, and the simulation would pass.
-  if (Array.isArray(faults)) parseFaults(faults, replicas);
+  const knobs = typeof options.knobs === 'object' ? options.knobs : {};
+  if (Array.isArray(faults)) parseFaults(faults, replicasWithKnobs(replicas, knobs));
 }

@@ -18,7 +18,7 @@ import type { Memo } from '../workload/memo.ts';
 import { expectFailure, OUTPUT_CONFLICT, INPUT_MISSING } from '../oracle/expected.ts';
 import type { Expected } from '../oracle/expected.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
-import { timingWithKnobs, configWithKnobs } from '../cluster/knobs.ts';
+import { timingWithKnobs, configWithKnobs, replicasWithKnobs } from '../cluster/knobs.ts';
 import type { Knobs } from '../cluster/knobs.ts';
 import { Schedule } from '../cluster/cluster.ts';
 import type { ClusterConfig } from '../cluster/config.ts';
@@ -118,7 +118,8 @@ export class ScheduleFactory {
 
   schedule(scheduleSpec: ScheduleSpec, overrides: ScheduleOverrides = {}): Schedule {
     const { seed, faults, knobs } = scheduleSpec;
-    const { replicas, slots, timing, cluster: world } = this.options;
+    const { slots, timing, cluster: world } = this.options;
+    const replicas = replicasWithKnobs(this.options.replicas, knobs);
     const {
       work = this.work(scheduleSpec, false),
       arena = this.arena,
@@ -161,8 +162,8 @@ export class ScheduleFactory {
     { spec: { job, output } }: SubmittedJob,
     jobIndex: number,
   ): CheckContext {
-    const { replicas, reduces } = this.options;
-    const { timing, slots } = schedule;
+    const { reduces } = this.options;
+    const { replicas, timing, slots } = schedule;
     const cluster = configWithKnobs(this.options.cluster, knobs);
     return {
       replicas,
@@ -176,6 +177,7 @@ export class ScheduleFactory {
       faults,
       expected: this.expectedFor(knobs, jobIndex),
       nondeterministicMaps: this.variesMapOutput(knobs),
+      isPartitioned: cluster.replicaGroups > 1,
       recovery: recoveryDelay(timing, cluster) + extraTransferBound(cluster, this.maps),
       latency: maxLatency(cluster),
       speculation: knobs.noSpeculation === true ? null : speculationDelay(timing, cluster),

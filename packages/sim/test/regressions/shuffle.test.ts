@@ -1,7 +1,12 @@
 // Bugs in fetching segments and in deciding which node is at fault when a fetch fails.
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { referenceOptions, runSchedule, smallClusterOptions } from '../support/run-schedule.ts';
+import {
+  entriesOf,
+  referenceOptions,
+  runSchedule,
+  smallClusterOptions,
+} from '../support/run-schedule.ts';
 
 type LastingFault = Fault & { readonly until: number };
 
@@ -153,4 +158,34 @@ test('duplicate pages of locations do not multiply', () => {
     knobs: { page: 2 },
   });
   expect(events).toBeLessThan(100_000);
+});
+
+// The primary moved maps and reduces from one replica to the next forever.
+describe('under a partition among the replicas that never heals', () => {
+  const knobs = { permanentPartition: 1_000 };
+
+  test('a job on several isolated replicas fails, and names them', () => {
+    const history = runSchedule('more reduces than slots', { knobs });
+    expect(entriesOf(history, 'job-outcome')).toMatchObject([
+      {
+        error: {
+          code: 'LISPING_E_SHUFFLE_STALLED',
+          message: expect.stringContaining('cannot reach'),
+        },
+      },
+    ]);
+  });
+
+  test('a job on two replicas moves to one of them, and succeeds', () => {
+    expect(runSchedule('two replicas', { knobs }).statuses).toEqual(['succeeded']);
+  });
+});
+
+// Each job's reduce held the only slot that the other job's map did not avoid.
+test('two jobs whose maps avoid the replicas of their own reduces both end', () => {
+  const { statuses } = runSchedule('failing record', {
+    seed: 'swarm 2300 failing record 13',
+    knobs: { page: 5, maxReplicas: 2, slots: 1, secondJob: 0 },
+  });
+  expect(statuses).toEqual(['failed', 'failed']);
 });

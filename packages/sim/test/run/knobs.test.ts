@@ -45,7 +45,7 @@ const common: SimulationOptions = {
 
 test('the swarm sets every knob sometimes, and often none', () => {
   const generated = Array.from({ length: 300 }, (_, i) =>
-    swarmKnobs(`seed ${i}`, { makespan: 2e7 }),
+    swarmKnobs(`seed ${i}`, { makespan: 2e7, reduces: 4 }),
   );
   const names = new Set(generated.flatMap((knobs) => Object.keys(knobs)));
   expect([...names].sort()).toEqual([
@@ -57,11 +57,13 @@ test('the swarm sets every knob sometimes, and often none', () => {
     'jitter',
     'latency',
     'livenessMode',
+    'maxReplicas',
     'noInput',
     'noSpeculation',
     'nondeterministicMaps',
     'outputExists',
     'page',
+    'permanentPartition',
     'roundTripsMessages',
     'secondJob',
     'slots',
@@ -76,7 +78,9 @@ test('the swarm sets every knob sometimes, and often none', () => {
     } = timingWithKnobs(DEFAULT_TIMING, knobs);
     expect(2 * heartbeat).toBeLessThan(Math.min(lease, silence));
   }
-  expect(swarmKnobs('again', { makespan: 2e7 })).toEqual(swarmKnobs('again', { makespan: 2e7 }));
+  expect(swarmKnobs('again', { makespan: 2e7, reduces: 4 })).toEqual(
+    swarmKnobs('again', { makespan: 2e7, reduces: 4 }),
+  );
 });
 
 test('the seed, the faults and the knobs reproduce a schedule', () => {

@@ -16,6 +16,7 @@ const REPLICA_STATES = [
   'draining',
   'suspect',
   'lost',
+  'newer-epoch',
 ];
 
 /** While the primary is unreachable, there is only `lisping_up 0`, rather than outdated values. */

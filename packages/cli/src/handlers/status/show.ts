@@ -8,7 +8,7 @@ import { interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatError } from '../../render/diagnostics/error.ts';
 import { formatStatus } from '../../render/status.ts';
 import { createScreen } from '../../render/terminal/screen.ts';
-import { lispingVersion } from '../../version.ts';
+import { lispingBuild, lispingVersion } from '../../version.ts';
 import { toClusterView } from './view.ts';
 
 export interface StatusOptions {
@@ -41,7 +41,7 @@ async function read(
   signal?: AbortSignal,
 ): Promise<ClusterView> {
   return toClusterView(
-    await readStatus({ on: address, secretFile, version: lispingVersion(), signal }),
+    await readStatus({ on: address, secretFile, version: lispingBuild(), signal }),
   );
 }
 

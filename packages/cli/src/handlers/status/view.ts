@@ -1,7 +1,7 @@
 // Converts the primary's status message to the shape that `lisping status` prints and serves.
 import { formatNodeId } from '@lisping/cluster';
 import { attemptName, type ClusterStatus } from '@lisping/core';
-import type { ClusterView } from '@lisping/report';
+import type { ClusterView, ErrorView } from '@lisping/report';
 
 const toMilliseconds = (microseconds: number): number => Math.round(microseconds / 1000);
 
@@ -33,5 +33,24 @@ export function toClusterView(status: ClusterStatus): ClusterView {
       error,
     })),
     omitted: status.omitted,
+  };
+}
+
+/** Keeps only the code, the task and the place of each error, for readers without the secret. */
+export function withoutUserData(view: ClusterView): ClusterView {
+  const redact = ({ code, exhausted, where, record }: ErrorView): ErrorView => ({
+    code,
+    ...(exhausted && { exhausted }),
+    ...(where && { where }),
+    ...(record && { record: { input: record.input, offset: record.offset } }),
+  });
+  return {
+    ...view,
+    jobs: view.jobs.map(({ error, wait, ...job }) => ({
+      ...job,
+      wait: wait && { ...wait, error: wait.error && redact(wait.error) },
+      error: error && redact(error),
+    })),
+    failures: view.failures.map((failure) => ({ ...failure, error: redact(failure.error) })),
   };
 }

@@ -1,11 +1,12 @@
 // Serves the dashboard, its data and Prometheus metrics. The server has no authentication, so it
-// listens only on loopback.
+// listens only on loopback, and leaves out the texts of errors.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { listenError } from '@lisping/cluster';
 import { renderDashboard, type ClusterSnapshot } from '@lisping/report';
 import { formatMetrics, METRICS_CONTENT_TYPE } from './metrics.ts';
+import { withoutUserData } from './view.ts';
 
 type Reply = readonly [status: number, contentType: string, body: string];
 
@@ -35,8 +36,14 @@ export async function serveStatus(
     switch (url.replace(/\?.*/, '')) {
       case '/':
         return [200, 'text/html; charset=utf-8', page];
-      case '/status.json':
-        return [200, 'application/json', JSON.stringify(latest())];
+      case '/status.json': {
+        const { status, ...rest } = latest();
+        return [
+          200,
+          'application/json',
+          JSON.stringify({ ...rest, status: status && withoutUserData(status) }),
+        ];
+      }
       case '/metrics':
         return [200, METRICS_CONTENT_TYPE, await formatMetrics(latest())];
       default:

@@ -5,7 +5,7 @@
  */
 import { warningCodeOf } from '../../task/counters.ts';
 import { unreachable } from '../../errors/assert.ts';
-import { checksumsDigest, versionElement } from '../digest.ts';
+import { checksumsDigest, partsDigest, versionElement } from '../digest.ts';
 import type { JobId } from '../ids.ts';
 import { withItem } from '../lists.ts';
 import type {
@@ -119,16 +119,18 @@ function applyPartCommitted(state: PrimaryState, entry: PartCommitted): void {
 function applyJobEnded(state: PrimaryState, entry: JobEnded): void {
   const job = state.jobsById.get(entry.job);
   if (job === undefined) return;
+  const succeeded = entry.status === 'succeeded';
+  const parts = committingTasks(job).flatMap(({ committed }) => committed?.part ?? []);
   addEndedJob(state, entry.job, {
     name: job.plan.name,
     status: entry.status,
     error: job.error,
-    counters: entry.status === 'succeeded' ? sumCounters(job) : null,
+    counters: succeeded ? sumCounters(job) : null,
+    ...(succeeded && { partsDigest: partsDigest(parts) }),
     progress: progressOf(job),
   });
   state.jobsById.delete(entry.job);
   state.jobs = state.jobs.filter((other) => other !== job);
-  const succeeded = entry.status === 'succeeded';
   state.pendingCleanups.set(entry.job, { job: entry.job, output: job.plan.output, succeeded });
   // The job's entries are obsolete now, so a large job brings the next checkpoint forward.
   state.entriesUntilCheckpoint -= job.mapsCommitted + job.partsCommitted;

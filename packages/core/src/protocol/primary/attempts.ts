@@ -80,6 +80,7 @@ export function addAttempt(
 
 function countSlot(state: PrimaryState, live: LiveAttempt, change: 1 | -1): void {
   live.replica.busySlots += change;
+  live.task.job.busySlots += change;
   if (live.task.kind === 'map') return;
   state.liveReduces += change;
   live.task.job.liveReduces += change;

@@ -4,20 +4,27 @@
  * - The source sends heartbeats but is unreachable: re-run all the maps whose output it holds.
  * - The reporter fails with several sources: move its reduce to another replica.
  *
- * A fetch failure never counts toward a task's retry limit.
+ * A fetch failure never counts toward a task's retry limit. If these remedies do not help,
+ * shuffle-stall.ts fails the job.
  */
 import { unreachable } from '../../errors/assert.ts';
 import { nodeId } from '../ids.ts';
-import type { AttemptId, NodeId } from '../ids.ts';
+import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
 import { unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, NO_NODES, replicaRecord, queueKill } from './replica-records.ts';
+import { recordFailedFetch } from './shuffle-stall.ts';
 import { findTask, taskOf } from './state.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
 
-export function onFetchFailure(state: PrimaryState, from: NodeId, message: FetchFailure): void {
+export function onFetchFailure(
+  state: PrimaryState,
+  now: Microseconds,
+  from: NodeId,
+  message: FetchFailure,
+): void {
   const reporter = replicaRecord(state, from);
   if (message.incarnation < reporter.incarnation) return sendEpochNotice(state, from);
   if (message.incarnation > reporter.incarnation) return;
@@ -32,6 +39,7 @@ export function onFetchFailure(state: PrimaryState, from: NodeId, message: Fetch
   const live = findAttempt(reporter, message.attempt);
   // Never drop map outputs on the report of an attempt that has been killed or has ended.
   if (live === undefined || live.ended) return;
+  if (source.status === 'member') recordFailedFetch(state, now, live.task, source, message.problem);
   switch (message.problem) {
     case 'corrupt':
       return isReaderCorrupt ? killAttempt(state, live) : invalidateOutputs(state, source, message);

@@ -1,4 +1,4 @@
-/** A set of jobs sorted by submission order, for FIFO scheduling. */
+/** A set of jobs sorted by submission order, which breaks the scheduler's ties. */
 
 interface Ordered {
   readonly order: number;

@@ -32,6 +32,7 @@ import {
   queueKill,
   killsToSend,
 } from './replica-records.ts';
+import { recordShuffleProgress } from './shuffle-stall.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 import { findTask } from './state.ts';
 
@@ -296,8 +297,10 @@ function reconcileAttempts(
     if (live === undefined) continue;
     const index = indexOfAttempt(live.attempt, running);
     if (includesAttempt(live.attempt, ended)) endAttempt(state, live);
-    else if (index >= 0) recordProgress(live, now, message.progress[index] ?? 0);
-    else if (live.ended || isTruncated) continue;
+    else if (index >= 0) {
+      recordProgress(live, now, message.progress[index] ?? 0);
+      recordShuffleProgress(live.task, live.progress);
+    } else if (live.ended || isTruncated) continue;
     else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);
   }
 }
@@ -352,6 +355,7 @@ function sendHeartbeatResponse(
 /** Moves a replica to the newest end of the list that is ordered by last contact. */
 function recordContact(state: PrimaryState, now: Microseconds, replica: ReplicaRecord): void {
   replica.lastHeardAt = now;
+  replica.newerEpochAt = null;
   unlink(state, replica);
   replica.older = state.newestHeard;
   if (state.newestHeard === null) state.oldestHeard = replica;

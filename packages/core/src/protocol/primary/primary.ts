@@ -109,7 +109,7 @@ export class Primary implements Machine {
     if (state.epoch === 0 || !isFor('primary', message)) return;
     this.detectPause(now);
     // Only the journal can prove that there is a successor.
-    if (message.epoch > state.epoch) return checkEpochIfIdle(state);
+    if (message.epoch > state.epoch) return this.onNewerEpoch(now, from, message);
     if (message.kind === 'epoch-notice') return;
     if (isFromReplica(message) && message.epoch < state.epoch) return sendEpochNotice(state, from);
     this.dispatch(now, from, message);
@@ -192,6 +192,12 @@ export class Primary implements Machine {
 
   // ------------------------------------------------------------------ messages
 
+  /** If the epoch check finds no successor, the journal has been restored from a backup. */
+  private onNewerEpoch(now: Microseconds, from: NodeId, message: ToPrimary): void {
+    if (isFromReplica(message)) replicaRecord(this.state, from).newerEpochAt = now;
+    checkEpochIfIdle(this.state);
+  }
+
   private dispatch(now: Microseconds, from: NodeId, message: ToPrimary): void {
     const { state } = this;
     switch (message.kind) {
@@ -204,7 +210,7 @@ export class Primary implements Machine {
       case 'register':
         return onRegister(state, now, from, message);
       case 'fetch-failure':
-        return onFetchFailure(state, from, message);
+        return onFetchFailure(state, now, from, message);
       case 'submit':
         return onSubmit(state, from, message);
       case 'get-job-status':

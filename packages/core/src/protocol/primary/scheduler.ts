@@ -1,6 +1,7 @@
 /**
- * The task scheduler. It assigns queued tasks to free slots: jobs in submission order and, within
- * a job, maps before reduces. If a map finds no slot, a reduce of the same job is preempted.
+ * The task scheduler. It gives each free slot to the job that holds the fewest, like Hadoop's fair
+ * scheduler without preemption between jobs. Within a job, maps go before reduces. If a map finds no
+ * slot, a reduce of the same job is preempted.
  */
 import { assert } from '../../errors/assert.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
@@ -36,7 +37,7 @@ export function schedule(state: PrimaryState, now: Microseconds): void {
 function scheduleQueued(state: PrimaryState, now: Microseconds): void {
   const skipped: ReplicaRecord[] = [];
   let assignedAny = false;
-  while (hasSchedulableTask(state)) {
+  while (state.waiting.jobs.some((job) => hasSchedulableTask(state, job))) {
     const replica = takeOffer(state);
     if (replica === undefined) break;
     const task = takeTask(state, replica);
@@ -60,12 +61,8 @@ function returnOffer(state: PrimaryState, replica: ReplicaRecord | undefined): v
   state.needsScheduling = needsScheduling;
 }
 
-function hasSchedulableTask(state: PrimaryState): boolean {
-  for (const job of state.waiting.jobs) {
-    if (isSchedulable(state, job) && (hasSchedulableMap(job) || hasSchedulableReduce(job)))
-      return true;
-  }
-  return false;
+function hasSchedulableTask(state: PrimaryState, job: Job): boolean {
+  return isSchedulable(state, job) && (hasSchedulableMap(job) || hasSchedulableReduce(job));
 }
 
 /** The maps of a map-only job upload parts, so they must wait for the output directory. */
@@ -91,17 +88,25 @@ export function takeOffer(state: PrimaryState): ReplicaRecord | undefined {
 }
 
 function takeTask(state: PrimaryState, replica: ReplicaRecord): Task | undefined {
-  for (const job of state.waiting.jobs) {
-    if (!isSchedulable(state, job)) continue;
-    if (hasSchedulableMap(job)) {
-      const task = takeFrom(state, job.mapQueue, replica);
-      if (task !== undefined) return task;
-    } else if (hasSchedulableReduce(job)) {
-      const task = takeFrom(state, job.reduceQueue, replica);
-      if (task !== undefined) return task;
-    }
+  const tried: Job[] = [];
+  for (let job = fairestJob(state, tried); job !== null; job = fairestJob(state, tried)) {
+    const task = takeFrom(state, hasSchedulableMap(job) ? job.mapQueue : job.reduceQueue, replica);
+    if (task !== undefined) return task;
+    tried.push(job);
   }
   return undefined;
+}
+
+/** Returns the job that holds the fewest slots, and of those the oldest, that could use another. */
+function fairestJob(state: PrimaryState, except: readonly Job[]): Job | null {
+  let fairest: Job | null = null;
+  for (const job of state.waiting.jobs) {
+    if (fairest !== null && job.busySlots >= fairest.busySlots) continue;
+    if (!hasSchedulableTask(state, job) || except.includes(job)) continue;
+    if (job.busySlots === 0) return job;
+    fairest = job;
+  }
+  return fairest;
 }
 
 /**
@@ -184,18 +189,29 @@ function taskSpec({ job: { plan }, kind, index }: Task): TaskSpec {
 /**
  * Preempts the youngest reduce of a job that has a map waiting for a slot. Otherwise reduces could
  * hold every slot while they wait for that map. Returns true if a reduce was preempted.
+ *
+ * The slot may also be for another job's map. Otherwise two jobs could deadlock, each with a map that
+ * avoids the replicas of its own reduces.
  */
 function preemptReduce(state: PrimaryState): boolean {
   if (state.liveReduces === 0) return false;
   for (const job of state.waiting.jobs) {
     if (job.mapsQueued === 0 || job.liveReduces === 0 || !isSchedulable(state, job)) continue;
-    const map = job.maps.find((task) => task.queued);
-    const youngest = youngestReduce(state, job, map);
+    let youngest = youngestReduce(state, job, queuedMap(job));
+    for (const other of state.waiting.jobs) {
+      if (youngest !== null) break;
+      if (other === job || !hasSchedulableMap(other) || !isSchedulable(state, other)) continue;
+      youngest = youngestReduce(state, job, queuedMap(other));
+    }
     if (youngest === null) continue;
     killAttempt(state, youngest);
     return true;
   }
   return false;
+}
+
+function queuedMap({ maps }: Job): Task | undefined {
+  return maps.find((task) => task.queued);
 }
 
 /** Finds the most recently started reduce whose slot the map could use, on an eligible replica. */

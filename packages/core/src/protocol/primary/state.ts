@@ -24,6 +24,7 @@ import type {
   MembershipChange,
   ProcessLost,
 } from '../journal-entries.ts';
+import type { FetchFailure } from '../messages.ts';
 import type { MapOutputSummary } from '../digest.ts';
 import type { JobPlan, JobSpec, JobState, PartIdentity, TaskCounters, TaskError } from '../plan.ts';
 import type { ContentChecksum } from '../ids.ts';
@@ -118,6 +119,8 @@ export interface Task {
   processesLost: readonly ProcessLost[];
   /** The number of attempts that aborted because the output store was full. */
   storeFullAborts: number;
+  /** The furthest that any attempt of this reduce has got in its shuffle. It never decreases. */
+  bestShuffleProgress: number;
   /** Replicas that the scheduler avoids for this task while others are available. */
   avoid: readonly NodeId[];
   /** Attempts of earlier epochs that this epoch has revoked and must not adopt again. */
@@ -129,6 +132,15 @@ interface Outage {
   readonly since: Microseconds;
   /** For each replica that has reported the outage, how often it has backed off. */
   readonly backoffs: Map<NodeId, number>;
+}
+
+/** A period in which the fetches of a reduce fail, and it does not advance. See shuffle-stall.ts. */
+export interface ShuffleStall {
+  duration: Microseconds;
+  reportedAt: Microseconds;
+  /** The problem of the latest report, and the sources that have had it. */
+  problem: FetchFailure['problem'];
+  sources: Endpoint[];
 }
 
 /** A job that has been accepted and has not ended. */
@@ -153,7 +165,8 @@ export interface Job {
   readonly reduceQueue: Queue<Task>;
   mapsQueued: number;
   reducesQueued: number;
-  /** The number of reduce attempts that occupy a slot. */
+  /** The number of attempts that occupy a slot, and how many of them are reduces. */
+  busySlots: number;
   liveReduces: number;
   /** The live attempts, ordered by start time. */
   readonly running: { readonly map: Set<LiveAttempt>; readonly reduce: Set<LiveAttempt> };
@@ -179,6 +192,10 @@ export interface Job {
   storeOperationsInFlight: number;
   /** Null if no replica has reported an outage since the job's last successful attempt. */
   outage: Outage | null;
+  /** The reduces for which a fetch has failed since they last advanced. */
+  readonly shuffleStalls: Map<Task, ShuffleStall>;
+  /** The latest failure or outage in this epoch, for the job's status. */
+  lastFailure: AttemptFailure | null;
   readonly finished: Readonly<Record<Task['kind'], TaskStats>>;
 }
 
@@ -210,6 +227,8 @@ export interface ReplicaRecord {
   /** The most recently proposed membership change that is not journaled yet. */
   pendingMembership: MembershipChange | null;
   lastHeardAt: Microseconds;
+  /** When the replica last sent a message with a higher epoch than the primary's, if ever. */
+  newerEpochAt: Microseconds | null;
   /** The highest heartbeat number received. */
   heartbeat: number;
   /** The last heartbeat showed that responses reach the replica, and that it is not draining. */
@@ -402,6 +421,7 @@ export function createJob(
     reduceQueue: new Queue(),
     mapsQueued: 0,
     reducesQueued: 0,
+    busySlots: 0,
     liveReduces: 0,
     running: { map: new Set(), reduce: new Set() },
     mapsAvailable: 0,
@@ -416,6 +436,8 @@ export function createJob(
     prepared: false,
     storeOperationsInFlight: 0,
     outage: null,
+    shuffleStalls: new Map(),
+    lastFailure: null,
     finished: {
       map: { count: 0, duration: 0, cost: 0 },
       reduce: { count: 0, duration: 0, cost: 0 },
@@ -447,6 +469,7 @@ function createTask(job: Job, kind: 'map' | 'reduce', index: number): Task {
     error: null,
     processesLost: NONE,
     storeFullAborts: 0,
+    bestShuffleProgress: 0,
     avoid: NONE,
     revokedFromEarlierEpochs: NONE,
   };

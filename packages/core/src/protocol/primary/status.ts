@@ -11,6 +11,7 @@ import { NO_PROGRESS } from '../plan.ts';
 import type { TaskCounters, TaskError } from '../plan.ts';
 import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
+import { hasNewerEpoch, waitReason } from './wait-reason.ts';
 
 /** The space for each list of a cluster status, in bytes of JSON. The sum is below 256 KB. */
 const MAX_BYTES = { replicas: 40_000, jobs: 70_000, attempts: 110_000, failures: 30_000 };
@@ -48,15 +49,10 @@ export function sendJobStatus(
       progress,
       error: ended?.error ?? null,
       counters: ended?.counters ?? null,
-      replicas: countRegistered(state),
+      partsDigest: ended?.partsDigest ?? null,
+      wait: job === undefined ? null : waitReason(state, state.lastEventAt, job),
     },
   });
-}
-
-function countRegistered({ replicas }: PrimaryState): number {
-  let count = 0;
-  for (const { inJournal } of replicas.values()) if (inJournal) count++;
-  return count;
 }
 
 /** Sends a snapshot of the cluster. */
@@ -66,7 +62,7 @@ export function sendClusterStatus(state: PrimaryState, now: Microseconds, to: No
   const allReplicas = scoreboard(state, now).sort((a, b) => isLost(a) - isLost(b));
   const allAttempts = attemptSummaries(state, now);
   const replicas = takeBytes(allReplicas, MAX_BYTES.replicas);
-  const jobs = takeBytes(jobSummaries(state), MAX_BYTES.jobs);
+  const jobs = takeBytes(jobSummaries(state, now), MAX_BYTES.jobs);
   const attempts = takeBytes(allAttempts, MAX_BYTES.attempts);
   const failures = takeBytes(state.recentFailures, MAX_BYTES.failures);
   const omitted = {
@@ -91,7 +87,7 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
   return listed.map((replica) => ({
     id: replica.id,
     endpoint: replica.endpoint,
-    state: scoreboardState(replica),
+    state: hasNewerEpoch(state, now, replica) ? 'newer-epoch' : scoreboardState(replica),
     slots: replica.slots,
     running: replica.live.length,
     mapOutputs: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
@@ -112,20 +108,26 @@ function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
 }
 
 /** Yields lazily, because summing the counters of a job visits all of its tasks. */
-function* jobSummaries(state: PrimaryState): Generator<JobSummary> {
+function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSummary> {
   for (const job of state.jobs) {
     const { plan, status, error } = job;
-    const summary = { name: plan.name, status, error, progress: progressOf(job) };
+    const summary = {
+      name: plan.name,
+      status,
+      error,
+      progress: progressOf(job),
+      wait: waitReason(state, now, job),
+    };
     yield summarizeJob(plan.job, summary, sumCounters(job));
   }
   for (const [id, ended] of [...state.ended].slice(-MAX_ENDED_JOBS).reverse()) {
-    yield summarizeJob(id, ended, ended.counters ?? {});
+    yield summarizeJob(id, { ...ended, wait: null }, ended.counters ?? {});
   }
 }
 
 function summarizeJob(
   id: JobId,
-  { name, status, progress, error }: Pick<JobSummary, 'name' | 'status' | 'progress' | 'error'>,
+  { name, status, progress, wait, error }: Omit<JobSummary, 'id' | 'counters' | 'omittedCounters'>,
   counters: TaskCounters,
 ): JobSummary {
   const all = Object.entries(counters).map(([name, n]): [string, number] => [
@@ -140,6 +142,7 @@ function summarizeJob(
     progress,
     counters: Object.fromEntries(listed),
     omittedCounters: all.length - listed.length,
+    wait,
     error: error === null ? null : shortenError(error, MAX_MESSAGE_LENGTH),
   };
 }
@@ -165,6 +168,7 @@ export function recordFailure(state: PrimaryState, live: LiveAttempt, error: Tas
   };
   state.recentFailures = [failure, ...state.recentFailures].slice(0, MAX_FAILURES);
   state.failureCount++;
+  live.task.job.lastFailure = failure;
 }
 
 /** Returns the longest prefix of `items` whose JSON encoding fits into `maxBytes` of UTF-8. */

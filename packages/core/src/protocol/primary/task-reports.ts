@@ -30,6 +30,7 @@ import { recordOutage } from './outages.ts';
 import { recordDuration } from './estimator.ts';
 import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
+import { recordShuffleProgress } from './shuffle-stall.ts';
 import { recordFailure } from './status.ts';
 import { findTask } from './state.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
@@ -395,8 +396,9 @@ function sendReportAck(
   });
 }
 
-/** Ends any outage of the job, and updates the speculation statistics. */
+/** Ends any outage of the job, records a reduce's progress, and updates the speculation statistics. */
 function recordSuccess(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
   live.task.job.outage = null;
+  recordShuffleProgress(live.task, 1);
   recordDuration(state, now, live);
 }

@@ -234,10 +234,11 @@ export function describeStatus({ replicas, jobs, attempts, failures }: ClusterSt
   return [
     ...replicas.map(describeReplica),
     ...jobs.map(
-      ({ id, status, progress, counters }) =>
+      ({ id, status, progress, counters, wait }) =>
         `job ${id} ${status}, map ${percent(progress.mapProgress)}, ` +
         `reduce ${percent(progress.reduceProgress)}` +
-        describeCounters(Object.keys(counters).length === 0 ? null : counters),
+        describeCounters(Object.keys(counters).length === 0 ? null : counters) +
+        (wait === null ? '' : `. ${wait.message}`),
     ),
     ...attempts.map(
       ({ attempt, replica, progress }) =>

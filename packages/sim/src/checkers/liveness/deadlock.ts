@@ -92,6 +92,7 @@ export class DeadlockChecker extends BaseChecker {
   timerFired(now: Microseconds): void {
     if (now - this.lastProgressAt <= this.stallLimit || this.isFinished || this.world === null)
       return;
+    if (this.context.isPartitioned) return; // a fault that is always active
     const { submitted, outcome, ended } = this.journal;
     // The job holds no slots before it is submitted or after its outcome is decided.
     if (this.activeFaults.size > 0 || submitted === null || outcome !== null || ended !== null)

@@ -27,6 +27,7 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
     this.applies =
       only?.kind === 'slow' &&
       others.length === 0 &&
+      !context.isPartitioned &&
       only.factor <= MAX_SLOWDOWN &&
       only.target.startsWith('replica-') &&
       context.replicas >= MIN_REPLICAS &&

@@ -1,6 +1,7 @@
 /**
  * L1: the job finishes within a computed bound after the cluster has healed. In liveness mode only
- * a core of the cluster heals (see `cluster/liveness-mode.ts`).
+ * a core of the cluster heals (see `cluster/liveness-mode.ts`). If a partition among the replicas
+ * never heals, the job may also fail, but must do so within a bound.
  */
 import type { Microseconds, NodeId, JobCompleted } from '@lisping/core';
 import { BaseChecker } from '../base-checker.ts';

@@ -76,6 +76,7 @@ export class OutputChecker extends BaseChecker {
     const code = error?.code ?? 'no error';
     // The client does not know the result. FinalStatusChecker checks that this is justified.
     if (code === 'LISPING_E_JOB_EXPIRED') return;
+    if (code === 'LISPING_E_SHUFFLE_STALLED' && this.context.isPartitioned) return;
     const excuse = faultsCausing(error).find((kind) => this.hasFault(kind));
     if (excuse !== undefined) {
       if (excuse === 'task' && !this.hasExhaustedRetries(error)) {

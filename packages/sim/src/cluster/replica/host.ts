@@ -400,6 +400,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   serve(now: Microseconds, process: ClusterProcess, operation: ClusterOperation): void {
     const { request } = operation;
     assert(request.kind === 'fetch', 'a replica serves only fetches');
+    if ((operation.issuer.node - process.node) % this.context.config.replicaGroups !== 0) return;
     const found = this.lookUp(request);
     let bytes = 0;
     for (const output of found) bytes += output?.sizeOf(request.partition) ?? 0;

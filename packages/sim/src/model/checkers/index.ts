@@ -42,6 +42,7 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     job: jobId(''),
     jobIndex: 0,
     nondeterministicMaps: false,
+    isPartitioned: false,
     output: '',
     maps: 0,
     reduces: 0,

@@ -37,6 +37,7 @@ export const BASELINE_CLUSTER: ClusterConfig = {
   network: { latency: 1_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000_000 },
   extraTransferTime: 0,
   roundTripsMessages: false,
+  replicaGroups: 1,
   map: { base: 500_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000 },
   reduce: { base: 500_000, jitter: NO_JITTER, bytesPerMicrosecond: 1_000 },
   attemptJitter: NO_JITTER,

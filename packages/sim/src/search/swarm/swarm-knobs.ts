@@ -17,6 +17,11 @@ const NETWORKS: readonly Knobs[] = [
   { latency: 300, jitter: 60_000 },
 ];
 
+/** In microseconds. The second outlasts the expiry timeout, and the third every timeout of a host. */
+const TRANSFER_TIMES = [1_500_000, 6_000_000, 25_000_000];
+/** The last number isolates every replica. */
+const REPLICA_GROUPS = [2, 3, 1_000];
+
 /**
  * Returns the knobs of one schedule. The same seed and context give the same knobs.
  *
@@ -25,7 +30,7 @@ const NETWORKS: readonly Knobs[] = [
  * @example
  * simulate({ ...options, faults: swarmFaults, knobs: swarmKnobs });
  */
-export function swarmKnobs(seed: string, { makespan }: KnobContext): Knobs {
+export function swarmKnobs(seed: string, { makespan, reduces }: KnobContext): Knobs {
   const draws = new Draws(seed, 'knobs');
   if (draws.perMille(ALL_DEFAULTS, 9)) return NO_KNOBS;
   /** Picks one of the choices with the given probability in thousandths, and otherwise none. */
@@ -34,6 +39,7 @@ export function swarmKnobs(seed: string, { makespan }: KnobContext): Knobs {
       ? choices[draws.below(choices.length, mixKey(key, 1))]
       : undefined;
   const submitTimes = [0, draws.below(1_000_000, 21), draws.below(Math.max(1, makespan), 22)];
+  const scarceSlots = [reduces - 1, reduces >> 1].map((maxReplicas) => ({ maxReplicas, slots: 1 }));
   return {
     ...maybe(500, 1, { page: 1 }, { page: 2 }, { page: 3 }, { page: 5 }),
     ...maybe(350, 2, { slots: 1 }, { slots: 3 }),
@@ -46,8 +52,9 @@ export function swarmKnobs(seed: string, { makespan }: KnobContext): Knobs {
     ...maybe(400, 12, { noSpeculation: true }),
     ...maybe(400, 13, { livenessMode: true }),
     ...maybe(200, 14, { roundTripsMessages: true }),
-    // The longer transfers outlast the expiry timeout.
-    ...maybe(250, 15, { extraTransferTime: 1_500_000 }, { extraTransferTime: 6_000_000 }),
+    ...maybe(250, 15, ...TRANSFER_TIMES.map((extraTransferTime) => ({ extraTransferTime }))),
+    ...maybe(reduces > 1 ? 150 : 0, 17, ...scarceSlots),
+    ...maybe(100, 18, ...REPLICA_GROUPS.map((permanentPartition) => ({ permanentPartition }))),
     // The primary forgets a job only when another one ends.
     ...maybe(400, 16, { compaction: true }, { compaction: true, secondJob: 0 }),
     // These two fail the job and so exercise little else.
