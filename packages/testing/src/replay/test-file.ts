@@ -117,6 +117,7 @@ function literal(value: unknown, indent = ''): string {
 }
 
 function quoted(text: string): string {
-  const json = JSON.stringify(text);
+  // vitest obeys directives that start with "@" anywhere in a file, even in a string.
+  const json = JSON.stringify(text).replaceAll(/@(?=vitest-|jest-|module-)/g, String.raw`\x40`);
   return json.includes("'") || json.includes('\\"') ? json : `'${json.slice(1, -1)}'`;
 }
