@@ -2,18 +2,20 @@
 // a checksum and the deflated JSON of a `ReplayRecord`. An id that is too long to print
 // is stored in a file, and the file's path is accepted in its place.
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { evict, privateDirectory, sha256Of } from '@lisping/bundle';
-import { errorCode, isLispingError, LispingError, shellQuote, shorten } from '@lisping/core';
+import { errorCode, LispingError, shellQuote, shorten } from '@lisping/core';
+import { isRegularFile } from '../files/regular-file.ts';
 import { parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';
 const CHECKSUM_BYTES = 6;
 const TERMINAL_CHARACTERS_MAX = 50;
-const INFLATED_BYTES_MAX = 256 * 1024 * 1024; // Ids are untrusted: guard against zip bombs.
+/** Ids are untrusted, and parsed JSON can take 20 times the memory of its text. */
+const INFLATED_MIB_MAX = 32;
 
 /** Encodes a record as a replay id of any length. */
 export function encodeReplayId(record: ReplayRecord): string {
@@ -50,8 +52,7 @@ export function printableReplayId(id: string, maxLength: number = TERMINAL_CHARA
  */
 export function decodeReplayId(idOrPath: string): ReplayRecord {
   const path = idOrPath.startsWith('~/') ? join(homedir(), idOrPath.slice(2)) : idOrPath;
-  // Call `existsSync` first: `statSync` throws when an id is too long to be a file name.
-  const isFile = existsSync(path) && statSync(path).isFile();
+  const isFile = isRegularFile(path);
   const id = isFile ? contentOf(path) : idOrPath;
   return parseReplayRecord(jsonIn(id.trim(), isFile ? idOrPath : null));
 }
@@ -74,12 +75,15 @@ function jsonIn(id: string, file: string | null): unknown {
   if (!checksumOf(deflated).equals(bytes.subarray(0, CHECKSUM_BYTES))) throw corruptId(undefined);
   try {
     const json: unknown = JSON.parse(
-      inflateRawSync(deflated, { maxOutputLength: INFLATED_BYTES_MAX }).toString('utf8'),
+      inflateRawSync(deflated, { maxOutputLength: INFLATED_MIB_MAX * 2 ** 20 }).toString('utf8'),
     );
     return json;
   } catch (error) {
-    if (isLispingError(error)) throw error;
-    throw corruptId(error);
+    if (errorCode(error) !== 'ERR_BUFFER_TOO_LARGE') throw corruptId(error);
+    const message = `The replay id expands to more than ${INFLATED_MIB_MAX} MiB`;
+    throw new LispingError('LISPING_E_REPLAY_FORMAT', message, {
+      hint: 'Run the "Rerun" command that was printed with it.',
+    });
   }
 }
 

@@ -1,9 +1,9 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import { existsSync } from 'node:fs';
 import { BLOCK_BYTES_DEFAULT, LispingError, reducesOf } from '@lisping/core';
 import { readWhole } from '@lisping/runtime';
 import type { InputBytes, SimulationResult } from '@lisping/sim';
+import { isRegularFile } from '../files/regular-file.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
@@ -74,5 +74,5 @@ const INLINE_BYTES_MAX = 65_536;
 function pathIfLarge(input: InputBytes): string | InputBytes {
   const { path, bytes, compressedSize } = input;
   if (bytes.length <= INLINE_BYTES_MAX && compressedSize === undefined) return input;
-  return existsSync(path) && Buffer.from(bytes).equals(readWhole(path).bytes) ? path : input;
+  return isRegularFile(path) && Buffer.from(bytes).equals(readWhole(path).bytes) ? path : input;
 }
