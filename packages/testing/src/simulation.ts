@@ -382,7 +382,9 @@ function recordOf(
 ): ReplayRecord {
   return {
     fingerprint: loaded.fingerprint,
-    job: request.job === null ? null : { path: request.job, hash: loaded.jobHash ?? '' },
+    // A job object has no hash, but its id must still be valid.
+    job:
+      request.job === null ? null : { path: request.job, hash: loaded.jobHash ?? '0'.repeat(16) },
     ...(request.workload === null
       ? {}
       : { workload: { path: request.workload, hash: loaded.workload?.hash ?? '' } }),
