@@ -21,7 +21,11 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   const lines = [`${style(['red', 'bold'], 'error')} ${message}${gap}${style('dim', code)}`];
   if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
   if (record !== undefined) lines.push(field(...describeRecord(record)));
-  lines.push(field('hint', wrap(error.hint, LABEL_WIDTH + 2, width)));
+  // A command on a line of its own is not wrapped, so that it can be copied.
+  const hint = error.hint
+    .split('\n')
+    .map((line) => wrap(line, LABEL_WIDTH + 2, line.startsWith('lisping ') ? Infinity : width));
+  lines.push(field('hint', hint.join(`\n${' '.repeat(LABEL_WIDTH + 2)}`)));
   return `${[...lines, ...stackLines(stack, output)].join('\n')}\n`;
 }
 
