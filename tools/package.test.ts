@@ -105,7 +105,10 @@ describe('a new project', () => {
     const output = run(project, lisping, 'sim', ...job, ...options);
     const { replay, traceHash } = JSON.parse(output) as { replay: string; traceHash: string };
     expect(readFileSync(join(project, 'run.html'), 'utf8')).toContain('<script');
-    expect(lispingJson('replay', replay)).toMatchObject({ verdict: 'passed', traceHash });
+    expect(lispingJson('replay', replay, join(project, 'job.ts'))).toMatchObject({
+      verdict: 'passed',
+      traceHash,
+    });
   });
 
   test('runs its job, also with another copy of Lisping', () => {

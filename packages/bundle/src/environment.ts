@@ -58,14 +58,22 @@ function canonicalZone(timeZone: string): string {
 
 /**
  * Sets up a thread or process that runs only tasks, before it loads the job. `host` is `process`.
- * The time zone changes only on a main thread.
+ * The time zone changes only on a main thread. The job can read the `unexported` variables by name,
+ * but they are not enumerable, so neither child processes nor copies of the environment get them.
  */
-export function enterEnvironment(host: { env: Variables }, job: JobEnvironment): ReportReads {
+export function enterEnvironment(
+  host: { env: Variables },
+  job: JobEnvironment,
+  unexported: Readonly<Record<string, string>> = {},
+): ReportReads {
   if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
   const unpassed = new Set(job.unpassed);
-  const { watched, reads } = watchReads(Object.assign(host.env, job.passed), (name) =>
-    unpassed.has(name),
-  );
+  // The real environment accepts only enumerable properties.
+  const variables = Object.keys(unexported).length === 0 ? host.env : { ...host.env };
+  Object.assign(variables, job.passed);
+  for (const [name, value] of Object.entries(unexported))
+    Object.defineProperty(variables, name, { value, enumerable: false });
+  const { watched, reads } = watchReads(variables, (name) => unpassed.has(name));
   host.env = watched;
   return (counters, locate) => {
     const found = [...reads].flatMap(([name, error]) => {

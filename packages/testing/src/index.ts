@@ -24,6 +24,7 @@ export {
   type SimReply,
   type SimRequest,
 } from './messages.ts';
+export { pathArgument, replayCommand, type ReplayArguments } from './replay/command.ts';
 export { protocolFingerprint } from './replay/fingerprint.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';

@@ -1,12 +1,11 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import {
   BLOCK_BYTES_DEFAULT,
   createWarning,
-  isLispingError,
   LispingError,
   rejectInputsWithSource,
   type AnyJob,
@@ -24,6 +23,8 @@ import { referenceWorkload, variantOptions, type InputBytes } from '@lisping/sim
 import { keepsTaskState } from './check/harness.ts';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
+import { recordedVariables } from './replay/variables.ts';
+import { isRegularFile } from './files/regular-file.ts';
 import { contentHash } from './files/content-hash.ts';
 import type { SimRequest } from './messages.ts';
 import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
@@ -57,15 +58,14 @@ interface FreshJobs {
 
 /** Also gives the calling thread the job's environment. */
 export async function loadSimulation(request: SimRequest): Promise<LoadedSimulation> {
-  const reportReads = enterEnvironment(process, jobEnvironment(request.env, process.env));
+  const environment = jobEnvironment(request.env, process.env);
+  const reportReads = enterEnvironment(process, environment, recordedVariables(request.replay));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const fingerprint = protocolFingerprint();
   if (request.replay !== null && !request.replay.anyway) {
     assertSameProtocol(request.replay.record, fingerprint);
   }
-  const loaded = await (request.replay === null
-    ? load(request)
-    : loadForReplay(request, request.replay.record));
+  const loaded = await load(request);
   if (request.replay !== null && !request.replay.anyway)
     assertSameFiles(request, request.replay.record, loaded);
   return { ...loaded, fingerprint, reportReads, sideFiles: sideFilesOf(request) };
@@ -85,14 +85,17 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
   };
 }
 
-/** Hashes the side files. A replay reads them at their recorded paths. */
+/** Hashes the side files. A replay reads them at their recorded paths, unless the user names others. */
 function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedFile> {
   return Object.fromEntries(
     Object.entries(files).map(([name, path]) => {
       const hash = contentHash(readFileSync(localSideFile(name, path).path));
-      if (replay !== null && !replay.anyway && replay.record.files?.[name]?.hash !== hash)
-        throw inputMismatch(`${path} differs from the side file that created the replay id`);
-      return [name, { path, hash }];
+      if (replay === null || replay.record.files?.[name]?.hash === hash)
+        return [name, { path, hash }];
+      if (!Object.hasOwn(replay.files, name))
+        throw recordedFileMismatch(path, `--file ${name}=PATH`);
+      if (replay.anyway) return [name, { path, hash }];
+      throw inputMismatch(`${path} differs from the side file that created the replay id`);
     }),
   );
 }
@@ -103,26 +106,6 @@ async function load(request: SimRequest): Promise<Loaded> {
   if (request.workload !== null) return loadWorkload(request.workload);
   if (request.variant !== null) return loadVariant(request, request.variant);
   return request.job === null ? loadReference(request) : await loadUserJob(request, request.job);
-}
-
-/** Loads for a replay. An id holds relative paths, so a missing file gets a hint about that. */
-async function loadForReplay(request: SimRequest, { inputs }: ReplayRecord): Promise<Loaded> {
-  try {
-    return await load(request);
-  } catch (error) {
-    const isMissing =
-      isLispingError(error) &&
-      (['LISPING_E_NO_JOB', 'LISPING_E_INPUT_MISSING'].includes(error.code) ||
-        (request.workload !== null && !existsSync(request.workload)));
-    if (!isMissing) throw error;
-    const isEmbedded = inputs.every(({ content }) => content !== undefined);
-    const what = request.workload !== null ? ' WORKLOAD' : request.job === null ? '' : ' JOB';
-    const command = `lisping replay ID${what}${isEmbedded ? '' : ' --input PATH'}`;
-    throw new LispingError(error.code, error.message, {
-      hint: `Run the command in the directory where the id was created, or give the current paths: ${command}`,
-      cause: error,
-    });
-  }
 }
 
 function loadWorkload(path: string): Loaded {
@@ -248,9 +231,32 @@ function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
     if (inputs.every((input) => typeof input === 'string')) return read(inputs);
     return inputs.flatMap((input) => (typeof input === 'string' ? read([input]) : [input]));
   }
-  return replay.record.inputs.map(({ path, content }) =>
-    content === undefined ? readWhole(path) : { path, bytes: bytesIn(content) },
+  return replay.record.inputs.map(({ path, hash, content }) =>
+    content === undefined ? recordedInput(path, hash) : { path, bytes: bytesIn(content) },
   );
+}
+
+function recordedInput(path: string, hash: string): InputBytes {
+  if (!isRegularFile(path)) {
+    const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
+    throw new LispingError('LISPING_E_INPUT_MISSING', message, {
+      hint: 'Run the command in the directory where the id was created, or pass `--input PATH`.',
+    });
+  }
+  const input = readWhole(path);
+  if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
+  return input;
+}
+
+/**
+ * `--anyway` does not cover a path from an id, or the id could copy any local file into a failure
+ * or a test. The author of an id with the right hash already knows the file's content.
+ */
+function recordedFileMismatch(path: string, flag: string): LispingError {
+  const message = `The replay id names the file ${JSON.stringify(path)}, whose content differs from the recorded one`;
+  return new LispingError('LISPING_E_REPLAY_INPUT', message, {
+    hint: `Restore the file. To replay with other content, name the file yourself: \`${flag} --anyway\`.`,
+  });
 }
 
 function bytesIn(base64: string): Uint8Array {
@@ -271,12 +277,11 @@ function assertSameFiles(request: SimRequest, record: ReplayRecord, actual: Load
     throw new LispingError('LISPING_E_REPLAY_JOB', message);
   }
   if (record.job !== null && record.job.hash !== actual.jobHash) {
-    const message = `${request.job ?? record.job.path} differs from the job that created the replay id`;
+    const message = `${request.job} differs from the job that created the replay id`;
     throw new LispingError('LISPING_E_REPLAY_JOB', message);
   }
   if (record.workload !== undefined && record.workload.hash !== actual.workload?.hash) {
-    const name = request.workload ?? record.workload.path;
-    throw inputMismatch(`${name} differs from the workload that created the replay id`);
+    throw inputMismatch(`${request.workload} differs from the workload that created the replay id`);
   }
   if (record.inputs.length === 0) {
     if (request.inputs.length === 0) return;

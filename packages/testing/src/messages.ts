@@ -71,8 +71,18 @@ export interface SimRequest {
   readonly report: string | null;
   readonly plan: OutputPlan | null;
   readonly compress?: 'gzip' | undefined;
-  /** Set for a replay. `anyway` replays even if Lisping, the job or the input has changed. */
-  readonly replay: { readonly record: ReplayRecord; readonly anyway: boolean } | null;
+  readonly replay: Replay | null;
+}
+
+/** What a replay adds to a request. The record is untrusted, and the rest comes from the user. */
+interface Replay {
+  readonly record: ReplayRecord;
+  /** Replays even if Lisping, the job or a file that the user named has changed. */
+  readonly anyway: boolean;
+  /** The variables of `--env`. Those of the request also include the record's. */
+  readonly env: Readonly<Record<string, string>>;
+  /** The side files of `--file`. Those of the request also include the record's. */
+  readonly files: Readonly<Record<string, string>>;
 }
 
 /** A progress message from the worker. */
@@ -152,7 +162,7 @@ export interface ShrunkReply {
   readonly faults: number;
   /** The number of events in the minimized schedule. */
   readonly events: number;
-  /** The id for `lisping replay`. */
+  /** The id for `lisping replay ID JOB`. */
   readonly replay: string;
   /** The list of faults. */
   readonly schedule: readonly Fault[];

@@ -101,7 +101,11 @@ export type SimFlags = Interfaces.InferredFlags<typeof simFlags>;
 export const replayFlags = {
   input: inputFlag('New location of the input, if it has moved'),
   recursive: recursiveFlag,
-  anyway: Flags.boolean({ summary: 'Replay even if Lisping, the job or the input has changed' }),
+  file: jobFlags.file,
+  env: jobFlags.env,
+  anyway: Flags.boolean({
+    summary: 'Replay even if Lisping, the job, or a file given with --input or --file has changed',
+  }),
   'as-test': nonEmptyFlag({
     helpGroup: 'OUTPUT',
     helpValue: 'FILE',

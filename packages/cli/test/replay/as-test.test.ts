@@ -158,7 +158,7 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
       const replay = async (): Promise<string[]> => {
         const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', '--json'));
         writeFileSync(sandbox.file(job), source(wrong));
-        return ['replay', replayOf(found['shrunk'] ?? found), ...(isSlow ? ['--anyway'] : [])];
+        return ['replay', replayOf(found['shrunk'] ?? found), job, ...(isSlow ? ['--anyway'] : [])];
       };
       const words = command === undefined ? await replay() : [command, ...common];
       const written = await sandbox.lisping(...words, '--as-test', file);

@@ -5,6 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 import { decodeReplayId, encodeReplayId } from '@lisping/testing';
+import { job } from 'lisping';
+import { simulate } from '../../src/testing.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -79,7 +81,7 @@ describe('lisping replay', () => {
 
   it('reproduces a job file and prints the same ID', { tags: 'long' }, async () => {
     const run = await sim(...JOB_ARGS, '--seed', 's', '--fail-rate', '0.5', '--param', 'x=y');
-    const again = await replay(run['replay']);
+    const again = await replay(run['replay'], 'wc.ts');
     expect(comparableFields(again)).toEqual(comparableFields(run));
     expect(again['replay']).toBe(run['replay']);
   });
@@ -90,7 +92,7 @@ describe('lisping replay', () => {
     const args = ['throws.ts', '--input', 'in', '--reduces', '0', '--replicas', '3'];
     const { shrunk } = await sim(...args, '--seed', 'a');
     const id = (shrunk as Json)['replay'];
-    expect(await replay(id)).toMatchObject({ error: { code: 'LISPING_E_MAP_THREW' } });
+    expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_MAP_THREW' } });
   });
 
   it('reproduces a value-order failure, including its trace', { tags: 'long' }, async () => {
@@ -98,7 +100,7 @@ describe('lisping replay', () => {
     const args = ['first.ts', '--input', 'in', '--split-bytes', '100', '--replicas', '5'];
     const run = await sim(...args, '--seed', 'first', '--trace', 'one.ndjson');
     expect(run).toMatchObject({ verdict: 'failed' });
-    const again = await replay(run['replay'], '--trace', 'two.ndjson');
+    const again = await replay(run['replay'], 'first.ts', '--trace', 'two.ndjson');
     expect(comparableFields(again)).toEqual(comparableFields(run));
     const [one, two] = ['one', 'two'].map((name) => readFileSync(sandbox.file(`${name}.ndjson`)));
     expect(one !== undefined && two?.equals(one)).toBe(true); // toEqual would print both traces.
@@ -108,7 +110,7 @@ describe('lisping replay', () => {
     const many = await sim(...JOB_ARGS, '--seed', 's', '--fail-rate', '0.5', '--schedules', '3');
     const { seed, traceHash } = decodeReplayId(String(many['replay']));
     const alone = await sim(...JOB_ARGS, '--seed', seed, '--fail-rate', '0.5');
-    const again = await replay(many['replay']);
+    const again = await replay(many['replay'], 'wc.ts');
     expect(comparableFields(again)).toEqual(comparableFields(alone));
     expect(again['traceHash']).toBe(traceHash);
   });
@@ -126,7 +128,7 @@ describe('lisping replay', () => {
     const run = await sim(...JOB_ARGS, '--faults', 'faults.json');
     expect(run['replay']).toMatch(/^r1\.\S{2000}/);
     writeFileSync(sandbox.file('id.replay'), `${String(run['replay'])}\n`);
-    expect(comparableFields(await replay('id.replay'))).toEqual(comparableFields(run));
+    expect(comparableFields(await replay('id.replay', 'wc.ts'))).toEqual(comparableFields(run));
   });
 
   it('refuses a changed protocol, input or job without --anyway', { tags: 'long' }, async () => {
@@ -135,20 +137,30 @@ describe('lisping replay', () => {
       ...decodeReplayId(String(id)),
       fingerprint: '0123456789abcdef',
     });
-    expect(await replay(other)).toMatchObject({ error: { code: 'LISPING_E_REPLAY_PROTOCOL' } });
-    expect(await replay(other, '--anyway')).toMatchObject({ verdict: 'passed' });
+    expect(await replay(other, 'wc.ts')).toMatchObject({
+      error: { code: 'LISPING_E_REPLAY_PROTOCOL' },
+    });
+    expect(await replay(other, 'wc.ts', '--anyway')).toMatchObject({ verdict: 'passed' });
 
     appendFileSync(sandbox.file('in/b.txt'), 'more\n');
-    expect(await replay(id)).toMatchObject({
+    expect(await replay(id, 'wc.ts')).toMatchObject({
       error: { code: 'LISPING_E_REPLAY_INPUT', message: expect.stringContaining('in/b.txt') },
     });
-    expect(await replay(id, '--anyway')).toMatchObject({ verdict: 'passed' });
+    expect(await replay(id, 'wc.ts', '--input=in', '--anyway')).toMatchObject({
+      verdict: 'passed',
+    });
 
     writeFileSync(sandbox.file('in/b.txt'), 'b\n');
     appendFileSync(sandbox.file('wc.ts'), '// changed\n');
-    expect(await replay(id)).toMatchObject({
+    expect(await replay(id, 'wc.ts')).toMatchObject({
       error: { code: 'LISPING_E_REPLAY_JOB', message: expect.stringContaining('wc.ts') },
     });
+  });
+
+  it('replays the ID of a job object with its file and --anyway', { tags: 'long' }, async () => {
+    const object = job({ map: (line: string, emit) => emit(line, 1) });
+    const { replay: id } = await simulate(object, { input: { lines: ['a'] }, replicas: 1 });
+    expect(await replay(id, 'wc.ts', '--anyway')).toMatchObject({ verdict: 'passed' });
   });
 
   it('rejects a JOB for the built-in job, and an unknown ID format', async () => {
@@ -166,18 +178,17 @@ describe('lisping replay', () => {
       reduce(key, values, emit) { emit(key, [...values].sort()); },`;
     writeFileSync(sandbox.file('random.ts'), jobFile(random));
     const { replay: id } = await sim('random.ts', '--input', 'in', '--replicas', '3');
-    const result = await sandbox.lisping('replay', String(id), '--json');
+    const result = await sandbox.lisping('replay', String(id), 'random.ts', '--json');
     expect(result.code).toBe(1);
     expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_REPLAY_TRACE' } });
-    expect(await replay(id, '--anyway')).toHaveProperty('verdict');
+    expect(await replay(id, 'random.ts', '--anyway')).toHaveProperty('verdict');
   });
 
   it('accepts new locations for the job and the input', { tags: 'long' }, async () => {
     const { replay: id, traceHash } = await sim(...JOB_ARGS, '--seed', 's');
     renameSync(sandbox.file('wc.ts'), sandbox.file('moved.ts'));
     renameSync(sandbox.file('in'), sandbox.file('elsewhere'));
-    const hint = expect.stringContaining('lisping replay ID JOB --input PATH');
-    expect(await replay(id)).toMatchObject({ error: { code: 'LISPING_E_NO_JOB', hint } });
+    const hint = expect.stringContaining('--input PATH');
     expect(await replay(id, 'moved.ts')).toMatchObject({
       error: { code: 'LISPING_E_INPUT_MISSING', hint },
     });

@@ -58,7 +58,13 @@ describe.skipIf(!mounted)('a full disk', () => {
     const args = ['--input', 'in.txt', '--replicas', '3', '--seed', 's', '--json'];
     const { replay } = parseJson(await sandbox.lisping('sim', 'fine.ts', ...args));
     writeFileSync(sandbox.file('disk/fill'), new Uint8Array(DISK_BYTES));
-    const result = await sandbox.lisping('replay', String(replay), '--as-test', 'disk/x.test.ts');
+    const result = await sandbox.lisping(
+      'replay',
+      String(replay),
+      'fine.ts',
+      '--as-test',
+      'disk/x.test.ts',
+    );
     expect(result.stderr).toContain('LISPING_E_DISK_FULL');
     expect(result.code).toBe(4);
     expect(readdirSync(disk)).toEqual(['fill']);

@@ -79,9 +79,9 @@ test('a replay id records its side files, and notices a change', async () => {
   const flags = ['--file=table=changes', '--output=side', '--json'];
   const { replay } = parseJson(await sandbox.lisping('sim', 'side.mjs', ...flags));
   expect(sandbox.readDirectory('side')['part-00000']).toBe('old\told\n');
-  expect(await sandbox.lisping('replay', String(replay))).toMatchObject({ code: 0 });
+  expect(await sandbox.lisping('replay', String(replay), 'side.mjs')).toMatchObject({ code: 0 });
   writeFileSync(sandbox.file('changes'), 'new');
-  const changed = await sandbox.lisping('replay', String(replay), '--json');
+  const changed = await sandbox.lisping('replay', String(replay), 'side.mjs', '--json');
   expect(parseJson(changed)['error']).toMatchObject({ code: 'LISPING_E_REPLAY_INPUT' });
 });
 

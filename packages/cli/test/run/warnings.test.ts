@@ -35,6 +35,7 @@ test.each(COMMANDS)('%s gives tasks the standard environment, and warns', async 
     machine,
     'replay',
     String(json['replay']),
+    'job.ts',
     '--json',
   );
   expect(parseJson(replayed)).toMatchObject({ warnings, output: json['output'] });

@@ -43,7 +43,7 @@ it('prints a working replay ID, and writes only the file for that ID', async () 
   const id = /Replay {2}lisping replay (\S+)/.exec(stdout)?.[1] ?? '';
   const files = sandbox.listFiles().filter((name) => name.endsWith('.replay'));
   expect(files.map((name) => sandbox.file(name))).toEqual([id]);
-  const again = parseJson(await sandbox.lisping('replay', id, '--json'));
+  const again = parseJson(await sandbox.lisping('replay', id, 'much.ts', '--json'));
   expect(again).toMatchObject({ verdict: 'failed', error: { code: 'LISPING_E_REDUCE_THREW' } });
 });
 
@@ -63,5 +63,5 @@ it('announces the failure, and prints its summary when interrupted', async () =>
   expect(stderr).toContain('Interrupted while minimizing');
   expect(stderr).toContain('Found a failure. Minimizing it');
   expect(stdout).toContain('FAILED');
-  expect(stdout).toMatch(/Replay {2}lisping replay \S+\.replay\n/);
+  expect(stdout).toMatch(/Replay {2}lisping replay \S+\.replay slow\.ts\n/);
 });

@@ -99,7 +99,7 @@ describe('lisping sim', () => {
       const plain = await sandbox.lisping('sim', 'bad.ts', '--input', 'in.txt');
       expect(plain.code).toBe(1);
       expect(plain.stdout).toMatch(
-        /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay\n/,
+        /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay bad\.ts\n/,
       );
       expect(plain.stdout.match(/no x/g)).toHaveLength(1);
       // Without output, the checks on the output are skipped rather than passed.
@@ -175,7 +175,9 @@ describe('lisping sim', () => {
       tasks: { map: { total: 2 } },
     });
     expect(readFileSync(sandbox.file('out/part-00000'), 'utf8')).toBe('1\tb,c\n2\ta\n');
-    const again = parseJson(await sandbox.lisping('replay', String(json['replay']), '--json'));
+    const again = parseJson(
+      await sandbox.lisping('replay', String(json['replay']), 'job.ts', '--json'),
+    );
     expect(again['traceHash']).toBe(json['traceHash']);
   });
 

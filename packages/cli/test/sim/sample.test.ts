@@ -50,7 +50,9 @@ test('a failure that needs --sample all can be reproduced', { tags: 'long' }, as
   const found = await json(...args);
   expect(found).toMatchObject(VALUE_ORDER);
   const { replay } = found['shrunk'] as { replay: string };
-  expect(await json('replay', replay, '--as-test=sim.test.ts')).toMatchObject(VALUE_ORDER);
+  expect(await json('replay', replay, 'two-passes.ts', '--as-test=sim.test.ts')).toMatchObject(
+    VALUE_ORDER,
+  );
   expect(readFileSync(sandbox.file('sim.test.ts'), 'utf8')).toContain("sample: 'all'");
   const { stdout } = await sandbox.lisping(...args.with(1, 'job.ts'));
   expect(stdout).toMatch(/Rerun with: lisping sim .*--sample all/);

@@ -88,7 +88,9 @@ describe('lisping sim', () => {
   it('prints an ID that replays the minimized schedule without the input files', async () => {
     const shrunk = await shrunkOf('first.ts', ...ARGS);
     rmSync(sandbox.file('in'), { recursive: true });
-    const replays = [1, 2].map(() => sandbox.lisping('replay', shrunk.replay, '--json'));
+    const replays = [1, 2].map(() =>
+      sandbox.lisping('replay', shrunk.replay, 'first.ts', '--json'),
+    );
     const [one, two] = (await Promise.all(replays)).map(parseJson);
     expect(one).toMatchObject({
       verdict: 'failed',
@@ -100,7 +102,7 @@ describe('lisping sim', () => {
 
   it('marks record offsets in a replay as relative to the minimized input', async () => {
     const shrunk = await shrunkOf('oops.ts', ...ARGS, '--fail-rate', '0.3');
-    const { stdout } = await sandbox.lisping('replay', shrunk.replay);
+    const { stdout } = await sandbox.lisping('replay', shrunk.replay, 'oops.ts');
     expect(stdout).toMatch(/in\/lines\.txt\s+\(minimized\)\s+at\s+byte\s+0/);
   });
 
@@ -113,14 +115,14 @@ describe('lisping sim', () => {
     const { stdout } = await sandbox.lispingWithEnv(home, 'sim', ...args);
     const path = /Replay {2}lisping replay ~\/(\S+)/.exec(stdout)?.[1];
     expect(sandbox.listFiles().filter((name) => name.endsWith('.replay'))).toEqual([path]);
-    expect((await sandbox.lispingWithEnv(home, 'replay', `~/${path}`)).stdout).toContain(
+    expect((await sandbox.lispingWithEnv(home, 'replay', `~/${path}`, 'slow.ts')).stdout).toContain(
       'a bad line',
     );
   });
 
   it('minimizes only the failing pass of a pipeline', async () => {
     const shrunk = await shrunkOf('two.ts', ...ARGS);
-    const again = parseJson(await sandbox.lisping('replay', shrunk.replay, '--json'));
+    const again = parseJson(await sandbox.lisping('replay', shrunk.replay, 'two.ts', '--json'));
     expect(again).toMatchObject({ job: 'last', verdict: 'failed', events: shrunk.events });
   });
 
@@ -203,8 +205,10 @@ describe('lisping sim', () => {
     expect(stdout).toMatch(
       /FAILED {2}Output depends[^]*LISPING_E_VALUE_ORDER\n[^]*Input {2}2 [^]*values reversed[^]*Fix {2}\S/,
     );
-    expect(stdout).toMatch(/\n +Replay {2}lisping replay \S+\.replay\n/);
-    expect(stdout).toMatch(/\n +Save test {2}lisping replay \S+ --as-test \S+\.test\.ts\n/);
+    expect(stdout).toMatch(/\n +Replay {2}lisping replay \S+\.replay first\.ts\n/);
+    expect(stdout).toMatch(
+      /\n +Save test {2}lisping replay \S+ first\.ts --as-test \S+\.test\.ts\n/,
+    );
     expect(stdout).toMatch(/\n +Rerun {2}lisping sim first\.ts .*--seed s\n/);
   });
 });

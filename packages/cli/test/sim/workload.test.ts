@@ -53,7 +53,8 @@ describe('lisping sim --workload', () => {
     const first = parseJson(await sandbox.lisping(...args, '--json'));
     expect(first).toMatchObject({ verdict: 'passed', faults: { crash: 2 } });
     const id = String(first['replay']);
-    const again = await sandbox.lisping('replay', id, '--json');
+    const again = await sandbox.lisping('replay', id, 'jobs.json', '--json');
+    expect((await sandbox.lisping('replay', id)).stderr).toContain('needs its workload file');
     expect(parseJson(again)).toMatchObject({ verdict: 'passed', traceHash: first['traceHash'] });
     const other = await sandbox.lisping('replay', id, 'other.json');
     expect(other.code).toBe(2);

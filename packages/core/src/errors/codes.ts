@@ -278,7 +278,7 @@ export const ERRORS = {
   LISPING_E_INVARIANT: {
     exit: 1,
     title: 'A protocol invariant was violated',
-    hint: 'Reproduce it with `lisping replay` and the replay id, and please report it as a bug.',
+    hint: 'Reproduce it with `lisping replay ID JOB`, and please report it as a bug.',
   },
   LISPING_E_OUTPUT_DIFFERS: {
     exit: 1,
@@ -288,7 +288,7 @@ export const ERRORS = {
   LISPING_E_NO_CONVERGENCE: {
     exit: 3,
     title: 'The job did not finish within the time bound',
-    hint: 'The summary lists the unfinished tasks and what they wait for. Reproduce the run with `lisping replay` and the replay id.',
+    hint: 'The summary lists the unfinished tasks and what they wait for. Reproduce the run with `lisping replay ID JOB`.',
   },
   LISPING_E_REPLAY_FORMAT: {
     exit: 2,
@@ -308,12 +308,12 @@ export const ERRORS = {
   LISPING_E_REPLAY_INPUT: {
     exit: 2,
     title: 'The input has changed since the replay id was recorded',
-    hint: 'Restore the input files, or pass `--anyway`.',
+    hint: 'Restore the input files, or name them with `--input` or `--file` and pass `--anyway`.',
   },
   LISPING_E_REPLAY_TRACE: {
     exit: 1,
     title: 'The replay diverged from the recorded run',
-    hint: 'Check whether the job depends on anything besides its input, such as a clock, a file or global state.',
+    hint: 'Check whether the job depends on anything besides its input, such as a clock, a file or global state. If it copies `process.env` or starts programs, pass its variables again with `--env`.',
   },
   LISPING_E_NONDETERMINISTIC: {
     exit: 1,

@@ -7,15 +7,13 @@ import { createTraceFile, type TraceFile } from './trace.ts';
 import { discardTemporary } from './atomic-file.ts';
 
 export class Recorder {
-  private readonly request: SimRequest;
   private readonly trace: TraceFile | null;
   private readonly report: RunCollector | null;
 
   /** Opens the trace immediately, so that an unwritable path fails before the simulation starts. */
   constructor(request: SimRequest) {
-    this.request = request;
     this.trace = request.trace === null ? null : createTraceFile(request.trace);
-    this.report = request.report === null ? null : new RunCollector();
+    this.report = request.report === null ? null : new RunCollector(request);
   }
 
   readonly traceOf: TraceOfPass = (pass) => {
@@ -38,8 +36,8 @@ export class Recorder {
   }
 
   withRecording(reply: SimReply, run: PipelineResult): SimReply {
-    const { report, request } = this;
-    return report === null ? reply : { ...reply, recording: report.finish(request, reply, run) };
+    const { report } = this;
+    return report === null ? reply : { ...reply, recording: report.finish(reply, run) };
   }
 }
 

@@ -10,6 +10,7 @@ import {
 } from '@lisping/sim';
 import type { Recording, SimReply, SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
+import { replayCommand } from '../replay/command.ts';
 import { printableReplayId } from '../replay/id.ts';
 
 /** The number of tasks that a simulated replica runs at once. */
@@ -20,7 +21,12 @@ const ID_CHARACTERS_MAX = 2000;
 
 export class RunCollector {
   private readonly passes: TraceEvent[][] = [];
+  private readonly request: SimRequest;
   private minimal: ReportRun | null = null;
+
+  constructor(request: SimRequest) {
+    this.request = request;
+  }
 
   /** Starts collecting the events of the next pipeline pass. */
   nextPass(): void {
@@ -51,7 +57,7 @@ export class RunCollector {
     this.minimal = {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
-      command: replayCommand(replay),
+      command: this.command(replay),
       facts: factsOf({ seed, replicas }, [events]),
       slots: options.slots,
       events,
@@ -60,7 +66,8 @@ export class RunCollector {
     };
   }
 
-  finish(request: SimRequest, reply: SimReply, run: PipelineResult): Recording {
+  finish(reply: SimReply, run: PipelineResult): Recording {
+    const { request } = this;
     const { results, passOptions } = run;
     const runs = results.map((result, pass): ReportRun => ({
       role: 'original',
@@ -78,8 +85,8 @@ export class RunCollector {
     const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
     return {
       replayCommands: {
-        original: replayCommand(reply.replay),
-        minimal: replayCommand(reply.shrunk?.replay ?? reply.replay),
+        original: this.command(reply.replay),
+        minimal: this.command(reply.shrunk?.replay ?? reply.replay),
       },
       facts: [...factsOf(reply.title, this.passes), ...scheduleFact(request, reply)],
       runs: runs.map(encodeRun),
@@ -87,14 +94,14 @@ export class RunCollector {
     };
   }
 
+  private command(id: string): string {
+    return replayCommand(printableReplayId(id, ID_CHARACTERS_MAX), this.request);
+  }
+
   private titleOf({ title: { passes } }: SimReply, pass: number): string {
     if (passes.length > 1) return `Pass ${pass + 1} of ${passes.length}: ${passes[pass]?.job}`;
     return this.minimal === null ? 'Schedule' : 'Original schedule';
   }
-}
-
-function replayCommand(id: string): string {
-  return `lisping replay ${printableReplayId(id, ID_CHARACTERS_MAX)}`;
 }
 
 function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 'partitions'> {

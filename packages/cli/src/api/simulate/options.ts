@@ -86,7 +86,7 @@ export interface SimulateResult extends Pick<
   readonly replicas: number;
   /** The real time that the simulation took. */
   readonly wallMilliseconds: number;
-  /** The id for `lisping replay`. For a job object, pass it the job's file and `--anyway`. */
+  /** The id for `lisping replay ID JOB`. For a job object, pass the job's file and `--anyway`. */
   readonly replay: string;
   /** The first schedule that failed. */
   readonly failing?: FailingSchedule | undefined;
@@ -106,7 +106,7 @@ interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedu
   readonly faults: number;
   /** Pass it as `faults`, together with `knobs` and `seed`, to reproduce the failure. */
   readonly schedule: readonly Fault[];
-  /** The id for `lisping replay`. */
+  /** The id for `lisping replay ID JOB`. */
   readonly replay: string;
 }
 

@@ -36,7 +36,8 @@ export async function runExhaustive(
   // Run the failing schedule as an ordinary simulation, to minimize it and get a replay ID.
   io.progress.clear();
   if (!io.json) io.stdout.write(text);
-  const request = { ...requestFromRecord(toReplayRecord(failing), true), shrink: true };
+  const replay = { record: toReplayRecord(failing), anyway: true, env: {}, files: {} };
+  const request = { ...requestFromRecord(replay), shrink: true };
   const outcome = await runSimulation(request, 'lisping sim --exhaustive', io);
   return { ...outcome, json: { ...json, failing, simulation: outcome.json } };
 }

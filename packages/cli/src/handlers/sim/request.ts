@@ -1,8 +1,8 @@
 // Converts between command lines and the requests that the simulation worker takes.
-import { shellQuote } from '@lisping/core';
+import { LispingError, shellQuote } from '@lisping/core';
 import { planOutput } from '@lisping/runtime';
-import { assertTestFileIsNew, decodeReplayId } from '@lisping/testing';
-import type { ReplayRecord, SimRequest } from '@lisping/testing';
+import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
+import type { SimRequest } from '@lisping/testing';
 import { simulationRequest } from '../../api/simulate/options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/simulation.ts';
 import { toTaskOptions } from '../../flags/common.ts';
@@ -49,20 +49,31 @@ export function simRequest(
   };
 }
 
-/** Builds the request for `lisping replay`. `movedTo` overrides the recorded job or workload path. */
+/** Builds the request for `lisping replay`. `file` is the job or workload file that the user named. */
 export function replayRequest(
   id: string,
-  movedTo: string | undefined,
+  file: string | undefined,
   flags: Omit<ReplayFlags, 'json'>,
 ): SimRequest {
   const record = decodeReplayId(id);
+  const recorded = record.workload ?? record.job;
+  if (file === undefined && recorded !== null) {
+    const kind = record.workload === undefined ? 'job' : 'workload';
+    // A path with invisible characters could not be checked by reading it.
+    const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'JOB';
+    let command = replayCommandLine(id, path, flags);
+    for (const flag of ['as-test', 'trace', 'report'] as const)
+      if (flags[flag] !== undefined) command += ` --${flag} ${shellQuote(flags[flag])}`;
+    throw new LispingError('LISPING_E_NO_JOB', `This replay id needs its ${kind} file`, {
+      hint: `The path below comes from the id, which can name any file. If it is your ${kind}, run:\n${command}`,
+    });
+  }
   const asTest = flags['as-test'] ?? null;
   if (asTest !== null) assertTestFileIsNew(asTest);
+  const { env, files } = toTaskOptions(flags);
   return {
-    ...requestFromRecord(record, flags.anyway),
-    ...(record.workload === undefined
-      ? { job: movedTo ?? record.job?.path ?? null }
-      : { workload: movedTo ?? record.workload.path }),
+    ...requestFromRecord({ record, anyway: flags.anyway, env, files }),
+    ...(record.workload === undefined ? { job: file ?? null } : { workload: file ?? null }),
     inputs: flags.input ?? [],
     recursive: flags.recursive,
     allChecks: flags.checks,
@@ -72,7 +83,9 @@ export function replayRequest(
 }
 
 /** Builds a request that runs a recorded schedule once, on a built-in job, and writes no files. */
-export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimRequest {
+export function requestFromRecord(replay: NonNullable<SimRequest['replay']>): SimRequest {
+  const { record } = replay;
+  const files = Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path] as const);
   const { generator, replicas, parameters, seed, memo, sample, pass, env } = record;
   const request = simulationRequest(null, {
     replicas,
@@ -80,17 +93,31 @@ export function requestFromRecord(record: ReplayRecord, anyway: boolean): SimReq
     reduces: record.reduces ?? undefined,
     splitBytes: record.splitBytes ?? undefined,
     parameters,
-    files: Object.fromEntries(
-      Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path]),
-    ),
-    env,
+    files: { ...Object.fromEntries(files), ...replay.files },
+    env: { ...env, ...replay.env },
     seed,
     memo,
     sample,
     pass,
     shrink: false,
   });
-  return { ...request, variant: record.variant ?? null, replay: { record, anyway } };
+  return { ...request, variant: record.variant ?? null, replay };
+}
+
+/** Returns the `lisping replay` command line with these arguments, without the flags that write files. */
+export function replayCommandLine(
+  id: string,
+  file: string | undefined,
+  flags: Omit<ReplayFlags, 'json'>,
+): string {
+  const words = ['lisping', 'replay', id];
+  if (file !== undefined) words.push(pathArgument(file));
+  for (const input of flags.input ?? []) words.push('--input', input);
+  if (flags.recursive) words.push('--recursive');
+  for (const flag of ['file', 'env'] as const)
+    for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
+  if (flags.anyway) words.push('--anyway');
+  return words.map(shellQuote).join(' ');
 }
 
 /** Returns the `lisping sim` command line that repeats a request. */
@@ -100,8 +127,7 @@ export function simCommandLine(request: SimRequest): string {
   const add = (flag: string, value: string | number | null): void => {
     if (value !== null) words.push(flag, String(value));
   };
-  // A path that starts with a dash would be parsed as a flag.
-  if (job !== null) words.push(job.startsWith('-') ? `./${job}` : job);
+  if (job !== null) words.push(pathArgument(job));
   add('--workload', request.workload);
   for (const input of request.inputs) if (typeof input === 'string') add('--input', input);
   if (request.recursive) words.push('--recursive');

@@ -1,7 +1,7 @@
 // Runs a simulation in a worker thread for `lisping sim` and `lisping replay`. Prints the header
 // and the progress, and turns the reply or an interruption into an outcome.
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { formatCount, isLispingError, LispingError } from '@lisping/core';
+import { formatCount, isLispingError, LispingError, shellQuote } from '@lisping/core';
 import { discardOutput } from '@lisping/runtime';
 import { createAtomicFile, discardRecordings, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest } from '@lisping/testing';
@@ -130,7 +130,7 @@ function showProgress(
 function interruptedWhileShrinking(outcome: Outcome, { report }: SimRequest): Outcome {
   let hint = 'The replay ID reproduces the smallest failure found so far.';
   if (report !== null)
-    hint += ` To write the report, run \`lisping replay ID --report ${report}\`.`;
+    hint += ` To write the report, add \`--report ${shellQuote(report)}\` to the "Replay" command.`;
   const error = new LispingError('LISPING_E_INTERRUPTED', 'Interrupted while minimizing', { hint });
   return { ...failure(error, outcome.json), text: outcome.text };
 }

@@ -2,6 +2,7 @@
 // that reproduce it.
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
+import { replayCommand, type ReplayArguments } from '@lisping/testing';
 import type { Counterexample, ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
@@ -58,13 +59,13 @@ export function formatSimFailure(
 
 interface FailureOptions {
   readonly error: ErrorReport | null;
-  readonly request: Pick<SimRequest, 'asTest' | 'replay'>;
+  readonly request: Pick<SimRequest, 'asTest'> & ReplayArguments;
   readonly rerunCommand: string;
 }
 
 /** The replay ID in `reply` must be in its printable form. */
 export function failureLines(reply: SimReply, options: FailureOptions, output: Output): string[] {
-  const replay = `lisping replay ${reply.shrunk?.replay ?? reply.replay}`;
+  const replay = replayCommand(reply.shrunk?.replay ?? reply.replay, options.request);
   return [
     formatSimFailure(reply, options.error, output),
     '',

@@ -1,6 +1,7 @@
 import type { SimReply } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
+import { simulationRequest } from '../../api/simulate/options.ts';
 import { PLAIN, type Output } from '../terminal/output.ts';
 import { formatSimSummary, type SummaryOptions } from './summary.ts';
 
@@ -56,7 +57,7 @@ function summarize(
   const options = {
     wallMilliseconds: 2000,
     error,
-    request: { schedules: 1, allChecks: false, asTest: null, replay: null, ...request },
+    request: { ...simulationRequest(null, {}), ...request },
     rerunCommand: 'lisping sim --seed s',
   };
   return formatSimSummary({ ...PASSED, ...reply }, options, TERMINAL);

@@ -1,10 +1,10 @@
 // Formats the header and the summary of `lisping sim` and `lisping replay`.
 import { formatCount, plural, type ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
-import type { SimHeader, SimReply, SimRequest } from '@lisping/testing';
+import type { ReplayArguments, SimHeader, SimReply, SimRequest } from '@lisping/testing';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
-import { escapeControls } from '../terminal/escape.ts';
+import { escapeLine } from '../terminal/escape.ts';
 import { unwrappedRow, header, row, wrapItems } from '../terminal/layout.ts';
 import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
@@ -19,7 +19,7 @@ export function formatSimHeader(
   output: Output,
 ): string {
   const { style } = output;
-  const seed = `seed ${style('cyan', escapeControls(title.seed))}`;
+  const seed = `seed ${style('cyan', escapeLine(title.seed))}`;
   const items = [style('bold', title.job), seed, plural(title.replicas, 'replica')];
   if (title.faults === 'swarm') items.push('swarm');
   else if (title.faults !== null) items.push(plural(title.faults, 'fault'));
@@ -32,7 +32,7 @@ export interface SummaryOptions {
   readonly wallMilliseconds: number;
   /** The job's error or the first violation, as in the JSON output. */
   readonly error: ErrorReport | null;
-  readonly request: Pick<SimRequest, 'schedules' | 'allChecks' | 'asTest' | 'replay'>;
+  readonly request: Pick<SimRequest, 'schedules' | 'allChecks' | 'asTest'> & ReplayArguments;
   /** The command that repeats the run. */
   readonly rerunCommand: string;
 }
