@@ -61,6 +61,7 @@ export const taskErrorSchema: Schema<core.TaskError> = exact(
     ),
     record: v.exactOptional(v.object({ input: prose(4096), offset: natural, text: prose(4096) })),
     where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
+    printed: v.exactOptional(prose(4096)),
   }),
 );
 

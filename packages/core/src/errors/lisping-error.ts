@@ -28,6 +28,7 @@ export interface ErrorDetails {
   readonly hint?: string | undefined;
   readonly where?: SourceRef | undefined;
   readonly record?: RecordRef | undefined;
+  readonly printed?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -43,6 +44,8 @@ export interface ErrorReport {
   readonly where?: SourceRef;
   /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
+  /** The last lines that the failed attempt printed, if it ran on a live cluster. */
+  readonly printed?: string;
 }
 
 /**
@@ -62,6 +65,8 @@ export class LispingError extends Error {
   readonly where?: SourceRef;
   /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
+  /** The last lines that the failed attempt printed, if it ran on a live cluster. */
+  readonly printed?: string;
 
   /** Without a hint in `details`, the code's default applies. */
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
@@ -71,6 +76,7 @@ export class LispingError extends Error {
     this.hint = details.hint ?? ERRORS[code].hint;
     if (details.where !== undefined) this.where = details.where;
     if (details.record !== undefined) this.record = truncateRecord(details.record);
+    if (details.printed !== undefined) this.printed = details.printed;
   }
 
   /** The exit code of a command that fails with this error. */
@@ -84,6 +90,7 @@ export class LispingError extends Error {
       hint: this.hint,
       where: this.where ?? details.where,
       record: this.record ?? details.record,
+      printed: this.printed,
       cause: this.cause ?? details.cause,
     });
     if (this.stack !== undefined) copy.stack = this.stack;
@@ -98,6 +105,7 @@ export class LispingError extends Error {
       hint: this.hint,
       ...(this.where === undefined ? {} : { where: this.where }),
       ...(this.record === undefined ? {} : { record: this.record }),
+      ...(this.printed === undefined ? {} : { printed: this.printed }),
     };
   }
 }

@@ -26,8 +26,10 @@ test('a shortened error fits into a message even if every character is escaped',
     hint: text,
     record: { input: text, offset: 7, text },
     where: { file: text, line: 1, column: 2 },
+    printed: `${text}last`,
   });
-  expect(jsonBytes(error)).toBeLessThan(100_000);
+  expect(jsonBytes(error)).toBeLessThan(110_000);
+  expect(error.printed?.slice(-4)).toBe('last');
   expect(error).toMatchObject({ record: { offset: 7 }, where: { line: 1, column: 2 } });
   expect(error.message.at(-1)).toBe('…');
 });

@@ -59,7 +59,7 @@ export function shortenError(
   error: TaskError,
   maxLength: number = MAX_ERROR_MESSAGE_LENGTH,
 ): TaskError {
-  const { message, hint, record, where } = error;
+  const { message, hint, record, where, printed } = error;
   const short = (text: string): string => shorten(text, maxLength / 4);
   return {
     ...error,
@@ -67,6 +67,7 @@ export function shortenError(
     ...(hint !== undefined && { hint: short(hint) }),
     ...(record && { record: { ...record, input: short(record.input), text: short(record.text) } }),
     ...(where && { where: { ...where, file: short(where.file) } }),
+    ...(printed !== undefined && { printed: printed.slice(-maxLength / 4) }),
   };
 }
 

@@ -75,6 +75,8 @@ export interface TaskError {
   };
   readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
+  /** The last lines that the attempt printed. */
+  readonly printed?: string;
 }
 
 /** How an attempt ended. Only `failed`, and `process-lost` in a record, count against the task. */

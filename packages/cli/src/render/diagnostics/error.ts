@@ -1,4 +1,5 @@
-// Formats an error: the message and code, the source location, the record, and the hint.
+// Formats an error: the message and code, the source location, the record, what the task
+// printed, and the hint.
 import { quoteRecord, type ErrorReport, type RecordRef } from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeControls } from '../terminal/escape.ts';
@@ -11,7 +12,7 @@ const LABEL_WIDTH = 8;
 /** `stack` is included only under LISPING_DEBUG=1. */
 export function formatError(error: ErrorReport, stack: string, output: Output): string {
   const { style, width } = output;
-  const { code, where, record } = error;
+  const { code, where, record, printed } = error;
   const field = (label: string, text: string): string =>
     `  ${style('dim', label.padEnd(LABEL_WIDTH))}${escapeControls(text)}`;
 
@@ -21,6 +22,8 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   const lines = [`${style(['red', 'bold'], 'error')} ${message}${gap}${style('dim', code)}`];
   if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
   if (record !== undefined) lines.push(field(...describeRecord(record)));
+  for (const [index, line] of printed?.split(/\r?\n/).entries() ?? [])
+    lines.push(field(index === 0 ? 'printed' : '', line));
   // A command on a line of its own is not wrapped, so that it can be copied.
   const hint = error.hint
     .split('\n')
