@@ -22,7 +22,7 @@ type LispingSpecifier = 'lisping' | 'lisping/job';
 export interface ModuleOptions {
   /** The absolute working directory of the build. Paths in the result are relative to it. */
   readonly directory: string;
-  /** Resolves an import of Lisping itself. */
+  /** Resolves an import of Lisping itself, to a file or a {@link virtualModule}. */
   readonly lisping: (name: LispingSpecifier) => OnResolveResult;
   /** The job file's path, if the bundle runs on this machine. Makes `import.meta` give real paths. */
   readonly localJobFile?: string;
@@ -36,6 +36,7 @@ export interface ModuleOptions {
     | 'minifyWhitespace'
     | 'minifySyntax'
     | 'legalComments'
+    | 'banner'
   >;
 }
 
@@ -144,6 +145,11 @@ export function sourcesOf({ metafile }: BuiltModule): string[] {
   return [...new Set(files)];
 }
 
+/** Resolves an import to a module with the source text `contents`. */
+export function virtualModule(contents: string): OnResolveResult {
+  return { path: 'api', namespace: 'lisping', pluginData: contents };
+}
+
 function lispingImportsPlugin(lisping: ModuleOptions['lisping']): Plugin {
   return {
     name: 'lisping-imports',
@@ -158,6 +164,9 @@ function lispingImportsPlugin(lisping: ModuleOptions['lisping']): Plugin {
         }
         return kind === 'require-call' ? asImport(path) : lisping(path);
       });
+      build.onLoad({ filter: /./, namespace: 'lisping' }, ({ pluginData }) => ({
+        contents: String(pluginData),
+      }));
     },
   };
 }

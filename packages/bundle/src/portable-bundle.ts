@@ -4,7 +4,7 @@
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Warning } from '@lisping/core';
-import { buildModule } from './build-module.ts';
+import { buildModule, virtualModule } from './build-module.ts';
 import { encodingWarnings } from './invalid-sources.ts';
 import { sha256Of } from './sha256.ts';
 import {
@@ -22,6 +22,11 @@ export interface PortableBundleOptions {
   readonly jobApi: string;
   /** Source text of the entry module. Its relative imports start at the job file's directory. */
   readonly entry: string;
+  /**
+   * Leaves Lisping out, for a bundle that becomes the body of a function. Its imports of `lisping`
+   * read the properties `names` of the free variable `variable`, and its first line has no code.
+   */
+  readonly external?: { readonly variable: string; readonly names: readonly string[] };
 }
 
 /** A self-contained ES module that needs nothing but Node to run. */
@@ -30,6 +35,8 @@ export interface PortableBundle {
   readonly code: Uint8Array;
   /** SHA-256 of `code`, in hex. */
   readonly hash: string;
+  /** The names that the entry module exports. */
+  readonly exports: readonly string[];
   /** Problems with the source files. */
   readonly warnings: readonly Warning[];
 }
@@ -45,10 +52,15 @@ export interface PortableBundle {
  */
 export async function buildPortableBundle(options: PortableBundleOptions): Promise<PortableBundle> {
   const directory = dirname(options.file);
+  const { external } = options;
   const built = await buildModule({
     directory,
-    lisping: () => ({ path: fileURLToPath(options.jobApi) }),
+    lisping: () =>
+      external === undefined
+        ? { path: fileURLToPath(options.jobApi) }
+        : virtualModule(`export const { ${external.names.join()} } = ${external.variable};`),
     esbuildOptions: {
+      ...(external && { banner: { js: '//' } }),
       stdin: { contents: options.entry, resolveDir: directory, sourcefile: 'lisping:entry' },
       outfile: `${directory}/lisping-job.mjs`,
       sourcemap: 'external',
@@ -64,6 +76,7 @@ export async function buildPortableBundle(options: PortableBundleOptions): Promi
   return {
     code,
     hash: sha256Of(code),
+    exports: Object.values(built.metafile.outputs).flatMap((output) => output.exports),
     warnings: encodingWarnings(built, directory),
   };
 }
