@@ -48,7 +48,6 @@ export default job({
     for (const [name, probe] of Object.entries(probes)) {
       try { emit(name, String(probe())); } catch (error) { emit(name, error.code); }
     }
-    for (let i = 0; i < 10_000; i++) console.log('printed', i);
   },
 });`,
   'fails.ts': `import * as fs from 'node:fs';
@@ -110,8 +109,8 @@ async function errorOf(action: string, phase: string, flags: readonly string[]):
 
 const SECOND_LINE = { input: 'in.txt', offset: 6, text: 'second' };
 
-test('a task is confined to its scratch directory, and what it prints is logged up to a limit', async () => {
-  const { dataDir, events } = cluster.replicas[0]!;
+test('a task is confined to its scratch directory', async () => {
+  const { dataDir } = cluster.replicas[0]!;
   const other = join(dataDir, 'attempts', 'other', 'scratch');
   mkdirSync(other, { recursive: true });
   writeFileSync(join(other, 'data'), 'private');
@@ -131,10 +130,6 @@ test('a task is confined to its scratch directory, and what it prints is logged 
   expect(readFileSync(sandbox.file(`${String(output)}/part-00000`), 'utf8')).toBe(
     `${denied.map((name) => `${name}\tERR_ACCESS_DENIED\n`).join('')}scratch\tworks\nenvironment\tTZ\n`,
   );
-  const printed = events.filter(({ event }) => event === 'job-output').map(({ line }) => line);
-  expect(printed[0]).toBe('printed 0');
-  expect(printed).toContain('[Further output of this attempt is not logged]');
-  expect(printed).not.toContain('printed 200');
 });
 
 test('a task gets the passed environment, and its warnings reach the client', async () => {

@@ -1,7 +1,8 @@
-// Performs the effects of one attempt: fetches its segments, runs its task process, and commits its
-// map output or uploads its part.
+// Performs the effects of one attempt: fetches its segments, runs it in a task process, and commits
+// its map output or uploads its part.
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { open, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   assert,
@@ -9,7 +10,6 @@ import {
   isInfrastructureError,
   isLispingError,
   LispingError,
-  partName,
   sideFileSuffix,
   toLispingError,
   totalLength,
@@ -21,25 +21,24 @@ import {
   type Split,
   type TaskError,
 } from '@lisping/core';
-import { identityOf, resultsFileName, writeError } from '@lisping/runtime';
-import { SegmentStore } from '@lisping/runtime/task';
+import { identityOf, writeError } from '@lisping/runtime';
 import { taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
-import type { Manifest, ManifestFile } from '../manifest.ts';
+import type { Manifest, ManifestFile, SideFile } from '../manifest.ts';
+import { modulesOf } from '../task/bundle.ts';
 import type { TaskOrder } from '../task/messages.ts';
 import { formatNodeId } from '../transport/address.ts';
 import type { Logger } from '../transport/log.ts';
 import type { Digest, PrimaryApi, Upload } from '../transport/primary-api.ts';
 import type { JobFiles, TaskInput } from './job-files.ts';
-import { readTaskIndex } from './map-outputs.ts';
-import type { Sandbox } from './sandbox.ts';
+import type { ProcessPool } from './process-pool.ts';
 import { FetchedSegments, type SegmentSources } from './shuffle.ts';
+import { Printed, type TaskLogs } from './task-logs.ts';
 import {
   INVALID_RESULT,
   InvalidResultError,
-  openTaskFile,
-  runTaskProcess,
   type TaskOutcome,
+  type TaskProcess,
 } from './task-process.ts';
 import { Workspace } from './workspace.ts';
 
@@ -49,7 +48,8 @@ export interface AttemptHost extends SegmentSources {
   readonly directory: string;
   readonly primary: PrimaryApi;
   readonly files: JobFiles;
-  readonly sandbox: Sandbox;
+  readonly processes: ProcessPool;
+  readonly logs: TaskLogs;
   readonly timeoutSeconds: number;
   readonly log: Logger;
   readonly onProgress: (attempt: AttemptId, fraction: number) => void;
@@ -58,7 +58,7 @@ export interface AttemptHost extends SegmentSources {
 /**
  * From this attempt on, a task writes each record to a file before it processes it, so that a crash
  * can name the record. That is too slow for first and speculative attempts. Like Hadoop's skipping
- * mode, it starts after two failures.
+ * mode, it starts after two failures. Such an attempt also gets a new process.
  */
 const FIRST_TRACED_ATTEMPT = 2;
 /**
@@ -74,6 +74,7 @@ export class Attempt {
   readonly #host: AttemptHost;
   readonly #log: Logger;
   readonly #fetched: FetchedSegments;
+  readonly #printed = new Printed();
   #upload: { readonly header: Upload; readonly paths: readonly string[] } | null = null;
 
   constructor(id: AttemptId, host: AttemptHost) {
@@ -81,7 +82,7 @@ export class Attempt {
     this.#host = host;
     this.#log = host.log.child({ job: id.job, attempt: attemptName(id) });
     this.workspace = new Workspace(host.directory, id);
-    this.#fetched = new FetchedSegments(join(this.workspace.scratch, 'fetched'));
+    this.#fetched = new FetchedSegments(join(this.workspace.directory, 'fetched'));
   }
 
   async fetch(effect: Fetch): Promise<EffectResult | null> {
@@ -103,10 +104,13 @@ export class Attempt {
   async run(effect: RunMap | RunReduce): Promise<EffectResult | null> {
     const began = performance.now();
     this.#log.debug({ event: 'attempt-started' }, 'Attempt started');
+    const endLog = this.#host.logs.begin(this.#id, this.#printed);
     const result = await this.workspace
       .run((signal) => this.#run(effect, signal))
       .catch((error: unknown) => this.#failure(error));
-    if (result?.kind === 'mapped' || result?.kind === 'part') {
+    const hasSucceeded = result?.kind === 'mapped' || result?.kind === 'part';
+    endLog(hasSucceeded ? 'succeeded' : result === null ? 'killed' : 'failed');
+    if (hasSucceeded) {
       const milliseconds = Math.round(performance.now() - began);
       this.#log.info({ event: 'attempt-finished', milliseconds }, 'Attempt finished');
     } else if (result !== null) {
@@ -114,14 +118,17 @@ export class Attempt {
       const fields = { event: 'attempt-failed', result: result.kind, error };
       this.#log.warn(fields, 'Attempt failed');
     }
-    return result;
+    // Printed lines are user data, so they are added only after the error has been logged.
+    const printed = result?.kind === 'failed' ? this.#printed.lastLines() : '';
+    if (result?.kind !== 'failed' || printed === '') return result;
+    return { ...result, error: { ...result.error, printed } };
   }
 
   async upload(): Promise<EffectResult | null> {
     assert(this.#upload !== null, 'an attempt uploads its part after it has run');
     const { header, paths } = this.#upload;
     const status = await this.workspace
-      .run((signal) => this.#host.primary.upload(this.#id, header, readTaskFiles(paths), signal))
+      .run((signal) => this.#host.primary.upload(this.#id, header, readFiles(paths), signal))
       .catch(() => 'unknown' as const); // the local disk has failed
     if (status === null) return null;
     if (status !== 'ok')
@@ -130,122 +137,137 @@ export class Attempt {
   }
 
   async #run(effect: RunMap | RunReduce, signal: AbortSignal): Promise<EffectResult> {
-    const { files, sandbox, timeoutSeconds, onProgress } = this.#host;
-    const { program, scratch } = this.workspace;
+    const { files, processes } = this.#host;
     const { task } = effect;
-    const [bundle, manifest] = await Promise.all([
-      files.bundles.get(task.code),
-      files.manifests.get(task.input),
-    ]);
-    await writeFile(program, bundle);
-    const sideFiles = await this.#downloadSideFiles(manifest, signal);
-    let request: TaskOrder['request'] = { kind: 'map', task: this.#id.task, input: null };
+    const manifest = await files.manifests.get(task.input);
+    const process = await processes.take({
+      job: `${task.job} ${task.code} ${task.input}`,
+      isTraced: this.#id.number >= FIRST_TRACED_ATTEMPT,
+      install: (directory) => this.#install(directory, task.code, manifest, signal),
+    });
+    let hasSucceeded = false;
+    try {
+      const result = await this.#runIn(process, effect, manifest, signal);
+      hasSucceeded = result.kind === 'mapped' || result.kind === 'part';
+      return result;
+    } finally {
+      processes.release(process, hasSucceeded && !signal.aborted);
+    }
+  }
+
+  /** Writes the job's modules and side files to the directory of a new process. */
+  async #install(
+    directory: string,
+    code: string,
+    { sideFiles = [], nameNode }: Manifest,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { files } = this.#host;
+    for (const [name, text] of modulesOf(await files.bundles.get(code)))
+      await writeFile(join(directory, name), text);
+    for (const [index, file] of sideFiles.entries()) {
+      const input = await files.open(file, { job: this.#id.job, nameNode }, signal);
+      try {
+        await writeFile(sideFilePath(directory, file, index), input.read(0, file.size), { signal });
+      } finally {
+        await input.close?.();
+      }
+    }
+  }
+
+  async #runIn(
+    process: TaskProcess,
+    effect: RunMap | RunReduce,
+    manifest: Manifest,
+    signal: AbortSignal,
+  ): Promise<EffectResult> {
+    const { files, timeoutSeconds, onProgress } = this.#host;
+    const { job, task } = this.#id;
+    const fetchedPath = join(process.directory, 'fetched');
+    let request: TaskOrder['request'] = { kind: 'map', task, input: null };
     let input: TaskInput | null = null;
     if (effect.kind === 'run-reduce') {
-      request = {
-        kind: 'reduce',
-        task: this.#id.task,
-        fetched: this.#fetched.select(effect.sources),
-      };
+      const { path, segments } = this.#fetched.select(effect.sources);
+      if (segments.length > 0) await rename(path, fetchedPath);
+      request = { kind: 'reduce', task, fetched: { path: fetchedPath, segments } };
     } else if (!manifest.hasSource) {
       const { file, split } = splitOf(effect, manifest);
       request = { ...request, input: { file: { path: file.path, size: file.size }, split } };
-      input = await files.open(file, { job: this.#id.job, nameNode: manifest.nameNode }, signal);
+      input = await files.open(file, { job, nameNode: manifest.nameNode }, signal);
     }
-    const order = this.#orderOf(effect, manifest, request, sideFiles);
+    const order = this.#orderOf(process, effect, manifest, request);
     const total =
-      effect.kind === 'run-reduce' ? totalLength(effect.sources) : (task.split?.length ?? 0);
+      effect.kind === 'run-reduce' ? totalLength(effect.sources) : (effect.task.split?.length ?? 0);
+    const handles: Partial<Record<'output' | 'results', FileHandle>> = {};
     try {
-      const outcome = await runTaskProcess({
-        sandbox,
-        program,
-        directory: scratch,
+      handles.output = await open(this.#pathOf('output'), 'w');
+      if (manifest.capturesResults) handles.results = await open(this.#pathOf('results'), 'w');
+      const outcome = await process.run({
         order,
         read: input?.read,
         timeoutSeconds,
         signal,
         onProgress: (bytes) => total > 0 && onProgress(this.#id, Math.min(1, bytes / total)),
-        onPrint: (line) => this.#log.info({ event: 'job-output', line }, 'The job printed'),
+        onOutput: async (name, bytes) => await handles[name]?.appendFile(bytes),
+        onPrint: (bytes) => this.#printed.add(bytes),
       });
       // A changed input also explains a failed map best.
       await input?.verify?.();
       return await this.#accept(outcome, order);
     } finally {
-      await input?.close?.();
+      await Promise.all([input?.close?.(), handles.output?.close(), handles.results?.close()]);
+      if (request.kind === 'reduce') await rm(fetchedPath, { force: true });
     }
   }
 
-  /** Copies the side files to the scratch directory, which the task can read. Returns their paths. */
-  async #downloadSideFiles(
-    { sideFiles = [], nameNode }: Manifest,
-    signal: AbortSignal,
-  ): Promise<Record<string, string>> {
-    const paths = new Map<string, string>();
-    for (const file of sideFiles) {
-      // The manifest comes from a client, so only a sanitized suffix becomes part of the path.
-      const name = `side-file-${paths.size}${sideFileSuffix(file.suffix)}`;
-      const path = join(this.workspace.scratch, name);
-      const input = await this.#host.files.open(file, { job: this.#id.job, nameNode }, signal);
-      try {
-        await writeFile(path, input.read(0, file.size), { signal });
-      } finally {
-        await input.close?.();
-      }
-      paths.set(file.path, path);
-    }
-    return Object.fromEntries(paths);
+  #pathOf(name: 'output' | 'results'): string {
+    return join(this.workspace.directory, name);
   }
 
   #orderOf(
+    { directory, scratch, isTraced }: TaskProcess,
     { task }: RunMap | RunReduce,
-    { capturesResults }: Manifest,
+    { capturesResults, sideFiles = [] }: Manifest,
     request: TaskOrder['request'],
-    files: TaskOrder['pass']['files'],
   ): TaskOrder {
-    const { scratch } = this.workspace;
-    const { number } = this.#id;
     const { pass: index, maps, reduces, parameters } = task;
     const pass = {
       index,
       maps,
       reduces,
       parameters,
-      files,
+      files: Object.fromEntries(
+        sideFiles.map((file, at) => [file.path, sideFilePath(directory, file, at)]),
+      ),
       capturesResults,
       valueOrder: undefined,
       memoryBytes: MEMORY_BYTES,
       segments: scratch,
       plan: { displayPath: scratch, workspace: scratch, parts: scratch },
     };
-    const recordFile = number >= FIRST_TRACED_ATTEMPT ? join(scratch, 'record') : null;
-    return { pass, request, number, recordFile };
+    return { pass, request, number: this.#id.number, isTraced };
   }
 
-  /** Checks what the process has left, and makes it the attempt's result. */
+  /** Checks what the process has sent, and makes it the attempt's result. */
   async #accept(outcome: TaskOutcome, { pass, request }: TaskOrder): Promise<EffectResult> {
     if (outcome.kind === 'failed') return failed(outcome.error);
     const { counters } = outcome;
+    const path = this.#pathOf('output');
     const writesPart = request.kind === 'reduce' || pass.reduces === 0;
     if (outcome.kind === 'mapped') {
-      if (writesPart) throw new InvalidResultError();
-      const store = new SegmentStore(pass.segments, pass.segments);
-      const segments = await readTaskIndex(store.pathOf(request.task, 'index'), pass.reduces);
-      const { checksums, lengths } = await this.#host.outputs.commit(
-        store.pathOf(request.task, 'data'),
-        { attempt: this.#id, counters, segments },
-      );
+      const { segments } = outcome;
+      if (writesPart || segments.length !== pass.reduces) throw new InvalidResultError();
+      const index = { attempt: this.#id, counters, segments };
+      const { checksums, lengths } = await this.#host.outputs.commit(path, index);
       return { kind: 'mapped', checksums, lengths, counters };
     }
     if (!writesPart) throw new InvalidResultError();
-    const partPath = join(pass.plan.parts, partName(request.task));
-    const pairsPath = pass.capturesResults
-      ? join(pass.plan.workspace, resultsFileName(request.task))
-      : null;
-    const part = { ...(await digestOf(partPath)), records: outcome.records };
+    const pairsPath = pass.capturesResults ? this.#pathOf('results') : null;
+    const part = { ...(await digestOf(path)), records: outcome.records };
     const results = pairsPath === null ? null : await digestOf(pairsPath);
     this.#upload = {
       header: { part, results },
-      paths: pairsPath === null ? [partPath] : [partPath, pairsPath],
+      paths: pairsPath === null ? [path] : [path, pairsPath],
     };
     return { kind: 'part', part: identityOf(part), counters };
   }
@@ -299,15 +321,19 @@ function splitOf(
   throw new LispingError('LISPING_E_INPUT_READ', "The task's split is not in the job's input");
 }
 
-async function* readTaskFiles(paths: readonly string[]): AsyncGenerator<Buffer> {
-  for (const path of paths)
-    yield* (await openTaskFile(path)).createReadStream({ highWaterMark: 2 ** 20 });
+/** The manifest comes from a client, so only a sanitized suffix becomes part of the path. */
+function sideFilePath(directory: string, { suffix }: SideFile, index: number): string {
+  return join(directory, `side-file-${index}${sideFileSuffix(suffix)}`);
+}
+
+async function* readFiles(paths: readonly string[]): AsyncGenerator<Buffer> {
+  for (const path of paths) yield* createReadStream(path, { highWaterMark: 2 ** 20 });
 }
 
 async function digestOf(path: string): Promise<Digest> {
   const hash = createHash('sha256');
   let bytes = 0;
-  for await (const chunk of readTaskFiles([path])) {
+  for await (const chunk of readFiles([path])) {
     hash.update(chunk);
     bytes += chunk.length;
   }

@@ -15,11 +15,10 @@ import {
   type SegmentInfo,
   type TaskCounters,
 } from '@lisping/core';
-import { decodeIndex } from '@lisping/runtime/task';
-import { attemptIdSchema, countersSchema, natural } from '@lisping/wire';
+import { attemptIdSchema, countersSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { syncDirectory, writeAt } from '../disk.ts';
-import { InvalidResultError, openTaskFile } from './task-process.ts';
+import { InvalidResultError, segmentsSchema } from './task-process.ts';
 import { attemptKey } from './workspace.ts';
 
 interface Index {
@@ -28,10 +27,6 @@ interface Index {
   readonly segments: readonly SegmentInfo[];
 }
 
-const segmentsSchema = v.array(
-  v.object({ runs: v.array(v.object({ offset: natural, length: natural })), checksum: natural }),
-);
-
 const indexSchema: v.GenericSchema<unknown, Index> = v.object({
   attempt: attemptIdSchema,
   counters: countersSchema,
@@ -39,8 +34,6 @@ const indexSchema: v.GenericSchema<unknown, Index> = v.object({
 });
 
 const FOOTER_BYTES = 16;
-/** Enough for four million runs. */
-const TASK_INDEX_BYTES_MAX = 64 * 2 ** 20;
 
 /** An open segment. The caller closes `file`. */
 interface OpenSegment extends SegmentInfo {
@@ -68,9 +61,9 @@ export class MapOutputs {
     return outputs;
   }
 
-  /** Durably turns the file of segments that a task process wrote into an output. */
+  /** Durably turns the file of runs that a task process has sent into an output. */
   async commit(path: string, index: Index): Promise<LocalMapOutput> {
-    const file = await openTaskFile(path);
+    const file = await open(path, 'r+');
     try {
       const { size } = await file.stat();
       if (size !== dataLength(index.segments)) throw new InvalidResultError(path);
@@ -112,19 +105,6 @@ export class MapOutputs {
     this.#segments.set(attemptKey(attempt), segments);
     const checksums = segments.map((segment) => segment.checksum);
     return { attempt, counters, checksums, lengths: segments.map(({ runs }) => totalLength(runs)) };
-  }
-}
-
-/** Reads the index that a task process has left. */
-export async function readTaskIndex(path: string, partitions: number): Promise<SegmentInfo[]> {
-  const file = await openTaskFile(path);
-  try {
-    if ((await file.stat()).size > TASK_INDEX_BYTES_MAX) throw new InvalidResultError(path);
-    const segments = decodeIndex(await file.readFile(), partitions);
-    if (!v.is(segmentsSchema, segments)) throw new InvalidResultError(path);
-    return segments;
-  } finally {
-    await file.close();
   }
 }
 

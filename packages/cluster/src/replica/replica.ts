@@ -2,7 +2,8 @@
 //
 //   replica.json   the node id, the incarnation and the cluster id
 //   map-outputs/   the outputs of finished maps, which survive a restart
-//   attempts/      the workspaces of running attempts, which do not
+//   logs/          what attempts have printed, which also survives
+//   attempts/      the directories of running attempts and task processes, which do not
 import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -34,8 +35,9 @@ import { advertisedEndpoint, defaultListenAddress } from './advertise.ts';
 import { Attempt, type AttemptHost } from './attempt.ts';
 import { JobFiles, type ConnectRemote } from './job-files.ts';
 import { MapOutputs } from './map-outputs.ts';
-import { Sandbox } from './sandbox.ts';
+import { ProcessPool } from './process-pool.ts';
 import { segmentsRoute } from './shuffle.ts';
+import { logsRoute, TaskLogs } from './task-logs.ts';
 import { attemptKey } from './workspace.ts';
 
 /** Answers a peer that takes this replica for the primary. */
@@ -88,6 +90,7 @@ type Identity = v.InferOutput<typeof identitySchema>;
 
 const OUTPUTS = 'map-outputs';
 const ATTEMPTS = 'attempts';
+const LOGS = 'logs';
 const DRAIN_POLL_MS = 50;
 const FETCH_GRACE_MS = 2000;
 const WAITING_LOG_INTERVAL_MS = 60_000;
@@ -102,7 +105,7 @@ const WAITING_LOG_INTERVAL_MS = 60_000;
 export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemon> {
   const { dataDir, log, listen = defaultListenAddress(options.join) } = options;
   const secret = readSecret(options.secretFile);
-  const directory = await openDataDirectory(dataDir, 'replica', [OUTPUTS, ATTEMPTS]);
+  const directory = await openDataDirectory(dataDir, 'replica', [OUTPUTS, ATTEMPTS, LOGS]);
   try {
     // The permission model compares real paths, and takes `*` for a wildcard.
     const path = await realpath(directory.path);
@@ -121,11 +124,17 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
     await directory.writeIdentity(identity);
     const outputs = new MapOutputs(join(path, OUTPUTS));
     const recovered = await outputs.recover();
+    const logs = new TaskLogs(join(path, LOGS), log);
+    await logs.recover();
     const server = await startServer({
       listen,
       secret,
       log,
-      routes: [segmentsRoute(identity.node, outputs), NOT_A_PRIMARY],
+      routes: [
+        segmentsRoute(identity.node, outputs),
+        logsRoute(identity.node, logs),
+        NOT_A_PRIMARY,
+      ],
     });
     const fields = {
       replica: formatNodeId(identity.node),
@@ -140,6 +149,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
       identity,
       outputs,
       recovered,
+      logs,
       server,
     });
   } catch (error) {
@@ -156,6 +166,7 @@ interface Resources {
   readonly identity: Identity;
   readonly outputs: MapOutputs;
   readonly recovered: readonly LocalMapOutput[];
+  readonly logs: TaskLogs;
   readonly server: Server;
 }
 
@@ -181,7 +192,7 @@ class ReplicaDaemon implements Daemon {
   #failure: { readonly error: unknown } | null = null;
 
   constructor(options: ReplicaDaemonOptions, resources: Resources) {
-    const { secret, identity, outputs } = resources;
+    const { secret, identity, outputs, logs } = resources;
     this.#options = options;
     this.#resources = resources;
     this.address = resources.server.address;
@@ -195,7 +206,10 @@ class ReplicaDaemon implements Daemon {
       primary,
       directory: join(resources.path, ATTEMPTS),
       files: new JobFiles(primary, options.connectRemote, options.version, signal),
-      sandbox: new Sandbox(options.taskMemoryMiB),
+      logs,
+      processes: new ProcessPool(join(resources.path, ATTEMPTS), options, (deletion) =>
+        this.#cleanUp(deletion),
+      ),
       timeoutSeconds: options.taskTimeoutSeconds,
       log: options.log,
       onProgress: (attempt, fraction) =>
@@ -225,6 +239,7 @@ class ReplicaDaemon implements Daemon {
       'Draining: waiting for running attempts',
     );
     this.#machine?.driver.call('drain');
+    this.#host.processes.drain();
     const deadline = performance.now() + drainTimeoutSeconds * 1000;
     this.#drainTimer = setInterval(() => {
       const canReport = this.#isConnected && this.#machine !== null;
@@ -351,14 +366,17 @@ class ReplicaDaemon implements Daemon {
     clearInterval(this.#drainTimer);
     this.#machine?.driver.stop();
     this.#link.close();
+    this.#host.processes.drain();
     for (const { workspace } of this.#attempts.values()) this.#cleanUp(workspace.remove());
     // Reducers elsewhere may be fetching from this replica.
     await Promise.all([
       ...this.#cleanups,
       this.#resources.server.close(this.#failure === null ? FETCH_GRACE_MS : 0),
     ]);
+    await Promise.all(this.#cleanups); // of the processes that those attempts had
+    await this.#host.logs.close();
     this.#host.http.close();
-    this.#host.sandbox.close();
+    this.#host.processes.close();
     this.#resources.directory.close();
     if (this.#failure !== null) throw this.#failure.error;
   }

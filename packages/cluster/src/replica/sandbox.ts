@@ -1,5 +1,6 @@
 // Starts Node processes under the permission model, and ensures that they die with the replica.
 import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
+import { dirname } from 'node:path';
 import type { Writable } from 'node:stream';
 
 const PERMISSION_FLAG = process.allowedNodeEnvironmentFlags.has('--permission')
@@ -25,14 +26,13 @@ export class Sandbox {
   }
 
   /**
-   * Runs the module `program`, which can read only itself and `directory`, and write only
-   * `directory`. Neither path may contain a symbolic link. Descriptors 0 to 3 are pipes.
+   * Runs the module `program`, which can read only the directory that it is in, and write only
+   * `directory`. Neither path may contain a symbolic link. Descriptors 1 to 4 are pipes, and 5 is `fd`.
    */
-  start(program: string, directory: string): ChildProcess {
+  start(program: string, directory: string, fd: number | undefined): ChildProcess {
     const flags = [
       PERMISSION_FLAG,
-      `--allow-fs-read=${program}`,
-      `--allow-fs-read=${directory}`,
+      `--allow-fs-read=${dirname(program)}`,
       `--allow-fs-write=${directory}`,
       `--max-old-space-size=${this.heapMiB}`,
       '--no-warnings',
@@ -40,7 +40,7 @@ export class Sandbox {
     const child = spawn(process.execPath, [...flags, program], {
       cwd: directory,
       env: { TZ: 'UTC' },
-      stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', fd ?? 'ignore'],
       detached: HAS_WATCHDOG, // Ctrl-C drains the replica, and must not reach its tasks
     });
     const { pid } = child;

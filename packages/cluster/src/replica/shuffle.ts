@@ -107,10 +107,7 @@ export class FetchedSegments {
    */
   async fetch(effect: Fetch, sources: SegmentSources, signal: AbortSignal): Promise<FetchStatus[]> {
     const reader = new ByteReader(requestSegments(effect, sources, signal), effect.endpoint);
-    const file = await open(
-      this.#path,
-      constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW,
-    );
+    const file = await open(this.#path, constants.O_WRONLY | constants.O_CREAT);
     try {
       const statuses: FetchStatus[] = [];
       for (const location of effect.locations) {

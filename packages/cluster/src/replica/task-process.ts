@@ -1,19 +1,36 @@
-// Supervises the process of one attempt: feeds it input, logs what it prints, and explains its death.
-// The process runs user code, so its messages and files are validated like those of a peer.
-import { constants, open, type FileHandle } from 'node:fs/promises';
-import type { Duplex, Readable } from 'node:stream';
-import { HEADER_BYTES_MAX, assert, type TaskError } from '@lisping/core';
+// Supervises a task process: gives it attempts, feeds it input, receives its output, and explains
+// its death. The process runs user code, so its frames are validated like those of a peer.
+import type { ChildProcess } from 'node:child_process';
+import { closeSync, createReadStream, openSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Readable, Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
+import {
+  HEADER_BYTES_MAX,
+  assert,
+  parseJson,
+  type SegmentInfo,
+  type TaskError,
+} from '@lisping/core';
 import { countersSchema, natural, taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
-import { CHANNEL_FD, inputRanges, type TaskMessage, type TaskOrder } from '../task/messages.ts';
+import {
+  decodeHeader,
+  encodeFrame,
+  encodeMessage,
+  FRAME_HEADER_BYTES,
+  FROM_REPLICA_FD,
+  HOST_MODULE,
+  inputRanges,
+  TO_REPLICA_FD,
+  type Frame,
+  type TaskMessage,
+  type TaskOrder,
+} from '../task/messages.ts';
 import type { Sandbox } from './sandbox.ts';
 
-export interface TaskProcessOptions {
-  readonly sandbox: Sandbox;
-  /** The path of the job's bundle. */
-  readonly program: string;
-  /** The attempt's scratch directory. */
-  readonly directory: string;
+interface RunOptions {
   readonly order: TaskOrder;
   /** Yields a range of a map's input file. */
   readonly read: ((start: number, end: number) => AsyncIterable<Uint8Array>) | undefined;
@@ -23,148 +40,267 @@ export interface TaskProcessOptions {
   readonly signal: AbortSignal;
   /** Receives the number of bytes that the task has read. */
   readonly onProgress: (bytes: number) => void;
-  /** Receives the lines that the job prints, up to a limit. */
-  readonly onPrint: (line: string) => void;
+  /** Stores the next bytes of the attempt's output. */
+  readonly onOutput: (name: 'output' | 'results', bytes: Buffer) => Promise<void>;
+  /** Receives what the job prints. */
+  readonly onPrint: (bytes: Buffer) => void;
 }
 
-/** How a task process ended. */
+/** How an attempt ended. */
 export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'header' | 'more' }>;
 
-const messageSchema: v.GenericSchema<string, TaskMessage> = v.pipe(
-  v.string(),
-  v.parseJson(),
-  v.variant('kind', [
-    v.object({ kind: v.literal('progress'), bytes: natural }),
-    v.object({ kind: v.literal('header') }),
-    v.object({ kind: v.literal('more') }),
-    v.object({ kind: v.literal('mapped'), counters: countersSchema }),
-    v.object({ kind: v.literal('part'), records: natural, counters: countersSchema }),
-    v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
-  ]),
+type Verdict = TaskOutcome | { kind: 'timeout' } | { kind: 'thrown'; error: unknown };
+
+export const segmentsSchema: v.GenericSchema<unknown, readonly SegmentInfo[]> = v.array(
+  v.object({ runs: v.array(v.object({ offset: natural, length: natural })), checksum: natural }),
 );
+
+const success = { counters: countersSchema, isReusable: v.boolean() };
+const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
+  v.object({ kind: v.literal('progress'), bytes: natural }),
+  v.object({ kind: v.literal('header') }),
+  v.object({ kind: v.literal('more') }),
+  v.object({ kind: v.literal('mapped'), segments: segmentsSchema, ...success }),
+  v.object({ kind: v.literal('part'), records: natural, ...success }),
+  v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
+]);
 
 /** The start of Node on a busy machine must not count against a short timeout. */
 const START_TIMEOUT_MS = 60_000;
-const MESSAGE_LENGTH_MAX = 2 * 1024 * 1024;
-const PRINTED_LENGTH_MAX = 64 * 1024;
-const PRINTED_LINES_MAX = 200;
+/** Enough for the index of a map with two million runs. */
+const FRAME_BYTES_MAX = 64 * 2 ** 20;
+/** Limits the effect of a leak, and of changes to built-in objects. */
+const ATTEMPTS_MAX = 100;
+const RECORD_BYTES_MAX = 16 * 1024;
 /** Enough of the end of stderr to hold V8's report of a fatal error. */
 const STDERR_TAIL_LENGTH = 16 * 1024;
+/** Starts V8's report of an exhausted heap, which would bury the job's last lines. */
+const HEAP_REPORT = '<--- Last few GCs --->';
 
-/** The error for a process whose messages or files are not what Lisping's own code produces. */
+/** A task process has sent something that Lisping's own code does not. */
+export class InvalidResultError extends Error {}
+
+/** The task's error for an {@link InvalidResultError}. */
 export const INVALID_RESULT: TaskError = {
   code: 'LISPING_E_TASK_DIED',
-  message: 'The task process left an invalid result',
-  hint: `The job must not use file descriptor ${CHANNEL_FD}, or change Lisping's files in its working directory.`,
-};
-
-const RESULT_TOO_LARGE: TaskError = {
-  code: 'LISPING_E_CLUSTER_LIMIT',
-  message: "The task's counters exceed 2 MB",
-  hint: 'Use fewer counter names. To count by key, emit the key and sum in reduce.',
+  message: 'The task process sent an invalid result',
+  hint: `The job must not use the file descriptors ${TO_REPLICA_FD} and ${FROM_REPLICA_FD}. Its counters must not take megabytes.`,
 };
 
 /**
- * Runs an attempt in a new process. However it settles, the process has exited by then.
- *
- * @throws The error of `read`, the error that prevented the start, or the reason of `signal`.
+ * A process that runs attempts of one job, one at a time. It can read its directory, but write only
+ * `scratch` in it. The replica opens nothing in `scratch`, so it cannot be made to follow a link.
  */
-export async function runTaskProcess(options: TaskProcessOptions): Promise<TaskOutcome> {
-  const { sandbox, order, signal, timeoutSeconds } = options;
-  signal.throwIfAborted();
-  const child = sandbox.start(options.program, options.directory);
-  const closed = new Promise<void>((resolve, reject) => {
-    child.on('error', reject).on('close', () => resolve());
-  });
-  if (child.pid === undefined) await closed;
-  const { stdin, stdout, stderr } = child;
-  assert(stdin !== null && stdout !== null && stderr !== null, 'a task process has pipes');
-  const channel = child.stdio[CHANNEL_FD] as Duplex; // an extra pipe is a socket
-  // A pipe fails if the process dies, which is reported below.
-  for (const pipe of [stdin, stdout, stderr, channel]) pipe.on('error', () => undefined);
+export class TaskProcess {
+  readonly directory: string;
+  readonly scratch: string;
+  /** Whether the process keeps its current record in a file. */
+  readonly isTraced: boolean;
+  readonly #heapMiB: number;
+  readonly #child: ChildProcess;
+  /** Rejects if the process could not be started. */
+  readonly #closed: Promise<void>;
+  #frames: AsyncGenerator<Frame, void> | undefined;
+  #attemptsLeft = ATTEMPTS_MAX;
+  #stderrTail = '';
+  #onPrint: RunOptions['onPrint'] | null = null;
 
-  // The first of these decides the outcome.
-  const verdicts: (TaskOutcome | { kind: 'timeout' } | { kind: 'thrown'; error: unknown })[] = [];
-  const end = (verdict: (typeof verdicts)[number]): void => {
-    verdicts.push(verdict);
-    child.kill('SIGKILL');
-  };
-  const onAbort = (): void => end({ kind: 'thrown', error: signal.reason });
-  signal.addEventListener('abort', onAbort);
-  // Every message restarts the timeout. It is suspended while the task may be waiting for input.
-  let timer: NodeJS.Timeout | undefined;
-  let hasStarted = false;
-  let hasClosed = false;
-  const restartTimeout = (): void => {
-    clearTimeout(timer);
-    if (hasClosed || input.isReading) return;
-    const delay = Math.max(timeoutSeconds * 1000, hasStarted ? 0 : START_TIMEOUT_MS);
-    timer = setTimeout(() => end({ kind: 'timeout' }), delay);
-  };
-  const input: InputFeeder = new InputFeeder(options, channel, restartTimeout, (error) =>
-    end({ kind: 'thrown', error }),
-  );
-  restartTimeout();
+  /** `directory` must have the job's modules, and `scratch` must be an empty directory in it. */
+  constructor(sandbox: Sandbox, directory: string, scratch: string, isTraced: boolean) {
+    this.directory = directory;
+    this.scratch = scratch;
+    this.isTraced = isTraced;
+    this.#heapMiB = sandbox.heapMiB;
+    const record = isTraced ? openSync(join(directory, 'record'), 'w') : undefined;
+    try {
+      this.#child = sandbox.start(join(directory, HOST_MODULE), scratch, record);
+    } finally {
+      if (record !== undefined) closeSync(record);
+    }
+    const child = this.#child;
+    this.#closed = new Promise((resolve, reject) => {
+      child.on('error', reject).on('close', () => resolve());
+    });
+    this.#closed.catch(() => undefined); // thrown by `run`
+    if (child.pid === undefined) return;
+    // A pipe fails if the process dies, which `run` reports.
+    for (const pipe of child.stdio) pipe?.on('error', () => undefined);
+    // Read from the start, because Node discards what has not been read when a process exits.
+    this.#frames = readFrames(
+      (child.stdio[TO_REPLICA_FD] as Readable).on('readable', () => undefined),
+    ); // a pipe is a socket
+    child.stdout?.on('data', (bytes: Buffer) => this.#onPrint?.(bytes));
+    child.stderr?.on('data', (bytes: Buffer) => {
+      const report = this.#stderrTail.includes(HEAP_REPORT) ? 0 : bytes.indexOf(HEAP_REPORT);
+      this.#onPrint?.(report < 0 ? bytes : bytes.subarray(0, report));
+      this.#stderrTail = (this.#stderrTail + bytes.toString()).slice(-STDERR_TAIL_LENGTH);
+    });
+  }
 
-  onLines(channel, MESSAGE_LENGTH_MAX, (line) => {
-    if (verdicts.length > 0) return;
-    if (line.length === MESSAGE_LENGTH_MAX) return end({ kind: 'failed', error: RESULT_TOO_LARGE });
-    const parsed = v.safeParse(messageSchema, line);
-    if (!parsed.success) return end({ kind: 'failed', error: INVALID_RESULT });
-    const message = parsed.output;
-    hasStarted = true;
-    restartTimeout();
-    if (message.kind === 'progress') options.onProgress(message.bytes);
-    else if (message.kind === 'header') input.sendHeader();
-    else if (message.kind === 'more') input.sendNextRange();
-    else end(message);
-  });
-  const print = limitLines(options.onPrint);
-  for (const pipe of [stdout, stderr]) onLines(pipe, PRINTED_LENGTH_MAX, print);
-  let stderrTail = '';
-  stderr.on(
-    'data',
-    (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_TAIL_LENGTH)),
-  );
-  stdin.end(JSON.stringify(order));
+  /** Whether the process can run another attempt. */
+  get isReusable(): boolean {
+    const { exitCode, signalCode, killed } = this.#child;
+    return this.#attemptsLeft > 0 && exitCode === null && signalCode === null && !killed;
+  }
 
-  await closed.finally(() => {
-    hasClosed = true;
-    clearTimeout(timer);
-    signal.removeEventListener('abort', onAbort);
-  });
-  const [verdict] = verdicts;
-  if (verdict?.kind === 'thrown') throw verdict.error;
-  if (verdict !== undefined && verdict.kind !== 'timeout') return verdict;
-  let death: TaskError = {
-    code: 'LISPING_E_TASK_DIED',
-    message: `The task process died (${child.signalCode ?? `exit code ${child.exitCode}`})`,
-    hint: "The usual cause is a machine that is out of memory. Check the replica's log and the kernel's, and lower --slots or --task-memory of `lisping replica`.",
-  };
-  if (verdict !== undefined) {
-    death = {
-      code: 'LISPING_E_TASK_STUCK',
-      message: `The job made no progress for ${timeoutSeconds}s`,
-      hint: 'Check the job for an endless loop. If one record needs this long, call context.status() while it works, or raise --task-timeout of `lisping replica`.',
+  /** Kills the process, and resolves once it has exited. */
+  async stop(): Promise<void> {
+    if (this.#frames === undefined) return;
+    this.#child.kill('SIGKILL');
+    this.#child.stdio[TO_REPLICA_FD]?.destroy();
+    await this.#closed.catch(() => undefined);
+  }
+
+  /**
+   * Runs an attempt. Unless that succeeds, the process has exited by the time this settles.
+   *
+   * @throws {@link InvalidResultError}, the error of `read` or `onOutput`, the error that prevented
+   * the start, or the reason of `signal`.
+   */
+  async run(options: RunOptions): Promise<TaskOutcome> {
+    options.signal.throwIfAborted();
+    if (this.#frames === undefined) await this.#closed;
+    this.#attemptsLeft--;
+    this.#stderrTail = '';
+    this.#onPrint = options.onPrint;
+    const verdict = await this.#supervise(options);
+    if (verdict?.kind === 'mapped' || verdict?.kind === 'part') {
+      if (!verdict.isReusable) this.#attemptsLeft = 0;
+      // Anything that the attempt wrote directly to stdout or stderr is in those pipes by now. Node
+      // reads it in the poll phase between two immediates.
+      await setImmediate();
+      await setImmediate();
+    } else await this.stop();
+    this.#onPrint = null;
+    if (verdict?.kind === 'thrown') throw verdict.error;
+    if (verdict !== undefined && verdict.kind !== 'timeout') return verdict;
+    const error = this.#explainDeath(verdict === undefined ? null : options.timeoutSeconds);
+    return { kind: 'failed', error: await this.#withRecord(error) };
+  }
+
+  /** Handles the frames of one attempt. Resolves to undefined if the process dies by itself. */
+  async #supervise(options: RunOptions): Promise<Verdict | undefined> {
+    const { signal, timeoutSeconds } = options;
+    const frames = this.#frames;
+    assert(frames !== undefined, 'the process has started');
+    const channel = this.#child.stdio[FROM_REPLICA_FD] as Writable; // a pipe is a socket
+    // The first verdict counts.
+    let verdict: Verdict | undefined;
+    const kill = (reason: Verdict): void => {
+      if (verdict !== undefined) return;
+      verdict = reason;
+      this.#child.kill('SIGKILL');
     };
-  } else if (stderrTail.includes('heap out of memory')) {
-    death = {
+    const fail = (error: unknown): void => kill({ kind: 'thrown', error });
+    const onAbort = (): void => fail(signal.reason);
+    signal.addEventListener('abort', onAbort);
+    // The timeout is suspended while the task may be waiting for input.
+    let timer: NodeJS.Timeout | undefined;
+    let hasStarted = false;
+    const restartTimeout = (): void => {
+      clearTimeout(timer);
+      if (input.isStopped || input.isReading) return;
+      const delay = Math.max(timeoutSeconds * 1000, hasStarted ? 0 : START_TIMEOUT_MS);
+      timer = setTimeout(() => kill({ kind: 'timeout' }), delay);
+    };
+    const input: InputFeeder = new InputFeeder(options, channel, restartTimeout, fail);
+    restartTimeout();
+    channel.write(encodeMessage(options.order));
+    try {
+      // Not `for await`, which would close the stream on return.
+      for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
+        const { kind, payload } = next.value;
+        if (kind === 'print') options.onPrint(payload);
+        if (kind === 'print' || verdict !== undefined) continue; // printing is not progress
+        hasStarted = true;
+        restartTimeout();
+        if (kind === 'output' || kind === 'results') {
+          await options.onOutput(kind, payload);
+          continue;
+        }
+        const parsed = v.safeParse(messageSchema, parseJson(payload.toString()));
+        if (!parsed.success) throw new InvalidResultError();
+        const message = parsed.output;
+        if (message.kind === 'progress') options.onProgress(message.bytes);
+        else if (message.kind === 'header') input.sendHeader();
+        else if (message.kind === 'more') input.sendNextRange();
+        else return (verdict = message);
+      }
+      await this.#closed;
+    } catch (error) {
+      fail(error);
+    } finally {
+      input.isStopped = true;
+      clearTimeout(timer);
+      signal.removeEventListener('abort', onAbort);
+    }
+    return verdict;
+  }
+
+  /** `timeoutSeconds` is null unless the process was killed for making no progress. */
+  #explainDeath(timeoutSeconds: number | null): TaskError {
+    if (timeoutSeconds !== null) {
+      return {
+        code: 'LISPING_E_TASK_STUCK',
+        message: `The job made no progress for ${timeoutSeconds}s`,
+        hint: 'Check the job for an endless loop. If one record needs this long, call context.status() while it works, or raise --task-timeout of `lisping replica`.',
+      };
+    }
+    if (this.#stderrTail.includes('heap out of memory')) {
+      return {
+        code: 'LISPING_E_TASK_DIED',
+        message: 'The job ran out of memory',
+        hint: `Hold less data in map() and reduce(), or raise --task-memory of \`lisping replica\` above ${this.#heapMiB} MiB.`,
+      };
+    }
+    const { signalCode, exitCode } = this.#child;
+    return {
       code: 'LISPING_E_TASK_DIED',
-      message: 'The job ran out of memory',
-      hint: `Hold less data in map() and reduce(), or raise --task-memory of \`lisping replica\` above ${sandbox.heapMiB} MiB.`,
+      message: `The task process died (${signalCode ?? `exit code ${exitCode}`})`,
+      hint: "The usual cause is a machine that is out of memory. Check the replica's log and the kernel's, and lower --slots or --task-memory of `lisping replica`.",
     };
   }
-  return {
-    kind: 'failed',
-    error: await withRecord(death, order),
-  };
+
+  /** Adds the record that the process was working on, if it kept a trace. */
+  async #withRecord(error: TaskError): Promise<TaskError> {
+    if (!this.isTraced) return error;
+    const chunks = createReadStream(join(this.directory, 'record'), { end: RECORD_BYTES_MAX });
+    const record = parseJson((await text(chunks)).split('\n')[0]);
+    const parsed = v.safeParse(taskErrorSchema, { ...error, record });
+    return parsed.success ? parsed.output : error; // the line is empty between records
+  }
+}
+
+/** Yields the frames of a stream. A process that dies may leave an incomplete one, which is dropped. */
+async function* readFrames(stream: AsyncIterable<Buffer>): AsyncGenerator<Frame, void> {
+  let chunks: Buffer[] = [];
+  let buffered = 0;
+  let needed = FRAME_HEADER_BYTES;
+  for await (const chunk of stream) {
+    chunks.push(chunk);
+    buffered += chunk.length;
+    if (buffered < needed) continue;
+    let bytes = Buffer.concat(chunks);
+    while (bytes.length >= FRAME_HEADER_BYTES) {
+      const { kind, length } = decodeHeader(bytes);
+      if (kind === undefined || kind === 'input' || length > FRAME_BYTES_MAX)
+        throw new InvalidResultError();
+      needed = FRAME_HEADER_BYTES + length;
+      if (bytes.length < needed) break;
+      yield { kind, payload: bytes.subarray(FRAME_HEADER_BYTES, needed) };
+      bytes = bytes.subarray(needed);
+      needed = FRAME_HEADER_BYTES;
+    }
+    chunks = [bytes];
+    buffered = bytes.length;
+  }
 }
 
 /** Writes a map's input to its process, one range at a time. */
 class InputFeeder {
   readonly #ranges: Iterator<{ start: number; end: number }, void> | null;
-  readonly #read: TaskProcessOptions['read'];
-  readonly #channel: Duplex;
+  readonly #read: RunOptions['read'];
+  readonly #channel: Writable;
   readonly #onError: (error: unknown) => void;
   readonly #onReadingChange: () => void;
   /** The bytes to send for the header. Zero once they have been sent. */
@@ -172,10 +308,12 @@ class InputFeeder {
   #sent = Promise.resolve();
   /** The input is being read, so the task may be waiting for it. */
   isReading = false;
+  /** The attempt has ended. The process must get none of its input after the next order. */
+  isStopped = false;
 
   constructor(
-    { order: { request }, read }: TaskProcessOptions,
-    channel: Duplex,
+    { order: { request }, read }: RunOptions,
+    channel: Writable,
     onReadingChange: () => void,
     onError: (error: unknown) => void,
   ) {
@@ -210,71 +348,13 @@ class InputFeeder {
   async #send(start: number, end: number): Promise<void> {
     this.#setReading(true);
     for await (const chunk of this.#read?.(start, end) ?? []) {
+      if (this.#channel.destroyed) return;
+      if (this.isStopped) continue; // reading the rest keeps the connection usable
       this.#setReading(false);
-      const error = await new Promise((resolve) => this.#channel.write(chunk, resolve));
-      if (error || this.#channel.destroyed) return;
+      const frame = encodeFrame('input', chunk);
+      if (await new Promise((resolve) => this.#channel.write(frame, resolve))) return;
       this.#setReading(true);
     }
     this.#setReading(false);
   }
-}
-
-/** Calls `onLine` for each line of a stream. It truncates long lines, which `readline` cannot. */
-function onLines(stream: Readable, lengthMax: number, onLine: (line: string) => void): void {
-  let partial = '';
-  stream.setEncoding('utf8').on('data', (text: string) => {
-    text.split('\n').forEach((piece, index) => {
-      if (index > 0) {
-        onLine(partial);
-        partial = '';
-      }
-      partial += piece.slice(0, lengthMax - partial.length);
-    });
-  });
-  stream.on('end', () => partial === '' || onLine(partial));
-}
-
-function limitLines(onLine: (line: string) => void): (line: string) => void {
-  let lines = 0;
-  let length = 0;
-  const isFull = (): boolean => lines >= PRINTED_LINES_MAX || length >= PRINTED_LENGTH_MAX;
-  return (line) => {
-    if (isFull() || line === '') return;
-    lines++;
-    length += line.length;
-    onLine(line);
-    if (isFull()) onLine('[Further output of this attempt is not logged]');
-  };
-}
-
-/** Adds the record that the process was working on, if it kept a trace. */
-async function withRecord(error: TaskError, { recordFile }: TaskOrder): Promise<TaskError> {
-  if (recordFile === null) return error;
-  let file: FileHandle | undefined;
-  try {
-    file = await openTaskFile(recordFile);
-    const { buffer, bytesRead } = await file.read();
-    const [line = ''] = buffer.toString('utf8', 0, bytesRead).split('\n');
-    const record: unknown = JSON.parse(line);
-    return v.parse(taskErrorSchema, { ...error, record });
-  } catch {
-    return error; // the process was between records, or has removed the file
-  } finally {
-    await file?.close();
-  }
-}
-
-/** A task process did not leave the file that it should have. */
-export class InvalidResultError extends Error {}
-
-/** Opens a file that a task process has left. It refuses links, and anything that could block. */
-export async function openTaskFile(path: string): Promise<FileHandle> {
-  const { O_RDWR, O_NOFOLLOW, O_NONBLOCK } = constants;
-  const file = await open(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK).catch((cause: unknown) => {
-    throw new InvalidResultError(path, { cause });
-  });
-  const stats = await file.stat();
-  if (stats.isFile() && stats.nlink === 1) return file;
-  await file.close();
-  throw new InvalidResultError(path);
 }

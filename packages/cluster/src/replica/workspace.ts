@@ -1,7 +1,5 @@
-// The directory of a running attempt, and the operations that are in progress on it.
-//
-//   job.mjs    the job's bundle, which the task process can read
-//   scratch/   the working directory of the task process, which it can read and write
+// The directory of a running attempt, and the operations that are in progress on it. No task process
+// has access to it.
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AttemptId } from '@lisping/core';
@@ -13,22 +11,18 @@ export function attemptKey(attempt: AttemptId): string {
 }
 
 export class Workspace {
-  readonly program: string;
-  readonly scratch: string;
-  readonly #directory: string;
+  readonly directory: string;
   readonly #removed = new AbortController();
   readonly #operations = new Set<Promise<unknown>>();
 
   constructor(parent: string, attempt: AttemptId) {
-    this.#directory = join(parent, attemptKey(attempt));
-    this.program = join(this.#directory, 'job.mjs');
-    this.scratch = join(this.#directory, 'scratch');
+    this.directory = join(parent, attemptKey(attempt));
   }
 
   /** Runs an operation that must stop when `signal` aborts. It then resolves to null. */
   async run<T>(operation: (signal: AbortSignal) => Promise<T>): Promise<T | null> {
     const { signal } = this.#removed;
-    const running = mkdir(this.scratch, { recursive: true }).then(() => operation(signal));
+    const running = mkdir(this.directory, { recursive: true }).then(() => operation(signal));
     this.#operations.add(running);
     try {
       const result = await running;
@@ -45,6 +39,6 @@ export class Workspace {
   async remove(): Promise<void> {
     this.#removed.abort();
     await Promise.allSettled(this.#operations);
-    await rm(this.#directory, { recursive: true, force: true });
+    await rm(this.directory, { recursive: true, force: true });
   }
 }

@@ -1,14 +1,15 @@
-// Bundles a job with the code of a task process, so that the process needs to read only one module.
+// Bundles a job for a task process, as two modules. The host module has Lisping, and is evaluated
+// once. The job module is a function, which evaluates the job file and its libraries for each attempt.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  buildPortableBundle,
-  type PortableBundle,
-  type PortableBundleOptions,
-} from '@lisping/bundle';
+import { buildPortableBundle, type PortableBundleOptions } from '@lisping/bundle';
+import { toAsyncFactory } from '@lisping/runtime';
+import { HOST_MODULE, JOB_MODULE } from './messages.ts';
 
 // Tests run this module from src/, everything else from dist/.
 const MAIN = import.meta.url.endsWith('.ts') ? './main.ts' : './main.js';
+/** The host module does not contain this byte, since esbuild escapes it. */
+const SEPARATOR = 0;
 
 /**
  * Bundles a job file for the live cluster. The same sources always produce the same bytes. In the
@@ -17,15 +18,34 @@ const MAIN = import.meta.url.endsWith('.ts') ? './main.ts' : './main.js';
  * @throws `LISPING_E_JOB_COMPILE` with the file, line and column of the first error.
  *
  * @example
- * const { code, hash } = await bundleForCluster({ file: '/home/me/job.ts', jobApi });
+ * const { code } = await bundleForCluster({ file: '/home/me/job.ts', jobApi });
  */
-export function bundleForCluster(
-  options: Omit<PortableBundleOptions, 'entry'>,
-): Promise<PortableBundle> {
+export async function bundleForCluster(
+  options: Pick<PortableBundleOptions, 'file' | 'jobApi'>,
+): Promise<{ readonly code: Uint8Array }> {
   const name = basename(options.file);
-  const entry = [
-    `import { main } from ${JSON.stringify(fileURLToPath(new URL(MAIN, import.meta.url)))};`,
-    `await main(${JSON.stringify(name)}, () => import(${JSON.stringify(`./${name}`)}));`,
+  const host = await buildPortableBundle({
+    ...options,
+    entry: `import { main } from ${JSON.stringify(fileURLToPath(new URL(MAIN, import.meta.url)))};
+import * as api from 'lisping';
+export * from 'lisping';
+await main(${JSON.stringify(name)}, api);`,
+  });
+  const external = { variable: '__lispingApi', names: host.exports };
+  const job = await buildPortableBundle({
+    ...options,
+    external,
+    entry: `import * as file from ${JSON.stringify(`./${name}`)};\nexport default file.default;`,
+  });
+  const factory = await toAsyncFactory(Buffer.from(job.code).toString(), external.variable);
+  return { code: Buffer.concat([host.code, Buffer.of(SEPARATOR), Buffer.from(factory)]) };
+}
+
+/** Splits a bundle into the files of a task process. */
+export function modulesOf(code: Buffer): [name: string, text: Buffer][] {
+  const end = code.indexOf(SEPARATOR);
+  return [
+    [HOST_MODULE, code.subarray(0, end)],
+    [JOB_MODULE, code.subarray(end + 1)],
   ];
-  return buildPortableBundle({ ...options, entry: entry.join('\n') });
 }

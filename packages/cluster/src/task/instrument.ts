@@ -1,5 +1,5 @@
 // Wraps a job's functions to observe their progress, and the record that they are working on.
-import { openSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import type { AnyJob, Context, Emit, MapContext, RecordRef } from '@lisping/core';
 
 const PROGRESS_INTERVAL_MS = 100;
@@ -45,8 +45,7 @@ interface Trace {
 }
 
 /** Keeps the current record on the first line of a file, which outlives a crash. */
-export function traceRecords(path: string, where: () => RecordRef | undefined): Trace {
-  const fd = openSync(path, 'w');
+export function traceRecords(fd: number, where: () => RecordRef | undefined): Trace {
   const write = (line: string): void => {
     try {
       writeSync(fd, `${line}\n`, 0);

@@ -1,6 +1,5 @@
-// The entry point of a task process. It runs one attempt with the local engine's task host, and
-// reports to its replica. All I/O is blocking, because the job's functions are synchronous.
-import { readFileSync, readSync, writeSync } from 'node:fs';
+// The entry point of a task process. It runs attempts of one job with the local engine's task host,
+// one after the other, each with a fresh instance of the job's module.
 import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,53 +14,77 @@ import {
   toLispingError,
   type AnyJob,
   type RecordRef,
+  type SegmentInfo,
 } from '@lisping/core';
 import {
+  bufferWrites,
   evaluateJobFile,
   jobsOf,
   listenForAsyncErrors,
   processExitError,
+  releaseBuffers,
   TaskHost,
   unexpectedExitError,
   type OpenInput,
+  type OutputSink,
 } from '@lisping/runtime/task';
+import { readInput, receiveOrder, redirectPrinting, send, sendBytes } from './channel.ts';
 import { instrument, Pacer, traceRecords } from './instrument.ts';
 import {
-  CHANNEL_FD,
-  inputRanges,
-  type TaskMessage,
-  type TaskOrder,
   ENVIRONMENT_PARAMETER,
+  inputRanges,
+  JOB_MODULE,
+  RECORD_FD,
+  type TaskOrder,
 } from './messages.ts';
+import { watchProcessState } from './process-state.ts';
 
-/** Runs the attempt that stdin describes, and exits. `importJob` evaluates the job file `file`. */
-export async function main(
-  file: string,
-  importJob: () => Promise<{ default?: unknown }>,
-): Promise<void> {
-  const order = JSON.parse(readFileSync(0, 'utf8')) as TaskOrder; // written by the replica
+/** The job file, and what all its attempts share. */
+interface Program {
+  readonly file: string;
+  /** The URL of the job's module. */
+  readonly url: string;
+  /** Returns the default export of a new instance of the job file. */
+  readonly evaluate: () => Promise<unknown>;
+  readonly settled: () => Promise<void>;
+}
+
+/** Runs the replica's orders until it ends the process. The job imports `api` as `lisping`. */
+export async function main(file: string, api: object): Promise<never> {
+  // `import.meta.url` is a placeholder in a portable bundle.
+  const url = new URL(JOB_MODULE, pathToFileURL(process.argv[1] ?? '')).href;
+  const evaluate = async (): Promise<unknown> => {
+    // Written by `bundleForCluster`.
+    const module = (await import(url)) as { default: (api: object) => Promise<unknown> };
+    return await module.default(api);
+  };
+  // The permission model does not cover signals, which could stop the replica or start its debugger.
+  for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
+  redirectPrinting();
+  const late = listenForAsyncErrors();
+  const program = { file, url, evaluate, settled: () => late.settled() };
+  for (;;) await runAttempt(receiveOrder(), program);
+}
+
+async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
+  const { file, url, evaluate, settled } = program;
   const { request, number } = order;
   const { [ENVIRONMENT_PARAMETER]: shipped, ...parameters } = order.pass.parameters;
   const pass = { ...order.pass, parameters };
   const environment =
     shipped === undefined ? jobEnvironment({}, {}) : (JSON.parse(shipped) as JobEnvironment); // written by the client
+  const state = watchProcessState();
   const reportReads = enterEnvironment(process, environment);
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
-  // `import.meta.url` is a placeholder in a portable bundle.
-  const { href } = pathToFileURL(process.argv[1] ?? '');
-  const locator = { find: (error: unknown) => findPortableSourceLocation(error, href) };
+  const locator = { find: (error: unknown) => findPortableSourceLocation(error, url) };
   let bytes = 0;
   const reportProgress = (): void => {
     send({ kind: 'progress', bytes: Math.max(bytes, bytesMapped(order, host.where())) });
   };
   const instantiate = async (): Promise<readonly AnyJob[]> => {
-    const exported = await evaluateJobFile(async () => (await importJob()).default, {
-      file,
-      locator,
-    });
+    const exported = await evaluateJobFile(evaluate, { file, locator });
     const pacer = new Pacer(reportProgress);
-    const { recordFile } = order;
-    const trace = recordFile === null ? null : traceRecords(recordFile, () => host.where());
+    const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
     return jobsOf(exported, file).map((job) => instrument(job, pacer, trace));
   };
   const host: TaskHost = new TaskHost(
@@ -73,33 +96,36 @@ export async function main(
     sendFailure(error.with({ where: locator.find(error) }));
   };
   process.once('exit', onExit);
-  // The permission model does not cover signals, which could stop the replica or start its debugger.
-  for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
-  const late = listenForAsyncErrors();
+  let segments: readonly SegmentInfo[] = [];
+  const sink: OutputSink = {
+    open: (name) => bufferWrites((chunk) => sendBytes(name, chunk)),
+    writeIndex: (index) => void (segments = index),
+  };
   reportProgress(); // starts the timeout
   try {
-    const result = await host.runOnce(pass, request, number, (event) => {
-      if (event.kind === 'read') bytes = event.bytes;
-      reportProgress();
-    });
-    await host.finish(() => late.settled());
+    const result = await host.runOnce(
+      pass,
+      request,
+      number,
+      (event) => {
+        if (event.kind === 'read') bytes = event.bytes;
+        reportProgress();
+      },
+      sink,
+    );
+    await host.finish(settled);
     const counters = reportReads(result.counters, locator.find);
-    if (result.kind === 'part') send({ kind: 'part', records: result.file.records, counters });
-    else send({ kind: 'mapped', counters });
+    releaseBuffers(pass.memoryBytes);
+    const success = { counters, isReusable: await state.restore() };
+    if (result.kind === 'part') send({ kind: 'part', records: result.file.records, ...success });
+    else send({ kind: 'mapped', segments, ...success });
   } catch (error) {
     sendFailure(explainSandbox(toLispingError(error)));
   }
-  process.off('exit', onExit);
-  process.exit(0); // do not wait for timers that the job left running
 }
 
 function sendFailure(error: LispingError): void {
   send({ kind: 'failed', error: shortenError(error.toJSON()) });
-}
-
-function send(message: TaskMessage): void {
-  const line = Buffer.from(`${JSON.stringify(message)}\n`);
-  for (let done = 0; done < line.length;) done += writeSync(CHANNEL_FD, line, done);
 }
 
 /** Measures a slow map more finely than its reads do. */
@@ -126,7 +152,7 @@ function openInput({ request }: TaskOrder, start: number): OpenInput {
         end = ranges.next().value?.end;
         send({ kind: 'more' });
       }
-      return readSync(CHANNEL_FD, buffer);
+      return readInput(buffer);
     },
     verify: () => undefined,
     close: () => undefined,

@@ -1,25 +1,68 @@
 // The interface between a replica and a task process.
 //
-//   stdin           the TaskOrder, as JSON
-//   stdout, stderr  whatever the job prints
-//   descriptor 3    to the replica: TaskMessages, one line of JSON each
-//                   to a map task: the bytes of its file that it requests
-import type { Counters, Split, TaskError } from '@lisping/core';
+//   stdout, stderr  what the job writes to these descriptors directly, and V8's fatal errors
+//   descriptor 3    frames to the replica
+//   descriptor 4    frames from the replica
+//   descriptor 5    a file for the current record, if the process traces records
+//
+// A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
+import type { Counters, SegmentInfo, Split, TaskError } from '@lisping/core';
 import type { MapRequest, Pass, ReduceRequest } from '@lisping/runtime/task';
 
-export const CHANNEL_FD = 3;
+export const TO_REPLICA_FD = 3;
+export const FROM_REPLICA_FD = 4;
+export const RECORD_FD = 5;
 
-/** The attempt that a task process runs. */
+/** The modules in a process's directory: its entry point, and the job. */
+export const HOST_MODULE = 'host.mjs';
+export const JOB_MODULE = 'job.mjs';
+
+const FRAME_KINDS = [
+  'message', // a TaskOrder or a TaskMessage, as JSON
+  'input', // bytes of its file that a map has requested
+  'output', // bytes of the part, or of a map's sorted runs
+  'results', // bytes of the captured pairs
+  'print', // bytes written to `process.stdout` or `process.stderr`
+] as const;
+export const FRAME_HEADER_BYTES = 5;
+
+export interface Frame {
+  readonly kind: (typeof FRAME_KINDS)[number];
+  readonly payload: Buffer;
+}
+
+export function encodeFrame(kind: Frame['kind'], payload: Uint8Array): Buffer {
+  const header = Buffer.of(FRAME_KINDS.indexOf(kind), 0, 0, 0, 0);
+  header.writeUInt32LE(payload.length, 1);
+  return Buffer.concat([header, payload]);
+}
+
+export function encodeMessage(message: TaskOrder | TaskMessage): Buffer {
+  return encodeFrame('message', Buffer.from(JSON.stringify(message)));
+}
+
+/** `kind` is undefined if the bytes are not a frame's header. */
+export function decodeHeader(header: Buffer): { kind: Frame['kind'] | undefined; length: number } {
+  return { kind: FRAME_KINDS[header.readUInt8(0)], length: header.readUInt32LE(1) };
+}
+
+/** An attempt for a task process to run. The next one is sent only after its result. */
 export interface TaskOrder {
   readonly pass: Pass;
   readonly request: MapRequest | ReduceRequest;
   /** The value of `context.attempt`. */
   readonly number: number;
-  /** The file in which to keep the current record while the job's code runs, or null. */
-  readonly recordFile: string | null;
+  /** Whether to keep the current record in `RECORD_FD` while the job's code runs. */
+  readonly isTraced: boolean;
 }
 
-/** A task process sends any number of `progress`, `header` and `more` messages, then one of the others. */
+interface Success {
+  readonly counters: Counters;
+  /** The attempt has left nothing behind that could affect another. */
+  readonly isReusable: boolean;
+}
+
+/** For each order, a process sends any number of `progress`, `header` and `more`, then one of the others. */
 export type TaskMessage =
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
@@ -27,9 +70,8 @@ export type TaskMessage =
   | { readonly kind: 'header' }
   /** The map needs the first of its `inputRanges`, or has read one and needs the next. */
   | { readonly kind: 'more' }
-  /** The map's output is in the segment store. */
-  | { readonly kind: 'mapped'; readonly counters: Counters }
-  | { readonly kind: 'part'; readonly records: number; readonly counters: Counters }
+  | ({ readonly kind: 'mapped'; readonly segments: readonly SegmentInfo[] } & Success)
+  | ({ readonly kind: 'part'; readonly records: number } & Success)
   | { readonly kind: 'failed'; readonly error: TaskError };
 
 const READ_AHEAD_BYTES = 64 * 1024;

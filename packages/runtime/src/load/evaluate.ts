@@ -49,6 +49,16 @@ export async function evaluateJobFile(
   }
 }
 
+/** Returns a function that removes the global variables that have been created since this call. */
+export function trackGlobals(): () => void {
+  const globals = new Set(Reflect.ownKeys(globalThis));
+  return () => {
+    for (const key of Reflect.ownKeys(globalThis)) {
+      if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
+    }
+  };
+}
+
 export function defaultOf(module: unknown): unknown {
   return typeof module === 'object' && module !== null && 'default' in module
     ? module.default

@@ -35,13 +35,18 @@ export async function compileJobModule(
     withWriteErrors(directory, () => writeFileSync(join(directory, name), text));
     return pathToFileURL(join(directory, name)).href;
   };
-  const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async '));
+  const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async ()'));
   return { file, sourceMap, warnings, running, url, bundleUrl: write('bundle.mjs', code) };
 }
 
 /** Returns a module whose default export evaluates `code`. Top-level `await` makes it invalid. */
 export async function toSynchronousFactory(code: string): Promise<string> {
-  return toFactory(code, (await loadLexer()).parse(code), '');
+  return toFactory(code, (await loadLexer()).parse(code), '()');
+}
+
+/** Returns a module whose default export evaluates `code`, in which `parameter` is its argument. */
+export async function toAsyncFactory(code: string, parameter: string): Promise<string> {
+  return toFactory(code, (await loadLexer()).parse(code), `async (${parameter})`);
 }
 
 async function loadLexer(): Promise<{ parse: typeof parse }> {
@@ -57,7 +62,7 @@ async function loadLexer(): Promise<{ parse: typeof parse }> {
 function toFactory(
   code: string,
   [imports, [exported]]: ReturnType<typeof parse>,
-  modifier: 'async ' | '',
+  signature: string,
 ): string {
   if (exported?.ln === undefined) throw new Error('The bundle has no default export');
   const blank = (start: number, end: number): string =>
@@ -70,11 +75,11 @@ function toFactory(
     body += code.slice(at, start) + blank(start, end);
     at = end;
   }
-  const exportStart = code.lastIndexOf('export {', exported.s);
+  const exportStart = code.lastIndexOf('export', code.lastIndexOf('{', exported.s));
   const exportEnd = code.indexOf('}', exported.s) + 1;
   body += code.slice(at, exportStart) + blank(exportStart, exportEnd) + code.slice(exportEnd);
   // The first line is esbuild's banner, which has no source positions.
-  return `export default ${modifier}() => {${body}\nreturn ${exported.ln};\n};\n${hoisted.join('\n')}\n`;
+  return `export default ${signature} => {${body}\nreturn ${exported.ln};\n};\n${hoisted.join('\n')}\n`;
 }
 
 /** The lexer's `d` of an import statement, as opposed to `import()` or `import.meta`. */

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { AnyJob } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
-import { defaultOf, evaluateJobFile, jobsOf, unwrapTranspiled } from './evaluate.ts';
+import { defaultOf, evaluateJobFile, jobsOf, trackGlobals, unwrapTranspiled } from './evaluate.ts';
 import { makeJobDirectory } from './job-directory.ts';
 import { findJobFile } from './job-file.ts';
 import { toSynchronousFactory, type JobModule } from './job-module.ts';
@@ -77,14 +77,11 @@ export async function importJobModule(module: JobModule): Promise<JobFactory> {
     await evaluateJobFile(() => importDefault(bundleUrl), options);
     throw error;
   })) as { default: () => Promise<unknown> }; // written by `compileJobModule`
-  const globals = new Set(Reflect.ownKeys(globalThis));
+  const removeNewGlobals = trackGlobals();
   return {
     locator,
     async instantiate() {
-      // Remove the global variables that the previous instance created.
-      for (const key of Reflect.ownKeys(globalThis)) {
-        if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
-      }
+      removeNewGlobals();
       return jobsOf(await evaluateJobFile(evaluate, { file, locator, running }), file);
     },
   };

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { PartIdentity } from '@lisping/core';
-import { createFileWriter } from './file-writer.ts';
+import { createFileWriter, type FileWriter } from './file-writer.ts';
 import type { TaskPaths } from './output-plan.ts';
 
 /** A finished part, as printed by `--json`. */
@@ -31,9 +31,12 @@ export interface PartFile {
 }
 
 /** Opens a part in the workspace, truncating anything that an earlier attempt wrote. */
-export function createPart(plan: TaskPaths, name: string): PartFile {
+export function createPart(
+  plan: TaskPaths,
+  name: string,
   // Errors show the final path rather than the one in the workspace.
-  const file = createFileWriter(join(plan.parts, name), join(plan.displayPath, name));
+  file: FileWriter = createFileWriter(join(plan.parts, name), join(plan.displayPath, name)),
+): PartFile {
   const hash = createHash('sha256');
   let bytes = 0;
   return {

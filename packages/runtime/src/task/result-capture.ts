@@ -10,7 +10,7 @@ import {
   type AnyJob,
   type Result,
 } from '@lisping/core';
-import { createFileWriter } from '../output/file-writer.ts';
+import { createFileWriter, type FileWriter } from '../output/file-writer.ts';
 import type { TaskPaths } from '../output/output-plan.ts';
 
 /** Records the output pairs of one attempt. */
@@ -24,8 +24,11 @@ interface Capture {
 const LENGTH_BYTES = 4;
 
 /** Starts an attempt's capture, discarding that of the task's earlier attempts. */
-export function captureResults(plan: TaskPaths, task: number): Capture {
-  const file = createFileWriter(pathOf(plan, task), plan.displayPath);
+export function captureResults(
+  plan: TaskPaths,
+  task: number,
+  file: FileWriter = createFileWriter(pathOf(plan, task), plan.displayPath),
+): Capture {
   const errors: unknown[] = [];
   return {
     add(key, value) {

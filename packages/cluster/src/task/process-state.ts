@@ -1,0 +1,71 @@
+// Undoes what an attempt has changed in its process, and detects what cannot be undone.
+import { createHook } from 'node:async_hooks';
+import type { EventEmitter } from 'node:events';
+import { readdirSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { getHeapStatistics } from 'node:v8';
+import { trackGlobals } from '@lisping/runtime/task';
+
+/** An attempt must not run out of memory because of what earlier instances have leaked. */
+const HEAP_FRACTION_MAX = 0.25;
+
+/**
+ * Call before an attempt. Call `restore` after it has succeeded and its asynchronous work has had
+ * time to finish. It resolves to whether the process can run another attempt.
+ */
+export function watchProcessState(): { restore(): Promise<boolean> } {
+  const { env } = process;
+  const directory = process.cwd();
+  const removeNewGlobals = trackGlobals();
+  const removeNewListeners = trackListeners(process);
+  const hasOpenHandles = trackHandles();
+  // Work on the thread pool has no handle, but keeps the event loop from becoming empty.
+  let hasDrained = false;
+  process.once('beforeExit', () => void (hasDrained = true));
+  return {
+    async restore() {
+      removeNewGlobals();
+      removeNewListeners();
+      process.env = env;
+      for (const name of Object.keys(env)) Reflect.deleteProperty(env, name);
+      if ((await hasOpenHandles()) || !hasDrained) return false;
+      const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+      const canPrint = process.stdout.writable && process.stderr.writable;
+      return canPrint && used < HEAP_FRACTION_MAX * limit && isUnchanged(directory);
+    },
+  };
+}
+
+/** Whether `directory` is still the working directory, and still empty. */
+function isUnchanged(directory: string): boolean {
+  try {
+    return process.cwd() === directory && readdirSync(directory).length === 0;
+  } catch {
+    return false; // the job has removed it
+  }
+}
+
+function trackListeners(emitter: EventEmitter): () => void {
+  const known = new Set(emitter.eventNames().flatMap((name) => emitter.listeners(name)));
+  return () => {
+    for (const name of emitter.eventNames()) {
+      for (const listener of emitter.listeners(name))
+        if (!known.has(listener)) emitter.off(name, listener as () => void); // typed as Function
+    }
+  };
+}
+
+/** Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`. */
+function trackHandles(): () => Promise<boolean> {
+  const open = new Set<number>();
+  const created = createHook({
+    init: (id, _type, _trigger, resource) => void ('hasRef' in resource && open.add(id)),
+  }).enable();
+  const destroyed = createHook({ destroy: (id) => void open.delete(id) }).enable();
+  return async () => {
+    created.disable();
+    await setImmediate(); // Node calls `destroy` in a batch before immediates
+    destroyed.disable();
+    return open.size > 0;
+  };
+}
