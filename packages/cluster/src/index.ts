@@ -6,6 +6,7 @@ export { readStatus, type ConnectionOptions } from './client/connection.ts';
 export { addLocalReplicas } from './primary/local-replicas.ts';
 export { startPrimary } from './primary/primary.ts';
 export { cancelJob, type Cancellation } from './client/cancel.ts';
+export { readLogs, type JobLogs } from './client/logs.ts';
 export { createSession, type SessionOptions } from './client/session.ts';
 export { startReplica } from './replica/replica.ts';
 export { listenError } from './transport/server.ts';

@@ -9,6 +9,7 @@ import { MkdirCommand } from './hdfs/mkdir.ts';
 import { PutCommand } from './hdfs/put.ts';
 import { RmCommand } from './hdfs/rm.ts';
 import { InitCommand } from './init.ts';
+import { LogsCommand } from './logs.ts';
 import { PrimaryCommand } from './primary.ts';
 import { ReplayCommand } from './replay.ts';
 import { ReplicaCommand } from './replica.ts';
@@ -27,6 +28,7 @@ export const COMMANDS = {
   primary: PrimaryCommand,
   replica: ReplicaCommand,
   status: StatusCommand,
+  logs: LogsCommand,
   cancel: CancelCommand,
   submit: SubmitCommand,
   doctor: DoctorCommand,

@@ -1,11 +1,15 @@
 // A replica as a process: joining, restarting, draining and dying.
 // @module-tag long
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
-import { startLiveCluster, type Daemon, type LiveCluster } from '../support/live-cluster.ts';
+import {
+  isRunning,
+  startLiveCluster,
+  type Daemon,
+  type LiveCluster,
+} from '../support/live-cluster.ts';
 
 const sandbox = createSandbox({
   'in.txt': 'aaa\nbbb\n',
@@ -28,7 +32,8 @@ let cluster: LiveCluster;
 let replica: Daemon;
 
 beforeAll(async () => {
-  cluster = await startLiveCluster({ replicas: 1, replica: { flags: ['--drain-timeout', '300'] } });
+  const flags = ['--drain-timeout', '300', '--log-level', 'debug'];
+  cluster = await startLiveCluster({ replicas: 1, replica: { flags } });
   replica = cluster.replicas[0]!;
 });
 afterAll(async () => {
@@ -60,8 +65,12 @@ async function startJob(
     `waits=${waits}`,
     ...cluster.flags,
   );
-  const { line } = await waitFor('job-output');
-  return { job, ...(JSON.parse(String(line)) as { pid: number; directory: string }) };
+  const id = String((await waitFor('attempt-started'))['job']);
+  const { text } = await vi.waitUntil(async () => {
+    const { attempts } = parseJson(await sandbox.lisping('logs', id, ...cluster.flags, '--json'));
+    return (attempts as { state: string; text: string }[]).find(({ state }) => state === 'running');
+  }, WAIT);
+  return { job, ...(JSON.parse(text) as { pid: number; directory: string }) };
 }
 
 async function expectSuccess(result: Promise<ProcessResult>): Promise<void> {
@@ -73,12 +82,6 @@ function finishedMaps(): unknown[] {
   return eventsOf('attempt-finished')
     .map(({ attempt }) => attempt)
     .filter((name) => String(name).startsWith('map'));
-}
-
-/** An orphan stays a zombie in a container whose first process does not reap. */
-function isRunning(pid: number): boolean {
-  const { stdout } = spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' });
-  return /^\s*[^Z\s]/.test(stdout);
 }
 
 test('kill -9 ends a spinning task, and a restart keeps the map outputs', async () => {

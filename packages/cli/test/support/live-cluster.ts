@@ -1,5 +1,5 @@
 // Starts, kills and restarts a primary and its replicas as real processes on the loopback interface.
-import type { ChildProcess } from 'node:child_process';
+import { spawnSync, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { createSandbox, type ProcessResult, type Sandbox } from './lisping.ts';
 
@@ -120,4 +120,10 @@ export async function startLiveCluster(options: {
   const [on, secretFile] = [primary.address, sandbox.file('secret')];
   const flags = ['--on', on, '--secret-file', secretFile];
   return { primary, replicas, secretFile, flags, options: { on, secretFile }, addReplica, stop };
+}
+
+/** An orphan stays a zombie in a container whose first process does not reap. */
+export function isRunning(pid: number): boolean {
+  const { stdout } = spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' });
+  return /^\s*[^Z\s]/.test(stdout);
 }

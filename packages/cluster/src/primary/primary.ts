@@ -29,6 +29,7 @@ import { CredentialStore } from './credential-store.ts';
 import { JournalFiles } from './journal-files.ts';
 import { LOCAL_REPLICAS } from './local-replicas.ts';
 import { logEntry } from './log-entries.ts';
+import { clusterLogsRoute } from './logs-route.ts';
 import { OutputStore } from './output-store.ts';
 import { planJob } from './plan.ts';
 import { probeRoute } from './probe.ts';
@@ -180,6 +181,7 @@ async function serve(
   const routes = [
     ...primaryRoutes(stores, credentials, attempts, running),
     probeRoute(secret, log),
+    clusterLogsRoute(secret, () => machine.scoreboard()),
   ];
   const { listen } = options;
   const server = await startServer({ listen, secret, log, routes, onUpgrade: links.onUpgrade });

@@ -8,6 +8,7 @@ import { natural } from '@lisping/wire';
 import * as v from 'valibot';
 import { connectionError } from './errors.ts';
 import type { HttpClient } from './http.ts';
+import { clusterLogsSchema, type ClusterLogs, type LogsQuery } from './logs-api.ts';
 
 /** The length and the SHA-256, in hexadecimal, of some bytes. */
 export interface Digest {
@@ -217,6 +218,12 @@ export class PrimaryApi {
     const body = JSON.stringify({ node, endpoint });
     const request = { method: 'POST', path: '/probe', body, signal };
     return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
+  }
+
+  /** Reads what tasks have printed, from every replica. */
+  readLogs(query: LogsQuery, signal?: AbortSignal): Promise<ClusterLogs> {
+    const request = { method: 'POST', path: '/logs', body: JSON.stringify(query), signal };
+    return this.#http.json(this.#endpoint, request, clusterLogsSchema);
   }
 
   /** Stores the credentials for a job's remote input. */

@@ -27,6 +27,10 @@ export const WARNINGS = {
     summary: 'The job ran in another locale than on a cluster',
     hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",
   },
+  LISPING_W_LOGS_INCOMPLETE: {
+    summary: 'Some of what the tasks printed could not be shown',
+    hint: 'Check that the replicas are running, or select one task with --task.',
+  },
   LISPING_W_MALFORMED_RECORD: {
     summary: 'Malformed records were skipped',
     hint: "Check that the count is plausible. Remove `malformed: 'skip'` to stop at the first one.",
