@@ -5,7 +5,7 @@
 //   the length and the checksum of the index, as two doubles
 //
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
-import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   checksum,
@@ -35,14 +35,32 @@ const indexSchema: v.GenericSchema<unknown, Index> = v.object({
 
 const FOOTER_BYTES = 16;
 
-/** An open segment. The caller closes `file`. */
+/**
+ * Small outputs are kept in memory after their first fetch. Otherwise a job with many small maps
+ * spends most of its time opening a file for each pair of a map and a reduce.
+ */
+const SMALL_OUTPUT_BYTES = 64 * 1024;
+const CACHE_BYTES_MAX = 32 * 2 ** 20;
+
+interface Output {
+  readonly segments: readonly SegmentInfo[];
+  /** The length of the runs. */
+  readonly bytes: number;
+  /** The runs, or null if they were unreadable. While this is set, `bytes` counts as cached. */
+  cached?: Promise<Buffer | null>;
+}
+
+/** An open segment. The caller closes it. */
 interface OpenSegment extends SegmentInfo {
-  readonly file: FileHandle;
+  /** The reducer's checksum reveals a short read. */
+  read(position: number, length: number): Promise<Buffer>;
+  close(): Promise<void>;
 }
 
 export class MapOutputs {
   readonly #directory: string;
-  readonly #segments = new Map<string, readonly SegmentInfo[]>();
+  readonly #outputs = new Map<string, Output>();
+  #cachedBytes = 0;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -85,24 +103,52 @@ export class MapOutputs {
   /** Opens one segment of an output. Returns null if it is missing, truncated or unreadable. */
   async open(attempt: AttemptId, partition: number): Promise<OpenSegment | null> {
     const key = attemptKey(attempt);
-    const segment = this.#segments.get(key)?.[partition];
-    if (segment === undefined) return null;
-    const file = await open(join(this.#directory, key)).catch(() => null);
+    const output = this.#outputs.get(key);
+    const segment = output?.segments[partition];
+    if (output === undefined || segment === undefined) return null;
+    const path = join(this.#directory, key);
+    const fitsIn = (size: number): boolean =>
+      segment.runs.every(({ offset, length }) => offset + length <= size);
+    const data = await this.#readCached(output, path);
+    if (data !== null) {
+      const read: OpenSegment['read'] = async (at, length) => data.subarray(at, at + length);
+      return fitsIn(data.length) ? { ...segment, read, close: async () => undefined } : null;
+    }
+    const file = await open(path).catch(() => null);
     const stats = await file?.stat().catch(() => null);
-    if (file && stats && segment.runs.every(({ offset, length }) => offset + length <= stats.size))
-      return { ...segment, file };
+    if (file && stats && fitsIn(stats.size)) {
+      const read: OpenSegment['read'] = async (position, length) =>
+        (await file.read(Buffer.alloc(length), { position })).buffer;
+      return { ...segment, read, close: () => file.close() };
+    }
     await file?.close();
     return null;
   }
 
+  /** Returns the runs of a small output, or null if they are not in the cache and do not fit. */
+  async #readCached(output: Output, path: string): Promise<Buffer | null> {
+    const { bytes } = output;
+    const fits = bytes <= SMALL_OUTPUT_BYTES && this.#cachedBytes + bytes <= CACHE_BYTES_MAX;
+    if (output.cached === undefined && fits) {
+      this.#cachedBytes += bytes;
+      output.cached = readFile(path).then(
+        (file) => Buffer.from(file.subarray(0, bytes)), // a copy, without the index
+        () => null,
+      );
+    }
+    return (await output.cached) ?? null;
+  }
+
   /** Deletes an output, if it exists. */
   async discard(attempt: AttemptId): Promise<void> {
-    this.#segments.delete(attemptKey(attempt));
+    const output = this.#outputs.get(attemptKey(attempt));
+    if (output?.cached !== undefined) this.#cachedBytes -= output.bytes;
+    this.#outputs.delete(attemptKey(attempt));
     await rm(join(this.#directory, attemptKey(attempt)), { force: true });
   }
 
   #add({ attempt, counters, segments }: Index): LocalMapOutput {
-    this.#segments.set(attemptKey(attempt), segments);
+    this.#outputs.set(attemptKey(attempt), { segments, bytes: dataLength(segments) });
     const checksums = segments.map((segment) => segment.checksum);
     return { attempt, counters, checksums, lengths: segments.map(({ runs }) => totalLength(runs)) };
   }

@@ -28,6 +28,8 @@ import { attemptKey } from './workspace.ts';
 const NUMBER_BYTES = 8;
 const MISSING = -1;
 const CHUNK_BYTES = 256 * 1024;
+/** A source with a slow disk must not appear idle. */
+const COALESCE_MS = 100;
 /** Shorter than for other transfers, because the primary can have a source's maps run again. */
 const FETCH_IDLE_TIMEOUT_MS = 10_000;
 
@@ -46,7 +48,7 @@ export function segmentsRoute(self: NodeId, outputs: MapOutputs): Route {
       const { node, partition, attempts } = await readJsonRequest(requestSchema, request);
       // This address may have belonged to another replica, which may be alive elsewhere.
       if (node !== self) throw badRequest('this address belongs to another replica');
-      await pipeline(encodeSegments(outputs, partition, attempts), response);
+      await pipeline(coalesce(encodeSegments(outputs, partition, attempts)), response);
     },
   };
 }
@@ -63,16 +65,29 @@ async function* encodeSegments(
       if (segment === null) continue;
       for (const { offset, length } of segment.runs) {
         yield encodeNumber(length);
-        for (let at = 0; at < length; at += CHUNK_BYTES) {
-          const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, length - at));
-          await segment.file.read(chunk, { position: offset + at }); // the checksum reveals a short read
-          yield chunk;
-        }
+        for (let at = 0; at < length; at += CHUNK_BYTES)
+          yield await segment.read(offset + at, Math.min(CHUNK_BYTES, length - at));
       }
     } finally {
-      await segment?.file.close();
+      await segment?.close();
     }
   }
+}
+
+/** Joins small chunks, each of which would otherwise be a TLS record and a system call. */
+async function* coalesce(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const pending: Buffer[] = [];
+  let bytes = 0;
+  let sentAt = performance.now();
+  for await (const chunk of chunks) {
+    pending.push(chunk);
+    bytes += chunk.length;
+    if (bytes < CHUNK_BYTES && performance.now() - sentAt < COALESCE_MS) continue;
+    yield Buffer.concat(pending.splice(0));
+    bytes = 0;
+    sentAt = performance.now();
+  }
+  if (bytes > 0) yield Buffer.concat(pending);
 }
 
 function encodeNumber(value: number): Buffer {
@@ -109,13 +124,22 @@ export class FetchedSegments {
     const reader = new ByteReader(requestSegments(effect, sources, signal), effect.endpoint);
     const file = await open(this.#path, constants.O_WRONLY | constants.O_CREAT);
     try {
-      const statuses: FetchStatus[] = [];
+      const writer = new RangeWriter(file);
+      let start = this.#end;
+      this.#end += totalLength(effect.locations);
+      const received: (SegmentInfo | 'missing' | 'corrupt')[] = [];
       for (const location of effect.locations) {
         signal.throwIfAborted();
-        statuses.push(await this.#receive(reader, location, file));
+        received.push(await receive(reader, location, writer, start));
+        start += location.length;
       }
+      await writer.flush();
       await reader.finish();
-      return statuses;
+      return received.map((segment, index) => {
+        if (typeof segment === 'string') return segment;
+        this.#entries.set(attemptKey(effect.locations[index]!.attempt), segment);
+        return 'ok';
+      });
     } finally {
       await Promise.all([reader.cancel(), file.close()]);
     }
@@ -130,30 +154,56 @@ export class FetchedSegments {
     });
     return { path: this.#path, segments };
   }
+}
 
-  async #receive(
-    reader: ByteReader,
-    location: MapOutputLocation,
-    file: FileHandle,
-  ): Promise<FetchStatus> {
-    const count = await reader.readNumber();
-    if (count === MISSING) return 'missing';
-    const runs: RunExtent[] = [];
-    const end = (this.#end += location.length);
-    let position = end - location.length;
-    let checksum = 0;
-    while (runs.length < count) {
-      const length = await reader.readNumber();
-      runs.push({ offset: position, length });
-      await reader.read(length, async (chunk) => {
-        checksum = crc32(chunk, checksum);
-        if (position + chunk.length <= end) await writeAt(file, chunk, position);
-        position += chunk.length;
-      });
+/** Writes the next segment of a response to the `location.length` bytes at `start`. */
+async function receive(
+  reader: ByteReader,
+  location: MapOutputLocation,
+  writer: RangeWriter,
+  start: number,
+): Promise<SegmentInfo | 'missing' | 'corrupt'> {
+  const count = await reader.readNumber();
+  if (count === MISSING) return 'missing';
+  const runs: RunExtent[] = [];
+  let position = start;
+  let checksum = 0;
+  while (runs.length < count) {
+    const length = await reader.readNumber();
+    runs.push({ offset: position, length });
+    await reader.read(length, async (chunk) => {
+      checksum = crc32(chunk, checksum);
+      if (position + chunk.length <= start + location.length) await writer.write(chunk, position);
+      position += chunk.length;
+    });
+  }
+  const isIntact = totalLength(runs) === location.length && checksum === location.checksum;
+  return isIntact ? { runs, checksum } : 'corrupt';
+}
+
+/** Joins adjacent writes to a file. */
+class RangeWriter {
+  readonly #file: FileHandle;
+  /** The bytes from `#start` to `#end`. */
+  readonly #pending: Uint8Array[] = [];
+  #start = 0;
+  #end = 0;
+
+  constructor(file: FileHandle) {
+    this.#file = file;
+  }
+
+  async write(chunk: Uint8Array, position: number): Promise<void> {
+    if (position !== this.#end || this.#end - this.#start >= CHUNK_BYTES) {
+      await this.flush();
+      this.#start = position;
     }
-    if (totalLength(runs) !== location.length || checksum !== location.checksum) return 'corrupt';
-    this.#entries.set(attemptKey(location.attempt), { runs, checksum });
-    return 'ok';
+    this.#pending.push(chunk);
+    this.#end = position + chunk.length;
+  }
+
+  flush(): Promise<void> {
+    return writeAt(this.#file, Buffer.concat(this.#pending.splice(0)), this.#start);
   }
 }
 
