@@ -74,7 +74,8 @@ export type TaskMessage =
   | ({ readonly kind: 'part'; readonly records: number } & Success)
   | { readonly kind: 'failed'; readonly error: TaskError };
 
-const READ_AHEAD_BYTES = 64 * 1024;
+const READ_AHEAD_BYTES_MIN = 4 * 1024;
+const READ_AHEAD_BYTES_MAX = 64 * 1024;
 
 /**
  * Yields the ranges in which a map reads its file: the split with some read-ahead for its last
@@ -86,7 +87,8 @@ export function* inputRanges(
 ): Generator<{ start: number; end: number }, void> {
   let { start } = split;
   let end = start + split.length;
-  for (let ahead = READ_AHEAD_BYTES; start < size; ahead *= 2) {
+  const first = Math.min(Math.max(split.length, READ_AHEAD_BYTES_MIN), READ_AHEAD_BYTES_MAX);
+  for (let ahead = first; start < size; ahead *= 2) {
     end = Math.min(end + ahead, size);
     yield { start, end };
     start = end;
