@@ -5,7 +5,7 @@ import { addressFlag, secretFileFlag } from '../flags/cluster.ts';
 import { parser, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, success, type Outcome } from '../outcome.ts';
-import { lispingVersion } from '../version.ts';
+import { lispingBuild } from '../version.ts';
 
 export class LogsCommand extends BaseCommand {
   static override summary = 'Show what the tasks of a job on a cluster printed';
@@ -55,7 +55,7 @@ Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 inte
     const logs = await readLogs(jobId, flags.task ?? null, {
       on: flags.on,
       secretFile: flags['secret-file'],
-      version: lispingVersion(),
+      version: lispingBuild(),
       onNotice: io.progress.note,
     });
     if (io.json) return success({ jobId, ...logs }, '');

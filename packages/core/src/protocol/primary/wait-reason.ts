@@ -1,4 +1,5 @@
 /** Explains why a job is not advancing, for its client, `lisping status` and the dashboard. */
+import { compareStrings } from '../../strings.ts';
 import type { WaitReason } from '../cluster-status.ts';
 import type { Microseconds } from '../ids.ts';
 import { isActive, isDone } from './attempts.ts';
@@ -71,7 +72,9 @@ function queued(state: PrimaryState, job: Job): WaitReason | null {
 /** Names the addresses of the sources with which the job's stalled reduces have this problem. */
 export function describeFailingSources(job: Job, problem: ShuffleStall['problem']): string {
   const stalls = [...job.shuffleStalls.values()].filter((stall) => stall.problem === problem);
-  const listed = listOf([...new Set(stalls.flatMap(({ sources }) => sources))].sort());
+  const listed = listOf(
+    [...new Set(stalls.flatMap(({ sources }) => sources))].sort(compareStrings),
+  );
   return problem === 'unreachable'
     ? `Other replicas cannot reach ${listed}`
     : `Map output from ${listed} is ${problem}`;
