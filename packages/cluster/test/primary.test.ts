@@ -16,8 +16,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeManifest } from '../src/manifest.ts';
 import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
-import { attemptOf, createStores, putOutput, streamOf } from './support/fixtures.ts';
-import { POLL, startNodes, VERSION } from './support/nodes.ts';
+import { attemptOf, createStores, putOutput, streamOf, VERSION } from './support/fixtures.ts';
+import { POLL, startNodes } from './support/nodes.ts';
 
 const DATA = randomBytes(1_000_000);
 const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;

@@ -14,8 +14,8 @@ import { parseEndpoint } from '../src/transport/address.ts';
 import { encodeHello, HELLO_HEADER } from '../src/transport/hello.ts';
 import { UPLOAD_HEADER } from '../src/transport/primary-api.ts';
 import { clientTlsOptions } from '../src/transport/tls.ts';
-import { attemptOf, digestOf } from './support/fixtures.ts';
-import { exchange, POLL, startNodes, VERSION } from './support/nodes.ts';
+import { attemptOf, digestOf, VERSION } from './support/fixtures.ts';
+import { exchange, POLL, startNodes } from './support/nodes.ts';
 
 const BLOB = `/blobs/${sha256Of('code')}`;
 

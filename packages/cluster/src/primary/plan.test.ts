@@ -1,8 +1,7 @@
 // Tests planning from a manifest.
 import { planSplits } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { createStores, putBlob, putJob } from '../../test/support/fixtures.ts';
-import { VERSION } from '../../test/support/nodes.ts';
+import { createStores, putBlob, putJob, VERSION } from '../../test/support/fixtures.ts';
 import { planJob } from './plan.ts';
 
 const source = { kind: 'url', url: 'hdfs://host/a', version: '1' } as const;

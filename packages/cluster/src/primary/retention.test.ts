@@ -3,8 +3,7 @@ import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
 import { expect, test } from 'vitest';
-import { createStores, putBlob, putJob, putOutput } from '../../test/support/fixtures.ts';
-import { VERSION } from '../../test/support/nodes.ts';
+import { createStores, putBlob, putJob, putOutput, VERSION } from '../../test/support/fixtures.ts';
 import { planJob } from './plan.ts';
 import { sweep } from './retention.ts';
 

@@ -8,12 +8,13 @@ import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/core';
 import { identityOf } from '@lisping/runtime';
 import { onTestFinished } from 'vitest';
 import { encodeManifest, type Manifest } from '../../src/manifest.ts';
-import { VERSION } from './nodes.ts';
 import { BlobStore } from '../../src/primary/blob-store.ts';
 import { OutputStore } from '../../src/primary/output-store.ts';
 import type { Stores } from '../../src/primary/retention.ts';
 import { createLogger } from '../../src/transport/log.ts';
 import { attemptFileName, type Digest } from '../../src/transport/primary-api.ts';
+
+export const VERSION = '1.0.0';
 
 /** Creates a directory that is deleted when the test ends. */
 export function temporaryDirectory(): string {

@@ -17,9 +17,8 @@ import { HttpClient } from '../../src/transport/http.ts';
 import { PrimaryApi } from '../../src/transport/primary-api.ts';
 import { readSecret } from '../../src/transport/secret.ts';
 import { clientTlsOptions } from '../../src/transport/tls.ts';
-import { temporaryDirectory } from './fixtures.ts';
+import { temporaryDirectory, VERSION } from './fixtures.ts';
 
-export const VERSION = '1.0.0';
 /** The options of `expect.poll`. The timeout only catches hangs. */
 export const POLL = { timeout: 120_000, interval: 20 };
 
