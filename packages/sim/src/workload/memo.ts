@@ -171,7 +171,11 @@ export class MemoizingExecutor implements WorkloadPort {
     const output = store.outputs().find(({ job }) => job === spec.job);
     // A finished job's map outputs are deleted, which must not count as work to redo.
     if (output?.success === true && this.jobs.length > 1) return [];
-    const published = new Set(output?.parts.keys());
+    // A foreign job's part does not save this job any work.
+    const published = new Set<number>();
+    for (const [task, { attempt }] of output?.parts ?? []) {
+      if (attempt.job === spec.job) published.add(task);
+    }
     const mapOnly = spec.reduces === 0;
     const total = splits.reduce((sum, split) => sum + split.length, 0);
     const tasks: RemainingTask[] = [];

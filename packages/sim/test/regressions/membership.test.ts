@@ -206,3 +206,26 @@ test('a job finishes while a replica with map outputs keeps pausing', () => {
   });
   expect(finishedAt).toBeLessThan(120_000_000);
 });
+
+// The replica's list of ended attempts filled a page and never shrank, so the primary kept waiting
+// to see whether the attempt that it had assigned was on the next page.
+test('an assignment that is lost on a link that stays cut in one direction is reassigned', () => {
+  const { statuses } = runSchedule('default', {
+    replicas: 8,
+    reduces: 6,
+    splitBytes: 90,
+    seed: '854c6bc3b285115d',
+    knobs: {
+      page: 1,
+      slots: 1,
+      heartbeat: 500_000,
+      secondJob: 0,
+      nondeterministicMaps: true,
+      attemptsPerTask: 2,
+      noSpeculation: true,
+      livenessMode: true,
+    },
+    faults: [{ at: 24_362_188, kind: 'cut', target: 'primary->replica-4', until: 24_362_189 }],
+  });
+  expect(statuses).toEqual(['succeeded', 'succeeded']);
+});

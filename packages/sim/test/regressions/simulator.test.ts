@@ -88,3 +88,16 @@ describe('long faults', () => {
     expect(finishedAt).toBeGreaterThan(3_600_000_000);
   });
 });
+
+// The deadline counted a foreign job's part as finished work, and left no time for the upload.
+test('a job that finds a foreign part has time to upload its own', () => {
+  const { statuses } = runSchedule('default', {
+    replicas: 1,
+    reduces: 1,
+    splitBytes: 1 << 20,
+    seed: 'eaac0d21d0d763b4',
+    knobs: { page: 1, extraTransferTime: 25_000_000, outputExists: 'part' },
+    faults: [{ at: 11_003_659, kind: 'cut', target: 'replica-0<->primary', until: 18_988_038 }],
+  });
+  expect(statuses).toEqual(['failed']);
+});

@@ -268,11 +268,9 @@ export function onHeartbeat(
   }
   recordContact(state, now, replica);
   replica.heartbeat = message.number;
-  const lastReceived = Math.max(message.lastAcked, replica.snapshotHeartbeat);
   replica.status = 'member';
   replica.isDraining = message.draining;
-  replica.acceptsWork =
-    !message.draining && message.number - lastReceived <= MAX_UNACKED_HEARTBEATS;
+  replica.acceptsWork = !message.draining && receivesResponses(replica, message);
   if (replica.backoffUntil !== null && now >= replica.backoffUntil) replica.backoffUntil = null;
   dropAcknowledged(replica, message.lastAcked);
   reconcileAttempts(state, now, replica, message);
@@ -280,6 +278,10 @@ export function onHeartbeat(
   sendHeartbeatResponse(state, replica, message, stale);
   if (!stale) sendUnreadLocations(state, replica, message.cursors);
   offerSlot(state, replica);
+}
+
+function receivesResponses(replica: ReplicaRecord, { number, lastAcked }: Heartbeat): boolean {
+  return number - Math.max(lastAcked, replica.snapshotHeartbeat) <= MAX_UNACKED_HEARTBEATS;
 }
 
 /** Records progress, frees the slots of ended attempts, and kills those that never arrived. */
@@ -290,8 +292,9 @@ function reconcileAttempts(
   message: Heartbeat,
 ): void {
   const { running, ended, number } = message;
-  // If the list is truncated, a missing attempt may have ended rather than been lost.
-  const isTruncated = ended.length >= state.timing.pageSize;
+  // If the list is truncated, a missing attempt may have ended rather than been lost. Wait for the
+  // list to shrink, unless the replica receives no responses: then it never will.
+  const isTruncated = ended.length >= state.timing.pageSize && receivesResponses(replica, message);
   for (let i = replica.live.length - 1; i >= 0; i--) {
     const live = replica.live[i];
     if (live === undefined) continue;
