@@ -11,7 +11,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'return onFetchFailure(state, from, message);',
+        anchor: 'return onFetchFailure(state, now, from, message);',
         replacement: "return assert(false, 'unexpected fetch failure');",
       },
     ],
@@ -32,7 +32,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'if (message.epoch > state.epoch) return checkEpochIfIdle(state);',
+        anchor: 'if (message.epoch > state.epoch) return this.onNewerEpoch(now, from, message);',
         replacement: '',
       },
     ],

@@ -176,6 +176,17 @@ describe('under a partition among the replicas that never heals', () => {
     ]);
   });
 
+  // Each report counted for a quarter of the timeout at most, and the error gave that sum.
+  test('fetches that hang for longer than the shuffle timeout count in full', () => {
+    const history = runSchedule('more reduces than slots', {
+      knobs,
+      cluster: { fetchTimeout: 70_000_000 },
+    });
+    expect(entriesOf(history, 'job-outcome')).toMatchObject([
+      { error: { message: expect.stringMatching(/no progress for 7\d s/) } },
+    ]);
+  });
+
   test('a job on two replicas moves to one of them, and succeeds', () => {
     expect(runSchedule('two replicas', { knobs }).statuses).toEqual(['succeeded']);
   });

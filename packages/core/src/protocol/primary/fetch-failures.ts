@@ -39,7 +39,7 @@ export function onFetchFailure(
   const live = findAttempt(reporter, message.attempt);
   // Never drop map outputs on the report of an attempt that has been killed or has ended.
   if (live === undefined || live.ended) return;
-  if (source.status === 'member') recordFailedFetch(state, now, live.task, source, message.problem);
+  if (source.status === 'member') recordFailedFetch(state, now, live.task, source, message);
   switch (message.problem) {
     case 'corrupt':
       return isReaderCorrupt ? killAttempt(state, live) : invalidateOutputs(state, source, message);

@@ -302,7 +302,7 @@ function reconcileAttempts(
     if (includesAttempt(live.attempt, ended)) endAttempt(state, live);
     else if (index >= 0) {
       recordProgress(live, now, message.progress[index] ?? 0);
-      recordShuffleProgress(live.task, live.progress);
+      if (live.task.kind === 'reduce') recordShuffleProgress(live.task, live.progress);
     } else if (live.ended || isTruncated) continue;
     else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);
   }

@@ -1,7 +1,7 @@
 /**
  * The task scheduler. It gives each free slot to the job that holds the fewest, like Hadoop's fair
- * scheduler without preemption between jobs. Within a job, maps go before reduces. If a map finds no
- * slot, a reduce of the same job is preempted.
+ * scheduler without preemption between jobs. Within a job, maps go before reduces. A reduce is
+ * preempted only if it waits for a map of its own job that finds no slot.
  */
 import { assert } from '../../errors/assert.ts';
 import type { AttemptId, Microseconds } from '../ids.ts';
@@ -97,16 +97,23 @@ function takeTask(state: PrimaryState, replica: ReplicaRecord): Task | undefined
   return undefined;
 }
 
-/** Returns the job that holds the fewest slots, and of those the oldest, that could use another. */
+/**
+ * Returns the job that holds the fewest slots among those that could use another. Jobs that hold
+ * equally many take turns, so that none starves if there are more jobs than slots.
+ */
 function fairestJob(state: PrimaryState, except: readonly Job[]): Job | null {
   let fairest: Job | null = null;
   for (const job of state.waiting.jobs) {
-    if (fairest !== null && job.busySlots >= fairest.busySlots) continue;
+    if (fairest !== null && compareShares(job, fairest) >= 0) continue;
     if (!hasSchedulableTask(state, job) || except.includes(job)) continue;
-    if (job.busySlots === 0) return job;
+    if (job.busySlots === 0 && job.lastAssignment === 0) return job;
     fairest = job;
   }
   return fairest;
+}
+
+function compareShares(a: Job, b: Job): number {
+  return a.busySlots - b.busySlots || a.lastAssignment - b.lastAssignment;
 }
 
 /**
@@ -164,6 +171,7 @@ export function assign(
     number: task.nextNumber++,
   };
   const live = addAttempt(state, now, task, replica, attempt);
+  job.lastAssignment = ++state.assignments;
   state.effects.push({
     kind: 'send',
     to: replica.id,

@@ -1,6 +1,6 @@
 /**
- * Fails a job if the fetches of one of its reduces keep failing. The remedies of fetch-failures.ts move maps and reduces
- * between replicas, which never ends if too few of the replicas can reach each other.
+ * Fails a job if the fetches of one of its reduces keep failing. The remedies of fetch-failures.ts move
+ * maps and reduces between replicas, which never ends if too few of the replicas can reach each other.
  *
  * A successful fetch is no sign of progress, because a reduce that has moved fetches the same segments
  * again. Progress is a reduce that has more segments than any of its earlier attempts had.
@@ -14,15 +14,14 @@ import type { PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts
 import { describeFailingSources } from './wait-reason.ts';
 
 /**
- * The time between two reports counts for at most this fraction of the timeout. Otherwise two
- * unrelated failures would fail a job whose maps take long to run again.
+ * The time before the first failure with a source counts for at most this fraction of the timeout.
+ * Otherwise two unrelated failures would fail a job whose maps take long to run again.
  */
 const MAX_GAP_FRACTION = 1 / 4;
 
 /** Ends the stall of a reduce if it has all its segments, or more than ever before. */
 export function recordShuffleProgress(task: Task, progress: number): void {
   const shuffled = Math.min(progress, SHUFFLE_SHARE);
-  if (task.kind === 'map') return;
   if (shuffled < SHUFFLE_SHARE && shuffled <= task.bestShuffleProgress) return;
   task.bestShuffleProgress = shuffled;
   task.job.shuffleStalls.delete(task);
@@ -34,11 +33,12 @@ export function recordFailedFetch(
   now: Microseconds,
   task: Task,
   source: ReplicaRecord,
-  problem: FetchFailure['problem'],
+  { problem, failures }: FetchFailure,
 ): void {
   const { shuffleTimeout } = state.timing;
   const { job } = task;
   const stall = job.shuffleStalls.get(task) ?? {
+    startedAt: now,
     duration: 0,
     reportedAt: now,
     problem,
@@ -46,7 +46,7 @@ export function recordFailedFetch(
   };
   job.shuffleStalls.set(task, stall);
   const gap = Math.max(0, now - stall.reportedAt);
-  stall.duration += Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
+  stall.duration += failures > 1 ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
   stall.reportedAt = now;
   if (problem !== stall.problem) stall.sources = [];
   stall.problem = problem;
@@ -56,7 +56,7 @@ export function recordFailedFetch(
 }
 
 function stallError({ job, index }: Task, stall: ShuffleStall): TaskError {
-  const seconds = Math.floor(stall.duration / 1_000_000);
+  const seconds = Math.floor((stall.reportedAt - stall.startedAt) / 1_000_000);
   const message = `The shuffle of reduce task ${index} has made no progress for ${seconds} s. ${describeFailingSources(job, stall.problem)}`;
   const code = 'LISPING_E_SHUFFLE_STALLED';
   if (stall.problem === 'unreachable') return { code, message };

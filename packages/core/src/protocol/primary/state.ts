@@ -136,6 +136,8 @@ interface Outage {
 
 /** A period in which the fetches of a reduce fail, and it does not advance. See shuffle-stall.ts. */
 export interface ShuffleStall {
+  readonly startedAt: Microseconds;
+  /** The time since `startedAt` that counts toward the shuffle timeout. */
   duration: Microseconds;
   reportedAt: Microseconds;
   /** The problem of the latest report, and the sources that have had it. */
@@ -168,6 +170,8 @@ export interface Job {
   /** The number of attempts that occupy a slot, and how many of them are reduces. */
   busySlots: number;
   liveReduces: number;
+  /** The value of `PrimaryState.assignments` after the job's latest assignment, or 0. */
+  lastAssignment: number;
   /** The live attempts, ordered by start time. */
   readonly running: { readonly map: Set<LiveAttempt>; readonly reduce: Set<LiveAttempt> };
   /** The number of maps with at least one available copy of their output. */
@@ -346,6 +350,8 @@ export interface PrimaryState {
   awaitUntil: Microseconds;
   /** Something has changed that may allow a queued task to be assigned. */
   needsScheduling: boolean;
+  /** The number of attempts assigned in this epoch. */
+  assignments: number;
   /** The time of the last event, or -1 before the first. Used to detect pauses. */
   lastEventAt: Microseconds;
   /** When an epoch check last found no successor. */
@@ -391,6 +397,7 @@ export function createState(self: NodeId, timing: Timing): PrimaryState {
     awaitedReplicas: new Set(),
     awaitUntil: 0,
     needsScheduling: false,
+    assignments: 0,
     lastEventAt: -1,
     lastEpochCheckAt: 0,
     pauseCheck: 'none',
@@ -423,6 +430,7 @@ export function createJob(
     reducesQueued: 0,
     busySlots: 0,
     liveReduces: 0,
+    lastAssignment: 0,
     running: { map: new Set(), reduce: new Set() },
     mapsAvailable: 0,
     mapsAvailableAt: 0,
