@@ -22,31 +22,38 @@ interface ImportOptions {
 /** Returns the job file's default export, which `evaluate` imports. */
 export async function evaluateJobFile(
   evaluate: () => Promise<unknown>,
-  { file, locator, running = {} }: ImportOptions,
+  options: ImportOptions,
 ): Promise<unknown> {
   try {
     return unwrapTranspiled(await evaluate());
   } catch (error) {
-    const where = locator.find(error);
-    if (isLispingError(error)) throw error.with({ where });
-    const reason = errorMessage(error);
-    if (/(Dynamic require of|Cannot find module) ["'][^"']*\.node["']/.test(reason)) {
-      throw new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
-        where,
-        hint: NATIVE_CODE_HINT,
-      });
-    }
-    const missing = missingExport(reason, running);
-    if (missing !== null)
-      throw new LispingError('LISPING_E_JOB_COMPILE', missing, {
-        where,
-        hint: 'Check the spelling of the imported name.',
-      });
-    throw new LispingError('LISPING_E_JOB_LOAD', `Failed to load ${displayPath(file)}: ${reason}`, {
+    throw loadError(error, options);
+  }
+}
+
+/** Explains what the top-level code of a job file has thrown. */
+export function loadError(
+  error: unknown,
+  { file, locator, running = {} }: ImportOptions,
+): LispingError {
+  const where = locator.find(error);
+  if (isLispingError(error)) return error.with({ where });
+  const reason = errorMessage(error);
+  if (/(Dynamic require of|Cannot find module) ["'][^"']*\.node["']/.test(reason)) {
+    return new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
       where,
-      cause: error,
+      hint: NATIVE_CODE_HINT,
     });
   }
+  const missing = missingExport(reason, running);
+  if (missing !== null) {
+    const hint = 'Check the spelling of the imported name.';
+    return new LispingError('LISPING_E_JOB_COMPILE', missing, { where, hint });
+  }
+  return new LispingError('LISPING_E_JOB_LOAD', `Failed to load ${displayPath(file)}: ${reason}`, {
+    where,
+    cause: error,
+  });
 }
 
 /** Returns a function that removes the global variables that have been created since this call. */

@@ -15,3 +15,17 @@ test('a compile error keeps the hint from the bundler', async () => {
     where: { file: expect.stringMatching(/job\.ts$/), line: 2 },
   });
 });
+
+test('top-level code that throws only when it runs again is an error of the job', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-load-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => void Reflect.deleteProperty(Math, 'loaded'));
+  const code = `import { job } from 'lisping';
+    if (Math.loaded) throw new Error('again');
+    Math.loaded = true;
+    export default job({ map() {} });`;
+  writeFileSync(join(directory, 'job.ts'), code);
+  const core = import.meta.resolve('@lisping/core');
+  const { isolate } = await loadJob(directory, { lisping: core, 'lisping/job': core });
+  await expect(isolate()).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
+});

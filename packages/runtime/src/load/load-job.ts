@@ -5,7 +5,14 @@ import { pathToFileURL } from 'node:url';
 import type { AnyJob } from '@lisping/core';
 import { withWriteErrors } from '../output/write-errors.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
-import { defaultOf, evaluateJobFile, jobsOf, trackGlobals, unwrapTranspiled } from './evaluate.ts';
+import {
+  defaultOf,
+  evaluateJobFile,
+  jobsOf,
+  loadError,
+  trackGlobals,
+  unwrapTranspiled,
+} from './evaluate.ts';
 import { makeJobDirectory } from './job-directory.ts';
 import { findJobFile } from './job-file.ts';
 import { toSynchronousFactory, type JobModule } from './job-module.ts';
@@ -55,7 +62,13 @@ async function importIsolated(
   });
   if (imported === null) return null;
   const evaluate = imported.exported as () => unknown; // written by `toSynchronousFactory`
-  const instances = (): readonly AnyJob[] => jobsOf(unwrapTranspiled(evaluate()), bundle.file);
+  const instances = (): readonly AnyJob[] => {
+    try {
+      return jobsOf(unwrapTranspiled(evaluate()), bundle.file);
+    } catch (error) {
+      throw loadError(error, { file: bundle.file, locator: imported.locator, running });
+    }
+  };
   const jobs = instances().map((job, pass) => ({ ...job, instantiate: () => instances()[pass]! }));
   return { jobs, locator: imported.locator };
 }
