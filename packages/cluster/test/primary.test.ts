@@ -6,6 +6,8 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  rmSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
@@ -40,6 +42,19 @@ test('stores blobs, and serves ranges of them', async () => {
   await expect(buffer(api.read(blob, { offset: 1, length: DATA.length }))).rejects.toThrow('range');
   await api.putBlob(sha256Of(''), Buffer.alloc(0));
   expect(await api.getBlob(sha256Of(''))).toHaveLength(0);
+});
+
+test('names a file that it cannot access', async () => {
+  const { api, root } = await startNodes();
+  await api.putBlob(blob.sha256, streamOf(DATA));
+  // Permissions do not stop root, but a loop of links does.
+  const path = join(root, 'primary/blobs', blob.sha256);
+  rmSync(path);
+  symlinkSync(path, path);
+  await expect(api.getBlob(blob.sha256)).rejects.toMatchObject({
+    code: 'LISPING_E_FILE',
+    message: expect.stringContaining(`${path} (ELOOP)`),
+  });
 });
 
 test('keeps nothing of an upload that has another hash or is cut', async () => {

@@ -12,7 +12,7 @@ export class LogsCommand extends BaseCommand {
   static override usage = 'logs JOB_ID --on HOST:PORT --secret-file FILE [FLAGS]';
   static override description = `Shows the stdout and stderr of each attempt, including those that are running. The id of any pass of a pipeline covers all passes.
 
-A replica keeps the first and the last 32 KiB of an attempt's output, for 24 hours and up to 64 MiB in total. A warning names each replica that could not be asked.
+A replica keeps the first and the last 32 KiB of an attempt's output, for 24 hours and up to 64 MiB in total. A warning names each replica that could not be asked, unless it was drained.
 
 Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 interrupted.`;
 
@@ -38,8 +38,11 @@ Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 inte
     task: Flags.string({
       helpValue: 'TASK',
       summary: 'Show only this task, such as map-3 or reduce-0',
-      parse: parser('a task such as map-3 or reduce-0', (input) =>
-        /^(map|reduce)-(0|[1-9]\d*)$/.test(input) ? input : undefined,
+      parse: parser(
+        'a task such as map-3 or reduce-0',
+        (input) =>
+          // `lisping status` appends the attempt, as in map-3/1.0.
+          /^((?:map|reduce)-(?:0|[1-9]\d*))(?:\/\d+\.\d+)?$/.exec(input)?.[1],
       ),
     }),
     on: addressFlag({ required: true, summary: "The primary's address" }),

@@ -26,11 +26,14 @@ export function formatStatus(address: string, status: ClusterView, output: Outpu
   );
   const sum = (key: 'slots' | 'running'): string =>
     formatCount(members.reduce((total, replica) => total + replica[key], 0));
-  const lost = status.replicas.length - members.length;
+  const others = (['lost', 'newer-epoch'] as const).flatMap((state) => {
+    const count = status.replicas.filter((replica) => replica.state === state).length;
+    return count === 0 ? [] : [`${count} ${state}`];
+  });
   const facts = [
     address,
     `epoch ${status.epoch}`,
-    plural(members.length, 'replica') + (lost === 0 ? '' : ` (and ${lost} lost)`),
+    plural(members.length, 'replica') + (others.length === 0 ? '' : ` (and ${others.join(', ')})`),
     `${sum('running')}/${sum('slots')} slots in use`,
   ];
   const blocks = [

@@ -28,6 +28,8 @@ const actions = {
   interval() { Promise.resolve().then(() => setInterval(() => {}, 600_000)); },
   server() { Promise.resolve().then(() => createServer().listen(0, '127.0.0.1').unref()); },
   file() { fs.writeFileSync('left', ''); },
+  prototype() { Object.defineProperty(Array.prototype, 'left', { value: 1 }); },
+  console() { console.log = console.error; },
   directory() { process.chdir('..'); },
   removal() { fs.rmdirSync(process.cwd()); },
 };
@@ -115,7 +117,7 @@ test.each(['nothing', 'globals', 'callback'])(
   },
 );
 
-test.each(['timer', 'interval', 'server', 'file', 'directory', 'removal'])(
+test.each(['timer', 'interval', 'server', 'file', 'prototype', 'console', 'directory', 'removal'])(
   'a process is not reused after the action "%s"',
   async (action) => {
     const [first, second, third] = await processesOf(action);

@@ -90,6 +90,9 @@ function warningsOf(replica: ClusterLogs[number]): Warning[] {
     warn(`${name} has the logs of ${more} than one response holds`, 'Select a task with --task.');
   }
   if (replica.hasEvicted)
-    warn(`${name} has deleted logs of this job to make room for newer ones`, 'Print less.');
+    warn(
+      `${name} has deleted logs of this job to make room for newer ones`,
+      'A replica keeps 64 MiB of logs for all jobs together. Read them sooner, or print less.',
+    );
   return warnings;
 }

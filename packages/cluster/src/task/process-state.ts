@@ -1,4 +1,4 @@
-// Undoes what an attempt has changed in its process, and detects what cannot be undone.
+// Resets a task process after an attempt, and decides whether the process can run another one.
 import { createHook } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
@@ -19,6 +19,7 @@ export function watchProcessState(): { restore(): Promise<boolean> } {
   const removeNewGlobals = trackGlobals();
   const removeNewListeners = trackListeners(process);
   const hasOpenHandles = trackHandles();
+  const hasChangedBuiltIns = trackBuiltIns();
   // Work on the thread pool has no handle, but keeps the event loop from becoming empty.
   let hasDrained = false;
   process.once('beforeExit', () => void (hasDrained = true));
@@ -28,7 +29,7 @@ export function watchProcessState(): { restore(): Promise<boolean> } {
       removeNewListeners();
       process.env = env;
       for (const name of Object.keys(env)) Reflect.deleteProperty(env, name);
-      if ((await hasOpenHandles()) || !hasDrained) return false;
+      if ((await hasOpenHandles()) || !hasDrained || hasChangedBuiltIns()) return false;
       const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
       const canPrint = process.stdout.writable && process.stderr.writable;
       return canPrint && used < HEAP_FRACTION_MAX * limit && isUnchanged(directory);
@@ -43,6 +44,24 @@ function isUnchanged(directory: string): boolean {
   } catch {
     return false; // the job has removed it
   }
+}
+
+/** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */
+function trackBuiltIns(): () => boolean {
+  const objects = valuesOf(globalThis)
+    .filter((value) => value !== globalThis)
+    .flatMap((value) => [value, typeof value === 'function' ? value.prototype : null])
+    .filter((value): value is object => value === Object(value));
+  const before = objects.flatMap(valuesOf);
+  return () => {
+    const after = objects.flatMap(valuesOf);
+    return after.length !== before.length || after.some((value, i) => !Object.is(value, before[i]));
+  };
+}
+
+/** Calls no getter, because Node's getters load modules. */
+function valuesOf(object: object): unknown[] {
+  return Reflect.ownKeys(object).map((key) => Object.getOwnPropertyDescriptor(object, key)?.value);
 }
 
 function trackListeners(emitter: EventEmitter): () => void {

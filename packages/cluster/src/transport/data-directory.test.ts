@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -25,10 +25,20 @@ test.each([
 });
 
 test('a directory that other users may need is refused, and left as it is', async () => {
-  const path = directoryWith(0o777, 'notes.txt');
+  const path = directoryWith(0o777, 'journal-of-alice.txt');
   await expect(openDataDirectory(path, 'primary', ['journal'])).rejects.toMatchObject({
-    message: expect.stringContaining('also holds notes.txt'),
+    message: expect.stringContaining('"journal-of-alice.txt"'),
     hint: expect.stringContaining(`--data-dir ${path}/lisping`),
   });
   expect(modeOf(path)).toBe(0o777);
+});
+
+// Only root can give a directory away.
+test.runIf(process.geteuid?.() === 0)("another user's directory is refused", async () => {
+  const path = directoryWith(0o700, 'primary.json');
+  chownSync(path, 65_534, 65_534);
+  await expect(openDataDirectory(path, 'primary', ['journal'])).rejects.toMatchObject({
+    message: expect.stringContaining('belongs to user 65534'),
+    hint: expect.stringContaining('chown -R 0'),
+  });
 });

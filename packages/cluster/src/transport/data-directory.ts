@@ -91,16 +91,19 @@ export async function openDataDirectory(
 
 /** Closes a directory to other users. It refuses one that has other uses, such as /tmp. */
 function makePrivate(path: string, given: string, own: readonly string[]): void {
-  if ((statSync(path).mode & 0o077) === 0) return;
+  const { mode, uid } = statSync(path);
+  const user = process.geteuid?.() ?? uid;
+  if ((mode & 0o077) === 0 && uid === user) return;
   const refuse = (reason: string): never => {
     const message = `Other users can access the data directory ${given}, and ${reason}`;
-    const hint = `Pass a new directory inside it, such as --data-dir ${shellQuote(join(given, 'lisping'))}. To keep using this one, have its owner run \`chmod 700\` on it.`;
+    const hint = `Pass a new directory inside it, such as --data-dir ${shellQuote(join(given, 'lisping'))}. To keep using this one, run \`chown -R ${user}\` and \`chmod 700\` on it.`;
     throw new LispingError('LISPING_E_FILE', message, { hint });
   };
   const isOwn = (name: string): boolean =>
-    LOCK.test(name) || name === 'lost+found' || own.some((each) => name.startsWith(each));
+    LOCK.test(name) || name === 'lost+found' || own.includes(name.replace(/\.new$/, ''));
+  if (uid !== user) refuse(`it belongs to user ${uid}`);
   const foreign = readdirSync(path).find((name) => !isOwn(name));
-  if (foreign !== undefined) refuse(`it also holds ${foreign}, which they may need`);
+  if (foreign !== undefined) refuse(`they may need the file "${foreign}" in it`);
   try {
     chmodSync(path, 0o700);
   } catch (error) {
@@ -133,7 +136,7 @@ async function lock(path: string, given: string): Promise<() => void> {
     }
     return release;
   } catch (error) {
-    release();
+    server.close(); // deletes the socket, if this process could create it
     throw writeError(given, error);
   } finally {
     if (isTooLong) rmSync(shortPath, { force: true });

@@ -65,7 +65,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   server.on('request', (request, response) => {
     const handled = dispatch(options.routes, request, response)
       .catch((cause: unknown) => {
-        const error = toLispingError(cause);
+        const error = routeError(cause);
         // A transfer that the peer has cut is routine.
         if (response.headersSent || response.destroyed) return void response.destroy();
         const status = STATUS[error.code] ?? 500;
@@ -149,6 +149,16 @@ function limitHandshakes(server: HttpsServer, log: Logger): ReadonlySet<Socket> 
   });
   server.on('secureConnection', (socket) => forget(keyOf(socket)));
   return sockets;
+}
+
+/** A file of the data directory that the node cannot access is no bug in Lisping. */
+function routeError(cause: unknown): LispingError {
+  if (!(cause instanceof Error && 'syscall' in cause && 'path' in cause)) {
+    return toLispingError(cause);
+  }
+  const message = `A node of the cluster cannot access ${String(cause.path)} (${errorCode(cause)})`;
+  const hint = 'Check its disk, and that the user who runs it owns all files in its --data-dir.';
+  return new LispingError('LISPING_E_FILE', message, { hint, cause });
 }
 
 const STATUS: Partial<Record<ErrorCode, number>> = {
