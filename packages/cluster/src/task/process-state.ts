@@ -50,7 +50,7 @@ function isUnchanged(directory: string): boolean {
 function trackBuiltIns(): () => boolean {
   const objects = valuesOf(globalThis)
     .filter((value) => value !== globalThis)
-    .flatMap((value) => [value, typeof value === 'function' ? value.prototype : null])
+    .flatMap((value): unknown[] => [value, typeof value === 'function' ? value.prototype : null])
     .filter((value): value is object => value === Object(value));
   const before = objects.flatMap(valuesOf);
   return () => {
@@ -61,7 +61,9 @@ function trackBuiltIns(): () => boolean {
 
 /** Calls no getter, because Node's getters load modules. */
 function valuesOf(object: object): unknown[] {
-  return Reflect.ownKeys(object).map((key) => Object.getOwnPropertyDescriptor(object, key)?.value);
+  return Reflect.ownKeys(object).map(
+    (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
+  );
 }
 
 function trackListeners(emitter: EventEmitter): () => void {
