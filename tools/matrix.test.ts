@@ -65,7 +65,7 @@ describe('without input', () => {
     const { output, tasks } = expectPass({ ...cell, inputs: [] });
     expect(tasks.map.total).toBe(0);
     expect(output.records).toBe(0);
-    expect(output.parts.map((part) => part.length)).toEqual(new Array(cell.reduces).fill(0));
+    expect(output.parts.map(({ bytes }) => bytes.length)).toEqual(new Array(cell.reduces).fill(0));
   });
 
   test('the command line writes empty parts for an empty file', () => {

@@ -148,7 +148,7 @@ export function simulateWorkload(
 }
 
 function partsAsInputs({ output }: SimulationResult, pass: number): InputBytes[] {
-  return output.parts.map((bytes, part) => ({
+  return output.parts.map(({ bytes }, part) => ({
     path: `${passName(pass)}/${partName(part)}`,
     bytes,
   }));

@@ -471,10 +471,10 @@ function writeParts(
 ): Part[] {
   try {
     prepareOutput(plan);
-    const parts = output.parts.map((bytes, request) => {
-      const part = createPart(plan, partName(request) + (compress === undefined ? '' : '.gz'));
+    const parts = output.parts.map(({ bytes, records }, index) => {
+      const part = createPart(plan, partName(index) + (compress === undefined ? '' : '.gz'));
       part.write(compress === undefined ? bytes : gzipSync(bytes));
-      return part.finish(linesIn(bytes));
+      return part.finish(records);
     });
     createPart(plan, '_SUCCESS').finish(0);
     commitOutput(plan);
@@ -483,14 +483,6 @@ function writeParts(
     discardOutput(plan);
     throw error;
   }
-}
-
-const LF = 0x0a;
-
-function linesIn(bytes: Uint8Array): number {
-  let lines = 0;
-  for (let at = bytes.indexOf(LF); at !== -1; at = bytes.indexOf(LF, at + 1)) lines++;
-  return lines;
 }
 
 function located(error: LispingError, { locator }: LoadedSimulation): LispingError {

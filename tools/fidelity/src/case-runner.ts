@@ -246,7 +246,7 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
     const broken = checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`);
     throw new Error(`Simulation verdict ${verdict}: ${broken.join('; ')}`);
   }
-  const parts = output.parts.map((bytes, i) => [partName(i), Buffer.from(bytes)] as const);
+  const parts = output.parts.map(({ bytes }, i) => [partName(i), Buffer.from(bytes)] as const);
   return {
     ...named(Object.fromEntries([...parts, ['_SUCCESS', Buffer.alloc(0)]])),
     counters: comparable(counters),

@@ -40,35 +40,58 @@ test('every example with a job is covered', () => {
   expect(jobs.sort()).toEqual(Object.keys(SETTINGS));
 });
 
-test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, schedules }) => {
-  const job = join(EXAMPLES, name);
-  const common = [
-    '--input',
-    join(job, 'input'),
-    `--reduces=${reduces}`,
-    `--split-bytes=${splitBytes}`,
-    ...(name === 'trip-planner' ? [`--file=stops=${join(job, 'input/stops.txt')}`] : []),
-  ];
+/** Runs a job on each host, compares the results, and returns the local one. */
+async function runEverywhere(name: string, schedules: number, args: readonly string[]) {
   const execute = async (host: string, command: string, ...flags: string[]) => {
     const output = `${name}-${host}`;
-    const args = [command, job, ...common, ...flags, '--output', output, '--json'];
-    const result = await sandbox.lispingWithEnv(environment, ...args);
+    const all = [command, ...args, ...flags, '--output', output, '--json'];
+    const result = await sandbox.lispingWithEnv(environment, ...all);
     expect(result, result.stdout).toMatchObject({ code: 0 });
     return { json: parseJson(result), files: sandbox.readDirectory(output) };
   };
   const local = await execute('local', 'run');
-  expect(Object.keys(local.files)).toHaveLength(reduces + 1);
 
   const faults = ['--replicas=6', '--fail-rate=0.5', `--schedules=${schedules}`, `--seed=${name}`];
   const simulated = await execute('simulated', 'sim', ...faults);
   expect(simulated.json).toMatchObject({ verdict: 'passed', schedules });
   expect(simulated.files).toEqual(local.files);
+  for (const field of ['job', 'parts', 'warnings']) {
+    expect(simulated.json[field]).toEqual(local.json[field]);
+  }
 
   const live = await execute('live', 'run', ...cluster.flags);
   expect(live.files).toEqual(local.files);
   for (const field of ['job', 'parts', 'counters', 'warnings', 'inputFiles', 'inputRecords']) {
     expect(live.json[field]).toEqual(local.json[field]);
   }
+  return local;
+}
+
+test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, schedules }) => {
+  const job = join(EXAMPLES, name);
+  const { files } = await runEverywhere(name, schedules, [
+    job,
+    `--input=${join(job, 'input')}`,
+    `--reduces=${reduces}`,
+    `--split-bytes=${splitBytes}`,
+    ...(name === 'trip-planner' ? [`--file=stops=${join(job, 'input/stops.txt')}`] : []),
+  ]);
+  expect(Object.keys(files)).toHaveLength(reduces + 1);
+});
+
+test('the header and the quoted newlines of CSV output are not counted as records', async () => {
+  writeFileSync(sandbox.file('words.txt'), 'a\nb\nc\n');
+  writeFileSync(
+    sandbox.file('to-csv.mjs'),
+    `import { csv, job } from 'lisping';
+    export default job({
+      output: csv({ header: true, columns: ['word', 'note'] }),
+      map: (word, emit) => emit(word, 1),
+      reduce: (word, _ones, emit) => emit(word, 'two\\nlines'),
+    });`,
+  );
+  const { json } = await runEverywhere('csv', 1, ['to-csv.mjs', '--input=words.txt']);
+  expect(json['parts']).toMatchObject([{ records: 3 }]);
 });
 
 test('every split of a CSV file receives the header on a live cluster', async () => {

@@ -62,8 +62,8 @@ export interface SimulationResult extends Totals {
     readonly records: number;
     /** The SHA-256 of the concatenated parts, in hexadecimal. */
     readonly sha256: string;
-    /** The contents of the part files, in partition order. */
-    readonly parts: readonly Uint8Array[];
+    /** The part files, in partition order. `records` is the number that the task emitted. */
+    readonly parts: readonly Pick<PartContent, 'bytes' | 'records'>[];
   };
   /** The job's final counters in the schedule that produced `output`. */
   readonly counters: Readonly<Record<string, number>>;
@@ -106,7 +106,7 @@ export function summarizeOutput(parts: readonly PartContent[]): SimulationResult
   return {
     records: parts.reduce((sum, part) => sum + part.records, 0),
     sha256: sha256.digest('hex'),
-    parts: parts.map((part) => part.bytes),
+    parts: parts.map(({ bytes, records }) => ({ bytes, records })),
   };
 }
 
