@@ -1,9 +1,8 @@
-// The options that `simulate()` and `check()` share, their validation, and how both are stopped.
+// The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
-import { assertKnownOptions, isJob, isPipeline, LispingError } from '@lisping/core';
-import { isRecordOfStrings, validateSharedOptions, type Supervised } from '@lisping/runtime';
+import { LispingError } from '@lisping/core';
+import { CallerWatch, type Supervised } from '@lisping/runtime';
 import type { InputBytes } from '@lisping/sim';
-import { usageError } from '../flags/usage-error.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
 export type InMemoryFile = {
@@ -57,72 +56,6 @@ export interface TestOptions<Progress> {
   readonly jobOutput?: NodeJS.WritableStream | undefined;
 }
 
-/** What an option must be, and a test for it. Null if it is validated elsewhere. */
-export type Rule = readonly [what: string, test: (value: unknown) => boolean] | null;
-
-export const BOOLEAN: Rule = ['a boolean', (value) => typeof value === 'boolean'];
-const STRINGS: Rule = ['an object whose values are strings', isRecordOfStrings];
-
-export const TEST_RULES = {
-  input: [
-    "a path, records as in `{ lines: ['a b', 'c'] }`, `{ content }`, or an array of these",
-    (value) => [value].flat().every(isInput),
-  ],
-  recursive: null,
-  reduces: null,
-  parameters: STRINGS,
-  files: null,
-  env: STRINGS,
-  sample: ['"all"', (value) => value === 'all'],
-  strict: BOOLEAN,
-  seed: ['a string', (value) => typeof value === 'string'],
-  signal: null,
-  onProgress: null,
-  jobOutput: ['a writable stream', (value) => value instanceof Object && 'write' in value],
-} satisfies Record<keyof TestOptions<never>, Rule>;
-
-function isInput(value: unknown): boolean {
-  if (typeof value === 'string') return value !== '';
-  const { name = '', lines, content, ...others } = { ...(value as Record<string, unknown>) };
-  if (typeof name !== 'string' || Object.keys(others).length > 0) return false;
-  if (lines === undefined) return typeof content === 'string' || content instanceof Uint8Array;
-  return content === undefined && Array.isArray(lines) && !lines.includes(undefined);
-}
-
-/** Checks what the command line's flag parser would, since JavaScript callers can pass anything. */
-export function validateTest(
-  owner: string,
-  job: unknown,
-  options: TestOptions<never>,
-  rules: Readonly<Record<string, Rule>>,
-): void {
-  if (typeof job !== 'string' && !isJob(job) && !isPipeline(job)) {
-    throw new LispingError(
-      'LISPING_E_NOT_A_JOB',
-      `${owner}() expects a job, a pipeline or a path`,
-      {
-        hint: 'Pass the result of job() or pipeline(), or the path of a job file, as the first argument.',
-      },
-    );
-  }
-  assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(rules) });
-  validateSharedOptions(owner, options);
-  for (const [name, value] of Object.entries(options)) {
-    const rule = rules[name];
-    if (value === undefined || !rule || rule[1](value)) continue;
-    throw usageError(
-      `The ${owner}() option "${name}" must be ${rule[0]}`,
-      'Correct it, or omit it.',
-    );
-  }
-  if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
-    throw usageError(
-      `The ${owner}() option "env" requires a job file`,
-      'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
-    );
-  }
-}
-
 export function inputsOf(input: TestInput = []): (string | InputBytes)[] {
   return [input].flat().map((file, index) => {
     if (typeof file === 'string') return file;
@@ -151,32 +84,20 @@ export async function untilStopped<Progress, Result>(
   isInThread: boolean,
   start: (report: (progress: Progress) => void) => Supervised<Result> | Promise<Result>,
 ): Promise<Result> {
-  const interrupted = (): LispingError =>
-    new LispingError('LISPING_E_INTERRUPTED', 'Interrupted while testing the job', {
-      cause: signal?.reason,
-    });
-  const throwIfAborted = (): void => {
-    if (signal?.aborted === true) throw interrupted();
-  };
-  throwIfAborted();
-  let fail: (error: unknown) => void;
-  const failed = new Promise<never>((_resolve, reject) => (fail = reject));
-  const started = start((progress) => {
-    try {
-      Promise.resolve(onProgress?.(progress)).catch(fail); // it may be async
-      throwIfAborted();
-    } catch (error) {
-      if (isInThread) throw error;
-      fail(error);
-    }
+  const watch = new CallerWatch(signal, () => {
+    const message = 'Interrupted while testing the job';
+    return new LispingError('LISPING_E_INTERRUPTED', message, { cause: signal?.reason });
   });
-  if (started instanceof Promise) return await Promise.race([failed, started]);
-  const onAbort = (): void => fail(interrupted());
-  signal?.addEventListener('abort', onAbort);
+  const report = watch.guard(onProgress);
+  let started: ReturnType<typeof start> | undefined;
   try {
-    return await Promise.race([failed, started.result]);
+    started = start((progress) => {
+      report(progress);
+      if (isInThread) watch.stopped.throwIfAborted();
+    });
+    return await watch.race(started instanceof Promise ? started : started.result);
   } finally {
-    signal?.removeEventListener('abort', onAbort);
-    await started.stop();
+    watch.close();
+    if (!(started instanceof Promise)) await started?.stop();
   }
 }

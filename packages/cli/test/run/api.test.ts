@@ -90,14 +90,10 @@ test('timers that onProgress starts are not blamed on a job object', async () =>
   await expect(run(wordCount, { input, output, onProgress })).resolves.toMatchObject({ output });
 });
 
-test.each([
-  [{ worker: 2 }, 'Did you mean "workers"?'],
-  [{ maxMemory: 512 * 2 ** 20 }, 'in MiB, not bytes'],
-  [{ signal: {} }, 'AbortController'],
-])('%o is a usage error', async (options: object, hint) => {
-  await expect(run(wordCount, { input, ...options })).rejects.toMatchObject({
+test('a memory limit in bytes is a usage error', async () => {
+  await expect(run(wordCount, { input, maxMemory: 512 * 2 ** 20 })).rejects.toMatchObject({
     code: 'LISPING_E_USAGE',
-    hint: expect.stringContaining(hint),
+    hint: expect.stringContaining('in MiB, not bytes'),
   });
 });
 

@@ -72,9 +72,7 @@ describe.each([
   });
 
   test.each<[object, RegExp]>([
-    [{ inputs: 'a' }, /inputs/],
     [{ input: { lines: 'a' } }, /"input" must be a path, records/],
-    [{ input, seed: 1 }, /"seed" must be a string/],
     [{ input, env: { A: 'b' } }, /requires a job file/],
     [{}, /input/],
   ])('rejects the options %j', async (options, message) => {

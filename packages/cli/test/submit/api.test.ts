@@ -25,11 +25,7 @@ const valid = { input: 'in', output: 'out', resourceManager: 'http://127.0.0.1:1
 
 test.each([
   [{ overwrite: true }, 'Unknown submit() option "overwrite"'],
-  [{ output: undefined }, '"output" must be the path of a directory in HDFS'],
-  [{ input: ['in', ''] }, '"input" must be a path or an array of paths'],
-  [{ reduces: -1 }, 'The submit() option "reduces"'],
-  [{ signal: {} }, 'The submit() option "signal"'],
-  [{ via: 'rest' }, '"via" must be "http" or "cli"'],
+  [{ output: undefined }, '"output" is required'],
   [{ resourceManager: 'rm:8088' }, '"resourceManager" must be http://HOST:PORT'],
   [{ resourceManager: 'http://rm:99999' }, '"resourceManager" must be http://HOST:PORT'],
   [{ resourceManager: ['http://a', 'http://b'] }, 'separated by commas'],

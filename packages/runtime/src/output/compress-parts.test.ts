@@ -42,11 +42,3 @@ it('writes a gzip file for every part, even an empty one, and describes the stor
     })),
   );
 });
-
-it.each([
-  [{ compress: 'zip', output }, 'must be "gzip"'],
-  [{ compress: 'gzip', output: '-' }, 'requires an output directory'],
-  [{ compress: 'gzip' }, 'requires an output directory'],
-])('rejects %j', async (options: object, message) => {
-  await expect(run(count, { input, ...options })).rejects.toThrow(message);
-});

@@ -4,7 +4,8 @@ import { processWarnings } from '@lisping/runtime';
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/testing';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath } from '../job-path.ts';
-import { inputsOf, randomSeed, TEST_RULES, untilStopped, validateTest } from '../test-options.ts';
+import { validateCheck } from '../options/validate.ts';
+import { inputsOf, randomSeed, untilStopped } from '../test-options.ts';
 import type { TestOptions } from '../test-options.ts';
 
 export async function checkJob(
@@ -12,7 +13,7 @@ export async function checkJob(
   options: TestOptions<CheckProgress>,
 ): Promise<CheckResult> {
   const job = toJobPath(given);
-  validateTest('check', job, options, TEST_RULES);
+  validateCheck(job, options);
   const { recursive, reduces, parameters, files, env, sample, seed = randomSeed() } = options;
   const settings = {
     inputs: inputsOf(options.input),

@@ -3,10 +3,8 @@ import { availableParallelism } from 'node:os';
 import type { ErrorReport } from '@lisping/core';
 import type { Fault, Knobs } from '@lisping/sim';
 import type { SimReply, SimRequest } from '@lisping/testing';
-import { usageError } from '../../flags/usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
-import { BOOLEAN, inputsOf, randomSeed, TEST_RULES, validateTest } from '../test-options.ts';
-import type { Rule, TestOptions } from '../test-options.ts';
+import { inputsOf, randomSeed, type TestOptions } from '../test-options.ts';
 
 /** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
 export interface BuiltInJob {
@@ -108,47 +106,6 @@ interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedu
   readonly schedule: readonly Fault[];
   /** The id for `lisping replay ID JOB`. */
   readonly replay: string;
-}
-
-function integer(min: number, max: number): Rule {
-  const test = (value: unknown): boolean =>
-    Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
-  return [`an integer from ${min} to ${max}`, test];
-}
-
-const RULES = {
-  ...TEST_RULES,
-  replicas: integer(1, 100_000),
-  failRate: ['a number from 0 to 1', (rate) => typeof rate === 'number' && rate >= 0 && rate <= 1],
-  faults: ['"swarm" or an array of faults', (value) => value === 'swarm' || Array.isArray(value)],
-  allowFatalFaults: BOOLEAN,
-  knobs: null,
-  schedules: integer(1, 1_000_000_000),
-  splitBytes: null,
-  pass: integer(0, 1_000),
-  workers: integer(1, 1_024),
-  keepGoing: BOOLEAN,
-  shrink: BOOLEAN,
-  memo: BOOLEAN,
-  checkDeterminism: BOOLEAN,
-  taskTimeoutMs: integer(1, 1_000_000_000),
-} satisfies Record<keyof SimulateOptions, Rule>;
-
-export function validateSimulation(job: unknown, options: SimulateOptions): void {
-  validateTest('simulate', job, options, RULES);
-  if (options.faults !== undefined && options.failRate !== undefined) {
-    throw usageError(
-      'The simulate() option "failRate" cannot be used with "faults"',
-      'Both choose the faults to inject. Remove one of the two.',
-    );
-  }
-  for (const name of ['knobs', 'allowFatalFaults'] as const) {
-    if (options[name] === undefined || Array.isArray(options.faults)) continue;
-    throw usageError(
-      `The simulate() option "${name}" requires a list of "faults"`,
-      'Pass a list, which may be empty, or omit the option.',
-    );
-  }
 }
 
 /** Applies the defaults. The request writes no files. A `job` of null is the built-in word count. */

@@ -4,8 +4,9 @@ import { processWarnings } from '@lisping/runtime';
 import { simulateInThread, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply } from '@lisping/testing';
 import { toJobPath } from '../job-path.ts';
+import { validateSimulate } from '../options/validate.ts';
 import { untilStopped } from '../test-options.ts';
-import { simulationRequest, validateSimulation } from './options.ts';
+import { simulationRequest } from './options.ts';
 import type { SimulateOptions, SimulateProgress, SimulateResult } from './options.ts';
 import type { BuiltInJob } from './options.ts';
 import { simError, simResult } from './result.ts';
@@ -17,7 +18,7 @@ export async function simulateJob(
 ): Promise<{ result: SimulateResult; reply: SimReply }> {
   const began = performance.now();
   const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
-  validateSimulation(job, options);
+  validateSimulate(job, options);
   const isInThread = typeof job !== 'string';
   const request = {
     ...simulationRequest(isInThread ? 'job.ts' : job, options),

@@ -1,8 +1,5 @@
-// The options of `submit()`, and their validation.
-import { assertKnownOptions, LispingError } from '@lisping/core';
-import { isRecordOfStrings, validateSharedOptions, type RunProgress } from '@lisping/runtime';
-import { parseServerUrls } from '../../flags/server-url.ts';
-import { usageError } from '../../flags/usage-error.ts';
+// The options of `submit()`.
+import type { RunProgress } from '@lisping/runtime';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {
@@ -69,68 +66,4 @@ export interface SubmitProgress extends RunProgress {
   readonly fraction: number;
   /** The id of the YARN application. Each job of a pipeline has its own. */
   readonly application: string;
-}
-
-const OPTION_NAMES = Object.keys({
-  input: true,
-  recursive: true,
-  output: true,
-  fetch: true,
-  compress: true,
-  reduces: true,
-  splitBytes: true,
-  parameters: true,
-  files: true,
-  env: true,
-  strict: true,
-  resourceManager: true,
-  nameNode: true,
-  via: true,
-  queue: true,
-  properties: true,
-  shipNode: true,
-  signal: true,
-  onProgress: true,
-  onNotice: true,
-} satisfies Record<keyof SubmitOptions, true>);
-
-/** Checks what the command line's flag parser would, since JavaScript callers can pass anything. */
-export function validateOptions(job: unknown, options: SubmitOptions): void {
-  if (typeof job !== 'string') {
-    throw new LispingError('LISPING_E_NOT_A_JOB', 'submit() expects the path of a job file', {
-      hint: 'A job object cannot be sent to a cluster. Pass the path of a file that exports it.',
-    });
-  }
-  assertKnownOptions('submit', options, { code: 'LISPING_E_USAGE', names: OPTION_NAMES });
-  if (!isText(options?.output)) {
-    throw usageError(
-      'The submit() option "output" must be the path of a directory in HDFS',
-      "Pass a path, as in `{ output: 'out' }`.",
-    );
-  }
-  validateSharedOptions('submit', options);
-  const expect = (name: keyof SubmitOptions, what: string, test: (value: unknown) => boolean) => {
-    if (options[name] === undefined || test(options[name])) return;
-    throw usageError(`The submit() option "${name}" must be ${what}`, 'Correct it, or omit it.');
-  };
-  expect('input', 'a path or an array of paths', (value) => [value].flat().every(isText));
-  for (const name of ['fetch', 'nameNode', 'queue'] as const) {
-    expect(name, 'a non-empty string', isText);
-  }
-  for (const name of ['strict', 'shipNode'] as const) {
-    expect(name, 'a boolean', (value) => typeof value === 'boolean');
-  }
-  for (const name of ['parameters', 'env', 'properties'] as const) {
-    expect(name, 'an object whose values are strings', isRecordOfStrings);
-  }
-  expect('via', '"http" or "cli"', (value) => value === 'http' || value === 'cli');
-  expect(
-    'resourceManager',
-    'http://HOST:PORT, or several in one string, separated by commas',
-    (value) => isText(value) && parseServerUrls(value) !== undefined,
-  );
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string' && value !== '';
 }

@@ -1,13 +1,13 @@
 // One call of `submit()` or `lisping submit`: prepares the job, follows it to its end, and kills it
 // when the signal aborts.
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
-import { validateInputs } from '@lisping/runtime';
-import { validateOptions, type SubmitOptions } from './options.ts';
+import { CallerWatch, validateInputs } from '@lisping/runtime';
+import { validateSubmit } from '../options/validate.ts';
+import type { SubmitOptions } from './options.ts';
 import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
 
 /** How long an abort waits for cleanup if YARN has not received the job yet. */
@@ -24,14 +24,10 @@ export class JobSubmission {
   readonly #job: string;
   readonly #options: SubmitOptions;
   readonly #environment: NodeJS.ProcessEnv;
-  /** Aborts when the caller's signal does, or a callback throws. */
-  readonly #stop = new AbortController();
-  #callbackFailure: { readonly error: unknown } | null = null;
   #submission: Submission | null = null;
-  #isOver = false;
 
   constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
-    validateOptions(job, options);
+    validateSubmit(job, options);
     this.#job = job;
     this.#options = options;
     this.#environment = environment;
@@ -49,34 +45,26 @@ export class JobSubmission {
 
   /** Call it once. See the public `submit`. */
   async run(): Promise<SubmitResult> {
-    const { signal } = this.#options;
-    if (signal?.aborted === true) throw this.#interrupted(BEFORE_ACCEPTED);
-    const stop = (): void => this.#stop.abort();
-    const stopped = once(this.#stop.signal, 'abort').then(() => null);
-    signal?.addEventListener('abort', stop);
+    const watch = new CallerWatch(this.#options.signal, () => this.#interrupted(BEFORE_ACCEPTED));
     try {
-      const result = await Promise.race([stopped, this.#submit()]);
-      if (result !== null) return result;
+      return await watch.race(this.#submit(watch));
+    } catch (error) {
+      if (!watch.stopped.aborted) throw error;
       const interruption = await this.#kill();
-      throw this.#callbackFailure === null ? interruption : this.#callbackFailure.error;
+      throw watch.hasCallbackFailed ? error : interruption;
     } finally {
-      this.#isOver = true;
-      signal?.removeEventListener('abort', stop);
+      watch.close();
     }
   }
 
-  async #submit(): Promise<SubmitResult> {
+  async #submit(watch: CallerWatch): Promise<SubmitResult> {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
     const { file, passes, bundle } = await prepareJob(this.#job, options.reduces);
     const inputs = [options.input ?? []].flat();
     validateInputs(passes[0]?.job, inputs, 'submit');
-    this.#stop.signal.throwIfAborted();
-    const report = reportSubmitEvents(options);
-    const fail = (error: unknown): void => {
-      this.#callbackFailure ??= { error };
-      this.#stop.abort();
-    };
+    watch.stopped.throwIfAborted();
+    const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
       ...cluster,
       environment: this.#environment,
@@ -95,12 +83,7 @@ export class JobSubmission {
       onEvent: (event) => {
         if (event.kind === 'pass') this.hasMorePasses = event.index < event.total - 1;
         if ('application' in event) this.application = event.application;
-        if (this.#isOver || this.#callbackFailure !== null) return;
-        try {
-          Promise.resolve(report(event)).catch(fail); // the callback may be async
-        } catch (error) {
-          fail(error);
-        }
+        report(event);
       },
     });
     try {

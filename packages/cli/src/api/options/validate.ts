@@ -1,0 +1,136 @@
+// Checks the arguments of the public functions, since JavaScript callers can pass anything: first
+// each option against its schema, then the options that depend on each other.
+import { totalmem } from 'node:os';
+import { inspect } from 'node:util';
+import { assertKnownOptions, isJob, isPipeline, LispingError, shorten } from '@lisping/core';
+import type { RunOptions } from '@lisping/runtime';
+import * as v from 'valibot';
+import { usageError } from '../../flags/usage-error.ts';
+import type { SimulateOptions } from '../simulate/options.ts';
+import type { SubmitOptions } from '../submit/options.ts';
+import type { TestOptions } from '../test-options.ts';
+import { CHECK, RUN, SIMULATE, SUBMIT, type Option } from './schema.ts';
+
+/** The options that apply only to the local engine, and what to do instead. */
+const LOCAL_ONLY = {
+  workers: 'Remove it. `lisping replica --slots` sets the number of tasks that a machine runs.',
+  maxMemory: 'Remove it. `lisping replica --task-memory` limits the memory of a task.',
+  valueOrder: 'Remove it, or run the job locally. Set `sortValues` in the job for a fixed order.',
+} as const;
+
+/** Errors that the command line can cause name flags. The options have their names in camel case. */
+export function validateRun(job: unknown, options: RunOptions): void {
+  validateCall('run', job, options, RUN);
+  const { maxMemory = 0, compress, output = '-' } = options;
+  const machineMiB = Math.floor(totalmem() / 2 ** 20);
+  if (maxMemory > machineMiB) {
+    throw usageError(
+      `The memory limit of ${maxMemory} MiB exceeds this machine's ${machineMiB} MiB`,
+      'A number without a unit is in MiB, not bytes. For 2 GiB, pass 2048.',
+    );
+  }
+  if (compress !== undefined && output === '-') {
+    throw usageError(
+      '--compress requires an output directory',
+      'Pass `--output DIR`, or pipe the output through gzip.',
+    );
+  }
+  if (options.on !== undefined) return validateClusterRun(job, options);
+  for (const name of ['secretFile', 'attach', 'reconnectTimeout'] as const) {
+    if (options[name] === undefined) continue;
+    throw usageError(
+      `${flagOf(name)} requires --on`,
+      "Pass the primary's address with `--on HOST:PORT`, or remove it to run locally.",
+    );
+  }
+}
+
+function validateClusterRun(job: unknown, options: RunOptions): void {
+  if (options.secretFile === undefined) {
+    throw usageError('--on requires --secret-file', "Pass a copy of the primary's secret file.");
+  }
+  if (typeof job !== 'string') {
+    throw usageError(
+      'A job object cannot run on a cluster',
+      'Pass the path of a job file that exports it.',
+    );
+  }
+  for (const name of ['workers', 'maxMemory', 'valueOrder'] as const) {
+    if (options[name] === undefined) continue;
+    throw usageError(`Cannot use ${flagOf(name)} with --on`, LOCAL_ONLY[name]);
+  }
+}
+
+export function validateSubmit(job: unknown, options: SubmitOptions | undefined): void {
+  if (typeof job !== 'string') {
+    throw new LispingError('LISPING_E_NOT_A_JOB', 'submit() expects the path of a job file', {
+      hint: 'A job object cannot be sent to a cluster. Pass the path of a file that exports it.',
+    });
+  }
+  validateCall('submit', job, options ?? {}, SUBMIT);
+  if (options?.output !== undefined) return;
+  throw usageError(
+    'The submit() option "output" is required',
+    "Pass the path of a new directory in HDFS, as in `{ output: 'out' }`.",
+  );
+}
+
+export function validateCheck(job: unknown, options: TestOptions<never>): void {
+  validateCall('check', job, options, CHECK);
+}
+
+export function validateSimulate(job: unknown, options: SimulateOptions): void {
+  validateCall('simulate', job, options, SIMULATE);
+  if (options.faults !== undefined && options.failRate !== undefined) {
+    throw usageError(
+      'The simulate() option "failRate" cannot be used with "faults"',
+      'Both choose the faults to inject. Remove one of the two.',
+    );
+  }
+  for (const name of ['knobs', 'allowFatalFaults'] as const) {
+    if (options[name] === undefined || Array.isArray(options.faults)) continue;
+    throw usageError(
+      `The simulate() option "${name}" requires a list of "faults"`,
+      'Pass a list, which may be empty, or omit the option.',
+    );
+  }
+}
+
+/** `owner` is the name of the public function. */
+function validateCall(
+  owner: string,
+  job: unknown,
+  options: Pick<RunOptions, 'env'>,
+  schemas: Readonly<Record<string, Option>>,
+): void {
+  if (typeof job !== 'string' && !isJob(job) && !isPipeline(job)) {
+    const message = `${owner}() expects a job, a pipeline or a path`;
+    throw new LispingError('LISPING_E_NOT_A_JOB', message, {
+      hint: 'Pass the result of job() or pipeline(), or the path of a job file, as the first argument.',
+    });
+  }
+  assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(schemas) });
+  for (const [name, { schema, expected, example }] of Object.entries(schemas)) {
+    const value: unknown = Reflect.get(options, name);
+    if (value === undefined || v.is(schema, value)) continue;
+    throw usageError(
+      `The ${owner}() option "${name}" must be ${expected}${describeGiven(value)}`,
+      `Pass it as in \`{ ${name}: ${example} }\`.`,
+    );
+  }
+  if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
+    throw usageError(
+      `The ${owner}() option "env" requires a job file`,
+      'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
+    );
+  }
+}
+
+/** Omits an object, because the members of `env` or `parameters` may be secrets. */
+function describeGiven(value: unknown): string {
+  return typeof value === 'object' && value !== null ? '' : `, got ${shorten(inspect(value), 60)}`;
+}
+
+function flagOf(option: keyof RunOptions): string {
+  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
