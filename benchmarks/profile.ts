@@ -2,7 +2,7 @@
  * Profiles the simulator on the reference workload after warm-up. It prints self time from V8's
  * sampling profiler, which attributes inlined code to the caller.
  *
- *     npm run -s bench:profile -- [schedules]
+ *     npm run -s bench -- profile [schedules]
  */
 import { Session } from 'node:inspector/promises';
 import type { Runtime } from 'node:inspector';

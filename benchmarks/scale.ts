@@ -2,7 +2,7 @@
  * Times a workload model with 10,000 replicas, a million tasks and one simulated hour. The baseline
  * is the same event queue with an empty handler.
  *
- *     npm run -s bench:scale -- [replicas] [jobs]
+ *     npm run -s bench -- scale [replicas] [jobs]
  */
 import { cpus } from 'node:os';
 import { simulateModel } from '@lisping/sim';

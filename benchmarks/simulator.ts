@@ -2,7 +2,7 @@
  * Times the simulator on the reference workload. The baseline is the same event queue with an empty
  * handler.
  *
- *     npm run -s bench:sim -- [seconds] [fail-rate]
+ *     npm run -s bench -- sim [seconds] [fail-rate]
  *
  * It runs in a thread with the same limits as that of `lisping sim`.
  */

@@ -1,4 +1,4 @@
-// `npm run soak:hadoop -- [CASES] [SEED]` compares the local engine and the simulator with Hadoop's
+// `npm run soak -- hadoop [CASES] [SEED]` compares the local engine and the simulator with Hadoop's
 // own map, sort and reduce code on generated cases. On a difference it prints the shrunk case and
 // exits with 1.
 import { CASES_PER_SEED, checkFidelity } from './check.ts';

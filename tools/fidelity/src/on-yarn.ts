@@ -1,4 +1,4 @@
-// `npm run soak:yarn -- [CASES] [SEED]` compares `lisping submit` on a real single-node cluster
+// `npm run soak -- yarn [CASES] [SEED]` compares `lisping submit` on a real single-node cluster
 // with `lisping run` on generated cases. It runs every case, and exits with 1 if any of them
 // differs.
 import { execFile } from 'node:child_process';

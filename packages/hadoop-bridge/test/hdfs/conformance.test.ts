@@ -1,5 +1,5 @@
 // Runs the conformance suite on both HDFS clients, against a real HDFS behind the fault proxy. The
-// npm package's known failures are listed, and must keep failing under `npm run soak:webhdfs`.
+// npm package's known failures are listed, and must keep failing under `npm run soak -- webhdfs`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';

@@ -8,7 +8,7 @@ import { withFixture } from '../support/fixture.ts';
 import { webHdfs } from '../../src/hdfs/webhdfs.ts';
 
 const LANES = 8;
-// `npm run soak:webhdfs` runs 10,000 operations.
+// `npm run soak -- webhdfs` runs 10,000 operations.
 const COUNT = Number(process.env['LISPING_FAULTED_OPERATIONS'] ?? 400);
 const SEED = Number(process.env['LISPING_SEED'] ?? 4242);
 

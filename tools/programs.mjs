@@ -1,0 +1,66 @@
+// Builds and starts the program behind `npm run bench` or `npm run soak`. The first argument selects
+// the program, and the others are passed to it.
+import { spawnSync } from 'node:child_process';
+
+const benchmark = (path, ...nodeFlags) => ({
+  project: 'benchmarks',
+  command: ['node', ...nodeFlags, `benchmarks/dist/${path}.js`],
+});
+const fidelity = (name) => ({
+  project: 'tools/fidelity',
+  command: ['node', `tools/fidelity/dist/${name}.js`],
+});
+const tests = (path, environment) => ({
+  project: 'tools/hadoop',
+  command: ['vitest', 'run', path],
+  environment: { LISPING_LONG: 'true', ...environment },
+});
+const YOUNG_SPACE = '--max-semi-space-size=32';
+
+const PROGRAMS = {
+  bench: {
+    compare: benchmark('compare/main'),
+    cluster: benchmark('cluster'),
+    hadoop: benchmark('hadoop/main'),
+    profile: benchmark('profile', YOUNG_SPACE),
+    scale: benchmark('scale', YOUNG_SPACE, '--max-old-space-size=600'),
+    sim: benchmark('simulator'),
+    streaming: benchmark('streaming'),
+    webhdfs: benchmark('webhdfs'),
+  },
+  soak: {
+    swarm: { project: 'tools/mutation', command: ['node', 'tools/swarm.mjs', '100000'] },
+    hadoop: fidelity('main'),
+    yarn: fidelity('on-yarn'),
+    clusters: fidelity('on-clusters'),
+    webhdfs: tests('packages/hadoop-bridge/test/hdfs/', {
+      LISPING_CONFORMANCE: 'all',
+      LISPING_FAULTED_OPERATIONS: '10000',
+    }),
+    failures: tests('packages/cli/test/submit/failures.test.ts', { LISPING_FAILURES: 'all' }),
+    chaos: tests('packages/cli/test/cluster/chaos.test.ts', { LISPING_CHAOS_RUNS: '100' }),
+  },
+};
+
+/** Exits if the command fails. The caller's variables override `environment`. */
+function execute([file, ...args], environment = {}) {
+  const env = { ...environment, ...process.env };
+  const { status, error } = spawnSync(file, args, { stdio: 'inherit', env });
+  if (error !== undefined) throw error;
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+const [script, ...args] = process.argv.slice(2);
+const programs = PROGRAMS[script];
+const given = args[0]?.startsWith('-') === false ? args.shift() : undefined;
+if (given !== undefined && !Object.hasOwn(programs, given)) {
+  console.error(`Unknown program "${given}". Choose one of: ${Object.keys(programs).join(', ')}`);
+  process.exit(2);
+}
+const defaults = script === 'bench' ? ['compare'] : Object.keys(programs);
+execute(['npm', 'run', '-s', 'build']);
+for (const name of given === undefined ? defaults : [given]) {
+  const { project, command, environment } = programs[name];
+  execute(['tsc', '-b', project]);
+  execute([...command, ...args], environment);
+}
