@@ -4,7 +4,6 @@ export type {
   ByteRange,
   ByteSource,
   CreateOptions,
-  FileChecksum,
   FileStatus,
   Hdfs,
   OpenOptions,

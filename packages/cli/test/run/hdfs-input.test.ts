@@ -229,10 +229,10 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     ['a URI without a host', () => 'webhdfs:///a', 'LISPING_E_CONFIG', 2],
     ['an unreachable NameNode', () => 'webhdfs://127.0.0.1:1/a', 'LISPING_E_NETWORK', 4],
   ] as const)('%s fails without output', async (_, at, code, exit) => {
+    await hdfs.mkdirs(`${root}/private`, '700');
     for (const name of ['packed/a.gz', 'packed/a.lz4', 'nested/in/a', 'private/a']) {
       await hdfs.create(`${root}/${name}`, Buffer.from('x\n'), { overwrite: true });
     }
-    await hdfs.setPermission(`${root}/private`, '700');
     const before = sandbox.listFiles();
     const result = await sandbox.lispingWithEnv(
       { HADOOP_USER_NAME: 'other-user' },

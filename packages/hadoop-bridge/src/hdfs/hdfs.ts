@@ -58,13 +58,6 @@ export interface CreateOptions {
   readonly inPlace?: boolean;
 }
 
-/** Hadoop's file checksum. It is comparable only between files with the same block size. */
-export interface FileChecksum {
-  readonly algorithm: string;
-  /** Hexadecimal. */
-  readonly bytes: string;
-}
-
 /** A block of a file and the hosts that store it. */
 export interface BlockLocation {
   readonly offset: number;
@@ -99,12 +92,6 @@ export interface Hdfs {
    */
   create(path: string, source: ByteSource, options?: CreateOptions): Promise<FileStatus>;
   /**
-   * Appends to a file. This is not atomic, and data is never sent twice.
-   *
-   * @throws LISPING_E_HDFS_OUTCOME_UNKNOWN if the connection fails during the append.
-   */
-  append(path: string, source: ByteSource): Promise<FileStatus>;
-  /**
    * Creates a directory and its parents. An existing directory is not an error.
    *
    * @throws LISPING_E_HDFS_EXISTS if the path is a file.
@@ -114,15 +101,12 @@ export interface Hdfs {
   rename(source: string, target: string, options?: { readonly overwrite?: boolean }): Promise<void>;
   /** Returns false if the path did not exist. A non-empty directory requires `recursive`. */
   delete(path: string, options?: { readonly recursive?: boolean }): Promise<boolean>;
-  checksum(path: string): Promise<FileChecksum>;
   blockLocations(path: string, range?: ByteRange): Promise<BlockLocation[]>;
   /** An omitted time is left unchanged. */
   setTimes(
     path: string,
     times: { readonly modificationTimeMs?: number; readonly accessTimeMs?: number },
   ): Promise<void>;
-  /** Octal digits: `700`. */
-  setPermission(path: string, permission: string): Promise<void>;
   /** Closes the connections, and cancels the delegation token that HDFS issued for transfers. */
   close(): Promise<void>;
 }

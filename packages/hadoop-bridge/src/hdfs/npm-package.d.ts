@@ -10,7 +10,6 @@ declare module 'webhdfs' {
     mkdir(path: string, mode: string, done: Done): unknown;
     rename(path: string, destination: string, done: Done): unknown;
     unlink(path: string, recursive: boolean, done: Done): unknown;
-    chmod(path: string, mode: string, done: Done): unknown;
     exists(path: string, done: (exists: boolean) => void): unknown;
     readFile(path: string, done: Done<Buffer>): unknown;
     writeFile(path: string, data: Uint8Array, done: Done): unknown;

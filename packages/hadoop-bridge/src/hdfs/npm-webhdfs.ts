@@ -33,11 +33,6 @@ export async function npmWebHdfs(options: HdfsOptions): Promise<Hdfs> {
     open: (path, settings = {}) => read(client, toSafePath(path), settings),
     create: async (path, source, settings = {}) =>
       await create(client, toSafePath(path), source, settings),
-    append: async (path, source) => {
-      const before = await statusOf(client, toSafePath(path));
-      const sent = await send(client.createWriteStream(before.path, true, {}), source);
-      return await verifyLength(client, before.path, before.length + sent);
-    },
     mkdirs: async (path, permission = '0755') =>
       void (await callPackage((done) => client.mkdir(toSafePath(path), permission, done))),
     rename: async (source, target, settings = {}) => {
@@ -46,11 +41,8 @@ export async function npmWebHdfs(options: HdfsOptions): Promise<Hdfs> {
     },
     delete: async (path, { recursive = false } = {}) =>
       await remove(client, toSafePath(path), recursive),
-    checksum: () => Promise.reject(unsupported('file checksums')),
     blockLocations: () => Promise.reject(unsupported('block locations')),
     setTimes: () => Promise.reject(unsupported('setting file times')),
-    setPermission: async (path, permission) =>
-      void (await callPackage((done) => client.chmod(toSafePath(path), permission, done))),
     close: () => Promise.resolve(),
   };
 }

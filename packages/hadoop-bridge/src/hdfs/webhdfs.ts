@@ -1,16 +1,13 @@
 // The built-in HDFS client, for WebHDFS and HttpFS.
 import { withSharedToken } from '../security/delegation-token.ts';
-import { appendTo } from './operations/append.ts';
 import { createClient } from './http/client.ts';
 import type { Hdfs } from './hdfs.ts';
 import { normalizePath } from './hdfs-path.ts';
 import {
-  checksumOf,
   deletePath,
   listOf,
   locationsOf,
   makeDirectories,
-  setPermission,
   setTimes,
   statusOf,
 } from './operations/metadata.ts';
@@ -36,7 +33,6 @@ export function webHdfs(options: HdfsOptions): Hdfs {
     open: (path, settings = {}) => readRange(client, normalizePath(path), settings),
     create: async (path, source, settings = {}) =>
       await createFile(client, normalizePath(path), source, settings),
-    append: async (path, source) => await appendTo(client, normalizePath(path), source),
     mkdirs: async (path, permission) =>
       await makeDirectories(client, normalizePath(path), permission),
     rename: async (source, target, { overwrite = false } = {}) =>
@@ -48,12 +44,9 @@ export function webHdfs(options: HdfsOptions): Hdfs {
       ),
     delete: async (path, { recursive = false } = {}) =>
       await deletePath(client, normalizePath(path), recursive),
-    checksum: async (path) => await checksumOf(client, normalizePath(path)),
     blockLocations: async (path, range = {}) =>
       await locationsOf(client, normalizePath(path), range),
     setTimes: async (path, times) => await setTimes(client, normalizePath(path), times),
-    setPermission: async (path, permission) =>
-      await setPermission(client, normalizePath(path), permission),
     close: async () => {
       client.transport.close();
       await cancel();

@@ -34,7 +34,7 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
 
   // By default, run only the cases that differ on a gateway.
   const isSelected = (name: string): boolean =>
-    REPEATS_ALL_CASES || /rename|upload|append|without a length/.test(name);
+    REPEATS_ALL_CASES || /rename|upload|without a length/.test(name);
   for (const { name, run } of CONFORMANCE_CASES.filter((conformanceCase) =>
     isSelected(conformanceCase.name),
   )) {

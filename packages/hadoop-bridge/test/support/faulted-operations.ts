@@ -66,8 +66,7 @@ async function once(lane: Lane, index: number): Promise<void> {
   const kind = lane.draw(100);
   if (kind < 80) await readOne(lane);
   else if (kind < 86) await createOne(lane, index);
-  else if (kind < 90) await replaceOne(lane, index);
-  else if (kind < 93) await appendOne(lane, index);
+  else if (kind < 93) await replaceOne(lane, index);
   else if (kind < 97) await renameOne(lane, index);
   else await listOne(lane);
   lane.fixture.proxy.clear();
@@ -98,7 +97,7 @@ function drawFault(draw: (below: number) => number, side: Side, op: string): Fau
     { kind: 'too-long', moreBytes: 1 + draw(9) },
     { kind: 'exception', exception: exceptions[draw(3)] ?? 'StandbyException' },
   ];
-  const isData = op === 'OPEN' || op === 'CREATE' || op === 'APPEND';
+  const isData = op === 'OPEN' || op === 'CREATE';
   if (side === 'nameNode' && isData) faults.push({ kind: 'dead-redirect' });
   if (side === 'dataNode' && op !== 'OPEN') faults.push({ kind: 'upload-cut', afterBytes });
   if (op === 'CREATE') faults.push({ kind: 'late' });
@@ -185,26 +184,6 @@ async function replaceOne(lane: Lane, index: number): Promise<void> {
   const [isOld, isNew] = [found.equals(before), found.equals(after)];
   if (isDone === true) verify(lane, isNew, `replaced ${index}`);
   else verify(lane, isOld || (isDone === null && isNew), `not replaced ${index}`);
-}
-
-async function appendOne(lane: Lane, index: number): Promise<void> {
-  const path = `${lane.fixture.dir}/appended-${index}`;
-  const [first, more] = [
-    pseudorandomBytes(500, 'first'),
-    pseudorandomBytes(lane.draw(90_000), `more ${index}`),
-  ];
-  await lane.setupClient.create(path, first);
-  plan(lane, [
-    ['dataNode', 'APPEND'],
-    ['nameNode', 'APPEND'],
-    ['nameNode', 'GETFILESTATUS'],
-  ]);
-  const isDone = await attempt(lane, async () => await lane.hdfs.append(path, more));
-  const whole = Buffer.concat([first, more]);
-  const found = (await lane.fixture.oracle.read(path)) ?? Buffer.of();
-  if (isDone === true) verify(lane, found.equals(whole), `appended ${path}`);
-  else
-    verify(lane, isDone === null || found.equals(first) || found.equals(whole), `append ${path}`);
 }
 
 async function renameOne(lane: Lane, index: number): Promise<void> {

@@ -98,9 +98,9 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
   },
   {
     name: 'the input is not readable',
-    before: async ({ hdfs, input }) => {
-      await hdfs.setPermission(input, '700');
-      return {};
+    before: async ({ hdfs, directory }) => {
+      await hdfs.mkdirs(`${directory}/inaccessible`, '700');
+      return { input: `${directory}/inaccessible` };
     },
     expected: {
       exit: 4,

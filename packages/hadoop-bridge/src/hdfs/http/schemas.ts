@@ -4,7 +4,7 @@ import { parseJson } from '@lisping/core';
 import * as v from 'valibot';
 import { excerpt, type TextResponse } from './body.ts';
 import { invalidResponse } from '../failure.ts';
-import type { BlockLocation, FileChecksum, FileStatus } from '../hdfs.ts';
+import type { BlockLocation, FileStatus } from '../hdfs.ts';
 import { childOf } from '../hdfs-path.ts';
 
 const Bytes = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -26,13 +26,6 @@ const Status = v.object({
 const FileStatusResponse = v.object({ FileStatus: Status });
 const ListResponse = v.object({ FileStatuses: v.object({ FileStatus: v.array(Status) }) });
 const BooleanResponse = v.object({ boolean: v.boolean() });
-
-const ChecksumResponse = v.object({
-  FileChecksum: v.object({
-    algorithm: v.string(),
-    bytes: v.pipe(v.string(), v.regex(/^[0-9a-f]+$/i)),
-  }),
-});
 
 const Block = v.object({
   offset: Bytes,
@@ -60,11 +53,6 @@ export function parsePath(reply: TextResponse): string {
 
 export function parseBoolean(reply: TextResponse): boolean {
   return validate(BooleanResponse, reply).boolean;
-}
-
-export function parseChecksum(reply: TextResponse): FileChecksum {
-  const { algorithm, bytes } = validate(ChecksumResponse, reply).FileChecksum;
-  return { algorithm, bytes };
 }
 
 export function parseBlockLocations(reply: TextResponse): BlockLocation[] {

@@ -1,16 +1,9 @@
 // WebHDFS operations that transfer no file data. All of them are idempotent.
-import { readSuccess, type Client, type Operation } from '../http/client.ts';
-import { fetchFrom, withDataNode } from '../http/data-node.ts';
+import type { Client, Operation } from '../http/client.ts';
 import { nullIfMissing } from '../exists.ts';
 import { invalidResponse, permanentFailure } from '../failure.ts';
-import type { BlockLocation, ByteRange, FileChecksum, FileStatus, Hdfs } from '../hdfs.ts';
-import {
-  parseBlockLocations,
-  parseBoolean,
-  parseChecksum,
-  parseListing,
-  parseStatus,
-} from '../http/schemas.ts';
+import type { BlockLocation, ByteRange, FileStatus, Hdfs } from '../hdfs.ts';
+import { parseBlockLocations, parseBoolean, parseListing, parseStatus } from '../http/schemas.ts';
 
 export async function statusOf(client: Client, path: string): Promise<FileStatus> {
   return await client.request(readOperation('GETFILESTATUS', path), (reply) =>
@@ -59,15 +52,6 @@ export async function deletePath(
   return await client.request(operation, parseBoolean);
 }
 
-export async function checksumOf(client: Client, path: string): Promise<FileChecksum> {
-  return await withDataNode(
-    client,
-    () => readOperation('GETFILECHECKSUM', path),
-    async (location, operation) =>
-      parseChecksum(await readSuccess(await fetchFrom(client, location), operation, client.retry)),
-  );
-}
-
 export async function locationsOf(
   client: Client,
   path: string,
@@ -83,28 +67,16 @@ export async function setTimes(
   { modificationTimeMs, accessTimeMs }: Parameters<Hdfs['setTimes']>[1],
 ): Promise<void> {
   const parameters = { modificationtime: modificationTimeMs, accesstime: accessTimeMs };
-  await requestEmpty(client, { method: 'PUT', op: 'SETTIMES', path, parameters, idempotent: true });
-}
-
-export async function setPermission(
-  client: Client,
-  path: string,
-  permission: string,
-): Promise<void> {
-  const parameters = { permission };
-  await requestEmpty(client, {
+  const operation: Operation = {
     method: 'PUT',
-    op: 'SETPERMISSION',
+    op: 'SETTIMES',
     path,
     parameters,
     idempotent: true,
-  });
-}
-
-/** Runs an operation that returns an empty body. Any other body did not come from HDFS. */
-async function requestEmpty(client: Client, operation: Operation): Promise<void> {
+  };
   await client.request(operation, ({ from, text }) => {
-    if (text !== '') throw invalidResponse(from, `unexpected body for ${operation.op}`);
+    // The response has no body. One that has did not come from HDFS.
+    if (text !== '') throw invalidResponse(from, 'unexpected body for SETTIMES');
   });
 }
 

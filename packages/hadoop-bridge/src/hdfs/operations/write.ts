@@ -103,7 +103,7 @@ async function writeAndVerify(
     idempotent,
   });
   return await withDataNode(client, creating, async (location, operation) => {
-    const sent = await sendTo(client, location, operation, source, 201);
+    const sent = await sendTo(client, location, operation, source);
     const status = await statusAfterWrite(client, operation.path);
     if (status.length === sent) return status;
     throw lengthMismatchError(operation.path, status.length, sent);
@@ -111,7 +111,7 @@ async function writeAndVerify(
 }
 
 /** Gets the status after a write. A failure here is indeterminate, because the data was sent. */
-export async function statusAfterWrite(client: Client, path: string): Promise<FileStatus> {
+async function statusAfterWrite(client: Client, path: string): Promise<FileStatus> {
   try {
     return await statusOf(client, path);
   } catch (error) {
@@ -122,12 +122,11 @@ export async function statusAfterWrite(client: Client, path: string): Promise<Fi
 }
 
 /** Uploads the data. Returns the number of bytes once the server has acknowledged them. */
-export async function sendTo(
+async function sendTo(
   client: Client,
   location: DataLocation,
   operation: Operation,
   source: ByteSource,
-  success: 200 | 201,
 ): Promise<number> {
   const { method, op } = operation;
   if (location.kind === 'inline') {
@@ -138,7 +137,7 @@ export async function sendTo(
   // HttpFS redirects to itself, and needs its cookie. There is none for a DataNode.
   const call = { method, server, target, credentials: cookieHeader(urlOf(server, target)) };
   const { response, sent, isComplete } = await client.transport.upload(call, source);
-  if (response.status !== success) throw await readFailure(response, operation, client.retry);
+  if (response.status !== 201) throw await readFailure(response, operation, client.retry);
   const body = await readText(response, client.retry.idleTimeoutMs);
   // A captive portal answers 200 to everything without reading the body.
   const isPage = response.headers['content-type']?.startsWith('text/html') === true;

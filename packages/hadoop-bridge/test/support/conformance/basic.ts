@@ -103,15 +103,6 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     },
   },
   {
-    name: 'appends to a file',
-    run: async ({ open, dir, oracle }) => {
-      const hdfs = await open();
-      await hdfs.create(`${dir}/a`, Buffer.from('one,'));
-      const { length } = await hdfs.append(`${dir}/a`, Buffer.from('two'));
-      expect([length, String(await oracle.read(`${dir}/a`))]).toEqual([7, 'one,two']);
-    },
-  },
-  {
     name: 'lists the entries of a directory, and a file as itself',
     run: async ({ open, dir }) => {
       const hdfs = await open();
@@ -133,7 +124,6 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
       await expect(hdfs.status(`${dir}/none`)).rejects.toMatchObject(missing);
       await expect(hdfs.list(`${dir}/none`)).rejects.toMatchObject(missing);
       await expect(collect(hdfs.open(`${dir}/none`))).rejects.toMatchObject(missing);
-      await expect(hdfs.append(`${dir}/none`, Buffer.of(1))).rejects.toMatchObject(missing);
     },
   },
   {
@@ -238,20 +228,6 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     },
   },
   {
-    name: 'identical files have identical checksums',
-    run: async ({ open, dir }) => {
-      const hdfs = await open();
-      for (const name of ['a', 'b'])
-        await hdfs.create(`${dir}/${name}`, pseudorandomBytes(10_000, 'same'));
-      await hdfs.create(`${dir}/c`, pseudorandomBytes(10_000, 'other'));
-      const [a, b, c] = await Promise.all(
-        ['a', 'b', 'c'].map((each) => hdfs.checksum(`${dir}/${each}`)),
-      );
-      expect(a).toEqual(b);
-      expect(a).not.toEqual(c);
-    },
-  },
-  {
     name: 'reports block locations',
     run: async ({ open, dir }) => {
       const hdfs = await open();
@@ -275,15 +251,6 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     },
   },
   {
-    name: 'sets permissions',
-    run: async ({ open, dir }) => {
-      const hdfs = await open();
-      await hdfs.create(`${dir}/a`, Buffer.from('a'));
-      await hdfs.setPermission(`${dir}/a`, '640');
-      expect((await hdfs.status(`${dir}/a`)).permission).toBe('640');
-    },
-  },
-  {
     name: 'reports a permission error as LISPING_E_HDFS_DENIED',
     run: async ({ open, dir }) => {
       const hdfs = await open();
@@ -298,8 +265,7 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     name: 'writes to a directory that it cannot list',
     run: async ({ open, dir, oracle }) => {
       const hdfs = await open();
-      await hdfs.mkdirs(`${dir}/box`);
-      await hdfs.setPermission(`${dir}/box`, '733');
+      await hdfs.mkdirs(`${dir}/box`, '733');
       const other = await open({ user: 'other-user' });
       await other.create(`${dir}/box/a`, Buffer.from('a'));
       expect(await oracle.names(`${dir}/box`)).toEqual(['a']);

@@ -6,10 +6,9 @@ const startingWith = (prefix: string): string[] =>
   CONFORMANCE_CASES.map(({ name }) => name).filter((name) => name.startsWith(prefix));
 
 export const NPM_WEBHDFS_FAILURES: readonly string[] = [
-  // It lacks the operation: atomic overwrite, checksums, block locations, times, proxy users.
+  // It lacks the operation: atomic overwrite, block locations, times, proxy users.
   'overwrites a file on request and leaves no temporary files',
   'a rename overwrites on request',
-  'identical files have identical checksums',
   'reports block locations',
   'sets times with millisecond precision',
   'impersonates a user with doAs',
@@ -21,8 +20,6 @@ export const NPM_WEBHDFS_FAILURES: readonly string[] = [
   'a read fails if every attempt hits a login page',
   'a read fails if every attempt hits a dead DataNode',
   'fails and leaves no files if every upload is interrupted',
-  'an append with a lost response is indeterminate and is not resent',
-  'an append that fails inside the DataNode is indeterminate',
   // It does not encode paths, so the adapter rejects special characters.
   ...startingWith('preserves the file name '),
   // It supports only one NameNode and never waits.
@@ -40,7 +37,6 @@ export const NPM_WEBHDFS_FAILURES: readonly string[] = [
   'a delayed first attempt does not corrupt a file written by a retry',
   'a delayed first attempt does not corrupt a file written in place',
   'a delayed rename is either detected or has no effect',
-  'retries an append that never started',
   'a rename succeeds even if its response is lost',
   'does not mistake a login page for an empty response',
   // It does not check whether a file has changed.

@@ -107,31 +107,6 @@ export const WRITE_CASES: readonly ConformanceCase[] = [
     },
   },
   {
-    name: 'an append with a lost response is indeterminate and is not resent',
-    run: async ({ open, dir, proxy, oracle }) => {
-      const hdfs = await open();
-      await hdfs.create(`${dir}/f`, Buffer.from('one,'));
-      proxy.plan({ side: 'dataNode', op: 'APPEND', fault: { kind: 'response-lost' } });
-      await expect(hdfs.append(`${dir}/f`, Buffer.from('two'))).rejects.toMatchObject({
-        code: 'LISPING_E_HDFS_OUTCOME_UNKNOWN',
-      });
-      expect(String(await oracle.read(`${dir}/f`))).toBe('one,two');
-    },
-  },
-  {
-    name: 'an append that fails inside the DataNode is indeterminate',
-    run: async ({ open, dir, proxy }) => {
-      const hdfs = await open();
-      await hdfs.create(`${dir}/f`, Buffer.from('one'));
-      // The status is 403, which normally means that nothing was written.
-      const fault = { kind: 'exception', exception: 'IOException' } as const;
-      proxy.plan({ side: 'dataNode', op: 'APPEND', fault });
-      await expect(hdfs.append(`${dir}/f`, Buffer.from('two'))).rejects.toMatchObject({
-        code: 'LISPING_E_HDFS_OUTCOME_UNKNOWN',
-      });
-    },
-  },
-  {
     name: 'a slow data source does not trigger the idle timeout',
     run: async ({ open, dir, proxy }) => {
       const hdfs = await open({ retry: { idleTimeoutMs: 300 } });
@@ -143,31 +118,6 @@ export const WRITE_CASES: readonly ConformanceCase[] = [
       await hdfs.create(`${dir}/f`, slow);
       expect(String(await collect(hdfs.open(`${dir}/f`)))).toBe('one two');
       expect(proxy.seen.filter((each) => each === 'dataNode CREATE')).toHaveLength(1);
-    },
-  },
-  {
-    name: 'does not mistake a login page for a successful append',
-    run: async ({ open, dir, proxy, oracle }) => {
-      const hdfs = await open();
-      for (const [name, bytes] of [
-        ['short', Buffer.from('two')],
-        ['long', BYTES],
-      ] as const) {
-        await hdfs.create(`${dir}/${name}`, Buffer.from('one,'));
-        proxy.plan({ side: 'dataNode', op: 'APPEND', fault: { kind: 'page' } });
-        await expect(hdfs.append(`${dir}/${name}`, bytes)).rejects.toThrow();
-        expect(String(await oracle.read(`${dir}/${name}`))).toBe('one,');
-      }
-    },
-  },
-  {
-    name: 'retries an append that never started',
-    run: async ({ open, dir, proxy, oracle }) => {
-      const hdfs = await open();
-      await hdfs.create(`${dir}/f`, Buffer.from('one,'));
-      proxy.plan({ side: 'nameNode', op: 'APPEND', fault: { kind: 'dead-redirect' } });
-      await hdfs.append(`${dir}/f`, Buffer.from('two'));
-      expect(String(await oracle.read(`${dir}/f`))).toBe('one,two');
     },
   },
   {
@@ -185,9 +135,9 @@ export const WRITE_CASES: readonly ConformanceCase[] = [
     run: async ({ open, dir, proxy }) => {
       const hdfs = await open();
       await hdfs.create(`${dir}/a`, Buffer.from('a'));
-      proxy.plan({ side: 'nameNode', op: 'SETPERMISSION', fault: { kind: 'page' } });
-      await hdfs.setPermission(`${dir}/a`, '611');
-      expect((await hdfs.status(`${dir}/a`)).permission).toBe('611');
+      proxy.plan({ side: 'nameNode', op: 'SETTIMES', fault: { kind: 'page' } });
+      await hdfs.setTimes(`${dir}/a`, { modificationTimeMs: 5000 });
+      expect((await hdfs.status(`${dir}/a`)).modificationTimeMs).toBe(5000);
     },
   },
 ];
