@@ -2,7 +2,7 @@
 import { workerMain } from '@lisping/runtime';
 import { loadSimulation } from './load.ts';
 import type { SimReply, WorkerProgress } from './messages.ts';
-import { simulateLoaded, type WorkerTask } from './simulation.ts';
+import { simulateLoaded, type WorkerTask } from './simulate-loaded.ts';
 
 await workerMain<WorkerTask, WorkerProgress, SimReply>(async (request, progress, thread) =>
   simulateLoaded(request, await loadSimulation(request), progress, thread),

@@ -2,7 +2,7 @@
 import type { AnyJob } from '@lisping/core';
 import { loadJobObjects } from './load.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
-import { simulateLoaded } from './simulation.ts';
+import { simulateLoaded } from './simulate-loaded.ts';
 
 /** Runs on the calling thread. An exception in `onProgress` ends the simulation. */
 export async function simulateInThread(

@@ -1,6 +1,6 @@
 // `lisping replay`: reproduces one simulated schedule from its ID.
 import { BaseCommand } from '../base-command.ts';
-import { replayFlags } from '../flags/simulation.ts';
+import { replayFlags } from '../flags/sim.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -41,7 +41,7 @@ The exit codes are those of "lisping sim".`;
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ReplayCommand);
     const { replayCommandLine, replayRequest } = await import('../handlers/sim/request.ts');
-    const { runSimulation } = await import('../handlers/sim/simulation.ts');
+    const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
     const request = replayRequest(args.id, args.job, flags);
     return await runSimulation(request, replayCommandLine(args.id, args.job, flags), io);
   }

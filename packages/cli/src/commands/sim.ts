@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { BaseCommand } from '../base-command.ts';
 import { JOB_DESCRIPTION } from '../flags/common.ts';
-import { simFlags, type SimFlags } from '../flags/simulation.ts';
+import { simFlags, type SimFlags } from '../flags/sim.ts';
 import { stringArg } from '../flags/types.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -50,7 +50,7 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
       return await runExhaustive(flags['max-faults'], workers, io);
     }
     const { simRequest, simCommandLine } = await import('../handlers/sim/request.ts');
-    const { runSimulation } = await import('../handlers/sim/simulation.ts');
+    const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
     const request = simRequest(args.job, flags, workers);
     return await runSimulation(request, simCommandLine(request), io);
   }

@@ -38,7 +38,7 @@ export interface AsyncWorkWatcher {
 }
 
 /**
- * Starts watching. `lisping run` and `lisping sim` both use this, so they reject the same jobs.
+ * Starts watching. `lisping sim` and `lisping check` both use this, so they reject the same jobs.
  *
  * @example
  * const watcher = watchForAsyncWork();

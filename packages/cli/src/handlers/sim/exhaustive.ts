@@ -11,7 +11,7 @@ import {
   formatExhaustiveSummary,
 } from '../../render/sim/exhaustive.ts';
 import { requestFromRecord } from './request.ts';
-import { runSimulation } from './simulation.ts';
+import { runSimulation } from './run-simulation.ts';
 
 export async function runExhaustive(
   maxFaults: number,

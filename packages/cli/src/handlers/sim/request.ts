@@ -4,7 +4,7 @@ import { planOutput } from '@lisping/runtime';
 import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
 import type { SimRequest } from '@lisping/testing';
 import { simulationRequest } from '../../api/simulate/options.ts';
-import type { ReplayFlags, SimFlags } from '../../flags/simulation.ts';
+import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
 import { toTaskOptions } from '../../flags/common.ts';
 import { usageError } from '../../flags/usage-error.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';

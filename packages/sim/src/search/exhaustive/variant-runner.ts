@@ -64,11 +64,11 @@ export class VariantRunner {
    * run in the same `lane`.
    */
   prepare(faults: readonly Fault[], healNotBefore: Microseconds = 0, lane = 0): VariantRun {
-    const { factory: stage } = this;
+    const { factory } = this;
     const { arena, queue } = (this.lanes[lane] ??= newLane());
     const plan = { seed: VARIANT_SEED, faults, knobs: this.variant.knobs };
-    const schedule = stage.schedule(plan, { arena, healNotBefore, eventLimit: MAX_EVENTS });
-    return { faults, schedule, queue, checks: stage.checks(schedule, plan) };
+    const schedule = factory.schedule(plan, { arena, healNotBefore, eventLimit: MAX_EVENTS });
+    return { faults, schedule, queue, checks: factory.checks(schedule, plan) };
   }
 }
 
