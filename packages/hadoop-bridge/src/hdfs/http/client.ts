@@ -104,7 +104,7 @@ function requestTarget(
 }
 
 /** Reads the body of a 2xx response. Throws an HdfsFailure for any other status. */
-export async function readSuccess(
+async function readSuccess(
   response: HttpResponse,
   operation: Operation,
   { idleTimeoutMs }: RetryConfig,
