@@ -50,7 +50,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'reduce-continues-on-stale-input',
     description: 'A running reduce continues after one of its segments is superseded',
-    knownSurvivor: 'The default 1,000 schedules do not expose it',
+    knownSurvivor: 'The swarm rarely exposes it, but the transcript superseded-segment.txt does',
     edits: [
       {
         file,

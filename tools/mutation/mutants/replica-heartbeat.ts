@@ -7,7 +7,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'lease-unwatched-while-registering',
     description: 'A replica that registers again stops watching its lease',
-    knownSurvivor: 'The default 1,000 schedules do not expose it',
+    knownSurvivor:
+      'The swarm rarely exposes it, but the transcript lease-expires-while-registering.txt does',
     edits: [
       {
         file,

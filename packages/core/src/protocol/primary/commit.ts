@@ -17,6 +17,7 @@ import { killAttempt, dequeue } from './attempts.ts';
 import { sumCounters } from './apply.ts';
 import { fatalFailure } from './task-failures.ts';
 import { sendJobStatus } from './status.ts';
+import { assertJobInvariants } from './invariants.ts';
 import { propose, expectEffect } from './journal.ts';
 import { forgetJobOutputs } from './map-outputs.ts';
 import { committingTasks } from './state.ts';
@@ -197,6 +198,7 @@ export function onOutcome(state: PrimaryState, entry: JobOutcome): void {
 
 function beginFinalizing(state: PrimaryState, job: Job): void {
   assert(job.status !== 'running', 'cannot finalize a job without an outcome');
+  assertJobInvariants(job);
   for (const tasks of [job.maps, job.reduces]) {
     for (const task of tasks) {
       dequeue(state, task);

@@ -1,7 +1,7 @@
 /**
  * The primary's state, as plain records. Fields marked "Journaled" change only when a journal entry
  * is applied (see apply.ts). The rest is soft state, which a successor rebuilds from the replicas'
- * snapshots.
+ * snapshots. invariants.ts asserts the relations between the fields of a job and of its tasks.
  */
 import type { AttemptFailure } from '../cluster-status.ts';
 import { jobHash } from '../digest.ts';
@@ -94,8 +94,9 @@ export interface Task {
   readonly job: Job;
   readonly kind: 'map' | 'reduce';
   readonly index: number;
-  /** The task is waiting for a slot. */
+  /** The task is waiting for a slot. A queued task has no live attempt. */
   queued: boolean;
+  /** Each of them is also in its replica's `live`, and in the job's `running`. */
   live: readonly LiveAttempt[];
   /** The number of the next attempt in this epoch. */
   nextNumber: number;
@@ -105,7 +106,7 @@ export interface Task {
   pendingFailures: number;
   /** Journaled. Null until the map commits, and always null for a task that produces a part. */
   canonical: CanonicalOutput | null;
-  /** The available copies of the canonical output. Reducers are directed to the first one. */
+  /** The available copies of `canonical`, so empty while that is null. Reducers use the first one. */
   copies: readonly MapOutputCopy[];
   /** A lost copy has come back and made a re-run of the map unnecessary. */
   rerunCancelled: boolean;
@@ -165,9 +166,10 @@ export interface Job {
   /** Tasks waiting for a slot. An entry whose task is no longer `queued` is stale and skipped. */
   readonly mapQueue: Queue<Task>;
   readonly reduceQueue: Queue<Task>;
+  /** The number of maps and of reduces that are `queued`. */
   mapsQueued: number;
   reducesQueued: number;
-  /** The number of attempts that occupy a slot, and how many of them are reduces. */
+  /** The number of attempts in `running` that have not ended, and how many of them are reduces. */
   busySlots: number;
   liveReduces: number;
   /** The value of `PrimaryState.assignments` after the job's latest assignment, or 0. */
@@ -182,8 +184,9 @@ export interface Job {
   mapsCommitted: number;
   /** The number of maps for which a new output version is being journaled. */
   pendingVersionBumps: number;
-  /** Journaled. */
+  /** Journaled. The number of tasks with a `committed` part. */
   partsCommitted: number;
+  /** At most `partsCommitted`, because a part is published only after its commit is journaled. */
   partsPublished: number;
   /** Journaled. The digest of all canonical map output versions, which a reduce must match. */
   versionsDigest: number;
@@ -343,7 +346,7 @@ export interface PrimaryState {
   failureCount: number;
   /** Replicas on which an attempt has straggled or been overtaken since their last success. */
   readonly slowReplicas: Set<ReplicaRecord>;
-  /** The number of reduce attempts that occupy a slot, across all jobs. */
+  /** The sum of `liveReduces` over all jobs. */
   liveReduces: number;
   /** Journaled replicas that have not registered since recovery. Recovered jobs wait for them. */
   readonly awaitedReplicas: Set<NodeId>;
