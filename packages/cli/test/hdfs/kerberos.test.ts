@@ -5,6 +5,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type * as Lisping from 'lisping';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
@@ -103,6 +104,8 @@ describe.skipIf(skipReason({ secure: true }) !== null)('on a cluster with Kerber
       const klist = (): unknown =>
         spawnSync('klist', ['-s'], { env: { ...process.env, ...expired } }).status;
       await expect.poll(klist, { timeout: 20_000 }).toBe(1);
+      // klist calls a ticket expired in its last second, in which the library still uses it.
+      await sleep(1000);
       expectError(await ls({ ...way, ...expired }), 'your ticket has expired', 'kinit');
     });
 
