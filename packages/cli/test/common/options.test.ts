@@ -41,6 +41,7 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['signal', {}, 'an AbortSignal'],
   ['onProgress', true, 'a function, got true'],
   ['splitBytes', '1MB', "an integer of at least 1, got '1MB'", ['run', 'submit', 'simulate']],
+  ['splitBytes', 0, 'an integer of at least 1, got 0', ['run', 'submit', 'simulate']],
   ['jobOutput', 'stdout', "a writable stream, got 'stdout'", ['run', 'simulate', 'check']],
   ['workers', 0, 'an integer from 1 to 1024, got 0', ['run', 'simulate']],
   ['input', ['in', ''], 'a path or an array of paths', ['run', 'submit']],
@@ -50,6 +51,8 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['sample', 100, '"all", got 100', ['simulate', 'check']],
   ['overwrite', 'false', "a boolean, got 'false'", ['run']],
   ['maxMemory', Number.NaN, 'a number of MiB, at least 1, got NaN', ['run']],
+  ['maxMemory', 0, 'a number of MiB, at least 1, got 0', ['run']],
+  ['valueOrder', 'spark', `"hadoop", got 'spark'`, ['run']],
   ['via', 'rest', `"http" or "cli", got 'rest'`, ['submit']],
   ['failRate', 10, 'a number from 0 to 1, got 10', ['simulate']],
 ];
@@ -72,6 +75,11 @@ describe.each(Object.keys(CALLS) as Name[])('%s()', (name) => {
       expect(sandbox.readDirectory('out')).toEqual({ 'part-00000': 'old\n', _SUCCESS: '' });
     },
   );
+
+  test('rejects a plain object as the job', async () => {
+    const result = call({ map() {} } as never, valid as never);
+    await expect(result).rejects.toMatchObject({ code: 'LISPING_E_NOT_A_JOB' });
+  });
 
   test('suggests the nearest name for an unknown option', async () => {
     await expect(callWith({ reduce: 2 })).rejects.toMatchObject({

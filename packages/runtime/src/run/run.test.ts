@@ -1,10 +1,9 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { job, sum, type Emit, type Job } from '@lisping/core';
+import { job, sum, type Emit } from '@lisping/core';
 import { afterAll, expect, test } from 'vitest';
 import type { RemoteInput } from '../input/remote-input.ts';
-import type { RunOptions } from './run-options.ts';
 import { run } from './run.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'lisping-source-'));
@@ -59,25 +58,6 @@ test('retries a map over a source if it reads context.attempt', async () => {
   });
   await run(asking, { output });
   expect(readFileSync(join(output, 'part-00000'), 'utf8')).toBe('a\t2\n');
-});
-
-const words = job({ source: ['a'], map() {}, reduce() {} });
-
-test.each<[string, unknown, object]>([
-  ['a plain object as the job', { map() {} }, { output: 'o' }],
-  ['an empty output', words, { output: '' }],
-  ['no workers', words, { workers: 0 }],
-  ['no memory', words, { maxMemory: 0 }],
-  ['negative reduces', words, { output: 'o', reduces: -1 }],
-  ['fractional reduces', words, { output: 'o', reduces: 1.5 }],
-  ['a split size of 0', words, { output: 'o', splitBytes: 0 }],
-  ['an unknown value order', words, { output: 'o', valueOrder: 'spark' }],
-])('rejects %s', async (_what, given, options) => {
-  // The casts imitate a JavaScript caller.
-  const running = run(given as Job, options as RunOptions);
-  await expect(running).rejects.toMatchObject({
-    code: expect.stringMatching(/^LISPING_E_(USAGE|NOT_A_JOB)$/),
-  });
 });
 
 test.each([
