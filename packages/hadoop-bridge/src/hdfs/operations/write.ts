@@ -139,9 +139,7 @@ async function sendTo(
   const { response, sent, isComplete } = await client.transport.upload(call, source);
   if (response.status !== 201) throw await readFailure(response, operation, client.retry);
   const body = await readText(response, client.retry.idleTimeoutMs);
-  // A captive portal answers 200 to everything without reading the body.
-  const isPage = response.headers['content-type']?.startsWith('text/html') === true;
-  if (!isComplete || isPage) {
+  if (!isComplete) {
     throw invalidResponse(response.from, `unexpected acknowledgment of ${op}: ${excerpt(body)}`);
   }
   return sent;
