@@ -1,4 +1,5 @@
 /** The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it. */
+import type { ScoreboardEntry } from '@lisping/core';
 
 /** The result of the latest request to the primary. */
 export interface ClusterSnapshot {
@@ -29,16 +30,7 @@ export interface ClusterView {
 export interface ReplicaView {
   readonly id: string;
   readonly address: string;
-  readonly state:
-    | 'joining'
-    | 'idle'
-    | 'mapping'
-    | 'shuffling'
-    | 'reducing'
-    | 'draining'
-    | 'suspect'
-    | 'lost'
-    | 'newer-epoch';
+  readonly state: ScoreboardEntry['state'];
   readonly slots: number;
   readonly running: number;
   readonly mapOutputs: number;

@@ -14,8 +14,9 @@ import type { PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts
 import { describeFailingSources } from './wait-reason.ts';
 
 /**
- * The time before the first failure with a source counts for at most this fraction of the timeout.
- * Otherwise two unrelated failures would fail a job whose maps take long to run again.
+ * The time between two reports counts in full if the reducer was retrying one source. Otherwise it
+ * counts for at most this fraction of the timeout, so that two unrelated failures cannot fail a job
+ * whose maps take long to run again.
  */
 const MAX_GAP_FRACTION = 1 / 4;
 
