@@ -30,6 +30,10 @@ const PROGRAMS = {
   },
   soak: {
     swarm: { project: 'tools/mutation', command: ['node', 'tools/swarm.mjs', '100000'] },
+    exhaustive: {
+      project: 'tools/exhaustive',
+      command: ['node', 'tools/exhaustive/dist/tools/exhaustive/main.js'],
+    },
     hadoop: fidelity('main'),
     yarn: fidelity('on-yarn'),
     clusters: fidelity('on-clusters'),

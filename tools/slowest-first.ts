@@ -18,7 +18,7 @@ const SLOWEST = [
   'examples/trip-planner',
   'cli/test/sim/',
   'tools/matrix',
-  'search/exhaustive/',
+  'tools/exhaustive/',
   'checkers/marks',
   'cli/test/',
 ];

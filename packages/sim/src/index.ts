@@ -54,16 +54,6 @@ export {
   describeDivergence,
 } from './search/determinism/divergence.ts';
 
-// Exhaustive search on a small cluster.
-export {
-  exhaustiveSearch,
-  searchSingleFaults,
-  type SearchStep,
-  type OpenBranches,
-} from './search/exhaustive/exhaustive-search.ts';
-export type { FailingSchedule } from './search/exhaustive/variant-search.ts';
-export { variantOptions, exhaustiveVariants } from './search/exhaustive/variant-options.ts';
-
 // Modeled workloads.
 export type { ModelJob, ModelTasks, ModelWorkload } from './model/model.ts';
 export {

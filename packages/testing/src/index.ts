@@ -8,11 +8,6 @@ export type {
   PropertyName,
   PropertyResult,
 } from './check/result.ts';
-export {
-  searchExhaustively,
-  type ExhaustiveResult,
-  type VariantCounts,
-} from './exhaustive/search.ts';
 export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
 export { withFileErrors } from './files/file-errors.ts';
 export { discardRecordings } from './files/recorder.ts';
@@ -25,7 +20,6 @@ export {
   type SimRequest,
 } from './messages.ts';
 export { pathArgument, replayCommand, type ReplayArguments } from './replay/command.ts';
-export { protocolFingerprint } from './replay/fingerprint.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';
 export { assertTestFileIsNew, writeTest, type JobTest } from './replay/test-file.ts';

@@ -19,7 +19,7 @@ import {
   readWhole,
   type SourceLocator,
 } from '@lisping/runtime';
-import { referenceWorkload, variantOptions, type InputBytes } from '@lisping/sim';
+import { referenceWorkload, type InputBytes } from '@lisping/sim';
 import { keepsTaskState } from './check/harness.ts';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
@@ -104,7 +104,6 @@ type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'reportReads' | 'sideFiles'
 
 async function load(request: SimRequest): Promise<Loaded> {
   if (request.workload !== null) return loadWorkload(request.workload);
-  if (request.variant !== null) return loadVariant(request, request.variant);
   return request.job === null ? loadReference(request) : await loadUserJob(request, request.job);
 }
 
@@ -118,22 +117,6 @@ function loadWorkload(path: string): Loaded {
     reduces: null,
     locator: null,
     workload,
-    loadAnew: null,
-  };
-}
-
-function loadVariant(request: SimRequest, variant: string): Loaded {
-  const defaults = variantOptions(variant);
-  const own = request.inputs.length > 0 || request.replay?.record.inputs.length;
-  return {
-    jobs: [defaults.job],
-    isBuiltIn: true,
-    jobHash: null,
-    inputs: own ? inputsOf(request) : defaults.inputs,
-    splitBytes: request.splitBytes ?? defaults.splitBytes,
-    reduces: request.reduces ?? defaults.reduces,
-    locator: null,
-    workload: null,
     loadAnew: null,
   };
 }

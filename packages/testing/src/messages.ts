@@ -48,8 +48,6 @@ export interface SimRequest {
   readonly memo: boolean;
   /** `all` tests the job's properties on the whole input. */
   readonly sample?: 'all' | undefined;
-  /** The cluster variant, for a schedule found by the exhaustive search. */
-  readonly variant: string | null;
   /** Whether to shrink a failing schedule. */
   readonly shrink: boolean;
   /** Whether the summary lists every check. */

@@ -30,7 +30,6 @@ import {
   type WorkloadSize,
   parseFaults,
   splitsOf,
-  variantOptions,
   swarmFaults,
   swarmKnobs,
   type Fault,
@@ -130,7 +129,6 @@ async function runSimulation(
   const shared: SharedOptions = {
     replicas: request.replicas,
     slots: SLOTS,
-    ...clusterOverrides(request),
     failRate: request.failRate,
     seed: request.seed,
     schedules: request.schedules,
@@ -206,13 +204,6 @@ async function runSimulation(
     recorder.addMinimal(last, found.shrunk, found.reply.replay);
   }
   return finished({ ...reply, shrunk: found?.reply ?? null });
-}
-
-/** Returns the options that a cluster variant of the exhaustive search overrides. */
-function clusterOverrides({ variant }: SimRequest): object {
-  if (variant === null) return {};
-  const { slots, timing, cluster } = variantOptions(variant);
-  return { slots, timing, cluster };
 }
 
 /** An explicit list, the swarm, generated faults for one pass or all, or `null` for the fail rate. */
@@ -401,7 +392,6 @@ function recordOf(
     ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
     sample: request.sample,
-    ...(request.variant === null ? {} : { variant: request.variant }),
     seed: results.at(-1)?.resolved.seed ?? request.seed,
     generator:
       faults === null

@@ -45,10 +45,6 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
     const passed = raw.flatMap((token) => (token.type === 'flag' ? [`--${token.flag}`] : []));
     rejectConflicts(args.job === undefined ? passed : ['JOB', ...passed], flags);
     const workers = flags.workers ?? availableParallelism();
-    if (flags.exhaustive) {
-      const { runExhaustive } = await import('../handlers/sim/exhaustive.ts');
-      return await runExhaustive(flags['max-faults'], workers, io);
-    }
     const { simRequest, simCommandLine } = await import('../handlers/sim/request.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
     const request = simRequest(args.job, flags, workers);
@@ -56,7 +52,6 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
   }
 }
 
-const ALLOWED_WITH_EXHAUSTIVE = ['--exhaustive', '--max-faults', '--workers', '--json', '--quiet'];
 const NOT_WITH_WORKLOAD = [
   'JOB',
   '--input',
@@ -76,15 +71,6 @@ function rejectConflicts(passed: readonly string[], flags: Omit<SimFlags, 'json'
   const reject = (flag: string, other: string | undefined, hint: string): void => {
     if (other !== undefined) throw usageError(`${other} cannot be used with ${flag}`, hint);
   };
-  if (flags.exhaustive) {
-    reject(
-      '--exhaustive',
-      passed.find((name) => !ALLOWED_WITH_EXHAUSTIVE.includes(name)),
-      'The exhaustive search uses its own jobs and cluster. It accepts only --max-faults, --workers, --json and --quiet.',
-    );
-  } else if (passed.includes('--max-faults')) {
-    throw usageError('--max-faults requires --exhaustive', 'Add --exhaustive, or use --faults.');
-  }
   if (flags.workload !== undefined) {
     reject(
       '--workload',

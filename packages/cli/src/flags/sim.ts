@@ -74,18 +74,6 @@ export const simFlags = {
     ...SIMULATION,
     summary: 'Run the schedule twice and report the first event that differs',
   }),
-  exhaustive: Flags.boolean({
-    ...SIMULATION,
-    summary: 'Try every placement of up to --max-faults faults in a small built-in cluster',
-  }),
-  'max-faults': integerFlag({
-    ...SIMULATION,
-    min: 0,
-    max: 2,
-    default: 2,
-    helpValue: 'N',
-    summary: 'Maximum faults per schedule with --exhaustive [default: 2]',
-  }),
 
   output: nonEmptyFlag({
     helpGroup: 'OUTPUT',

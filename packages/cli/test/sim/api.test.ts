@@ -116,9 +116,15 @@ test('a job survives generated fault lists', async () => {
   await fc.assert(property, { numRuns: 5, seed: 1 });
 });
 
-test('a built-in job runs on the cluster of its variant', async () => {
-  const { error } = await simulate({ builtIn: 'failing-map' }, { replicas: 3, shrink: false });
-  expect(error?.code).toBe('LISPING_E_MAP_THREW'); // Only this variant has a map that throws.
+test('the word count is the only built-in job', async () => {
+  const result = await simulate(
+    { builtIn: 'word-count' },
+    { input: { lines: ['a'] }, replicas: 3 },
+  );
+  expect(result).toMatchObject({ verdict: 'passed', output: { records: 1 } });
+  // @ts-expect-error: JavaScript callers can pass any name.
+  const other = simulate({ builtIn: 'sort' });
+  await expect(other).rejects.toMatchObject({ code: 'LISPING_E_NOT_A_JOB' });
 });
 
 test('importing lisping does not load the simulator', () => {

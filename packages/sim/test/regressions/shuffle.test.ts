@@ -1,12 +1,8 @@
 // Bugs in fetching segments and in deciding which node is at fault when a fetch fails.
 import { describe, expect, test } from 'vitest';
+import { variantOptions } from '../../../../tools/exhaustive/variant-options.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import {
-  entriesOf,
-  referenceOptions,
-  runSchedule,
-  smallClusterOptions,
-} from '../support/run-schedule.ts';
+import { entriesOf, referenceOptions, runSchedule } from '../support/run-schedule.ts';
 
 type LastingFault = Fault & { readonly until: number };
 
@@ -60,7 +56,7 @@ describe('a job finishes while a reader stays faulty', () => {
 // Every reader found corrupt segments on every source, so each reader in turn was blamed, forever.
 test('maps run again if their output is corrupt on every disk', () => {
   const line = 'the word and the other\n';
-  const { statuses, tasks } = runSchedule(smallClusterOptions('baseline'), {
+  const { statuses, tasks } = runSchedule(variantOptions('baseline'), {
     timing: { pageSize: 1, fetchesInFlight: 1 },
     cluster: {},
     seed: 's1',
@@ -127,7 +123,7 @@ test('failed fetches from an earlier incarnation do not invalidate the restarted
 
 // The reduce fetched after one page of locations, although the next page superseded a version.
 test('a reduce reads all pages of locations before it starts', () => {
-  const { effects } = runSchedule(smallClusterOptions('nondeterministic'), {
+  const { effects } = runSchedule(variantOptions('nondeterministic'), {
     faults: [
       { at: 526_000, kind: 'pause', target: 'replica-0', until: 5_126_000 },
       { at: 5_015_000, kind: 'cut', target: '*->primary', until: 9_615_000 },

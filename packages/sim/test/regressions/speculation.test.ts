@@ -1,7 +1,8 @@
 // Bugs that kept a straggler from getting a useful speculative attempt, or started a useless one.
 import { expect, test } from 'vitest';
+import { variantOptions } from '../../../../tools/exhaustive/variant-options.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { entriesOf, runSchedule, smallClusterOptions } from '../support/run-schedule.ts';
+import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 function slow(replica: number, at: number, until: number): Fault {
   return { at, kind: 'slow', target: `replica-${replica}`, until, factor: 10 };
@@ -44,7 +45,7 @@ test('a reduce is preempted for a slow map although another slow map has no redu
 });
 
 test('no map is speculated after every part has committed', () => {
-  const run = runSchedule(smallClusterOptions('baseline'), {
+  const run = runSchedule(variantOptions('baseline'), {
     faults: [
       { at: 1_013_000, kind: 'cut', target: 'replica-0->replica-1', until: 5_613_000 },
       { at: 3_011_000, kind: 'cut', target: 'primary->*', until: 7_611_000 },

@@ -5,7 +5,6 @@ import type { Observer } from '../../src/cluster/protocol.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import type { SimulationResult } from '../../src/run/result.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { variantOptions } from '../../src/search/exhaustive/variant-options.ts';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
 import { CLUSTERS, optionsFor } from './clusters.ts';
 
@@ -14,11 +13,6 @@ export function clusterOptions(name: string): SimulationOptions {
   const cluster = CLUSTERS.find((candidate) => candidate.name === name);
   if (cluster === undefined) throw new Error(`Unknown cluster "${name}"`);
   return optionsFor(cluster);
-}
-
-/** Returns the options of a variant of the exhaustive search. */
-export function smallClusterOptions(variant: string): SimulationOptions {
-  return { ...variantOptions(variant), faults: [], failRate: 0, schedules: 1, keepGoing: false };
 }
 
 /** Returns the options of the reference workload on 50 replicas. */

@@ -36,7 +36,7 @@ export function regressionTest(
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
     matcher: 'toSurviveFaults',
-    job: request.job ?? { builtIn: request.variant ?? 'word-count' },
+    job: request.job ?? { builtIn: 'word-count' },
     inputs: hasOwnInput || only ? (only ?? loaded).inputs.map(pathIfLarge) : [],
     files: request.files ?? {},
     env: request.env,

@@ -10,7 +10,7 @@ import { withFileErrors } from '../files/file-errors.ts';
 export interface JobTest {
   readonly title: string;
   readonly matcher: 'toSurviveFaults' | 'toPassCheck';
-  readonly job: string | { readonly builtIn: string };
+  readonly job: string | { readonly builtIn: 'word-count' };
   readonly inputs: readonly (string | InputBytes)[];
   readonly files: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;

@@ -6,10 +6,10 @@ import type { SimReply, SimRequest } from '@lisping/testing';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { inputsOf, randomSeed, type TestOptions } from '../test-options.ts';
 
-/** A job of Lisping's own, with a default input: `word-count`, or a variant of `--exhaustive`. */
+/** The job that `lisping sim` runs without a job file. It has a default input. */
 export interface BuiltInJob {
   /** The name of the job. */
-  readonly builtIn: string;
+  readonly builtIn: 'word-count';
 }
 
 /** The options of `simulate()`. They have the defaults of `lisping sim`. */
@@ -144,7 +144,6 @@ export function simulationRequest(job: string | null, options: SimulateOptions):
     trace: null,
     report: null,
     plan: null,
-    variant: null,
     asTest: null,
     replay: null,
   };

@@ -22,10 +22,7 @@ export async function simulateJob(
   const isInThread = typeof job !== 'string';
   const request = {
     ...simulationRequest(isInThread ? 'job.ts' : job, options),
-    ...(isBuiltIn(given) && {
-      job: null,
-      variant: given.builtIn === 'word-count' ? null : given.builtIn,
-    }),
+    ...(isBuiltIn(given) && { job: null }),
   };
   const ofProcess = processWarnings(job, { env: options.env });
   const finished = await untilStopped<SimulateProgress, SimReply>(options, isInThread, (report) => {
@@ -45,5 +42,7 @@ export async function simulateJob(
 }
 
 function isBuiltIn(job: unknown): job is BuiltInJob {
-  return typeof job === 'object' && job !== null && 'builtIn' in job;
+  return (
+    typeof job === 'object' && job !== null && 'builtIn' in job && job.builtIn === 'word-count'
+  );
 }

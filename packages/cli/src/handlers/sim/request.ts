@@ -83,7 +83,7 @@ export function replayRequest(
 }
 
 /** Builds a request that runs a recorded schedule once, on a built-in job, and writes no files. */
-export function requestFromRecord(replay: NonNullable<SimRequest['replay']>): SimRequest {
+function requestFromRecord(replay: NonNullable<SimRequest['replay']>): SimRequest {
   const { record } = replay;
   const files = Object.entries(record.files ?? {}).map(([name, { path }]) => [name, path] as const);
   const { generator, replicas, parameters, seed, memo, sample, pass, env } = record;
@@ -101,7 +101,7 @@ export function requestFromRecord(replay: NonNullable<SimRequest['replay']>): Si
     pass,
     shrink: false,
   });
-  return { ...request, variant: record.variant ?? null, replay };
+  return { ...request, replay };
 }
 
 /** Returns the `lisping replay` command line with these arguments, without the flags that write files. */

@@ -1,9 +1,15 @@
 /** Lists the faults to try at an injection point: every relevant kind, with several durations. */
 import { nodeId } from '@lisping/core';
 import type { Microseconds, NodeId } from '@lisping/core';
-import { CLIENT, nodeName, PRIMARY, STORE, SUCCESSOR } from '../../cluster/nodes.ts';
-import { FAULT_KINDS } from '../../cluster/faults/fault.ts';
-import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
+import {
+  CLIENT,
+  nodeName,
+  PRIMARY,
+  STORE,
+  SUCCESSOR,
+} from '../../packages/sim/src/cluster/nodes.ts';
+import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
+import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { BroaderFault } from './packets.ts';
 import type { InjectionPoint } from './injection-points.ts';
 import { DURATIONS, BASELINE_CLUSTER } from './variants.ts';

@@ -1,16 +1,16 @@
 /** Derives network packets from queued events, and records the traffic of a run. */
 import type { MessageKind } from '@lisping/core';
-import { nodeOfName, STORE, SUCCESSOR } from '../../cluster/nodes.ts';
+import { nodeOfName, STORE, SUCCESSOR } from '../../packages/sim/src/cluster/nodes.ts';
 import type {
   CutFault,
   DelayFault,
   DuplicationFault,
   HoldFault,
-} from '../../kernel/link-faults.ts';
-import { parseLink } from '../../faults/target.ts';
-import { ANY_NODE } from '../../kernel/network.ts';
-import { EVENT } from '../../kernel/event-queue.ts';
-import type { ClusterEvent } from '../../cluster/protocol.ts';
+} from '../../packages/sim/src/kernel/link-faults.ts';
+import { parseLink } from '../../packages/sim/src/faults/target.ts';
+import { ANY_NODE } from '../../packages/sim/src/kernel/network.ts';
+import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
+import type { ClusterEvent } from '../../packages/sim/src/cluster/protocol.ts';
 import { MAX_REPLICAS } from './variants.ts';
 import type { QueueListener } from './observed-queue.ts';
 

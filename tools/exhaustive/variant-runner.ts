@@ -1,13 +1,13 @@
 /** Builds checked runs of one variant from fault lists. */
 import type { Microseconds } from '@lisping/core';
-import type { Checks } from '../../checkers/index.ts';
-import { Memo } from '../../workload/memo.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
-import { expectedOutput } from '../../oracle/oracle.ts';
-import type { Schedule, ScheduleOutcome } from '../../cluster/cluster.ts';
-import { ScheduleFactory } from '../../run/schedule-factory.ts';
-import { JobWorkload } from '../../workload/job-workload.ts';
-import { Arena } from '../../cluster/arena.ts';
+import type { Checks } from '../../packages/sim/src/checkers/index.ts';
+import { Memo } from '../../packages/sim/src/workload/memo.ts';
+import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import { expectedOutput } from '../../packages/sim/src/oracle/oracle.ts';
+import type { Schedule, ScheduleOutcome } from '../../packages/sim/src/cluster/cluster.ts';
+import { ScheduleFactory } from '../../packages/sim/src/run/schedule-factory.ts';
+import { JobWorkload } from '../../packages/sim/src/workload/job-workload.ts';
+import { Arena } from '../../packages/sim/src/cluster/arena.ts';
 import { VARIANT_SPLIT_BYTES } from './variants.ts';
 import type { Variant } from './variants.ts';
 import { ObservedQueue } from './observed-queue.ts';

@@ -6,10 +6,17 @@
  * of both the store and the sender.
  */
 import type { Microseconds, NodeId } from '@lisping/core';
-import { CLIENT, nodeCount, PRIMARY, replicaIndex, STORE, SUCCESSOR } from '../../cluster/nodes.ts';
-import type { ClusterEvent, ClusterOperation } from '../../cluster/protocol.ts';
-import { EVENT } from '../../kernel/event-queue.ts';
-import type { Schedule } from '../../cluster/cluster.ts';
+import {
+  CLIENT,
+  nodeCount,
+  PRIMARY,
+  replicaIndex,
+  STORE,
+  SUCCESSOR,
+} from '../../packages/sim/src/cluster/nodes.ts';
+import type { ClusterEvent, ClusterOperation } from '../../packages/sim/src/cluster/protocol.ts';
+import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
+import type { Schedule } from '../../packages/sim/src/cluster/cluster.ts';
 import { packetOf } from './packets.ts';
 import type { LateHandling, Packet } from './packets.ts';
 import { MAX_REPLICAS } from './variants.ts';

@@ -1,8 +1,8 @@
 // Schedules with which the exhaustive search found protocol bugs.
 import { describe, expect, test } from 'vitest';
-import { parseFaults } from '../../src/cluster/faults/parse.ts';
-import { failedCheck, VariantRunner } from '../../src/search/exhaustive/variant-runner.ts';
-import { VARIANTS } from '../../src/search/exhaustive/variants.ts';
+import { parseFaults } from '../../packages/sim/src/cluster/faults/parse.ts';
+import { failedCheck, VariantRunner } from './variant-runner.ts';
+import { VARIANTS } from './variants.ts';
 
 function violation(variant: string, json: readonly object[]): string | null {
   const found = VARIANTS.find(({ name }) => name === variant);

@@ -7,8 +7,8 @@
  * the counts.
  */
 import type { Microseconds } from '@lisping/core';
-import { FAULT_KINDS } from '../../cluster/faults/fault.ts';
-import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
+import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
+import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import { Fingerprint } from './fingerprint.ts';
 import { Traffic } from './packets.ts';
 import type { BroaderFault } from './packets.ts';

@@ -1,17 +1,14 @@
 // Distributes the exhaustive search over worker threads and aggregates their results. The result
 // depends neither on the number of threads nor on the order in which they finish.
 import { supervise, type Supervised } from '@lisping/runtime';
-import {
-  SIMULATION_LIMITS,
-  exhaustiveVariants,
-  type FailingSchedule,
-  type SearchStep,
-  type OpenBranches,
-} from '@lisping/sim';
+import { SIMULATION_LIMITS } from '../../packages/sim/src/run/thread-limits.ts';
+import type { OpenBranches, SearchStep } from './exhaustive-search.ts';
+import type { FailingSchedule } from './variant-search.ts';
+import { VARIANTS } from './variants.ts';
 import type { ExhaustiveTask } from './worker.ts';
 
 /** Search statistics for one cluster variant. */
-export interface VariantCounts {
+interface VariantCounts {
   readonly variant: string;
   readonly schedules: number;
   /** Distinct states from which the search branched with one more fault. */
@@ -29,7 +26,6 @@ export interface ExhaustiveResult {
 
 interface Progress {
   readonly variant: string;
-  readonly schedules: number;
   /** Variants whose schedules with at most one fault are all done. */
   readonly jobs: Fraction;
   readonly branches: Fraction;
@@ -48,9 +44,8 @@ export function searchExhaustively(
   depth: number,
   threads: number,
   onProgress: (progress: Progress) => void,
-): Supervised<ExhaustiveResult> {
-  const search = new ThreadedSearch(threads, onProgress);
-  return { result: search.run(depth), stop: () => search.stop() };
+): Promise<ExhaustiveResult> {
+  return new ThreadedSearch(threads, onProgress).run(depth);
 }
 
 class ThreadedSearch {
@@ -66,7 +61,7 @@ class ThreadedSearch {
 
   async run(depth: number): Promise<ExhaustiveResult> {
     const { threads } = this;
-    const names = exhaustiveVariants().map(({ name }) => name);
+    const names = VARIANTS.map(({ name }) => name);
     const shares = Array.from({ length: threads }, (_, shard) =>
       names.filter((_name, i) => i % threads === shard),
     ).filter((variants) => variants.length > 0);
@@ -85,7 +80,7 @@ class ThreadedSearch {
     await this.all(tasks);
   }
 
-  async stop(): Promise<void> {
+  private async stop(): Promise<void> {
     await Promise.all(this.workers.map((worker) => worker.stop()));
   }
 
@@ -133,7 +128,7 @@ function joined(shares: readonly (OpenBranches | null)[]): OpenBranches {
 /** Collects the steps that the workers report, by variant and branch. */
 class StepLog {
   private readonly variants = new Map<string, Map<number, SearchStep>>(
-    exhaustiveVariants().map(({ name }) => [name, new Map<number, SearchStep>()]),
+    VARIANTS.map(({ name }) => [name, new Map<number, SearchStep>()]),
   );
   /** The latest step from each worker of the current stage. */
   private last: (SearchStep | undefined)[] = [];
@@ -150,12 +145,10 @@ class StepLog {
 
   progressOf({ variant, branches }: SearchStep): Progress {
     const steps = [...(this.variants.get(variant)?.values() ?? [])];
-    const schedules = this.steps().reduce((sum, step) => sum + step.schedules, 0);
     const done = steps.filter(({ branch }) => branch >= 0).length;
     const jobs = [...this.variants.values()].filter((steps) => steps.size > 0).length;
     return {
       variant,
-      schedules,
       jobs: { done: jobs, total: this.variants.size },
       branches: { done, total: done === 0 ? 0 : branches },
     };

@@ -5,18 +5,18 @@
  * in insertion order, which is observable. An object that was seen before is hashed by its visit
  * number, which handles cycles and distinguishes shared objects from copies.
  */
-import { BaseChecker, FirstViolation } from '../../checkers/base-checker.ts';
-import { TerminationChecker } from '../../checkers/liveness/termination.ts';
-import { ClientHost } from '../../cluster/client-host.ts';
-import { PrimaryHost } from '../../cluster/primary/host.ts';
-import { ReplicaHost } from '../../cluster/replica/host.ts';
-import { StoreHost } from '../../cluster/store/host.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
-import { EVENT, QueuedEvent } from '../../kernel/event-queue.ts';
-import type { PendingEvent } from '../../kernel/event-queue.ts';
+import { BaseChecker, FirstViolation } from '../../packages/sim/src/checkers/base-checker.ts';
+import { TerminationChecker } from '../../packages/sim/src/checkers/liveness/termination.ts';
+import { ClientHost } from '../../packages/sim/src/cluster/client-host.ts';
+import { PrimaryHost } from '../../packages/sim/src/cluster/primary/host.ts';
+import { ReplicaHost } from '../../packages/sim/src/cluster/replica/host.ts';
+import { StoreHost } from '../../packages/sim/src/cluster/store/host.ts';
+import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import { EVENT, QueuedEvent } from '../../packages/sim/src/kernel/event-queue.ts';
+import type { PendingEvent } from '../../packages/sim/src/kernel/event-queue.ts';
 import type { VariantRun } from './variant-runner.ts';
 import type { ObservedQueue } from './observed-queue.ts';
-import type { MapReduce } from '../../cluster/protocol.ts';
+import type { MapReduce } from '../../packages/sim/src/cluster/protocol.ts';
 
 interface SkipRule {
   readonly owner: abstract new (...args: never) => object;

@@ -7,12 +7,12 @@
  */
 import { DEFAULT_TIMING, job, sum } from '@lisping/core';
 import type { AnyJob, Microseconds, Timing } from '@lisping/core';
-import { FAULT_KINDS } from '../../cluster/faults/fault.ts';
-import type { FaultKind } from '../../cluster/faults/fault.ts';
-import { NO_KNOBS } from '../../cluster/knobs.ts';
-import type { Knobs } from '../../cluster/knobs.ts';
-import type { ClusterConfig } from '../../cluster/config.ts';
-import type { InputBytes } from '../../workload/job-workload.ts';
+import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
+import type { FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
+import { NO_KNOBS } from '../../packages/sim/src/cluster/knobs.ts';
+import type { Knobs } from '../../packages/sim/src/cluster/knobs.ts';
+import type { ClusterConfig } from '../../packages/sim/src/cluster/config.ts';
+import type { InputBytes } from '../../packages/sim/src/workload/job-workload.ts';
 
 /** Jitter is drawn below this bound, so it is always 0. */
 const NO_JITTER = 1;
@@ -116,7 +116,7 @@ function allPairsOf(kinds: readonly FaultKind[]): readonly Pair[] {
   return kinds.flatMap((first) => kinds.map((second): Pair => [first, second]));
 }
 
-export const ALL_PAIRS: readonly Pair[] = allPairsOf(FAULT_KINDS);
+const ALL_PAIRS: readonly Pair[] = allPairsOf(FAULT_KINDS);
 
 /** Every word occurs in both splits, so the reduce has to merge. */
 const wordCount = job({

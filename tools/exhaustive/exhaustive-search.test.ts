@@ -1,10 +1,10 @@
-// @module-tag long
 import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { exhaustiveSearch, searchSingleFaults } from './exhaustive-search.ts';
 import type { SearchStep } from './exhaustive-search.ts';
+import { VARIANTS } from './variants.ts';
 
-const LONG = { timeout: 600_000 };
+const LONG = { timeout: 600_000, tags: ['long'] };
 
 function search(options: Parameters<typeof exhaustiveSearch>[0]): SearchStep[] {
   const steps: SearchStep[] = [];
@@ -12,7 +12,12 @@ function search(options: Parameters<typeof exhaustiveSearch>[0]): SearchStep[] {
   return steps;
 }
 
-// The command-line tests run every single fault in every variant.
+test('every variant passes without faults', () => {
+  expect(search({ depth: 0 })).toMatchObject(
+    VARIANTS.map(({ name }) => ({ variant: name, schedules: 1, failing: null })),
+  );
+});
+
 test('no pair of faults violates an invariant in one shard, which changes daily', LONG, () => {
   const shards = 320;
   const shard = Math.floor(Date.now() / 86_400_000) % shards;

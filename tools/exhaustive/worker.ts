@@ -1,11 +1,11 @@
-// The worker thread of `lisping sim --exhaustive`.
+// A worker thread of the exhaustive search.
 import { workerMain } from '@lisping/runtime';
 import {
   exhaustiveSearch,
   searchSingleFaults,
   type SearchStep,
   type OpenBranches,
-} from '@lisping/sim';
+} from './exhaustive-search.ts';
 
 /** One worker's share: some variants in the first stage, or a shard of the open branches in the second. */
 export type ExhaustiveTask =

@@ -5,9 +5,9 @@
 // @module-tag long
 import { describe, expect, test, vi } from 'vitest';
 import { nodeId } from '@lisping/core';
-import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
-import type { Observer } from '../../cluster/protocol.ts';
+import { nodeName, replicaIndex } from '../../packages/sim/src/cluster/nodes.ts';
+import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import type { Observer } from '../../packages/sim/src/cluster/protocol.ts';
 import { allFaults, placementsAt } from './placements.ts';
 import { PointCollector } from './injection-points.ts';
 import type { InjectionPoint } from './injection-points.ts';
