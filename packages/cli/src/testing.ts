@@ -6,7 +6,7 @@
 /// <reference types="node" preserve="true" />
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';
-export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/testing';
+export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
 export { check, type CheckOptions } from './api/check/check.ts';
 export { matchers } from './api/matchers.ts';
 export { simulate } from './api/simulate/simulate.ts';

@@ -1,13 +1,4 @@
 // The public API of @lisping/testing.
-export { type CheckRequest, checkInWorker } from './check/check-in-worker.ts';
-export { checkJobs, type CheckSettings } from './check/check-jobs.ts';
-export type {
-  CheckProgress,
-  CheckResult,
-  Counterexample,
-  PropertyName,
-  PropertyResult,
-} from './check/result.ts';
 export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
 export { withFileErrors } from './files/file-errors.ts';
 export { discardRecordings } from './files/recorder.ts';

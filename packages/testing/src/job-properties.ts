@@ -1,16 +1,23 @@
 // Tests the properties that `lisping sim` shares with `lisping check`: those that say that a job has
 // one output, however a cluster divides the work. Schedules then compare outputs byte for byte.
 import {
+  PROPERTIES,
+  samplePass,
+  selectsAll,
+  propertyError,
+  type Counterexample,
+  type PropertyName,
+  type PropertyResult,
+  type Sample,
+  type SampleOptions,
+} from '@lisping/check';
+import {
   type Check,
   type InputBytes,
   readRecords,
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
-import { PROPERTIES } from './check/properties/index.ts';
-import type { Counterexample, PropertyName, PropertyResult } from './check/result.ts';
-import { samplePass, selectsAll, type Sample, type SampleOptions } from './check/sample/sample.ts';
-import { propertyError } from './check/verdict.ts';
 import type { SimProgress, SimReply } from './messages.ts';
 
 const SHARED: ReadonlySet<PropertyName> = new Set([

@@ -3,13 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
+import { sharedStateWarnings } from '@lisping/check';
 import {
   BLOCK_BYTES_DEFAULT,
-  createWarning,
   LispingError,
   rejectInputsWithSource,
   type AnyJob,
-  type Warning,
 } from '@lisping/core';
 import {
   loadJob,
@@ -20,7 +19,6 @@ import {
   type SourceLocator,
 } from '@lisping/runtime';
 import { referenceWorkload, type InputBytes } from '@lisping/sim';
-import { keepsTaskState } from './check/harness.ts';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { recordedVariables } from './replay/variables.ts';
@@ -143,8 +141,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   // As in a real run, each task gets its own module-level variables.
   const isolated = await loaded.isolate();
   const warnings = [...loaded.warnings];
-  if (isolated === null && loaded.jobs.some(keepsTaskState))
-    warnings.push(sharedStateWarning(path));
+  if (isolated === null) warnings.push(...sharedStateWarnings(path, loaded.jobs));
   const { jobs: passes, locator: ofTasks } = isolated ?? loaded;
   // Top-level code has run in the first import too, so that is where it first read the environment.
   const locator: SourceLocator = {
@@ -172,12 +169,6 @@ function withInputs(
   rejectInputsWithSource(jobs[0], inputs.length);
   const splitBytes = request.splitBytes ?? BLOCK_BYTES_DEFAULT;
   return { jobs, inputs, splitBytes, reduces: request.reduces, workload: null };
-}
-
-/** The warning for a job file that cannot be evaluated again for each task. */
-export function sharedStateWarning(path: string): Warning {
-  const message = `${path} or one of its imports uses top-level await, so simulated tasks share module-level variables. In a real run, each task has its own`;
-  return createWarning('LISPING_W_SHARED_STATE', message);
 }
 
 /** Selects the passes to run. The replay of a shrunk schedule runs only one. */

@@ -1,4 +1,5 @@
 // The messages between the main thread and the simulation worker.
+import type { PropertyResult } from '@lisping/check';
 import type { OutputPlan, Part, RunningCopy } from '@lisping/runtime';
 import type {
   Fault,
@@ -11,7 +12,6 @@ import type {
 } from '@lisping/sim';
 import type { ErrorReport, Warning } from '@lisping/core';
 import type { EncodedRun } from '@lisping/report';
-import type { PropertyResult } from './check/result.ts';
 import type { ReplayRecord } from './replay/record.ts';
 
 /** What to simulate, for a new run or for a replay. */

@@ -1,12 +1,8 @@
 // Detects nondeterministic jobs in two ways: by testing the properties `retry` and `state`, and by
 // rerunning a whole schedule and comparing the traces.
+import { retry, state, propertyError, type Subject, type PropertyResult } from '@lisping/check';
 import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import { checkDeterminism, describeDivergence, type SimulationResult } from '@lisping/sim';
-import type { Subject } from './check/harness.ts';
-import { retry } from './check/properties/retry.ts';
-import { state } from './check/properties/state.ts';
-import type { PropertyResult } from './check/result.ts';
-import { propertyError } from './check/verdict.ts';
 import { failedProperty, sampleInput } from './job-properties.ts';
 import type { PipelineResult } from './pipeline.ts';
 import type { LoadedSimulation } from './load.ts';

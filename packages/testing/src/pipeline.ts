@@ -1,5 +1,6 @@
 // Simulates a pipeline pass by pass, feeding each pass the parts of the previous one, and sums the
 // results. A single job is a pipeline with one pass.
+import type { PropertyResult } from '@lisping/check';
 import { partName, passName, reducesOf, type AnyJob } from '@lisping/core';
 import {
   simulate,
@@ -10,7 +11,6 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
-import type { PropertyResult } from './check/result.ts';
 import { contentHash } from './files/content-hash.ts';
 import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';

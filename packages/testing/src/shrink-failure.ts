@@ -1,5 +1,6 @@
 // Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
 // property, it builds the schedule that runs the counterexample.
+import type { Counterexample } from '@lisping/check';
 import { BLOCK_BYTES_DEFAULT, isLispingError } from '@lisping/core';
 import {
   type InputBytes,
@@ -15,7 +16,6 @@ import type { ReplayRecord } from './replay/record.ts';
 import type { PipelineResult } from './pipeline.ts';
 import { contentHash } from './files/content-hash.ts';
 import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
-import type { Counterexample } from './check/result.ts';
 import type { ShrunkReply } from './messages.ts';
 
 interface ShrinkRun {

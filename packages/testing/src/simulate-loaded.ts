@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
+import { propertyWarnings } from '@lisping/check';
 import {
   errorCode,
   isLispingError,
@@ -52,7 +53,6 @@ import {
   type SharedOptions,
 } from './pipeline.ts';
 import { testProperties } from './job-properties.ts';
-import { propertyWarnings } from './check/verdict.ts';
 import { findNondeterminism } from './nondeterminism.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { contentHash } from './files/content-hash.ts';

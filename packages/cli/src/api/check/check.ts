@@ -1,6 +1,6 @@
 // The public `check()`, which checking.ts implements.
+import type { CheckProgress, CheckResult } from '@lisping/check';
 import type { Job, Pipeline } from '@lisping/core';
-import type { CheckProgress, CheckResult } from '@lisping/testing';
 import type { TestOptions } from '../test-options.ts';
 
 /** The options of `check()`. They have the defaults of `lisping check`. */

@@ -1,7 +1,7 @@
 // Implements `check()`, and through it `lisping check`.
+import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/check';
 import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
-import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/testing';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';

@@ -1,7 +1,8 @@
 // Describes a check as a test, for `lisping check --as-test`.
+import type { CheckResult, PropertyResult } from '@lisping/check';
 import { isLispingError } from '@lisping/core';
 import { localFiles } from '@lisping/runtime';
-import type { CheckResult, JobTest, PropertyResult } from '@lisping/testing';
+import type { JobTest } from '@lisping/testing';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { inputsOf, type InMemoryFile } from '../../api/test-options.ts';
 

@@ -1,6 +1,6 @@
 // Formats the skew report of `lisping check`.
+import type { CheckResult } from '@lisping/check';
 import { formatCount, plural } from '@lisping/core';
-import type { CheckResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { fit } from '../diagnostics/counterexample.ts';
 import { escapeRecord } from '../terminal/escape.ts';

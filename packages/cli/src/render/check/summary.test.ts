@@ -1,4 +1,4 @@
-import type { CheckResult, PropertyResult } from '@lisping/testing';
+import type { CheckResult, PropertyResult } from '@lisping/check';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { PLAIN, type Output } from '../terminal/output.ts';

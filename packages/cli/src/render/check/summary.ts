@@ -1,7 +1,7 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
+import type { CheckResult, PropertyResult } from '@lisping/check';
 import { plural } from '@lisping/core';
-import type { CheckResult, PropertyResult } from '@lisping/testing';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';

@@ -1,6 +1,6 @@
 // Formats a counterexample: its input records, and the two outputs that differ, side by side.
+import type { Counterexample } from '@lisping/check';
 import { formatCount, plural } from '@lisping/core';
-import type { Counterexample } from '@lisping/testing';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
 import { escapeLine, escapeRecord } from '../terminal/escape.ts';

@@ -1,7 +1,7 @@
 // Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
 // where, the smallest input, the two outputs, and the fix.
+import type { Counterexample, PropertyResult } from '@lisping/check';
 import type { ErrorReport, Warning } from '@lisping/core';
-import type { Counterexample, PropertyResult } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { escapeLine } from '../terminal/escape.ts';
 import { badge, row, unwrappedRow, wrap } from '../terminal/layout.ts';

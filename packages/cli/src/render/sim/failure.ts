@@ -1,9 +1,10 @@
 // Formats a failed simulation: the failure, the faults and events that led to it, and the commands
 // that reproduce it.
+import type { Counterexample } from '@lisping/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import { replayCommand, type ReplayArguments } from '@lisping/testing';
-import type { Counterexample, ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
+import type { ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';

@@ -2,12 +2,11 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment } from '@lisping/bundle/environment';
 import { loadJob, watchForAsyncWork, workerMain } from '@lisping/runtime';
-import { sharedStateWarning } from '../load.ts';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkJobs } from './check-jobs.ts';
-import { keepsTaskState } from './harness.ts';
 import { interceptSideEffects } from './instrument/side-effects.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
+import { sharedStateWarnings } from './shared-state.ts';
 
 await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
   enterEnvironment(process, jobEnvironment(request.env, process.env));
@@ -16,13 +15,13 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
   const loaded = await loadJob(request.job, request.running);
   const isolated = await loaded.isolate();
   const { jobs, locator } = isolated ?? loaded;
-  const sharesState = isolated === null && jobs.some(keepsTaskState);
+  const sharedState = isolated === null ? sharedStateWarnings(request.job, jobs) : [];
   const late = watchForAsyncWork();
   const result = await checkJobs(jobs, request, {
     locate: (error) => locator.find(error),
     progress,
     onLate: late.onLate,
-    warnings: [...loaded.warnings, ...(sharesState ? [sharedStateWarning(request.job)] : [])],
+    warnings: [...loaded.warnings, ...sharedState],
   });
   // A failed property, such as an open socket, explains more than the work that it left behind.
   if (result.verdict === 'passed') await late.check(() => side.settled());
