@@ -1,7 +1,6 @@
 // The public API of @lisping/testing.
 export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
 export { withFileErrors } from './files/file-errors.ts';
-export { discardRecordings } from './files/recorder.ts';
 export {
   type Recording,
   type ShrunkReply,
@@ -10,9 +9,10 @@ export {
   type SimReply,
   type SimRequest,
 } from './messages.ts';
-export { pathArgument, replayCommand, type ReplayArguments } from './replay/command.ts';
+export { pathArgument, replayCommand } from './replay/command.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';
 export { assertTestFileIsNew, writeTest, type JobTest } from './replay/test-file.ts';
 export { simulateInThread } from './simulate-in-thread.ts';
 export { simulateInWorker } from './simulate-in-worker.ts';
+export { programOf, replayOf, type SimProgram, type SimSubject } from './subject.ts';

@@ -26,6 +26,7 @@ import { isRegularFile } from './files/regular-file.ts';
 import { contentHash } from './files/content-hash.ts';
 import type { SimRequest } from './messages.ts';
 import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
+import { embedsInput, programOf, replayOf, type Replay } from './subject.ts';
 
 export interface LoadedSimulation {
   readonly jobs: readonly AnyJob[];
@@ -57,15 +58,13 @@ interface FreshJobs {
 /** Also gives the calling thread the job's environment. */
 export async function loadSimulation(request: SimRequest): Promise<LoadedSimulation> {
   const environment = jobEnvironment(request.env, process.env);
-  const reportReads = enterEnvironment(process, environment, recordedVariables(request.replay));
+  const replay = replayOf(request.subject);
+  const reportReads = enterEnvironment(process, environment, recordedVariables(replay));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const fingerprint = protocolFingerprint();
-  if (request.replay !== null && !request.replay.anyway) {
-    assertSameProtocol(request.replay.record, fingerprint);
-  }
+  if (replay !== undefined && !replay.anyway) assertSameProtocol(replay.record, fingerprint);
   const loaded = await load(request);
-  if (request.replay !== null && !request.replay.anyway)
-    assertSameFiles(request, request.replay.record, loaded);
+  if (replay !== undefined && !replay.anyway) assertSameFiles(request, replay, loaded);
   return { ...loaded, fingerprint, reportReads, sideFiles: sideFilesOf(request) };
 }
 
@@ -84,11 +83,12 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
 }
 
 /** Hashes the side files. A replay reads them at their recorded paths, unless the user names others. */
-function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedFile> {
+function sideFilesOf({ files = {}, subject }: SimRequest): Record<string, HashedFile> {
+  const replay = replayOf(subject);
   return Object.fromEntries(
     Object.entries(files).map(([name, path]) => {
       const hash = contentHash(readFileSync(localSideFile(name, path).path));
-      if (replay === null || replay.record.files?.[name]?.hash === hash)
+      if (replay === undefined || replay.record.files?.[name]?.hash === hash)
         return [name, { path, hash }];
       if (!Object.hasOwn(replay.files, name))
         throw recordedFileMismatch(path, `--file ${name}=PATH`);
@@ -101,8 +101,15 @@ function sideFilesOf({ files = {}, replay }: SimRequest): Record<string, HashedF
 type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'reportReads' | 'sideFiles'>;
 
 async function load(request: SimRequest): Promise<Loaded> {
-  if (request.workload !== null) return loadWorkload(request.workload);
-  return request.job === null ? loadReference(request) : await loadUserJob(request, request.job);
+  const program = programOf(request.subject);
+  switch (program.kind) {
+    case 'job':
+      return await loadUserJob(request, program.path);
+    case 'built-in':
+      return loadReference(request);
+    case 'workload':
+      return loadWorkload(program.path);
+  }
 }
 
 function loadWorkload(path: string): Loaded {
@@ -121,7 +128,7 @@ function loadWorkload(path: string): Loaded {
 
 function loadReference(request: SimRequest): Loaded {
   const reference = referenceWorkload();
-  const own = request.inputs.length > 0 || request.replay?.record.inputs.length;
+  const own = request.inputs.length > 0 || replayOf(request.subject)?.record.inputs.length;
   return {
     jobs: [reference.job],
     isBuiltIn: true,
@@ -172,11 +179,11 @@ function withInputs(
 }
 
 /** Selects the passes to run. The replay of a shrunk schedule runs only one. */
-function passesOf({ pass, replay }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
+function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
   if (pass === undefined) return jobs;
   const only = jobs.slice(pass, pass + 1);
   if (only.length === 1) return only;
-  if (replay === null) {
+  if (subject.kind !== 'replay') {
     throw new LispingError('LISPING_E_USAGE', `The job has no pass with the index ${pass}`, {
       hint: `Set "pass" to at most ${jobs.length - 1}, or omit it to run every pass.`,
     });
@@ -188,9 +195,9 @@ function passesOf({ pass, replay }: SimRequest, jobs: readonly AnyJob[]): readon
 }
 
 /** Reads the inputs. Paths from `--input` need expanding; those in a replay id are already files. */
-function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
-  const embedded = replay?.record.inputs.some(({ content }) => content !== undefined) ?? false;
-  if (inputs.length > 0 && embedded && !replay?.anyway) {
+function inputsOf({ inputs, recursive, subject }: SimRequest): InputBytes[] {
+  const replay = replayOf(subject);
+  if (inputs.length > 0 && embedsInput(subject) && !replay?.anyway) {
     throw new LispingError(
       'LISPING_E_USAGE',
       'The replay id already contains its minimized input',
@@ -199,7 +206,7 @@ function inputsOf({ inputs, recursive, replay }: SimRequest): InputBytes[] {
       },
     );
   }
-  if (inputs.length > 0 || replay === null) {
+  if (inputs.length > 0 || replay === undefined) {
     const read = (paths: readonly string[]): InputBytes[] =>
       localFiles.resolve(paths, { recursive }).map(({ path }) => readWhole(path));
     if (inputs.every((input) => typeof input === 'string')) return read(inputs);
@@ -245,17 +252,16 @@ function assertSameProtocol(record: ReplayRecord, fingerprint: string): void {
   );
 }
 
-function assertSameFiles(request: SimRequest, record: ReplayRecord, actual: Loaded): void {
-  if (record.job === null && request.job !== null) {
-    const message = `The replay id was created with the built-in word count, not with ${request.job}`;
+function assertSameFiles(request: SimRequest, { record, program }: Replay, actual: Loaded): void {
+  if (program.kind === 'job' && record.job?.hash !== actual.jobHash) {
+    const message =
+      record.job === null
+        ? `The replay id was created with the built-in word count, not with ${program.path}`
+        : `${program.path} differs from the job that created the replay id`;
     throw new LispingError('LISPING_E_REPLAY_JOB', message);
   }
-  if (record.job !== null && record.job.hash !== actual.jobHash) {
-    const message = `${request.job} differs from the job that created the replay id`;
-    throw new LispingError('LISPING_E_REPLAY_JOB', message);
-  }
-  if (record.workload !== undefined && record.workload.hash !== actual.workload?.hash) {
-    throw inputMismatch(`${request.workload} differs from the workload that created the replay id`);
+  if (program.kind === 'workload' && record.workload?.hash !== actual.workload?.hash) {
+    throw inputMismatch(`${program.path} differs from the workload that created the replay id`);
   }
   if (record.inputs.length === 0) {
     if (request.inputs.length === 0) return;

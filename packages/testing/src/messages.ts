@@ -12,15 +12,12 @@ import type {
 } from '@lisping/sim';
 import type { ErrorReport, Warning } from '@lisping/core';
 import type { EncodedRun } from '@lisping/report';
-import type { ReplayRecord } from './replay/record.ts';
+import type { SimSubject } from './subject.ts';
 
 /** What to simulate, for a new run or for a replay. */
 export interface SimRequest {
   readonly running: RunningCopy;
-  /** The path of the job file, or `null` for the built-in reference workload. */
-  readonly job: string | null;
-  /** The path of a workload model to simulate instead of a job. */
-  readonly workload: string | null;
+  readonly subject: SimSubject;
   /** Paths, and files in memory. */
   readonly inputs: readonly (string | InputBytes)[];
   /** The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass. */
@@ -50,12 +47,8 @@ export interface SimRequest {
   readonly sample?: 'all' | undefined;
   /** Whether to shrink a failing schedule. */
   readonly shrink: boolean;
-  /** Whether the summary lists every check. */
-  readonly allChecks: boolean;
   /** Whether to run the reported schedule twice and compare the executions. */
   readonly checkDeterminism: boolean;
-  /** The file to write the schedule to, as a vitest test. */
-  readonly asTest: string | null;
   /** The source of faults: crashes at `failRate`, the swarm, a JSON file, or a list. */
   readonly faults:
     | { readonly kind: 'rate' }
@@ -65,22 +58,13 @@ export interface SimRequest {
   /** The cluster settings that go with a list of faults. */
   readonly knobs?: Knobs | undefined;
   readonly taskTimeoutMs?: number | undefined;
-  readonly trace: string | null;
-  readonly report: string | null;
-  readonly plan: OutputPlan | null;
+  /** The file to write the trace to. */
+  readonly trace?: string | undefined;
+  /** Whether the reply includes a `recording`. */
+  readonly withRecording: boolean;
+  /** The directory to write the output to. */
+  readonly plan?: OutputPlan | undefined;
   readonly compress?: 'gzip' | undefined;
-  readonly replay: Replay | null;
-}
-
-/** What a replay adds to a request. The record is untrusted, and the rest comes from the user. */
-interface Replay {
-  readonly record: ReplayRecord;
-  /** Replays even if Lisping, the job or a file that the user named has changed. */
-  readonly anyway: boolean;
-  /** The variables of `--env`. Those of the request also include the record's. */
-  readonly env: Readonly<Record<string, string>>;
-  /** The side files of `--file`. Those of the request also include the record's. */
-  readonly files: Readonly<Record<string, string>>;
 }
 
 /** A progress message from the worker. */
@@ -150,7 +134,7 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly replay: string;
   /** Whether `--split-bytes` affects the number of splits. */
   readonly isSplittable: boolean;
-  /** Present in the final reply if the request names a report, which the caller writes. */
+  /** Present in the final reply if the request asks for it. The caller writes the report. */
   readonly recording?: Recording;
 }
 

@@ -7,7 +7,7 @@ import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messag
 
 /**
  * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
- * After `stop()`, the caller must discard the output and call `discardRecordings`.
+ * After an error or `stop()`, the caller must discard the partial output and trace.
  */
 export function simulateInWorker(
   request: SimRequest,

@@ -40,9 +40,8 @@ The exit codes are those of "lisping sim".`;
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ReplayCommand);
-    const { replayCommandLine, replayRequest } = await import('../handlers/sim/request.ts');
+    const { replayCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    const request = replayRequest(args.id, args.job, flags);
-    return await runSimulation(request, replayCommandLine(args.id, args.job, flags), io);
+    return await runSimulation(replayCall(args.id, args.job, flags), io);
   }
 }

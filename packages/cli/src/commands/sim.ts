@@ -1,5 +1,4 @@
 // `lisping sim`: runs a job on a simulated cluster with injected faults.
-import { availableParallelism } from 'node:os';
 import { BaseCommand } from '../base-command.ts';
 import { JOB_DESCRIPTION } from '../flags/common.ts';
 import { simFlags, type SimFlags } from '../flags/sim.ts';
@@ -44,11 +43,9 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
     const { args, flags, raw } = await this.parse(SimCommand);
     const passed = raw.flatMap((token) => (token.type === 'flag' ? [`--${token.flag}`] : []));
     rejectConflicts(args.job === undefined ? passed : ['JOB', ...passed], flags);
-    const workers = flags.workers ?? availableParallelism();
-    const { simRequest, simCommandLine } = await import('../handlers/sim/request.ts');
+    const { simCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    const request = simRequest(args.job, flags, workers);
-    return await runSimulation(request, simCommandLine(request), io);
+    return await runSimulation(simCall(args.job, flags), io);
   }
 }
 

@@ -2,32 +2,33 @@
 import { DEFAULT_TIMING } from '@lisping/core';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
-import type { Recording, SimReply, SimRequest } from '@lisping/testing';
+import { programOf, type Recording, type SimReply } from '@lisping/testing';
 import { simError } from '../api/simulate/result.ts';
 import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
 import { statusOf } from '../render/sim/checks.ts';
 import { reproduceCommands, simFailure } from '../render/sim/failure.ts';
+import type { Invocation } from '../render/sim/invocation.ts';
 import { lispingVersion } from '../version.ts';
 import { reportedProblem, reportedWarning } from './problem.ts';
 
-/** Returns the HTML. `rerunCommand` repeats the whole run. */
+/** Returns the HTML. */
 export function simulationReport(
   reply: SimReply,
   { replayCommands, facts, runs, inputs }: Recording,
-  request: SimRequest,
-  rerunCommand: string,
+  invocation: Invocation,
 ): string {
   const { title, verdict, checks, properties, warnings } = reply;
-  const commands = reproduceCommands(reply, replayCommands.minimal, { request, rerunCommand });
+  const commands = reproduceCommands(reply, replayCommands.minimal, invocation);
   // Only a replay id can select one schedule out of many.
-  const isOnlySchedule = verdict === 'passed' && request.schedules === 1;
+  const isOnlySchedule = verdict === 'passed' && invocation.schedules === 1;
   return renderReport({
     version: lispingVersion(),
     job: title.job,
     verdict,
-    command: isOnlySchedule ? rerunCommand : replayCommands.original,
+    command: isOnlySchedule ? invocation.rerunCommand : replayCommands.original,
     facts,
-    failure: verdict === 'passed' ? null : { ...reportedFailure(reply, request, inputs), commands },
+    failure:
+      verdict === 'passed' ? null : { ...reportedFailure(reply, invocation, inputs), commands },
     warnings: [
       ...properties
         .filter(({ status }) => status === 'warning')
@@ -47,14 +48,15 @@ export function simulationReport(
 
 function reportedFailure(
   reply: SimReply,
-  request: SimRequest,
+  { subject }: Invocation,
   inputs: Recording['inputs'],
 ): ReportedProblem {
   const { title, passes, shrunk, failing, divergence } = reply;
   const { schedule, ...failure } = simFailure(reply, simError(reply));
   const problem = reportedProblem(failure, inputs);
   const facts: LabeledText[] = [];
-  if (failure.where === undefined && request.job !== null) facts.push(['Job', request.job]);
+  const program = programOf(subject);
+  if (failure.where === undefined && program.kind === 'job') facts.push(['Job', program.path]);
   // A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards.
   if (title.passes.length > 1 && divergence === undefined) {
     const job = title.passes[passes.length - 1]?.job;

@@ -4,7 +4,6 @@ import { RunCollector } from './recording.ts';
 import type { PipelineResult, TraceOfPass } from '../pipeline.ts';
 import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
-import { discardTemporary } from './atomic-file.ts';
 
 export class Recorder {
   private readonly trace: TraceFile | null;
@@ -12,8 +11,8 @@ export class Recorder {
 
   /** Opens the trace immediately, so that an unwritable path fails before the simulation starts. */
   constructor(request: SimRequest) {
-    this.trace = request.trace === null ? null : createTraceFile(request.trace);
-    this.report = request.report === null ? null : new RunCollector(request);
+    this.trace = request.trace === undefined ? null : createTraceFile(request.trace);
+    this.report = request.withRecording ? new RunCollector(request) : null;
   }
 
   readonly traceOf: TraceOfPass = (pass) => {
@@ -39,10 +38,4 @@ export class Recorder {
     const { report } = this;
     return report === null ? reply : { ...reply, recording: report.finish(reply, run) };
   }
-}
-
-/** Removes the partial trace and report files of an interrupted run. */
-export function discardRecordings({ trace, report }: Pick<SimRequest, 'trace' | 'report'>): void {
-  if (trace !== null) discardTemporary(trace);
-  if (report !== null) discardTemporary(report);
 }

@@ -12,6 +12,7 @@ import type { Recording, SimReply, SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
 import { replayCommand } from '../replay/command.ts';
 import { printableReplayId } from '../replay/id.ts';
+import { embedsInput } from '../subject.ts';
 
 /** The number of tasks that a simulated replica runs at once. */
 export const SLOTS = 2;
@@ -81,7 +82,7 @@ export class RunCollector {
     }));
     if (this.minimal !== null) runs.push(this.minimal);
     // An embedded input is shrunk, so its line numbers are not those of the user's file.
-    const isEmbedded = request.replay?.record.inputs.some(({ content }) => content !== undefined);
+    const isEmbedded = embedsInput(request.subject);
     const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
     return {
       replayCommands: {
@@ -90,7 +91,7 @@ export class RunCollector {
       },
       facts: [...factsOf(reply.title, this.passes), ...scheduleFact(request, reply)],
       runs: runs.map(encodeRun),
-      inputs: hasProblem && isEmbedded !== true ? passOptions.flatMap(({ inputs }) => inputs) : [],
+      inputs: hasProblem && !isEmbedded ? passOptions.flatMap(({ inputs }) => inputs) : [],
     };
   }
 

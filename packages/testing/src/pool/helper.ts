@@ -5,6 +5,7 @@ import { workerMain } from '@lisping/runtime';
 import { modelRunAhead, runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
 import { loadSimulation, type LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
+import type { SimSubject } from '../subject.ts';
 import { Claims } from './claims.ts';
 import type { HelperReply, HelperTask } from './pool.ts';
 
@@ -20,7 +21,9 @@ function runnerFor(task: HelperTask, loaded: LoadedSimulation): RunAhead {
 await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
   async ({ request, port }) => {
     // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
-    const loaded = await loadSimulation({ ...request, inputs: [], files: {}, workload: null });
+    const subject: SimSubject =
+      request.subject.kind === 'workload' ? { kind: 'built-in' } : request.subject;
+    const loaded = await loadSimulation({ ...request, subject, inputs: [], files: {} });
     for await (const [message] of on(port, 'message')) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);

@@ -7,6 +7,7 @@ import { isRegularFile } from '../files/regular-file.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
+import { programOf, replayOf } from '../subject.ts';
 import type { JobTest } from './test-file.ts';
 
 export function regressionTest(
@@ -15,7 +16,8 @@ export function regressionTest(
   { total, passOptions }: PipelineResult,
   isNondeterministic: boolean,
 ): JobTest {
-  if (loaded.workload !== null) {
+  const program = programOf(request.subject);
+  if (program.kind === 'workload') {
     const message = '--as-test needs a job, but this replay id is for a workload model';
     throw new LispingError('LISPING_E_USAGE', message);
   }
@@ -24,19 +26,20 @@ export function regressionTest(
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
   const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
-  const hasOwnInput = request.inputs.length + (request.replay?.record.inputs.length ?? 0) > 0;
-  const isDefaultSplit = request.job !== null && loaded.splitBytes === BLOCK_BYTES_DEFAULT;
+  const hasOwnInput =
+    request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
+  const isDefaultSplit = program.kind === 'job' && loaded.splitBytes === BLOCK_BYTES_DEFAULT;
   const jobs = only === undefined ? loaded.jobs : [only.job];
   const reduces = only?.reduces ?? request.reduces ?? undefined;
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
-    request.job !== null &&
+    program.kind === 'job' &&
     jobs.every((job) => reducesOf(job, undefined, jobs.length > 1) === reduces);
   const name = jobs.map((job) => job.name).join(' + ');
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
     matcher: 'toSurviveFaults',
-    job: request.job ?? { builtIn: 'word-count' },
+    job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
     inputs: hasOwnInput || only ? (only ?? loaded).inputs.map(pathIfLarge) : [],
     files: request.files ?? {},
     env: request.env,

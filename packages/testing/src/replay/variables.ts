@@ -1,6 +1,6 @@
 // Selects the environment variables that a replay takes from its id, which is untrusted.
 import { LispingError, shellQuote } from '@lisping/core';
-import type { SimRequest } from '../messages.ts';
+import type { Replay } from '../subject.ts';
 
 /** Variables that select code to run, or places to read and write. Windows ignores their case. */
 const REFUSED = new RegExp(
@@ -25,8 +25,8 @@ const REFUSED = new RegExp(
  *
  * @throws LISPING_E_USAGE if one of them could control Node or another program.
  */
-export function recordedVariables(replay: SimRequest['replay']): Record<string, string> {
-  if (replay === null) return {};
+export function recordedVariables(replay: Replay | undefined): Record<string, string> {
+  if (replay === undefined) return {};
   const variables = Object.entries(replay.record.env ?? {}).filter(
     ([name]) => name !== 'TZ' && !Object.hasOwn(replay.env, name),
   );

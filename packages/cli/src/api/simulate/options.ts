@@ -1,10 +1,8 @@
-// The options and the result of `simulate()`. `lisping sim` builds its request from the same options.
-import { availableParallelism } from 'node:os';
+// The options and the result of `simulate()`.
 import type { ErrorReport } from '@lisping/core';
 import type { Fault, Knobs } from '@lisping/sim';
-import type { SimReply, SimRequest } from '@lisping/testing';
-import { RUNNING_COPY } from '../../running-copy.ts';
-import { inputsOf, randomSeed, type TestOptions } from '../test-options.ts';
+import type { SimReply } from '@lisping/testing';
+import type { TestOptions } from '../test-options.ts';
 
 /** The job that `lisping sim` runs without a job file. It has a default input. */
 export interface BuiltInJob {
@@ -106,45 +104,4 @@ interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedu
   readonly schedule: readonly Fault[];
   /** The id for `lisping replay ID JOB`. */
   readonly replay: string;
-}
-
-/** Applies the defaults. The request writes no files. A `job` of null is the built-in word count. */
-export function simulationRequest(job: string | null, options: SimulateOptions): SimRequest {
-  const { faults, allowFatalFaults: mayBeFatal = false } = options;
-  return {
-    running: RUNNING_COPY,
-    job,
-    workload: null,
-    inputs: inputsOf(options.input),
-    pass: options.pass,
-    recursive: options.recursive ?? false,
-    replicas: options.replicas ?? 50,
-    failRate: options.failRate ?? 0,
-    faults:
-      typeof faults === 'object'
-        ? { kind: 'list', faults, mayBeFatal }
-        : { kind: faults ?? 'rate' },
-    knobs: options.knobs,
-    reduces: options.reduces ?? null,
-    splitBytes: options.splitBytes ?? null,
-    parameters: options.parameters ?? {},
-    files: options.files ?? {},
-    env: options.env ?? {},
-    strict: options.strict ?? false,
-    seed: options.seed ?? randomSeed(),
-    schedules: options.schedules ?? 1,
-    workers: options.workers ?? availableParallelism(),
-    keepGoing: options.keepGoing ?? false,
-    memo: options.memo ?? true,
-    sample: options.sample,
-    shrink: options.shrink ?? true,
-    checkDeterminism: options.checkDeterminism ?? false,
-    taskTimeoutMs: options.taskTimeoutMs,
-    allChecks: false,
-    trace: null,
-    report: null,
-    plan: null,
-    asTest: null,
-    replay: null,
-  };
 }

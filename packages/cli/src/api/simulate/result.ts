@@ -1,6 +1,6 @@
 // Derives the error, the exit code and the public result from a simulation's reply.
 import { ERRORS, LispingError, type ErrorCode, type ErrorReport } from '@lisping/core';
-import type { SimReply, SimRequest } from '@lisping/testing';
+import type { SimReply } from '@lisping/testing';
 import { describeCheck } from '../../render/sim/checks.ts';
 import type { SimulateResult } from './options.ts';
 
@@ -44,14 +44,13 @@ export function exitCode({ verdict, error }: SimReply): number {
 /** The result of `simulate()`. `JSON.stringify` omits the fields that are undefined. */
 export function simResult(
   reply: SimReply,
-  request: SimRequest,
   error: ErrorReport | null,
   wallMilliseconds: number,
 ): SimulateResult {
   return {
     job: reply.title.job,
-    seed: request.seed,
-    replicas: request.replicas,
+    seed: reply.title.seed,
+    replicas: reply.title.replicas,
     verdict: reply.verdict,
     schedules: reply.schedules,
     events: reply.events,

@@ -1,15 +1,11 @@
-// Implements `simulate()` with the request, the worker and the result of `lisping sim`.
-import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
-import { processWarnings } from '@lisping/runtime';
-import { simulateInThread, simulateInWorker } from '@lisping/testing';
+// Implements `simulate()`: validates its arguments, and converts its progress and its result.
+import { isPipeline, type Job, type Pipeline } from '@lisping/core';
 import type { SimProgress, SimReply } from '@lisping/testing';
 import { toJobPath } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
-import { untilStopped } from '../test-options.ts';
-import { simulationRequest } from './options.ts';
-import type { SimulateOptions, SimulateProgress, SimulateResult } from './options.ts';
-import type { BuiltInJob } from './options.ts';
+import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
+import { simulateSubject } from './simulate-subject.ts';
 
 /** Also returns the reply, from which a failure is rendered. */
 export async function simulateJob(
@@ -19,26 +15,23 @@ export async function simulateJob(
   const began = performance.now();
   const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
   validateSimulate(job, options);
-  const isInThread = typeof job !== 'string';
-  const request = {
-    ...simulationRequest(isInThread ? 'job.ts' : job, options),
-    ...(isBuiltIn(given) && { job: null }),
+  const { onProgress: report, schedules = 1 } = options;
+  const onProgress = (event: SimProgress): void => {
+    if (event.kind === 'shrinking') return report?.({ phase: 'shrinking', fraction: event.share });
+    if (event.kind !== 'schedules') return;
+    return report?.({ phase: 'schedules', fraction: event.done / schedules });
   };
-  const ofProcess = processWarnings(job, { env: options.env });
-  const finished = await untilStopped<SimulateProgress, SimReply>(options, isInThread, (report) => {
-    const onProgress = (event: SimProgress): void => {
-      if (event.kind === 'shrinking') report({ phase: 'shrinking', fraction: event.share });
-      if (event.kind !== 'schedules') return;
-      report({ phase: 'schedules', fraction: event.done / request.schedules });
-    };
-    return isInThread
-      ? simulateInThread(isPipeline(job) ? job.jobs : [job], request, onProgress)
-      : simulateInWorker(request, { onProgress, jobOutput: options.jobOutput ?? process.stdout });
+  const reply = await simulateSubject(isBuiltIn(given) ? { kind: 'built-in' } : subjectOf(job), {
+    ...options,
+    onProgress,
   });
-  if (request.strict && finished.verdict === 'passed') rejectWarnings(ofProcess);
-  const reply = { ...finished, warnings: [...ofProcess, ...finished.warnings] };
   const wallMilliseconds = Math.round(performance.now() - began);
-  return { result: simResult(reply, request, simError(reply), wallMilliseconds), reply };
+  return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
+}
+
+function subjectOf(job: Job | Pipeline | string): Parameters<typeof simulateSubject>[0] {
+  if (typeof job === 'string') return { kind: 'job', path: job };
+  return { kind: 'objects', jobs: isPipeline(job) ? job.jobs : [job] };
 }
 
 function isBuiltIn(job: unknown): job is BuiltInJob {

@@ -1,14 +1,14 @@
 // Derives the exit code, the JSON object and the summary from a simulation's reply.
-import { printableReplayId, type SimReply, type SimRequest } from '@lisping/testing';
+import { printableReplayId, type SimReply } from '@lisping/testing';
 import { exitCode, simError, simResult } from '../../api/simulate/result.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { elapsedMilliseconds, type Outcome } from '../../outcome.ts';
 import { formatSimSummary } from '../../render/sim/summary.ts';
+import type { SimCall } from './arguments.ts';
 
 export function simOutcome(
   workerReply: SimReply,
-  request: SimRequest,
-  rerunCommand: string,
+  { invocation, options }: SimCall,
   io: CommandIO,
 ): Outcome {
   const reply = io.json ? workerReply : withPrintableId(workerReply);
@@ -17,11 +17,11 @@ export function simOutcome(
   return {
     exit: exitCode(reply),
     json: {
-      ...simResult(workerReply, request, error, wallMilliseconds),
+      ...simResult(workerReply, error, wallMilliseconds),
       workload: reply.model === null ? undefined : workloadJson(reply.model),
-      parts: request.plan === null ? undefined : reply.parts,
+      parts: options.plan === undefined ? undefined : reply.parts,
     },
-    text: formatSimSummary(reply, { wallMilliseconds, error, request, rerunCommand }, io.stdout),
+    text: formatSimSummary(reply, { wallMilliseconds, error, invocation }, io.stdout),
   };
 }
 

@@ -3,14 +3,15 @@
 import type { Counterexample } from '@lisping/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
-import { replayCommand, type ReplayArguments } from '@lisping/testing';
-import type { ShrunkReply, SimReply, SimRequest } from '@lisping/testing';
+import { replayCommand, replayOf } from '@lisping/testing';
+import type { ShrunkReply, SimReply } from '@lisping/testing';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';
 import { unwrappedRow, row, wrap } from '../terminal/layout.ts';
 import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
+import type { Invocation } from './invocation.ts';
 
 type Timeline = NonNullable<SimReply['failing']>['timeline'];
 
@@ -58,19 +59,20 @@ export function formatSimFailure(
   return formatFailure({ ...failure, details }, output);
 }
 
-interface FailureOptions {
-  readonly error: ErrorReport | null;
-  readonly request: Pick<SimRequest, 'asTest'> & ReplayArguments;
-  readonly rerunCommand: string;
-}
-
 /** The replay ID in `reply` must be in its printable form. */
-export function failureLines(reply: SimReply, options: FailureOptions, output: Output): string[] {
-  const replay = replayCommand(reply.shrunk?.replay ?? reply.replay, options.request);
+export function failureLines(
+  reply: SimReply,
+  error: ErrorReport | null,
+  invocation: Invocation,
+  output: Output,
+): string[] {
+  const replay = replayCommand(reply.shrunk?.replay ?? reply.replay, invocation);
   return [
-    formatSimFailure(reply, options.error, output),
+    formatSimFailure(reply, error, output),
     '',
-    ...reproduceCommands(reply, replay, options).map((command) => unwrappedRow(...command, output)),
+    ...reproduceCommands(reply, replay, invocation).map((command) =>
+      unwrappedRow(...command, output),
+    ),
   ];
 }
 
@@ -78,15 +80,15 @@ export function failureLines(reply: SimReply, options: FailureOptions, output: O
 export function reproduceCommands(
   reply: SimReply,
   replay: string,
-  { request, rerunCommand }: Omit<FailureOptions, 'error'>,
+  { subject, rerunCommand }: Invocation,
 ): [label: string, command: string][] {
   const commands: [string, string][] = [['Replay', replay]];
   // A workload model has no job to test.
-  if (reply.model === null && request.asTest === null) {
+  if (reply.model === null && replayOf(subject)?.asTest === undefined) {
     commands.push(['Save test', `${replay} --as-test ${testName(reply)}.test.ts`]);
   }
   // The file with the ID stays on this machine, so a CI log also needs the command itself.
-  if (request.replay === null) commands.push(['Rerun', rerunCommand]);
+  if (subject.kind !== 'replay') commands.push(['Rerun', rerunCommand]);
   return commands;
 }
 

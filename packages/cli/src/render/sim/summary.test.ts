@@ -1,8 +1,8 @@
-import type { SimReply } from '@lisping/testing';
+import type { SimReply, SimSubject } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { simulationRequest } from '../../api/simulate/options.ts';
 import { PLAIN, type Output } from '../terminal/output.ts';
+import type { Invocation } from './invocation.ts';
 import { formatSimSummary, type SummaryOptions } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
@@ -51,15 +51,18 @@ const PASSED: SimReply = {
 
 function summarize(
   reply: Partial<SimReply>,
-  request: Partial<SummaryOptions['request']> = {},
+  overrides: Partial<Invocation> = {},
   error: SummaryOptions['error'] = null,
 ): string {
-  const options = {
-    wallMilliseconds: 2000,
-    error,
-    request: { ...simulationRequest(null, {}), ...request },
+  const invocation: Invocation = {
+    subject: { kind: 'built-in' },
+    env: {},
+    schedules: 1,
+    allChecks: false,
     rerunCommand: 'lisping sim --seed s',
+    ...overrides,
   };
+  const options = { wallMilliseconds: 2000, error, invocation };
   return formatSimSummary({ ...PASSED, ...reply }, options, TERMINAL);
 }
 
@@ -87,8 +90,10 @@ test('lists the checks about the job, or all of them with --checks', () => {
 
 test('lists the files it wrote, and suggests --as-test only if no test was written', () => {
   const failed = { verdict: 'failed', written: ['first.test.ts', 'run.html'] } as const;
-  expect(summarize(failed, { asTest: 'first.test.ts' })).toMatch(
-    /Replay {2}lisping replay r1.abc\n +Rerun {2}lisping sim --seed s\n\n +Wrote {2}first.test.ts\n +Wrote {2}run.html\n$/,
+  // The summary reads nothing else of a replay.
+  const subject = { kind: 'replay', program: { kind: 'built-in' }, asTest: 'first.test.ts' };
+  expect(summarize(failed, { subject: subject as SimSubject })).toMatch(
+    /Replay {2}lisping replay r1.abc\n\n +Wrote {2}first.test.ts\n +Wrote {2}run.html\n$/,
   );
   expect(summarize({ verdict: 'failed' })).toContain('--as-test');
 });

@@ -1,7 +1,7 @@
 // Formats the header and the summary of `lisping sim` and `lisping replay`.
 import { formatCount, plural, type ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
-import type { ReplayArguments, SimHeader, SimReply, SimRequest } from '@lisping/testing';
+import type { SimHeader, SimReply } from '@lisping/testing';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';
@@ -10,12 +10,13 @@ import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { checkCounts, checkLines } from './checks.ts';
 import { failureLines } from './failure.ts';
+import type { Invocation } from './invocation.ts';
 import { simNotes } from './notes.ts';
 
 /** The header is printed before the first event, so the seed is known even if the run crashes. */
 export function formatSimHeader(
   title: SimHeader,
-  { schedules, replay }: Pick<SimRequest, 'schedules' | 'replay'>,
+  { schedules, subject }: Invocation,
   output: Output,
 ): string {
   const { style } = output;
@@ -25,28 +26,26 @@ export function formatSimHeader(
   else if (title.faults !== null) items.push(plural(title.faults, 'fault'));
   else items.push(title.failRate > 0 ? `fail rate ${title.failRate}` : 'no faults');
   if (schedules > 1) items.push(plural(schedules, 'schedule'));
-  return header(replay === null ? 'lisping sim' : 'lisping replay', items, output);
+  return header(subject.kind === 'replay' ? 'lisping replay' : 'lisping sim', items, output);
 }
 
 export interface SummaryOptions {
   readonly wallMilliseconds: number;
   /** The job's error or the first violation, as in the JSON output. */
   readonly error: ErrorReport | null;
-  readonly request: Pick<SimRequest, 'schedules' | 'allChecks' | 'asTest'> & ReplayArguments;
-  /** The command that repeats the run. */
-  readonly rerunCommand: string;
+  readonly invocation: Invocation;
 }
 
 /** Formats everything below the header. */
 export function formatSimSummary(reply: SimReply, options: SummaryOptions, output: Output): string {
-  const { request, rerunCommand } = options;
+  const { invocation, error } = options;
   const verdict =
     reply.verdict === 'passed'
-      ? [`${successBadge('PASSED', reply.warnings, output)} Rerun with: ${rerunCommand}`]
-      : failureLines(reply, options, output);
+      ? [`${successBadge('PASSED', reply.warnings, output)} Rerun with: ${invocation.rerunCommand}`]
+      : failureLines(reply, error, invocation, output);
   const groups = [
     dataflowLines(reply, output),
-    checkLines(reply, request.allChecks, options.error?.message ?? '', output),
+    checkLines(reply, invocation.allChecks, error?.message ?? '', output),
     statisticsRows(reply, options, output),
     warningLines(otherWarnings(reply.warnings), output),
     ...reply.properties
@@ -80,15 +79,15 @@ function dataflowLines({ title, passes, model }: SimReply, { style, width }: Out
 }
 
 function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output): string[] {
-  const { request, wallMilliseconds } = options;
+  const { invocation, wallMilliseconds } = options;
   const { tasks, simulationMilliseconds } = reply;
   const rows: string[] = [];
   const add = (label: string, value: string | readonly string[]): void =>
     void rows.push(row(label, value, output));
 
   add('Checks', checkCounts(reply, output));
-  if (request.schedules > 1) {
-    add('Schedules', `${formatCount(reply.schedules)} of ${formatCount(request.schedules)}`);
+  if (invocation.schedules > 1) {
+    add('Schedules', `${formatCount(reply.schedules)} of ${formatCount(invocation.schedules)}`);
   }
   add('Faults', faultCounts(reply));
   add('Maps', taskCounts(tasks.map));
@@ -101,7 +100,7 @@ function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output
     `${formatDuration(simulated)} simulated in ${formatDuration(simulationMilliseconds)} (${speedup}× real time)`,
     `${formatDuration(wallMilliseconds)} total`,
   ]);
-  for (const note of simNotes(reply, request.replay !== null)) add('Note', note);
+  for (const note of simNotes(reply, invocation.subject.kind === 'replay')) add('Note', note);
   return rows;
 }
 

@@ -1,0 +1,157 @@
+// Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
+import { LispingError, shellQuote } from '@lisping/core';
+import { planOutput } from '@lisping/runtime';
+import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
+import type { SimProgram, SimSubject } from '@lisping/testing';
+import type { SubjectOptions } from '../../api/simulate/simulate-subject.ts';
+import { randomSeed } from '../../api/test-options.ts';
+import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
+import { toTaskOptions } from '../../flags/common.ts';
+import { usageError } from '../../flags/usage-error.ts';
+import type { Invocation } from '../../render/sim/invocation.ts';
+import { validateTraceFiles } from '../../report/trace-files.ts';
+
+/** A parsed command line, whose paths to write are valid. */
+export interface SimCall {
+  readonly invocation: Invocation;
+  readonly options: Omit<SubjectOptions, 'onProgress'>;
+  /** The file of `--report`. */
+  readonly report: string | null;
+}
+
+export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>): SimCall {
+  if (flags.compress !== undefined && flags.output === undefined) {
+    throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
+  }
+  const { workload, faults = 'none', schedules, seed = randomSeed() } = flags;
+  const subject = programAt(workload ?? job, workload !== undefined);
+  const taskOptions = toTaskOptions(flags);
+  const { trace, report } = validateTraceFiles(flags);
+  const rerunCommand = simCommandLine(job, { ...flags, seed });
+  return {
+    invocation: { subject, env: taskOptions.env, schedules, allChecks: flags.checks, rerunCommand },
+    options: {
+      input: flags.input,
+      recursive: flags.recursive,
+      replicas: flags.replicas,
+      failRate: flags['fail-rate'],
+      ...(faults !== 'none' && (faults === 'swarm' ? { faults } : { faultsFile: faults })),
+      reduces: flags.reduces,
+      splitBytes: flags['split-bytes'],
+      ...taskOptions,
+      strict: flags.strict,
+      seed,
+      schedules,
+      workers: flags.workers,
+      sample: flags.sample,
+      keepGoing: flags['keep-going'],
+      memo: !flags['no-memo'],
+      shrink: !flags['no-shrink'],
+      checkDeterminism: flags['check-determinism'],
+      trace: trace ?? undefined,
+      plan: flags.output === undefined ? undefined : planOutput(flags.output, null),
+      compress: flags.compress,
+    },
+    report,
+  };
+}
+
+/** `file` is the job or workload file that the user named. */
+export function replayCall(
+  id: string,
+  file: string | undefined,
+  flags: Omit<ReplayFlags, 'json'>,
+): SimCall {
+  const record = decodeReplayId(id);
+  const recorded = record.workload ?? record.job;
+  if (file === undefined && recorded !== null) {
+    const kind = record.workload === undefined ? 'job' : 'workload';
+    // A path with invisible characters could not be checked by reading it.
+    const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'JOB';
+    let command = replayCommandLine(id, path, flags);
+    for (const flag of ['as-test', 'trace', 'report'] as const)
+      if (flags[flag] !== undefined) command += ` --${flag} ${shellQuote(flags[flag])}`;
+    throw new LispingError('LISPING_E_NO_JOB', `This replay id needs its ${kind} file`, {
+      hint: `The path below comes from the id, which can name any file. If it is your ${kind}, run:\n${command}`,
+    });
+  }
+  const { anyway, 'as-test': asTest } = flags;
+  if (asTest !== undefined) assertTestFileIsNew(asTest);
+  const { env, files } = toTaskOptions(flags);
+  const program = programAt(file, record.workload !== undefined);
+  const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
+  const { trace, report } = validateTraceFiles(flags);
+  const rerunCommand = replayCommandLine(id, file, flags);
+  const { generator, replicas, parameters, seed, memo, sample, pass } = record;
+  const recordedFiles = Object.entries(record.files ?? {}).map(
+    ([name, { path }]) => [name, path] as const,
+  );
+  return {
+    invocation: { subject, env, schedules: 1, allChecks: flags.checks, rerunCommand },
+    options: {
+      input: flags.input,
+      recursive: flags.recursive,
+      replicas,
+      failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
+      reduces: record.reduces ?? undefined,
+      splitBytes: record.splitBytes ?? undefined,
+      parameters,
+      files: { ...Object.fromEntries(recordedFiles), ...files },
+      env: { ...record.env, ...env },
+      seed,
+      memo,
+      sample,
+      pass,
+      shrink: false,
+      trace: trace ?? undefined,
+    },
+    report,
+  };
+}
+
+function programAt(path: string | undefined, isWorkload: boolean): SimProgram {
+  if (path === undefined) return { kind: 'built-in' };
+  return { kind: isWorkload ? 'workload' : 'job', path };
+}
+
+/** Returns the `lisping replay` command line with these arguments, without the flags that write files. */
+function replayCommandLine(
+  id: string,
+  file: string | undefined,
+  flags: Omit<ReplayFlags, 'json'>,
+): string {
+  const words = ['lisping', 'replay', id];
+  if (file !== undefined) words.push(pathArgument(file));
+  for (const input of flags.input ?? []) words.push('--input', input);
+  if (flags.recursive) words.push('--recursive');
+  for (const flag of ['file', 'env'] as const)
+    for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
+  if (flags.anyway) words.push('--anyway');
+  return words.map(shellQuote).join(' ');
+}
+
+/** Returns the `lisping sim` command line with the flags that determine the verdict. */
+function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>): string {
+  const words = ['lisping', 'sim'];
+  const add = (flag: string, value: string | number | undefined): void => {
+    if (value !== undefined) words.push(`--${flag}`, String(value));
+  };
+  if (job !== undefined) words.push(pathArgument(job));
+  add('workload', flags.workload);
+  for (const input of flags.input ?? []) add('input', input);
+  if (flags.recursive) words.push('--recursive');
+  add('replicas', flags.replicas);
+  if (flags['fail-rate'] !== 0) add('fail-rate', flags['fail-rate']);
+  add('reduces', flags.reduces);
+  add('split-bytes', flags['split-bytes']);
+  for (const flag of ['param', 'file', 'env'] as const)
+    for (const { name, value } of flags[flag] ?? []) add(flag, `${name}=${value}`);
+  if (flags.strict) words.push('--strict');
+  if (flags.faults !== 'none') add('faults', flags.faults);
+  if (flags.schedules > 1) add('schedules', flags.schedules);
+  add('sample', flags.sample);
+  for (const flag of ['no-memo', 'check-determinism'] as const)
+    if (flags[flag]) words.push(`--${flag}`);
+  add('seed', flags.seed);
+  return words.map(shellQuote).join(' ');
+}
