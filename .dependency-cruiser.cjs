@@ -14,8 +14,10 @@ const only = (name, reason, ...allowed) => ({
 const built = (name) => `^packages/${name}/dist/index\\.`;
 const core = '^packages/core/dist/(index|strings)\\.';
 const sim = built('sim');
+const io = built('io');
+const driver = built('driver');
 const formats = built('formats');
-const bundle = '^packages/bundle/dist/(index|environment|native-code|source-map)\\.';
+const bundle = '^packages/bundle/dist/(index|environment|native-code|pending-work|source-map)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -71,11 +73,34 @@ module.exports = {
       npm('csv-parse'),
       npm('iconv-lite'),
     ),
-    only('bundle', 'The bundler is independent of the hosts.', core, builtin, npm('esbuild')),
+    only('bundle', 'The bundler is independent of the engines.', core, builtin, npm('esbuild')),
+    only(
+      'io',
+      'File systems know nothing of jobs or engines.',
+      core,
+      builtin,
+      npm('fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
+    ),
+    only(
+      'hdfs',
+      'HDFS is a file system, and knows nothing of jobs or engines.',
+      core,
+      io,
+      builtin,
+      npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs'),
+    ),
+    only(
+      'driver',
+      'The driver plans for all engines, and imports none.',
+      core,
+      io,
+      bundle,
+      builtin,
+    ),
     only('wire', 'The wire format is pure.', core, npm('valibot')),
     only(
       'sim',
-      'Hosts must not import each other.',
+      'Engines must not import each other.',
       core,
       built('wire'),
       formats,
@@ -94,27 +119,34 @@ module.exports = {
     },
     only(
       'runtime',
-      'Hosts must not import each other.',
+      'Engines must not import each other.',
       core,
       formats,
       bundle,
+      io,
+      driver,
       builtin,
-      npm('es-module-lexer', 'fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
+      npm('es-module-lexer'),
     ),
     only(
       'hadoop-bridge',
-      'Hosts must not import each other.',
+      'Engines must not import each other.',
       core,
       formats,
       bundle,
+      io,
+      driver,
+      '^packages/hdfs/dist/(index|task)\\.',
       builtin,
-      npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs'),
+      npm('valibot'),
     ),
     only(
       'cluster',
-      'The cluster runs tasks with the runtime, and imports no other host.',
+      'The cluster runs tasks with the runtime, and imports no other engine.',
       core,
       bundle,
+      io,
+      driver,
       built('wire'),
       '^packages/runtime/dist/(task/)?index\\.',
       builtin,
@@ -127,6 +159,8 @@ module.exports = {
       core,
       formats,
       bundle,
+      io,
+      driver,
       sim,
       '^packages/bundle/dist/default-locale\\.',
       built('runtime'),
@@ -138,6 +172,8 @@ module.exports = {
       'Testing composes the simulator, the job loader, the properties and reports.',
       core,
       bundle,
+      io,
+      driver,
       sim,
       built('check'),
       built('runtime'),

@@ -37,7 +37,7 @@ const PROGRAMS = {
     hadoop: fidelity('main'),
     yarn: fidelity('on-yarn'),
     clusters: fidelity('on-clusters'),
-    webhdfs: tests('packages/hadoop-bridge/test/hdfs/', {
+    webhdfs: tests('packages/hdfs/test/', {
       LISPING_CONFORMANCE: 'all',
       LISPING_FAULTED_OPERATIONS: '10000',
     }),

@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { webHdfs } from '@lisping/hadoop-bridge';
+import { webHdfs } from '@lisping/hdfs';
 import { WORKLOADS, writeLines } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 

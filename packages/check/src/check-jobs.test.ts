@@ -2,6 +2,7 @@
 import { gzipSync } from 'node:zlib';
 import { job, pipeline, type AnyJob, type Emit } from '@lisping/core';
 import { csv, keyValue } from '@lisping/formats';
+import { FileSystems } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
 import { describe, expect, it } from 'vitest';
 import { checkJobs } from './check-jobs.ts';
@@ -38,7 +39,7 @@ describe('reading', () => {
   it('reads a small file whole, and a large one at several places with its header', () => {
     const rows = job({ input: csv({ header: true, quotedNewlines: false }), map: () => {} });
     const small = fileOf('small', 101, (i) => (i === 0 ? 'id,name' : `${i},y`));
-    const { records, isWhole } = readRecords(rows, [large, small], budget, () => {});
+    const { records, isWhole } = readRecords({ job: rows }, [large, small], budget, () => {});
     const ids = (name: string): number[] =>
       records.filter(({ file }) => file === name).map(({ value }) => Number(Object(value).id));
     expect(isWhole).toBe(false);
@@ -48,7 +49,8 @@ describe('reading', () => {
   });
 
   it('thins out and then stops in a compressed file and in an endless source', () => {
-    const compressed = { path: 'large.gz', bytes: gzipSync(large.bytes) };
+    const { memory, open } = new FileSystems(() => expect.unreachable());
+    const compressed = memory.add('large.gz', gzipSync(large.bytes));
     const endless = job({
       *source() {
         for (;;) yield 'a';
@@ -56,8 +58,8 @@ describe('reading', () => {
       map: () => {},
     });
     for (const reading of [
-      readRecords(lines, [compressed], budget, () => {}),
-      readRecords(endless, [], budget, () => {}),
+      readRecords({ job: lines, open }, [compressed], budget, () => {}),
+      readRecords({ job: endless }, [], budget, () => {}),
     ]) {
       expect(reading.records).toHaveLength(1000);
       expect(reading.records.at(-1)?.offset).toBeGreaterThan(7000);
@@ -172,7 +174,7 @@ describe('a pipeline', () => {
     });
     const { properties, error } = await check(pipeline([first, second]).jobs, three);
     expect(properties.at(-1)).toMatchObject({ name: 'runs', pass: 1, status: 'failed' });
-    expect(error?.record).toEqual({ input: 'pass-0/part-00000', offset: 0, text: '["a","2"]' });
+    expect(error?.record).toEqual({ input: 'pass-1/part-00000', offset: 0, text: '["a","2"]' });
   });
 
   it.each([
@@ -194,6 +196,6 @@ describe('a pipeline', () => {
 
   it('says that later passes were not tested', async () => {
     const { warnings } = await check(pipeline([job({ map: () => {} }), second]).jobs, three);
-    expect(warnings[0]?.message).toMatch(/^map\(\) emitted nothing .* later jobs were not tested$/);
+    expect(warnings[0]?.message).toBe('map() emitted nothing, so later jobs were not tested');
   });
 });

@@ -1,27 +1,25 @@
-// Checks a job or a pipeline on the calling thread. For each pass it samples the input, which is the
-// output of the previous pass, and tests each property on the sample.
+// Checks a job or a pipeline on the calling thread. The driver plans each pass. In place of running it,
+// this samples its input and tests each property on the sample.
 import { setImmediate } from 'node:timers/promises';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import {
+  emptyOutputWarning,
   isLispingError,
-  jobWarnings,
   LispingError,
-  partName,
-  passName,
-  reducesOf,
-  sumCounters,
   type AnyJob,
-  type Counters,
   type Warning,
 } from '@lisping/core';
-import { localFiles, localSideFile, validateInputs } from '@lisping/runtime';
-import type { InputBytes } from '@lisping/sim';
+import { LocalCopies, pathsOf, programOf, resolveInputs, runPasses } from '@lisping/driver';
+import type { Engine, InputArgument, PassPlan } from '@lisping/driver';
+import { FileSystems, localFileSystem } from '@lisping/io';
+import { withJobDirectory } from '@lisping/runtime';
 import type { Subject, SubjectOptions } from './harness.ts';
 import { PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
 import { blockedBy } from './properties/invariance.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
 import type { CheckResult, PropertyName, PropertyResult, Skew } from './result.ts';
-import { bytesOf, fileSize, type SampledFile } from './sample/read.ts';
+import { bytesOf } from './sample/read.ts';
 import { samplePass, selectsAll, type Sample } from './sample/sample.ts';
 import { measureSkew } from './skew.ts';
 import { propertyError, propertyWarnings } from './verdict.ts';
@@ -29,7 +27,7 @@ import { propertyError, propertyWarnings } from './verdict.ts';
 /** What to check a job on. It is plain data. */
 export interface CheckSettings {
   /** Paths and globs, as for `lisping run`, and files in memory. */
-  readonly inputs: readonly (string | InputBytes)[];
+  readonly inputs: readonly InputArgument[];
   readonly recursive?: boolean | undefined;
   readonly seed: string;
   /** `all` tests the whole input. */
@@ -38,14 +36,16 @@ export interface CheckSettings {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
+  /** The warnings from before the check, such as those about the job file. */
+  readonly warnings?: readonly Warning[] | undefined;
   /** The paths of the side files, by name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
 }
 
 /** An exception from `progress` stops the check. */
 interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'>> {
-  /** The warnings from loading the job file. */
-  readonly warnings?: readonly Warning[];
+  /** [default: local files only] */
+  readonly fileSystems?: FileSystems;
 }
 
 /**
@@ -54,65 +54,100 @@ interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' |
  * @throws `LISPING_E_USAGE` if there is no input or it has no records, the errors of reading it,
  * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
  */
-export async function checkJobs(
+export function checkJobs(
   jobs: readonly AnyJob[],
   settings: CheckSettings,
-  { locate = () => undefined, progress = () => {}, onLate, warnings = [] }: CheckHost = {},
+  host: CheckHost = {},
 ): Promise<CheckResult> {
-  const { seed, inputs, recursive = false, env, parameters = {} } = settings;
-  validateInputs(jobs[0], inputs, 'check');
-  const files = Object.fromEntries(
-    Object.entries(settings.files ?? {}).map(([name, at]) => [name, localSideFile(name, at).path]),
+  return withJobDirectory((directory) => checkIn(directory, jobs, settings, host));
+}
+
+async function checkIn(
+  directory: () => string,
+  jobs: readonly AnyJob[],
+  settings: CheckSettings,
+  {
+    locate = () => undefined,
+    progress = () => {},
+    onLate,
+    fileSystems = new FileSystems(localFileSystem),
+  }: CheckHost,
+): Promise<CheckResult> {
+  const { seed, env, parameters = {}, warnings = [] } = settings;
+  const program = programOf(jobs, fileSystems);
+  const copies = new LocalCopies(fileSystems, directory);
+  const inputs = await copies.ofInputs(
+    await resolveInputs(program.passes, { ...settings, command: 'check' }, fileSystems),
   );
-  let input = inputs.flatMap<SampledFile>((file) =>
-    typeof file === 'string' ? localFiles.resolve([file], { recursive }) : file,
-  );
-  const inputBytes = input.reduce((sum, file) => sum + fileSize(file), 0);
+  const inputBytes = [...inputs.files.values()].flat().reduce((sum, { size }) => sum + size, 0);
   const properties: PropertyResult[] = [];
   const skew: (Skew | null)[] = [];
-  const counters: Counters[] = [];
-  const passWarnings: Warning[] = [];
   let size: CheckResult['sample'] | undefined;
   let isWhole = true;
-  let isComplete = true;
-  for (const [pass, job] of jobs.entries()) {
-    const reduces = reducesOf(job, settings.reduces ?? undefined, jobs.length > 1);
-    const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate };
+  let failure: LispingError | undefined;
+
+  const runPass: Engine['runPass'] = async (plan) => {
+    const { index: pass, reduces } = plan;
+    const job = jobs[pass]!;
+    const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
+    const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate, env };
     const sample = located(locate, () =>
-      samplePass({ ...options, env, sample: settings.sample }, input, isWhole),
+      samplePass(
+        { ...options, sample: settings.sample, open: fileSystems.open },
+        plan.files,
+        isWhole,
+      ),
     );
     const { records } = sample.selected;
     if (records.length === 0) throw noRecordsError(job);
     size ??= { records: records.length, bytes: bytesOf(records), inputBytes, isWhole: true };
     if (!selectsAll(sample)) size = { ...size, isWhole: false };
     isWhole = sample.isWhole;
-    properties.push(...(await testPass(sample)));
-    const { error, parts } = sample.outcome;
+
+    const tested = await testPass(sample);
+    const failed = tested.find(({ status }) => status === 'failed');
+    failure ??= failed && propertyError(failed).with({ pass: plan.pass });
+    properties.push(...tested);
+    const { error, parts, counters } = sample.outcome;
     // The selection favors some keys, so only the scanned records show how heavy each one is.
     if (error === null) skew.push(measureSkew(sample.scanned));
-    counters.push(sample.outcome.counters);
-    isComplete = error === null && parts.some(({ length }) => length > 0);
-    if (error === null && !isComplete) passWarnings.push(noOutputWarning(sample, jobs));
-    if (!isComplete) break;
-    input = parts.map((bytes, task) => ({ path: `${passName(pass)}/${partName(task)}`, bytes }));
-  }
-  // Only a complete run shows that a parameter or side file is unused.
-  const given = isComplete && isWhole ? { parameters, files } : { parameters: {} };
-  const failed = properties.find(({ status }) => status === 'failed');
+    const isEmpty = error === null && parts.every(({ length }) => length === 0);
+    return {
+      parts:
+        error !== null || isEmpty
+          ? null
+          : parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })),
+      counters,
+      isPartial: !isWhole,
+      warnings: [
+        ...(isEmpty ? [noOutputWarning(sample, plan, jobs)] : []),
+        ...propertyWarnings(tested),
+      ],
+    };
+  };
+
+  const request = {
+    inputs,
+    reduces: settings.reduces ?? undefined,
+    splitBytes: null,
+    parameters,
+    strict: false,
+    warnings,
+  };
+  const { summary } = await runPasses(
+    program,
+    { ...request, environment: jobEnvironment(env, {}) },
+    { runPass },
+  );
   return {
-    job: jobs.map(({ name }) => name).join(' + '),
+    job: summary.job,
     seed,
-    verdict: failed === undefined ? 'passed' : 'failed',
+    verdict: failure === undefined ? 'passed' : 'failed',
     sample: size!,
     properties,
     skew: skew.filter((each) => each !== null),
-    warnings: [
-      ...warnings,
-      ...jobWarnings(sumCounters(counters), { ...given, isEmpty: false }).warnings,
-      ...passWarnings,
-      ...propertyWarnings(properties),
-    ],
-    ...(failed && { error: propertyError(failed).toJSON() }),
+    warnings: summary.warnings,
+    ...(failure && { error: failure.toJSON() }),
   };
 }
 
@@ -191,16 +226,16 @@ function noRecordsError({ source, name }: AnyJob): LispingError {
   );
 }
 
-function noOutputWarning({ outcome, scanned, isWhole }: Sample, jobs: readonly AnyJob[]): Warning {
-  const { warnings } = jobWarnings(outcome.counters, { parameters: {}, isEmpty: true });
-  const empty = warnings.at(-1)!;
-  const where = jobs.length > 1 ? ` in job "${scanned.job.name}"` : '';
+function noOutputWarning(
+  { outcome, isWhole }: Sample,
+  { index }: PassPlan,
+  jobs: readonly AnyJob[],
+): Warning {
+  const empty = emptyOutputWarning(outcome.counters);
   const untested =
-    scanned.pass < jobs.length - 1
-      ? 'later jobs were not tested'
-      : 'there was no output to compare';
+    index < jobs.length - 1 ? 'later jobs were not tested' : 'there was no output to compare';
   return {
     ...empty,
-    message: `${empty.message}${where}${isWhole ? '' : ' on the sample'}, so ${untested}`,
+    message: `${empty.message}${isWhole ? '' : ' on the sample'}, so ${untested}`,
   };
 }

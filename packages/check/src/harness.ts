@@ -5,9 +5,11 @@ import {
   createMapTask,
   executeReduce,
   isLispingError,
+  isOutputFormat,
   recordText,
   segmentSource,
   sumCounters,
+  withInput,
   type AnyJob,
   type Codec,
   type Context,
@@ -43,7 +45,7 @@ export interface Plan {
   /** One instance of the job for all tasks. [default: `subject.instantiate()` for each task] */
   readonly instance?: AnyJob;
   /** Changes the job of each task, for example to observe its functions. */
-  readonly adapt?: (job: AnyJob) => AnyJob;
+  readonly adapt?: (job: AnyJob, input: number | undefined) => AnyJob;
   /** Called before each record is mapped. */
   readonly onRecord?: (record: InputRecord) => void;
   /** Called when a slow run starts over with more time. */
@@ -198,11 +200,14 @@ function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
 
 function runPass(subject: Subject, plan: Plan): Outcome {
   let usesTaskContext = keepsTaskState(subject.job);
-  const jobOfTask = (tracker: Tracker): AnyJob => {
+  const jobOfTask = (tracker: Tracker, input?: number): AnyJob => {
     tracker.where = () => undefined;
     tracker.step();
-    const job = plan.instance ?? subject.instantiate();
-    const adapted = withCombining(plan.adapt?.(job) ?? job, plan.combine ?? 'once');
+    const job = withInput(plan.instance ?? subject.instantiate(), input);
+    const adapted = withCombining(
+      unarchived(plan.adapt?.(job, input) ?? job),
+      plan.combine ?? 'once',
+    );
     return observed(adapted, tracker, () => (usesTaskContext = true));
   };
   const { history } = subject;
@@ -214,7 +219,7 @@ function runPass(subject: Subject, plan: Plan): Outcome {
       (tracker) => {
         if (began !== undefined) plan.onRestart?.();
         began = performance.now();
-        return runTasks(subject, plan, tracker, () => jobOfTask(tracker));
+        return runTasks(subject, plan, tracker, (input) => jobOfTask(tracker, input));
       },
       plan.timeoutMs ?? CALL_TIMEOUT_MS,
       slowest.ms * Math.min(1, records / slowest.records),
@@ -233,7 +238,7 @@ function runTasks(
   subject: Subject,
   plan: Plan,
   tracker: Tracker,
-  jobOfTask: () => AnyJob,
+  jobOfTask: (input?: number) => AnyJob,
 ): Pick<Outcome, 'parts' | 'counters'> {
   const { parameters, files, onLate } = subject;
   const reduces = subject.reduces === 0 ? 0 : (plan.reduces ?? subject.reduces);
@@ -242,7 +247,8 @@ function runTasks(
   const counters: Counters[] = [];
   const segments: (readonly Segment[])[] = [];
   for (const [task, records] of plan.splits.flatMap(byFile).entries()) {
-    const mapTask = createMapTask({ ...shared, job: jobOfTask(), task, file: records[0]!.file });
+    const { file, input } = records[0]!;
+    const mapTask = createMapTask({ ...shared, job: jobOfTask(input), task, file });
     mapTask.start();
     tracker.where = () => mapTask.where();
     for (const record of records) {
@@ -282,7 +288,7 @@ export function byFile(records: readonly InputRecord[]): InputRecord[][] {
   const runs: InputRecord[][] = [];
   for (const record of records) {
     const last = runs.at(-1);
-    if (last?.[0]?.file === record.file) last.push(record);
+    if (last?.[0]?.file === record.file && last[0].input === record.input) last.push(record);
     else runs.push([record]);
   }
   return runs;
@@ -307,6 +313,12 @@ function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
     reduce: (key, values, emit, context) =>
       reduce(key, reordered([...values]).values(), emit, context),
   };
+}
+
+/** The index of an archive depends on the division of work, and is not part of the output. */
+function unarchived(job: AnyJob): AnyJob {
+  const { output } = job;
+  return isOutputFormat(output) && output.archived ? { ...job, output: output.archived } : job;
 }
 
 function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {

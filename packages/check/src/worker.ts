@@ -16,13 +16,18 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
   const isolated = await loaded.isolate();
   const { jobs, locator } = isolated ?? loaded;
   const sharedState = isolated === null ? sharedStateWarnings(request.job, jobs) : [];
+  const warnings = [...(request.warnings ?? []), ...loaded.warnings, ...sharedState];
   const late = watchForAsyncWork();
-  const result = await checkJobs(jobs, request, {
-    locate: (error) => locator.find(error),
-    progress,
-    onLate: late.onLate,
-    warnings: [...loaded.warnings, ...sharedState],
-  });
+  const result = await checkJobs(
+    jobs,
+    { ...request, warnings },
+    {
+      locate: (error) => locator.find(error),
+      progress,
+      onLate: late.onLate,
+      fileSystems: side.fileSystems,
+    },
+  );
   // A failed property, such as an open socket, explains more than the work that it left behind.
   if (result.verdict === 'passed') await late.check(() => side.settled());
   else await side.settled().catch(() => undefined);

@@ -18,7 +18,14 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeManifest } from '../src/manifest.ts';
 import { randomNodeId } from '../src/transport/address.ts';
 import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
-import { attemptOf, createStores, putOutput, streamOf, VERSION } from './support/fixtures.ts';
+import {
+  EMPTY_MANIFEST,
+  attemptOf,
+  createStores,
+  putOutput,
+  streamOf,
+  VERSION,
+} from './support/fixtures.ts';
 import { POLL, startNodes } from './support/nodes.ts';
 
 const DATA = randomBytes(1_000_000);
@@ -180,13 +187,7 @@ test("keeps a running job's files across a restart, and deletes them after it", 
     return JSON.parse(String((await once(link, 'message'))[0]));
   };
   const files = [{ path: 'a', size: 1, source: { kind: 'blob', sha256: await put('a') } } as const];
-  const manifest = {
-    version: VERSION,
-    files,
-    isSplittable: true,
-    hasSource: false,
-    capturesResults: false,
-  };
+  const manifest = { ...EMPTY_MANIFEST, files, splits: [{ file: 0, start: 0, length: 1 }] };
   const names = { job: 'job', name: 'job', output: 'job' };
   const spec = {
     ...names,

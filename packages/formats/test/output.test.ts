@@ -1,10 +1,11 @@
 // Tests that output can be read back: as CSV, and by the next pass of a pipeline.
-import { createMapTask, job, pipeline, reducesOf, runMapTask, splitWarnings } from '@lisping/core';
+import { inspect } from 'node:util';
+import { createMapTask, job, pipeline, runMapTask, splitWarnings } from '@lisping/core';
 import type { AnyJob, OutputFormat } from '@lisping/core';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytes, csv, inputFormatOf, keyValue } from '../src/index.ts';
+import { bytes, csv, inputFormatOf, keyValue, lines } from '../src/index.ts';
 
 type Pair = readonly [unknown, unknown?];
 
@@ -77,15 +78,15 @@ test('warns about each field that the default format escapes', () => {
   ]);
 });
 
-test('pairs reach the next pass unchanged, without a warning', () => {
+test('text reaches the next pass unchanged, without a warning', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(field, fc.oneof(field, fc.array(field)))), (pairs) => {
       const texts = pairs.map(([k, v]) => [k, typeof v === 'string' ? v : JSON.stringify(v)]);
-      const lines = texts.map((pair) => pair.join('\t'));
+      const joined = texts.map((pair) => pair.join('\t'));
       const seen: unknown[] = [];
       const readers = [
         job({ input: keyValue(), map: (pair) => void seen.push(pair) }),
-        job({ map: (line) => void seen.push(line) }),
+        job({ input: lines(), map: (line) => void seen.push(line) }),
         job({ input: bytes(), map: (line) => void seen.push(Buffer.from(line).toString()) }),
       ];
       for (const reader of readers) {
@@ -94,9 +95,55 @@ test('pairs reach the next pass unchanged, without a warning', () => {
         expect(warnings).toEqual([]);
         run(second!, part);
       }
-      expect(seen).toEqual([...texts, ...lines, ...lines]);
+      expect(seen).toEqual([...texts, ...joined, ...joined]);
     }),
   );
+});
+
+test('a job without input receives the pairs with their types', () => {
+  const value = fc.anything({
+    withBigInt: true,
+    withDate: true,
+    stringUnit: 'binary',
+    values: [
+      fc.double(),
+      fc.boolean(),
+      fc.constant(null),
+      field,
+      fc.constantFrom('~', '~d1', '\ud800', '\ufeff'),
+    ],
+  });
+  fc.assert(
+    fc.property(fc.array(fc.tuple(value, value)), (pairs) => {
+      fc.pre(!/Invalid Date/.test(inspect(pairs, { depth: null })));
+      const seen: unknown[] = [];
+      const reader = job({ map: (pair: unknown) => void seen.push(pair) });
+      const [first, second] = pipeline([emitting(pairs), reader]).jobs;
+      run(second!, run(first!).part);
+      expect(seen).toEqual(pairs);
+    }),
+  );
+});
+
+test.each([new Map(), () => 0, [undefined], new (class Point {})()])('%o is not a row', (value) => {
+  const [first] = pipeline([emitting([['k', value]]), job({ map(_: unknown) {} })]).jobs;
+  expect(() => run(first!)).toThrow(expect.objectContaining({ code: 'LISPING_E_VALUE' }));
+});
+
+test.each([
+  [csv({ columns: ['a'] }), undefined, 'has no input format, but job "job" writes csv()'],
+  [csv({ columns: ['a'] }), keyValue(), 'reads keyValue(), but job "job" writes csv()'],
+  [csv({ columns: ['a'], header: true }), csv(), 'expects no header'],
+  [
+    csv({ delimiter: ';' }),
+    csv(),
+    'expects the delimiter ",", but job "job" writes csv({ delimiter: ";" })',
+  ],
+  [{ openOutput: () => ({ header: '', format: String }) }, undefined, 'has an `output`'],
+  [csv({ columns: ['a'] }), csv({ header: true }), 'expects a header'],
+])('rejects a job that would misread the output before it (%#)', (output, input, message) => {
+  const reader: AnyJob = job<unknown>({ ...(input && { input }), map() {} } as never);
+  expect(() => pipeline([emitting([], output), reader])).toThrow(message);
 });
 
 test('a first key keeps its U+FEFF in the next pass', () => {
@@ -113,9 +160,4 @@ test('a first key keeps its U+FEFF in the next pass', () => {
     run(second!, run(first!).part);
   }
   expect(seen).toEqual(['\uFEFFk', '\uFEFFk', '\uFEFFk', '\uFEFFk']);
-});
-
-test('--reduces applies to the passes that do not set their own', () => {
-  const passes = [job({ map() {}, reduce() {} }), job({ map() {}, reduce() {}, reduces: 1 })];
-  expect(passes.map((pass) => reducesOf(pass, 3, true))).toEqual([3, 1]);
 });

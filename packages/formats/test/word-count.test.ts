@@ -16,7 +16,7 @@ function run(wordCount: AnyJob, text: string, splitBytes: number, reduces: numbe
   const bytes = encodeUtf8(text);
   const base = { job: wordCount, attempt: 0, reduces, parameters: {} };
   const format = inputFormatOf(wordCount);
-  const maps = planSplits([{ path: 'a', size: bytes.length }], splitBytes, true).map(
+  const maps = planSplits([{ path: 'a', size: bytes.length }], splitBytes, () => true).map(
     ({ start, length }, task) => {
       const map = createMapTask({ ...base, task, file: 'a' });
       const split = { file: 'a', fileSize: bytes.length, start, length };

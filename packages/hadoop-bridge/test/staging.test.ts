@@ -1,8 +1,8 @@
 // Tests the upload of a job's files against a real HDFS.
+import { webHdfs } from '@lisping/hdfs';
 import { expect, test } from 'vitest';
 import { hadoopCluster, skipReason } from '../../../tools/hadoop/src/index.ts';
-import { withFixture } from './support/fixture.ts';
-import { webHdfs } from '../src/hdfs/webhdfs.ts';
+import { withFixture } from '../../hdfs/test/support/fixture.ts';
 import { openStaging, resourceOf, upload } from '../src/submit/http/staging.ts';
 
 const FILES = [

@@ -1,5 +1,6 @@
 // Selects the faults and knobs of each pass, from a request's options or from its replay record.
-import { reducesOf } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
+import { reducesOf } from '@lisping/driver';
 import { NO_KNOBS, parseFaults, splitsOf, swarmFaults, swarmKnobs } from '@lisping/sim';
 import type { Fault, WorkloadSize } from '@lisping/sim';
 import { readFaultsFile } from './files/faults.ts';
@@ -37,7 +38,8 @@ export function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaul
 /** Returns the job and task numbers that a faults file may name. It applies to every pass and job. */
 function numberedIn({
   workload,
-  jobs,
+  jobs: [job, other],
+  program,
   inputs,
   splitBytes,
   reduces,
@@ -54,10 +56,11 @@ function numberedIn({
   return {
     jobs: 1,
     // The input of later passes does not exist yet, so their map count is unknown.
-    maps: most(
-      jobs.map((job, pass) => (pass === 0 ? splitsOf(job, inputs, splitBytes).length : Infinity)),
-    ),
-    reduces: most(jobs.map((job) => reducesOf(job, reduces ?? undefined, jobs.length > 1))),
+    maps:
+      other === undefined && job!.mappers === undefined
+        ? splitsOf(job!, inputs, splitBytes ?? inputs[0]?.blockSize ?? BLOCK_BYTES_DEFAULT).length
+        : Infinity,
+    reduces: most(reducesOf(program.passes, reduces)),
   };
 }
 

@@ -1,6 +1,4 @@
 // The public API of @lisping/testing.
-export { createAtomicFile, discardTemporary } from './files/atomic-file.ts';
-export { withFileErrors } from './files/file-errors.ts';
 export {
   type Recording,
   type ShrunkReply,
@@ -9,6 +7,7 @@ export {
   type SimReply,
   type SimRequest,
 } from './messages.ts';
+export { readWhole } from './inputs.ts';
 export { pathArgument, replayCommand } from './replay/command.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';

@@ -46,7 +46,7 @@ export function sampleInput(
 ): Sample {
   return samplePass(
     { ...options, job, seed, reduces, parameters, files, onLate, locate, progress },
-    inputs.map((input) => ({ ...input, isSimulated: true })),
+    inputs,
     true,
   );
 }
@@ -110,13 +110,17 @@ export function inputsOf(
   { records }: Counterexample,
   { job, inputs }: SimulationOptions,
 ): InputBytes[] {
-  return inputs.flatMap(({ path, bytes }) => {
-    const kept = new Set(records.filter(({ file }) => file === path).map(({ offset }) => offset));
-    if (kept.size === 0) return [];
-    const starts = [...new Set(readRecords(job, [{ path, bytes }]).map(({ offset }) => offset))];
+  return inputs.flatMap(({ compressedSize: _, ...file }) => {
+    const { path, bytes, input } = file;
+    const kept = new Set(
+      records.filter((record) => record.file === path).map(({ offset }) => offset),
+    );
+    // Each of several inputs keeps its files, even if they are empty.
+    if (kept.size === 0 && input === undefined) return [];
+    const starts = [...new Set(readRecords(job, [file]).map(({ offset }) => offset))];
     const pieces = starts.flatMap((start, index) =>
       kept.has(start) ? [bytes.subarray(start, starts[index + 1])] : [],
     );
-    return [{ path, bytes: Buffer.concat([bytes.subarray(0, starts[0]), ...pieces]) }];
+    return [{ ...file, bytes: Buffer.concat([bytes.subarray(0, starts[0]), ...pieces]) }];
   });
 }

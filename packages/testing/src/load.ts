@@ -1,50 +1,43 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
-import { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import { sharedStateWarnings } from '@lisping/check';
-import {
-  BLOCK_BYTES_DEFAULT,
-  LispingError,
-  rejectInputsWithSource,
-  type AnyJob,
-} from '@lisping/core';
-import {
-  loadJob,
-  type LoadedJob,
-  localFiles,
-  localSideFile,
-  readWhole,
-  type SourceLocator,
-} from '@lisping/runtime';
-import { referenceWorkload, type InputBytes } from '@lisping/sim';
+import { LispingError, type AnyJob } from '@lisping/core';
+import { programOf as outline, type Program } from '@lisping/driver';
+import type { FileSystems } from '@lisping/io';
+import { loadJob, type LoadedJob, type SourceLocator } from '@lisping/runtime';
+import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
-import type { HashedFile, ReplayRecord } from './replay/record.ts';
+import type { ReplayRecord } from './replay/record.ts';
 import { recordedVariables } from './replay/variables.ts';
-import { isRegularFile } from './files/regular-file.ts';
 import { contentHash } from './files/content-hash.ts';
+import { alone, inputMismatch, loadInputs, type LoadedInputs } from './inputs.ts';
 import type { SimRequest } from './messages.ts';
 import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
-import { embedsInput, programOf, replayOf, type Replay } from './subject.ts';
+import { programOf, replayOf, type Replay } from './subject.ts';
 
-export interface LoadedSimulation {
+export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
+  readonly fileSystems: FileSystems;
+  /** `jobs`, as the driver sees them. */
+  readonly program: Program;
+  /** Null splits at block boundaries. */
+  readonly splitBytes: number | null;
+  /** The number of reduces that was requested. */
+  readonly reduces: number | undefined;
+}
+
+export interface LoadedProgram {
   readonly jobs: readonly AnyJob[];
   readonly jobHash: string | null;
   /** Set for Lisping's own jobs, whose properties are known to hold. */
   readonly isBuiltIn?: boolean;
   /** Problems with the source files of a user's job. */
   readonly warnings?: LoadedJob['warnings'];
-  readonly inputs: readonly InputBytes[];
-  readonly splitBytes: number;
-  /** The number of reduces that was requested, or `null` to use each job's own. */
-  readonly reduces: number | null;
   readonly locator: SourceLocator | null;
   /** A workload model to simulate instead of `jobs`. */
   readonly workload: WorkloadFile | null;
   readonly fingerprint: string;
-  /** The side files by name, with their paths as given. */
-  readonly sideFiles: Readonly<Record<string, HashedFile>>;
   readonly reportReads: ReportReads;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
   readonly loadAnew: (() => Promise<FreshJobs>) | null;
@@ -56,49 +49,63 @@ interface FreshJobs {
 }
 
 /** Also gives the calling thread the job's environment. */
-export async function loadSimulation(request: SimRequest): Promise<LoadedSimulation> {
+export async function loadProgram(request: SimRequest): Promise<LoadedProgram> {
   const environment = jobEnvironment(request.env, process.env);
   const replay = replayOf(request.subject);
   const reportReads = enterEnvironment(process, environment, recordedVariables(replay));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const fingerprint = protocolFingerprint();
   if (replay !== undefined && !replay.anyway) assertSameProtocol(replay.record, fingerprint);
-  const loaded = await load(request);
-  if (replay !== undefined && !replay.anyway) assertSameFiles(request, replay, loaded);
-  return { ...loaded, fingerprint, reportReads, sideFiles: sideFilesOf(request) };
+  return { ...(await load(request)), fingerprint, reportReads };
 }
 
 /** Prepares job objects, which share their state and their environment with the calling thread. */
-export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): LoadedSimulation {
-  const loaded = withInputs(request, passes);
+export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): LoadedProgram {
+  const jobs = passesOf(request, passes);
   return {
-    ...loaded,
+    jobs,
     jobHash: null,
     locator: null,
-    loadAnew: async () => ({ jobs: loaded.jobs, locator: null }),
+    workload: null,
+    loadAnew: async () => ({ jobs, locator: null }),
     fingerprint: protocolFingerprint(),
     reportReads: (counters) => counters,
-    sideFiles: sideFilesOf(request),
   };
 }
 
-/** Hashes the side files. A replay reads them at their recorded paths, unless the user names others. */
-function sideFilesOf({ files = {}, subject }: SimRequest): Record<string, HashedFile> {
-  const replay = replayOf(subject);
-  return Object.fromEntries(
-    Object.entries(files).map(([name, path]) => {
-      const hash = contentHash(readFileSync(localSideFile(name, path).path));
-      if (replay === undefined || replay.record.files?.[name]?.hash === hash)
-        return [name, { path, hash }];
-      if (!Object.hasOwn(replay.files, name))
-        throw recordedFileMismatch(path, `--file ${name}=PATH`);
-      if (replay.anyway) return [name, { path, hash }];
-      throw inputMismatch(`${path} differs from the side file that created the replay id`);
-    }),
+/** Reads the input. The built-in job has a default one, which comes with its own sizes. */
+export async function withInputs(
+  request: SimRequest,
+  loaded: LoadedProgram,
+  fileSystems: FileSystems,
+): Promise<LoadedSimulation> {
+  const replay = replayOf(request.subject);
+  if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
+  const whole = outline(loaded.jobs, fileSystems);
+  const program =
+    request.pass === undefined ? whole : { ...whole, passes: whole.passes.map(alone) };
+  const reference = loaded.isBuiltIn === true ? referenceWorkload() : undefined;
+  const defaults =
+    request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
+  const files = await loadInputs(
+    { ...request, inputs: defaults?.inputs ?? request.inputs },
+    program,
+    fileSystems,
   );
+  if (replay !== undefined && !replay.anyway && defaults === undefined)
+    assertSameInputs(request, replay, files);
+  const splitBytes = request.splitBytes ?? defaults?.splitBytes ?? null;
+  return {
+    ...loaded,
+    ...files,
+    fileSystems,
+    program,
+    splitBytes,
+    reduces: request.reduces ?? reference?.reduces,
+  };
 }
 
-type Loaded = Omit<LoadedSimulation, 'fingerprint' | 'reportReads' | 'sideFiles'>;
+type Loaded = Omit<LoadedProgram, 'fingerprint' | 'reportReads'>;
 
 async function load(request: SimRequest): Promise<Loaded> {
   const program = programOf(request.subject);
@@ -106,41 +113,13 @@ async function load(request: SimRequest): Promise<Loaded> {
     case 'job':
       return await loadUserJob(request, program.path);
     case 'built-in':
-      return loadReference(request);
+      return { ...WITHOUT_FILE, jobs: [referenceWorkload().job], isBuiltIn: true };
     case 'workload':
-      return loadWorkload(program.path);
+      return { ...WITHOUT_FILE, jobs: [], workload: readWorkloadFile(program.path) };
   }
 }
 
-function loadWorkload(path: string): Loaded {
-  const workload = readWorkloadFile(path);
-  return {
-    jobs: [],
-    jobHash: null,
-    inputs: [],
-    splitBytes: BLOCK_BYTES_DEFAULT,
-    reduces: null,
-    locator: null,
-    workload,
-    loadAnew: null,
-  };
-}
-
-function loadReference(request: SimRequest): Loaded {
-  const reference = referenceWorkload();
-  const own = request.inputs.length > 0 || replayOf(request.subject)?.record.inputs.length;
-  return {
-    jobs: [reference.job],
-    isBuiltIn: true,
-    jobHash: null,
-    inputs: own ? inputsOf(request) : reference.inputs,
-    splitBytes: request.splitBytes ?? (own ? BLOCK_BYTES_DEFAULT : reference.splitBytes),
-    reduces: request.reduces ?? reference.reduces,
-    locator: null,
-    workload: null,
-    loadAnew: null,
-  };
-}
+const WITHOUT_FILE = { jobHash: null, locator: null, workload: null, loadAnew: null };
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running);
@@ -159,23 +138,13 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     locator: isolated?.locator ?? null,
   });
   return {
-    ...withInputs(request, passes),
+    jobs: passesOf(request, passes),
+    workload: null,
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
     loadAnew,
   };
-}
-
-function withInputs(
-  request: SimRequest,
-  passes: readonly AnyJob[],
-): Pick<Loaded, 'jobs' | 'inputs' | 'splitBytes' | 'reduces' | 'workload'> {
-  const jobs = passesOf(request, passes);
-  const inputs = inputsOf(request);
-  rejectInputsWithSource(jobs[0], inputs.length);
-  const splitBytes = request.splitBytes ?? BLOCK_BYTES_DEFAULT;
-  return { jobs, inputs, splitBytes, reduces: request.reduces, workload: null };
 }
 
 /** Selects the passes to run. The replay of a shrunk schedule runs only one. */
@@ -194,56 +163,6 @@ function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): reado
   );
 }
 
-/** Reads the inputs. Paths from `--input` need expanding; those in a replay id are already files. */
-function inputsOf({ inputs, recursive, subject }: SimRequest): InputBytes[] {
-  const replay = replayOf(subject);
-  if (inputs.length > 0 && embedsInput(subject) && !replay?.anyway) {
-    throw new LispingError(
-      'LISPING_E_USAGE',
-      'The replay id already contains its minimized input',
-      {
-        hint: 'Omit --input.',
-      },
-    );
-  }
-  if (inputs.length > 0 || replay === undefined) {
-    const read = (paths: readonly string[]): InputBytes[] =>
-      localFiles.resolve(paths, { recursive }).map(({ path }) => readWhole(path));
-    if (inputs.every((input) => typeof input === 'string')) return read(inputs);
-    return inputs.flatMap((input) => (typeof input === 'string' ? read([input]) : [input]));
-  }
-  return replay.record.inputs.map(({ path, hash, content }) =>
-    content === undefined ? recordedInput(path, hash) : { path, bytes: bytesIn(content) },
-  );
-}
-
-function recordedInput(path: string, hash: string): InputBytes {
-  if (!isRegularFile(path)) {
-    const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
-    throw new LispingError('LISPING_E_INPUT_MISSING', message, {
-      hint: 'Run the command in the directory where the id was created, or pass `--input PATH`.',
-    });
-  }
-  const input = readWhole(path);
-  if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
-  return input;
-}
-
-/**
- * `--anyway` does not cover a path from an id, or the id could copy any local file into a failure
- * or a test. The author of an id with the right hash already knows the file's content.
- */
-function recordedFileMismatch(path: string, flag: string): LispingError {
-  const message = `The replay id names the file ${JSON.stringify(path)}, whose content differs from the recorded one`;
-  return new LispingError('LISPING_E_REPLAY_INPUT', message, {
-    hint: `Restore the file. To replay with other content, name the file yourself: \`${flag} --anyway\`.`,
-  });
-}
-
-function bytesIn(base64: string): Uint8Array {
-  return new Uint8Array(Buffer.from(base64, 'base64'));
-}
-
 function assertSameProtocol(record: ReplayRecord, fingerprint: string): void {
   if (record.fingerprint === fingerprint) return;
   throw new LispingError(
@@ -252,7 +171,7 @@ function assertSameProtocol(record: ReplayRecord, fingerprint: string): void {
   );
 }
 
-function assertSameFiles(request: SimRequest, { record, program }: Replay, actual: Loaded): void {
+function assertSameProgram({ record, program }: Replay, actual: Loaded): void {
   if (program.kind === 'job' && record.job?.hash !== actual.jobHash) {
     const message =
       record.job === null
@@ -263,6 +182,9 @@ function assertSameFiles(request: SimRequest, { record, program }: Replay, actua
   if (program.kind === 'workload' && record.workload?.hash !== actual.workload?.hash) {
     throw inputMismatch(`${program.path} differs from the workload that created the replay id`);
   }
+}
+
+function assertSameInputs(request: SimRequest, { record }: Replay, actual: LoadedInputs): void {
   if (record.inputs.length === 0) {
     if (request.inputs.length === 0) return;
     throw inputMismatch('The replay id was created without --input');
@@ -277,8 +199,4 @@ function assertSameFiles(request: SimRequest, { record, program }: Replay, actua
     if (input === undefined || contentHash(input.bytes) === hash) return;
     throw inputMismatch(`${input.path} differs from the input that created the replay id`);
   });
-}
-
-function inputMismatch(message: string): LispingError {
-  return new LispingError('LISPING_E_REPLAY_INPUT', message);
 }

@@ -1,6 +1,7 @@
 // The messages between the main thread and the simulation worker.
 import type { PropertyResult } from '@lisping/check';
-import type { OutputPlan, Part, RunningCopy } from '@lisping/runtime';
+import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
+import type { RunningCopy } from '@lisping/runtime';
 import type {
   Fault,
   InputBytes,
@@ -19,7 +20,7 @@ export interface SimRequest {
   readonly running: RunningCopy;
   readonly subject: SimSubject;
   /** Paths, and files in memory. */
-  readonly inputs: readonly (string | InputBytes)[];
+  readonly inputs: readonly InputArgument[];
   /** The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass. */
   readonly pass?: number | undefined;
   /** Reads the subdirectories of `inputs`. */
@@ -37,6 +38,8 @@ export interface SimRequest {
   readonly env: Readonly<Record<string, string>>;
   /** Whether warnings are an error. */
   readonly strict: boolean;
+  /** The warnings from before the simulation. */
+  readonly warnings: readonly Warning[];
   readonly seed: string;
   readonly schedules: number;
   /** The maximum number of threads that run schedules. The result does not depend on it. */
@@ -62,9 +65,8 @@ export interface SimRequest {
   readonly trace?: string | undefined;
   /** Whether the reply includes a `recording`. */
   readonly withRecording: boolean;
-  /** The directory to write the output to. */
-  readonly plan?: OutputPlan | undefined;
-  readonly compress?: 'gzip' | undefined;
+  /** Whether the reply includes the `outputs`. */
+  readonly withOutput: boolean;
 }
 
 /** A progress message from the worker. */
@@ -99,15 +101,17 @@ export interface SimHeader {
   readonly passes: readonly { readonly job: string; readonly reduces: number }[];
 }
 
-/** The result of a simulation, in a form that can cross threads and without the output bytes. */
+/** The result of a simulation, in a form that can cross threads. */
 export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'resolved'> {
   readonly title: SimHeader;
-  readonly passes: readonly { readonly maps: number; readonly schedules: number }[];
+  readonly passes: readonly (PassSummary & { readonly maps: number; readonly schedules: number })[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */
   readonly output: { readonly records: number; readonly sha256: string };
-  readonly parts: readonly Part[];
+  /** The bytes of the output, if the request asks for them and the job has passed. */
+  readonly outputs?:
+    readonly (Omit<PassOutput, 'parts'> & Pick<SimulationResult['output'], 'parts'>)[] | undefined;
   /** The paths that were written (output, trace, test, report), as the user gave them. */
   readonly written: readonly string[];
   /**

@@ -58,7 +58,15 @@ async function findFailedProperty(
     if (subject === null || subject.records.length === 0) continue;
     const failed = failedProperty([retry(subject), state(subject)]);
     if (failed !== undefined)
-      return { ...asFailure(propertyError(failed), []), properties: [failed] };
+      return {
+        ...asFailure(
+          propertyError(failed).with(
+            jobs.length > 1 ? { pass: { index: pass, name: options.job.name } } : {},
+          ),
+          [],
+        ),
+        properties: [failed],
+      };
   }
   return null;
 }

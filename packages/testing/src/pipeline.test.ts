@@ -1,4 +1,6 @@
-import { BLOCK_BYTES_DEFAULT, job, sum, type AnyJob, type Counters } from '@lisping/core';
+import { job, pipeline, sum, type AnyJob, type Counters } from '@lisping/core';
+import { programOf } from '@lisping/driver';
+import { FileSystems } from '@lisping/io';
 import { NO_KNOBS, parseFaults, type FaultGenerator } from '@lisping/sim';
 import { expect, test } from 'vitest';
 import { simulatePipeline } from './pipeline.ts';
@@ -6,8 +8,8 @@ import { simulatePipeline } from './pipeline.ts';
 const counting = (name: string): AnyJob =>
   job({
     name,
-    map(line: string, emit) {
-      emit(line, 1);
+    map(record: unknown, emit) {
+      emit(String(record), 1);
     },
     combine: sum,
     reduce(line, counts, emit) {
@@ -25,12 +27,16 @@ const firstScheduleOnly =
   (seed) =>
     seed === 'first' ? faults : [];
 
-test('sums canceled and failed jobs over all passes', () => {
-  const setting = {
-    jobs: [counting('one'), counting('two'), counting('three')],
-    inputs: [{ path: 'in', bytes: new TextEncoder().encode('a\nb\n') }],
+test('sums canceled and failed jobs over all passes', async () => {
+  const { jobs } = pipeline(['one', 'two', 'three'].map(counting));
+  const fileSystems = new FileSystems(() => expect.unreachable());
+  const loaded = {
+    jobs,
+    program: programOf(jobs, fileSystems),
+    fileSystems,
+    inputs: [{ name: '', path: 'in', bytes: Buffer.from('a\nb\n'), isEmbedded: true }],
     jobHash: null,
-    splitBytes: BLOCK_BYTES_DEFAULT,
+    splitBytes: null,
     reduces: 1,
     locator: null,
     workload: null,
@@ -38,6 +44,13 @@ test('sums canceled and failed jobs over all passes', () => {
     loadAnew: null,
     sideFiles: {},
     reportReads: (counters: Counters) => counters,
+  };
+  const environment = { passed: { TZ: 'UTC' }, unpassed: [] };
+  const request = {
+    environment,
+    strict: false,
+    warnings: [],
+    directory: () => expect.unreachable(),
   };
   const shared = {
     replicas: 3,
@@ -51,7 +64,7 @@ test('sums canceled and failed jobs over all passes', () => {
     knobsOf: () => NO_KNOBS,
     faultsOf: (pass: number) => firstScheduleOnly(pass === 1 ? full : cancelled),
   };
-  const { total, results } = simulatePipeline(setting, shared, [], () => null);
+  const { total, results } = await simulatePipeline(loaded, shared, request, [], () => null);
   expect(results).toHaveLength(3);
   expect(total).toMatchObject({ verdict: 'passed', cancelled: 2, failedJobs: 1 });
 });

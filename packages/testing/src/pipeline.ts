@@ -1,7 +1,10 @@
-// Simulates a pipeline pass by pass, feeding each pass the parts of the previous one, and sums the
-// results. A single job is a pipeline with one pass.
-import type { PropertyResult } from '@lisping/check';
-import { partName, passName, reducesOf, type AnyJob } from '@lisping/core';
+// The simulator as an engine. It runs the schedules of each pass that the driver plans, and sums the
+// results.
+import { propertyWarnings, type PropertyResult } from '@lisping/check';
+import { BLOCK_BYTES_DEFAULT, type AnyJob } from '@lisping/core';
+import { isSource, LocalCopies, pathsOf, runPasses } from '@lisping/driver';
+import type { Engine, PassOutput, RunRequest, RunSummary } from '@lisping/driver';
+import type { FileRef } from '@lisping/io';
 import {
   simulate,
   simulateModel,
@@ -12,6 +15,7 @@ import {
   type SimulationResult,
 } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
+import { SIDE_FILE_PREFIX } from './inputs.ts';
 import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
@@ -24,6 +28,8 @@ export interface SharedOptions extends Omit<
   | 'inputs'
   | 'reduces'
   | 'splitBytes'
+  | 'splits'
+  | 'files'
   | 'makespan'
   | 'trace'
   | 'faults'
@@ -57,26 +63,70 @@ export interface PipelineResult {
   readonly passOptions: readonly SimulationOptions[];
   /** The summary of a workload model, or `null` for jobs. */
   readonly model: ModelSummary | null;
+  readonly summary: Pick<RunSummary, 'passes' | 'counters' | 'warnings'>;
+  /** Null unless every pass has passed and produced output. */
+  readonly outputs: readonly PassOutput[] | null;
 }
 
 /** Whether any schedule produced output. Canceled and failed jobs produce none. */
-export function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult): boolean {
+function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult): boolean {
   return cancelled + failedJobs < schedules;
 }
 
+/** The settings of the run that the simulator does not use itself. */
+interface DriverOptions extends Pick<RunRequest, 'environment' | 'strict' | 'warnings'> {
+  /** Returns a local directory for side files, which must outlive the result. */
+  readonly directory: () => string;
+}
+
 /** Simulates the passes in order, until one fails or produces no output. */
-export function simulatePipeline(
-  { jobs, inputs, reduces, splitBytes }: LoadedSimulation,
+export async function simulatePipeline(
+  loaded: LoadedSimulation,
   { faultsOf, knobsOf, withPool = withoutPool, propertiesOf, ...shared }: SharedOptions,
+  { directory, ...request }: DriverOptions,
   makespans: readonly number[],
   traceOf: TraceOfPass,
-): PipelineResult {
+): Promise<PipelineResult> {
+  const { jobs, program, fileSystems, reduces, splitBytes, locator } = loaded;
   const results: SimulationResult[] = [];
   const passOptions: SimulationOptions[] = [];
   const properties: PropertyResult[] = [];
   let sample: TestedPass['sample'];
-  let passInputs: readonly InputBytes[] = inputs;
-  for (const [pass, job] of jobs.entries()) {
+  const copies = new LocalCopies(fileSystems, directory);
+  const contents = new Map<string, Omit<InputBytes, 'path'>>();
+  /** The driver plans with the size that a compressed file has on disk. */
+  const store = ({ path, bytes, compressedSize }: InputBytes): FileRef => {
+    const file = fileSystems.memory.add(path, bytes);
+    contents.set(file.location, { bytes, ...(compressedSize !== undefined && { compressedSize }) });
+    return { ...file, size: compressedSize ?? file.size };
+  };
+  const files = new Map<string, FileRef[]>();
+  const ofPasses: Record<string, FileRef> = {};
+  for (const { name, blockSize, ...input } of loaded.inputs) {
+    const file = { ...store(input), ...(blockSize !== undefined && { blockSize }) };
+    if (name.startsWith(SIDE_FILE_PREFIX)) ofPasses[name.slice(SIDE_FILE_PREFIX.length)] = file;
+    else
+      files
+        .set(name, files.get(name) ?? [])
+        .get(name)!
+        .push(file);
+  }
+  const sideFiles = Object.fromEntries(
+    Object.entries(loaded.sideFiles).map(([name, { file }]) => [name, file]),
+  );
+
+  const runPass: Engine['runPass'] = async (plan) => {
+    const pass = plan.index;
+    const job = jobs[pass]!;
+    const hasSeveral = plan.inputs.length > 1;
+    const inputs = plan.files
+      .filter((file) => hasSeveral || !isSource(file))
+      .map(({ path, location, input }) => ({
+        path,
+        bytes: new Uint8Array(0),
+        ...contents.get(location),
+        ...(hasSeveral && { input }),
+      }));
     const makespan = makespans[pass];
     const trace = traceOf(pass) ?? null;
     const options = {
@@ -85,9 +135,11 @@ export function simulatePipeline(
       knobs: knobsOf(pass),
       job,
       jobName: job.name,
-      inputs: passInputs,
-      reduces: reducesOf(job, reduces ?? undefined, jobs.length > 1),
-      splitBytes,
+      inputs,
+      splits: plan.splits,
+      splitBytes: plan.splitBytes ?? plan.files[0]?.blockSize ?? BLOCK_BYTES_DEFAULT,
+      reduces: plan.reduces,
+      files: pathsOf(await copies.ofSideFiles({ ...plan.sideFiles, ...ofPasses })),
       ...(makespan === undefined ? {} : { makespan }),
       ...(trace === null ? {} : { trace }),
     };
@@ -105,11 +157,30 @@ export function simulatePipeline(
     const result = withProperties(simulated, tested.properties);
     properties.push(...tested.properties);
     sample ??= tested.sample;
-    results.push(result);
-    if (result.verdict !== 'passed' || !hasOutput(result)) break;
-    passInputs = partsAsInputs(result, pass);
-  }
+    results.push(
+      result.error && plan.pass
+        ? { ...result, error: result.error.with({ pass: plan.pass }) }
+        : result,
+    );
+    const goesOn = result.verdict === 'passed' && hasOutput(result);
+    return {
+      parts: goesOn
+        ? result.output.parts.map(({ bytes }) => ({ file: store({ path: '', bytes }) }))
+        : null,
+      counters: loaded.reportReads(result.counters, (read) => locator?.find(read)),
+      warnings: propertyWarnings(tested.properties),
+    };
+  };
+
+  const inputs = { bound: new Map(), files, sideFiles };
+  const { parameters } = shared;
+  const outcome = await runPasses(
+    program,
+    { ...request, inputs, reduces, splitBytes, parameters },
+    { runPass },
+  );
   return {
+    ...outcome,
     model: null,
     results,
     total: sumResults(results, jobs),
@@ -144,14 +215,16 @@ export function simulateWorkload(
     ...(onTasks === undefined ? {} : { onTasks }),
   };
   const { model, ...result } = withPool(0, options, (pool) => simulateModel(options, pool));
-  return { results: [result], total: result, properties: [], passOptions: [], model };
-}
-
-function partsAsInputs({ output }: SimulationResult, pass: number): InputBytes[] {
-  return output.parts.map(({ bytes }, part) => ({
-    path: `${passName(pass)}/${partName(part)}`,
-    bytes,
-  }));
+  const summary = { passes: [], counters: {}, warnings: [] };
+  return {
+    results: [result],
+    total: result,
+    properties: [],
+    passOptions: [],
+    model,
+    summary,
+    outputs: null,
+  };
 }
 
 function sumResults(

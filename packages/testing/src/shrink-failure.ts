@@ -14,7 +14,8 @@ import {
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PipelineResult } from './pipeline.ts';
-import { contentHash } from './files/content-hash.ts';
+import { inputsAlone } from './inputs.ts';
+import { inputRecord } from './replay/record-run.ts';
 import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
 import type { ShrunkReply } from './messages.ts';
 
@@ -22,8 +23,6 @@ interface ShrinkRun {
   readonly run: PipelineResult;
   /** The replay record of the original failing schedule. */
   readonly record: ReplayRecord;
-  /** Whether the failing job is one pass of a longer pipeline. */
-  readonly inPipeline: boolean;
   readonly onShare: (share: number) => void;
   readonly onSmaller: (smaller: ShrunkReply) => void;
 }
@@ -39,7 +38,7 @@ export function shrinkFailure(
   const failed = run.results.at(-1);
   const last = run.passOptions.at(-1);
   if (failed === undefined || last === undefined) return null;
-  const { trace: _, observe: __, onSchedule: ___, onTasks: ____, ...rest } = last;
+  const { trace: _, observe: __, onSchedule: ___, onTasks: ____, splits: _____, ...rest } = last;
   const { failing } = failed;
   if (failing === undefined) {
     const counterexample = failedProperty(run.properties)?.counterexample;
@@ -141,7 +140,7 @@ function throttle(): { passed(milliseconds: number): boolean } {
   };
 }
 
-function replyOf(shrunk: ShrinkResult, { run, record, inPipeline }: ShrinkRun): ShrunkReply {
+function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply {
   const { faults, knobs, events, minimal, without, from, runs } = shrunk;
   const { replicas, reduces, maps, timeline } = shrunk;
   const broken = shrunk.checks
@@ -155,7 +154,7 @@ function replyOf(shrunk: ShrinkResult, { run, record, inPipeline }: ShrinkRun): 
   return {
     faults: faults.length,
     events,
-    replay: encodeReplayId(recordOf(shrunk, record, inPipeline ? run.results.length - 1 : null)),
+    replay: encodeReplayId(recordOf(shrunk, record, run.passOptions.at(-1)!)),
     schedule: faults,
     knobs,
     minimal,
@@ -173,17 +172,21 @@ function replyOf(shrunk: ShrinkResult, { run, record, inPipeline }: ShrinkRun): 
 }
 
 /** Builds the replay record of a shrunk schedule. It embeds any input that exists in no file. */
-function recordOf(shrunk: ShrinkResult, record: ReplayRecord, pass: number | null): ReplayRecord {
-  const isEmbedded = shrunk.inputReduced || (pass !== null && pass > 0);
-  const embedded = shrunk.inputs.map(({ path, bytes }) => ({
-    path,
-    hash: contentHash(bytes),
-    content: Buffer.from(bytes).toString('base64'),
-  }));
+function recordOf(
+  shrunk: ShrinkResult,
+  record: ReplayRecord,
+  options: SimulationOptions,
+): ReplayRecord {
+  const { links } = options.job;
+  const readsOwnInput =
+    links === undefined || (links.index === 0 && links.origins[0]?.input === '');
   return {
     ...record,
-    inputs: isEmbedded ? embedded : record.inputs,
-    ...(pass === null ? {} : { pass }),
+    inputs:
+      readsOwnInput && !shrunk.inputReduced
+        ? record.inputs
+        : inputsAlone(options, shrunk.inputs).map(inputRecord),
+    ...(links && { pass: links.index }),
     replicas: shrunk.replicas,
     reduces: shrunk.reduces,
     splitBytes: shrunk.splitBytes,

@@ -1,5 +1,6 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { AnyJob } from '@lisping/core';
+import type { FileSystems } from '@lisping/io';
 import { loadJobObjects } from './load.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
 import { simulateLoaded } from './simulate-loaded.ts';
@@ -8,6 +9,7 @@ import { simulateLoaded } from './simulate-loaded.ts';
 export async function simulateInThread(
   jobs: readonly AnyJob[],
   request: SimRequest,
+  fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
   return await simulateLoaded(
@@ -15,6 +17,6 @@ export async function simulateInThread(
     loadJobObjects(request, jobs),
     (event) => (event.kind === 'start-helper' ? undefined : onProgress(event)),
     // The thread's uncaught errors and its exit belong to the calling program.
-    { settled: async () => undefined, onExit: () => undefined },
+    { fileSystems, settled: async () => undefined, onExit: () => undefined },
   );
 }

@@ -7,7 +7,7 @@ import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messag
 
 /**
  * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
- * After an error or `stop()`, the caller must discard the partial output and trace.
+ * After an error or `stop()`, the caller must discard the partial trace.
  */
 export function simulateInWorker(
   request: SimRequest,

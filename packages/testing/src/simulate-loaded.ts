@@ -1,14 +1,15 @@
 // Simulates a loaded job, writes the requested files, and builds the replay id. It runs in a worker
 // for a job file, and on the calling thread for a job object.
-import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
-import { errorCode, isLispingError, LispingError } from '@lisping/core';
-import { processExitError, validateInputs, watchForAsyncWork } from '@lisping/runtime';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { errorCode, isLispingError, type LispingError } from '@lisping/core';
+import type { FileSystems } from '@lisping/io';
+import { processExitError, watchForAsyncWork, withJobDirectory } from '@lisping/runtime';
 import { faultsOf, faultsOfPass, knobsOfPass, makespansOf, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';
 import { testProperties } from './job-properties.ts';
-import type { LoadedSimulation } from './load.ts';
+import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findNondeterminism } from './nondeterminism.ts';
 import { simulatePipeline, simulateWorkload, type SharedOptions } from './pipeline.ts';
@@ -28,6 +29,7 @@ export interface WorkerTask extends SimRequest {
 
 /** What the simulation needs from the thread that it runs on. */
 interface Thread {
+  readonly fileSystems: FileSystems;
   /** Throws the first error from a timer or promise in the job. */
   settled(): Promise<void>;
   /** Sets the error to report if the job calls `process.exit()`. */
@@ -36,21 +38,23 @@ interface Thread {
 
 export async function simulateLoaded(
   request: WorkerTask,
-  loaded: LoadedSimulation,
+  program: LoadedProgram,
   progress: (progress: WorkerProgress) => void,
   thread: Thread,
 ): Promise<SimReply> {
-  requireInput(request, loaded);
+  const loaded = await withInputs(request, program, thread.fileSystems);
   thread.onExit((code) => located(processExitError(code), loaded));
   const faults = faultsOf(request, loaded);
   progress({ kind: 'started', title: titleOf(request, loaded, faults) });
   const run = (task: WorkerTask): Promise<SimReply> =>
-    runSimulation(task, loaded, faults, progress, () => thread.settled());
+    withJobDirectory((directory) =>
+      runSimulation(task, loaded, faults, progress, { directory, settled: () => thread.settled() }),
+    );
   try {
     return await run(request).catch(async (error: unknown) => {
       if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
       // A helper thread got another result. One schedule, which needs no helper, looks for the cause.
-      const reply = await run({ ...request, schedules: 1, plan: undefined, shrink: false });
+      const reply = await run({ ...request, schedules: 1, withOutput: false, shrink: false });
       if (reply.error?.code !== 'LISPING_E_NONDETERMINISTIC') throw error;
       return reply;
     });
@@ -59,22 +63,12 @@ export async function simulateLoaded(
   }
 }
 
-/** Without input nothing would be tested. A shrunk failure may have none left. */
-function requireInput(request: SimRequest, { jobs: [first], inputs }: LoadedSimulation): void {
-  if (request.subject.kind === 'replay' || first?.source !== null || inputs.length > 0) return;
-  const paths = request.inputs.filter((input) => typeof input === 'string');
-  validateInputs(first, paths, 'sim');
-  throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
-    hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
-  });
-}
-
 async function runSimulation(
   { ports, ...request }: WorkerTask,
   loaded: LoadedSimulation,
   faults: SimFaults,
   progress: (progress: WorkerProgress) => void,
-  settled: () => Promise<void>,
+  { directory, settled }: { directory: () => string; settled: () => Promise<void> },
 ): Promise<SimReply> {
   const began = performance.now();
   const { workload } = loaded;
@@ -99,9 +93,6 @@ async function runSimulation(
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
     parameters: request.parameters,
-    files: Object.fromEntries(
-      Object.entries(loaded.sideFiles).map(([name, { path }]) => [name, resolve(path)]),
-    ),
     memo: request.memo,
     ...(request.taskTimeoutMs !== undefined && { taskTimeoutMs: request.taskTimeoutMs }),
     onLate: late.onLate,
@@ -113,9 +104,16 @@ async function runSimulation(
     }),
   };
   const makespans = makespansOf(request);
+  const warnings = [...request.warnings, ...(loaded.warnings ?? [])];
+  const driver = {
+    environment: jobEnvironment(request.env, {}),
+    strict: request.strict,
+    warnings,
+    directory,
+  };
   const run =
     workload === null
-      ? simulatePipeline(loaded, shared, makespans, recorder.traceOf)
+      ? await simulatePipeline(loaded, shared, driver, makespans, recorder.traceOf)
       : simulateWorkload(workload.model, shared, makespans, recorder.traceOf);
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();
@@ -128,9 +126,9 @@ async function runSimulation(
   const onRerun = (done: number, total: number): void =>
     progress({ kind: 'determinism', done, total });
   const nondeterminism = await findNondeterminism(run, loaded, sample, shouldRerun, onRerun);
-  const plan = nondeterminism === null ? request.plan : undefined;
+  const withOutput = request.withOutput && nondeterminism === null;
   const reply = {
-    ...replyOf({ ...request, plan }, loaded, faults, run),
+    ...replyOf({ ...request, withOutput }, loaded, faults, run),
     simulationMilliseconds,
   };
   if (asTest !== undefined) {
@@ -144,15 +142,14 @@ async function runSimulation(
   if (nondeterminism !== null) {
     const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
     // State that earlier runs have left can empty the output.
-    const warnings = reply.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT');
-    return finished({ ...reply, ...nondeterminism, checks, warnings });
+    const kept = reply.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT');
+    return finished({ ...reply, ...nondeterminism, checks, warnings: kept });
   }
   if (!request.shrink || !hasFailed) return finished(reply);
   progress({ kind: 'failed', reply });
   const found = shrinkFailure({
     run,
     record: recordOf(request, loaded, faults, run.results),
-    inPipeline: loaded.jobs.length > 1,
     onShare: (share) => progress({ kind: 'shrinking', share }),
     onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
   });

@@ -15,20 +15,22 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import {
   compressionOf,
-  jobWarnings,
+  passWarnings,
   type AnyJob,
   type Counters,
   type Warning,
 } from '@lisping/core';
 import {
   bundleForHadoop,
+  inputModeOf,
   jobCounters,
   planStreaming,
   PROGRAM_NAME,
   buildProgram,
   readHeaders,
 } from '@lisping/hadoop-bridge';
-import { loadJob, readWhole, run } from '@lisping/runtime';
+import { loadJob, run } from '@lisping/runtime';
+import { readWhole } from '@lisping/testing';
 import { simulate } from '@lisping/sim';
 import { StubChildren } from './stub-children.ts';
 import { propertyFlags, type LocalHadoop } from './local-hadoop.ts';
@@ -140,7 +142,10 @@ export class CaseRunner {
         createReadStream(path, { end: length - 1 }),
       ),
       reduces,
-      hasCompressedInput: Object.keys(testCase.files).some((name) => compressionOf(name) !== null),
+      input: inputModeOf(
+        job,
+        inputs.some(({ path }) => compressionOf(path) !== null),
+      ),
       parameters: PARAMETERS,
       ...(combineBytes === undefined ? {} : { combineBytes }),
     });
@@ -153,7 +158,7 @@ export class CaseRunner {
     }
     const answer = await this.#hadoop.run([
       ...propertyFlags({ ...plan.properties, 'fs.local.block.size': String(testCase.splitBytes) }),
-      ...inputsFor(plan.input === 'source', input).flatMap((path) => ['-input', path]),
+      ...inputsFor(job.source !== null, input).flatMap((path) => ['-input', path]),
       '-output',
       output,
       '-mapper',
@@ -207,7 +212,7 @@ export async function runLocally(
 
 /** Replaces the counters that carry warnings, as a host does before it reports them. */
 function comparable(totals: Counters): Counters {
-  return withWarnings(jobWarnings(totals, { parameters: {}, isEmpty: false }));
+  return withWarnings(passWarnings(totals));
 }
 
 /** Adds the count of each warning that tasks report, under its code. */

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
+import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import fc from 'fast-check';
 import { startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
 import type { HadoopCluster } from '../../hadoop/dist/index.js';

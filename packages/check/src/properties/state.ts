@@ -1,5 +1,5 @@
 // No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
-import type { AnyJob } from '@lisping/core';
+import { withInput, type AnyJob } from '@lisping/core';
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
@@ -50,10 +50,12 @@ function betweenCalls(subject: Subject): Counterexample | null {
   const keysMax = reduceKeepsState(subject) ? FRESH_KEYS : FRESH_CALLS;
   let isSuspect = false;
   const onRecord = (record: InputRecord): void => void (isSuspect = suspects.has(record));
-  const adapt = (job: AnyJob): AnyJob => {
+  const adapt = (job: AnyJob, input?: number): AnyJob => {
     let [current, calls] = [job, 0];
     const fresh = (isDue: boolean): AnyJob =>
-      calls++ < FRESH_CALLS || isDue ? (current = subject.instantiate()) : current;
+      calls++ < FRESH_CALLS || isDue
+        ? (current = withInput(subject.instantiate(), input))
+        : current;
     return {
       ...job,
       map: (...args) => fresh(isSuspect).map(...args),
@@ -83,7 +85,10 @@ function betweenPhases(subject: Subject): Counterexample | null {
   return findCounterexample(subject, (records) => {
     const [mapper, shared] = [subject.instantiate(), subject.instantiate()];
     // In both runs all map tasks share their variables, so that only `reduce` makes a difference.
-    const adapt = (job: AnyJob): AnyJob => ({ ...mapper, reduce: job.reduce });
+    const adapt = (job: AnyJob, input?: number): AnyJob => ({
+      ...withInput(mapper, input),
+      reduce: job.reduce,
+    });
     return differing(
       ['with fresh variables for reduce()', 'with the variables of map()'],
       subject.run({ splits: [records], reduces: 1, adapt }),

@@ -11,18 +11,25 @@ import {
   SOURCE_FILE,
   sumCounters,
   warningCodeOf,
+  withInput,
   type AnyJob,
   type Counters,
   type MapInput,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
-import { localFiles, readSplit, type OpenInput, type ResolvedFile } from '@lisping/runtime';
+import { localFileSystem, readSplit, type FileRef, type OpenFile } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { snapshot, type InputRecord } from '../records.ts';
 
-/** A local file, a file in memory, or the input of a simulation, which is already decompressed. */
-export type SampledFile = ResolvedFile | InputBytes | (InputBytes & { readonly isSimulated: true });
+/** A file, or the input of a simulation, which is already decompressed. */
+export type SampledFile = FileRef | InputBytes;
+
+/** A job with the mapper of one input, and the way to open that input's files. */
+interface Reader {
+  readonly job: AnyJob;
+  readonly open: OpenFile;
+}
 
 /** An amount of input. */
 interface Budget {
@@ -57,15 +64,16 @@ const FULL = new Error('The budget is spent');
 
 /** Reads the job's `source` or its files. Errors are those of a real run. */
 export function readRecords(
-  job: AnyJob,
+  {
+    job,
+    open = localFileSystem.open,
+  }: { readonly job: AnyJob; readonly open?: OpenFile | undefined },
   files: readonly SampledFile[],
   budget: Budget & { readonly files: number },
   onShare: (share: number) => void,
 ): Reading {
-  if (job.source !== null)
-    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
-      readSource(job, onRecord),
-    );
+  if (job.source !== null && job.mappers === undefined)
+    return readFile({ job, open }, { path: SOURCE_FILE, bytes: new Uint8Array(0) }, budget);
   const bySize = spread(
     files.toSorted((a, b) => fileSize(a) - fileSize(b)),
     budget.files,
@@ -73,14 +81,14 @@ export function readRecords(
   const readings = new Map<SampledFile, Reading>();
   divide(budget, bySize, (file, share) => {
     onShare(readings.size / bySize.length);
-    readings.set(file, readFile(job, file, share));
+    readings.set(file, readFile({ job: withInput(job, file.input), open }, file, share));
     return readings.get(file)!;
   });
   const all = concatenate(files.flatMap((file) => readings.get(file) ?? []));
   return { ...all, isWhole: all.isWhole && bySize.length === files.length };
 }
 
-export function fileSize(file: SampledFile): number {
+function fileSize(file: SampledFile): number {
   return 'bytes' in file ? file.bytes.length : file.size;
 }
 
@@ -126,12 +134,18 @@ function concatenate(readings: readonly Reading[]): Reading {
   };
 }
 
-function readFile(job: AnyJob, file: SampledFile, share: Budget): Reading {
+function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
+  const { job } = reader;
+  if (job.source !== null)
+    return collect(file, { ...share, strideMax: STRIDE_MAX }, (onRecord) =>
+      readSource(job, onRecord),
+    );
   const size = fileSize(file);
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  if (!inputFormatOf(job).splittable || compressionOf(file.path) !== null)
-    return readRange(job, file, 0, size, { ...share, strideMax: STRIDE_MAX });
-  const head = readRange(job, file, 0, size, share);
+  const format = inputFormatOf(job);
+  if (!format.splittable || format.planSplits !== undefined || compressionOf(file.path) !== null)
+    return readRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
+  const head = readRange(reader, file, 0, size, share);
   // A window could start inside a record that spans lines.
   const spansLines = Object.keys(head.counters).some(
     (name) => warningCodeOf(name) === 'LISPING_W_MULTILINE_RECORD',
@@ -141,36 +155,29 @@ function readFile(job: AnyJob, file: SampledFile, share: Budget): Reading {
   const starts = Array.from({ length: windows }, (_, window) => window);
   return concatenate(
     divide(share, starts, (window, quota) =>
-      readRange(job, file, startOf(window), startOf(window + 1), quota),
+      readRange(reader, file, startOf(window), startOf(window + 1), quota),
     ),
   );
 }
 
 function readRange(
-  job: AnyJob,
+  { job, open }: Reader,
   file: SampledFile,
   start: number,
   end: number,
   quota: Quota,
 ): Reading {
   const { path } = file;
-  const options = {
-    job,
-    port: 'bytes' in file ? { open: () => openBytes(file.bytes) } : localFiles,
-    file: { path, size: fileSize(file) },
-    split: { file: 0, start, length: end - start },
-    onRead: () => {},
-    currentRecord: undefined,
-  };
-  return collect(path, quota, (onRecord, counters) => {
+  const split = { start, length: end - start };
+  return collect(file, quota, (onRecord, counters) => {
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
         count: (counter, n) => counters.add(counter, n),
         warn: (code, describe) => counters.warn(code, describe),
       });
-    if ('isSimulated' in file) parse(lineByLine(job, file, start, end));
-    else readSplit(options, parse);
+    if ('bytes' in file) parse(lineByLine(job, file, start, end));
+    else readSplit({ format: inputFormatOf(job), open, file, split }, parse);
   });
 }
 
@@ -207,7 +214,7 @@ function lineByLine(
  * block in `strideMax`, it then drops every other block and continues.
  */
 function collect(
-  file: string,
+  { path: file, input }: SampledFile,
   quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
 ): Reading {
@@ -228,7 +235,7 @@ function collect(
         bytes = bytesOf(records);
       }
       if (blockOf(seen++) % stride !== 0) return;
-      records.push({ file, offset, value: snapshot(value) });
+      records.push({ file, offset, value: snapshot(value), ...(input && { input }) });
       bytes += sizeOf(value);
     };
     try {
@@ -246,16 +253,3 @@ function blockOf(index: number): number {
 
 /** A `source` may do all its work before its first record, and a disk may be slow. */
 const READ_TIMEOUT_MS = 4 * CALL_TIMEOUT_MS;
-
-function openBytes(bytes: Uint8Array): OpenInput {
-  return {
-    size: bytes.length,
-    read(buffer, position) {
-      const chunk = bytes.subarray(position, position + buffer.length);
-      buffer.set(chunk);
-      return chunk.length;
-    },
-    verify() {},
-    close() {},
-  };
-}

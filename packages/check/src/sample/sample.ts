@@ -1,6 +1,7 @@
 // Samples the input of a pass in two steps. It scans a bounded part of the input, on which the job
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
+import type { OpenFile } from '@lisping/io';
 import {
   createSubject,
   encodedText,
@@ -20,6 +21,8 @@ const PRUNINGS_MAX = 4;
 export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
   /** `all` scans and selects every record. */
   readonly sample?: 'all' | undefined;
+  /** Opens the input files. [default: on the local disk] */
+  readonly open?: OpenFile;
 }
 
 export interface Sample {
@@ -86,7 +89,7 @@ export function selectsAll({ isWhole, scanned, selected }: Sample): boolean {
 /** Reads records within the limits of the scan, and thins them out if they give too many pairs. */
 function scanFiles(options: SampleOptions, files: readonly SampledFile[]): Scan {
   const limits = options.sample === 'all' ? UNLIMITED : SCAN;
-  const { records, counters, isWhole } = readRecords(options.job, files, limits, (share) =>
+  const { records, counters, isWhole } = readRecords(options, files, limits, (share) =>
     options.progress({ kind: 'sampling', share }),
   );
   const subject = createSubject({ ...options, records });

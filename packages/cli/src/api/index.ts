@@ -2,7 +2,8 @@
 export { ERRORS, isLispingError, LispingError } from '@lisping/core';
 export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
 export type { SubmitResult } from '@lisping/hadoop-bridge';
-export type { RunOptions, RunProgress, RunResult, RunResults } from '@lisping/runtime';
+export type { RunProgress } from '@lisping/driver';
+export type { RunOptions, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
 export { check, type CheckOptions } from './check/check.ts';
 export { run } from './run.ts';

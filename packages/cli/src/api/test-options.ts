@@ -1,8 +1,10 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { CallerWatch, type Supervised } from '@lisping/runtime';
-import type { InputBytes } from '@lisping/sim';
+import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
+import { FileSystems } from '@lisping/io';
+import type { Supervised } from '@lisping/runtime';
+import { connector, inSession, settingsOf } from './file-systems.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
 export type InMemoryFile = {
@@ -19,8 +21,11 @@ export type InMemoryFile = {
     }
 );
 
-/** A string is always a path: a local file, directory, glob or comma-separated list. */
-export type TestInput = string | InMemoryFile | readonly (string | InMemoryFile)[];
+/** A string is always a file, directory, glob or comma-separated list, local or in HDFS. */
+type TestFiles = string | InMemoryFile | readonly (string | InMemoryFile)[];
+
+/** The files of a job's input. For a program with named inputs, an object gives those of each. */
+export type TestInput = TestFiles | Readonly<Record<string, TestFiles>>;
 
 /** The options that `check()` and `simulate()` share. */
 export interface TestOptions<Progress> {
@@ -32,13 +37,15 @@ export interface TestOptions<Progress> {
   readonly reduces?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The side files for `context.file()`: a local path for each name. */
+  /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**
    * Environment variables for a job file. `TZ` must be the zone of the calling process.
    * [default: `{ TZ: 'UTC' }`]
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
+  /** The NameNode's web address, for `hdfs://` paths. [default: as for `lisping run`] */
+  readonly nameNode?: string | undefined;
   /** `all` tests the job's properties on the whole input, in memory. [default: a sample by key] */
   readonly sample?: 'all' | undefined;
   /** Rejects with `LISPING_E_STRICT` if the job passes with warnings. [default: false] */
@@ -56,13 +63,40 @@ export interface TestOptions<Progress> {
   readonly jobOutput?: NodeJS.WritableStream | undefined;
 }
 
-export function inputsOf(input: TestInput = []): (string | InputBytes)[] {
-  return [input].flat().map((file, index) => {
-    if (typeof file === 'string') return file;
-    const { name = `input-${index + 1}` } = file;
-    const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
-    const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
-    return { path: name, bytes };
+export function inputsOf(input: TestInput = []): InputArgument[] {
+  let count = 0;
+  const convert = (files: TestFiles) =>
+    [files].flat().map((file) => {
+      count++;
+      if (typeof file === 'string') return file;
+      const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
+      const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
+      return { path: file.name ?? `input-${count}`, bytes };
+    });
+  if (isFiles(input)) return convert(input);
+  return inputArguments(
+    Object.fromEntries(Object.entries(input).map(([name, files]) => [name, convert(files)])),
+  );
+}
+
+function isFiles(input: TestInput): input is TestFiles {
+  return (
+    typeof input === 'string' || Array.isArray(input) || 'lines' in input || 'content' in input
+  );
+}
+
+/** Calls `use` with the file systems of one test. */
+export function withFileSystems<T>(
+  options: Pick<TestOptions<never>, 'input' | 'files' | 'nameNode'>,
+  use: (fileSystems: FileSystems) => Promise<T>,
+): Promise<T> {
+  const fileSystems = new FileSystems(connector(settingsOf(options), () => undefined));
+  return inSession(options, async () => {
+    try {
+      return await use(fileSystems);
+    } finally {
+      await fileSystems.close();
+    }
   });
 }
 

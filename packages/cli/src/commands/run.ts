@@ -61,7 +61,8 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     output: nonEmptyFlag({
       required: true,
       helpValue: 'DIR',
-      summary: 'Directory to create for the part files and _SUCCESS; - for stdout',
+      summary:
+        'Directory to create for the part files and _SUCCESS; local or hdfs://; - for stdout',
     }),
     overwrite: Flags.boolean({
       summary: 'Replace an existing output directory once the job has succeeded',

@@ -1,10 +1,11 @@
 // The flags of `lisping check`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, jobFlags, recursiveFlag, sampleFlag } from './common.ts';
+import { inputFlag, jobFlags, namenodeFlag, recursiveFlag, sampleFlag } from './common.ts';
 import { nonEmptyFlag } from './types.ts';
 
 export const checkFlags = {
-  input: inputFlag('Local input file, directory, glob or comma-separated list'),
+  input: inputFlag('Input file, directory, glob or comma-separated list, local or hdfs://'),
+  namenode: namenodeFlag,
   recursive: recursiveFlag,
   reduces: jobFlags.reduces,
   param: jobFlags.param,

@@ -3,6 +3,7 @@ import { Flags, type Interfaces } from '@oclif/core';
 import {
   compressFlag,
   inputFlag,
+  namenodeFlag,
   jobFlags,
   recursiveFlag,
   reportFlags,
@@ -13,7 +14,8 @@ import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
 
 export const simFlags = {
-  input: inputFlag('Local input file, directory, glob or comma-separated list'),
+  input: inputFlag('Input file, directory, glob or comma-separated list, local or hdfs://'),
+  namenode: namenodeFlag,
   recursive: recursiveFlag,
   ...jobFlags,
   workload: nonEmptyFlag({
@@ -88,6 +90,7 @@ export type SimFlags = Interfaces.InferredFlags<typeof simFlags>;
 
 export const replayFlags = {
   input: inputFlag('New location of the input, if it has moved'),
+  namenode: namenodeFlag,
   recursive: recursiveFlag,
   file: jobFlags.file,
   env: jobFlags.env,

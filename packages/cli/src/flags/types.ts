@@ -63,7 +63,7 @@ export const serverUrlsFlag = Flags.custom<string>({
     const urls = parseServerUrls(input);
     if (urls !== undefined) return urls;
     // Imported on demand, because every command loads this module.
-    const { redactUrl } = await import('@lisping/hadoop-bridge');
+    const { redactUrl } = await import('@lisping/hdfs');
     throw new InvalidFlagValue(name, redactUrl(input), 'http://HOST:PORT');
   },
 });

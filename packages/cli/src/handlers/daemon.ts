@@ -1,5 +1,7 @@
 // Runs the primary or a replica until it fails, or until SIGTERM or Ctrl-C stops it.
 import { createLogger, type Daemon, type Logger, type LogOptions } from '@lisping/cluster';
+import type { FileSystemSettings } from '@lisping/io';
+import { connector } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 
@@ -22,11 +24,8 @@ export async function runDaemon(
   return await outcome;
 }
 
-/** Gives a replica access to HDFS. The client is loaded only when a job needs it. */
+/** Gives a replica access to the remote file systems. */
 export function remoteInput(log: Logger) {
-  return async (nameNode: string | undefined, credentials: string | null) => {
-    const { hdfsInput } = await import('@lisping/hadoop-bridge');
-    const onWait = (message: string): void => log.warn({ event: 'hdfs-retry' }, message);
-    return hdfsInput({ nameNode, environment: process.env, onWait, credentials });
-  };
+  return (settings: FileSystemSettings) =>
+    connector(settings, (message) => log.warn({ event: 'hdfs-retry' }, message));
 }

@@ -62,9 +62,9 @@ async function checkJob(path: string | undefined): Promise<Check> {
   const name = 'job';
   if (path === undefined) return { name, state: 'skipped', message: 'No JOB argument given' };
   try {
-    const { passes, bundle } = await prepareJob(path);
-    const jobs = passes.map(({ job }) => job.name).join(' + ');
-    return { name, state: 'ok', message: `${jobs} (${formatBytes(bundle.code.length)} bundled)` };
+    const { jobs, bundle } = await prepareJob(path);
+    const names = jobs.map((job) => job.name).join(' + ');
+    return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
     if (!isLispingError(error)) throw error;
     return { name, state: 'failed', message: error.message, error };

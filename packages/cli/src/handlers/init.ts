@@ -13,7 +13,7 @@ import {
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createWarning, LispingError, shellQuote, type Warning } from '@lisping/core';
-import { withWriteErrors, writeError } from '@lisping/runtime';
+import { withWriteErrors, writeError } from '@lisping/io';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';

@@ -1,7 +1,8 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { isLispingError } from '@lisping/core';
-import type { RunOptions, RunProgress } from '@lisping/runtime';
+import type { RunProgress } from '@lisping/driver';
+import type { RunOptions } from '@lisping/runtime';
 import { run } from '../api/run.ts';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';

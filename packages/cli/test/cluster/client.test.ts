@@ -336,7 +336,7 @@ test('gives up on a primary that stays away, and attaches again with the same co
 
   expect(await attach()).toMatchObject({ code: 0 });
   expect(Object.values(sandbox.readDirectory('attached')).join('')).toMatch(
-    /^a b a\tpass-0\/part-\d+\n$/,
+    /^a b a\tpass-1\/part-\d+\n$/,
   );
   expect(await cancel(id, away)).toMatchObject({
     code: 0,

@@ -285,13 +285,6 @@ const CASES: readonly Case[] = [
     message: /which is not job output/,
   },
   {
-    title: 'an output path in HDFS',
-    args: ['run', 'word-count.ts', ...IN, '--output', 'hdfs://namenode/out'],
-    exit: 2,
-    code: 'LISPING_E_USAGE',
-    message: /must be a local path/,
-  },
-  {
     title: 'an output path below a regular file',
     args: ['run', 'word-count.ts', ...IN, '--output', 'in.txt/out'],
     exit: 2,

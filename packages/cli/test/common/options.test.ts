@@ -26,6 +26,7 @@ const CALLS = {
 };
 type Name = keyof typeof CALLS;
 
+const PATHS = 'a path, an array of paths, or an object of these by name';
 const STRINGS = 'an object whose values are strings';
 /** The option, its value, what the message says after "must be", and the functions that take it. */
 const INVALID: [string, unknown, string, Name[]?][] = [
@@ -38,13 +39,15 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['parameters', { a: 1 }, STRINGS],
   ['parameters', new Map([['a', 'b']]), STRINGS],
   ['files', ['a'], STRINGS],
+  ['nameNode', 9870, "the NameNode's web address, got 9870"],
   ['signal', {}, 'an AbortSignal'],
   ['onProgress', true, 'a function, got true'],
   ['splitBytes', '1MB', "an integer of at least 1, got '1MB'", ['run', 'submit', 'simulate']],
   ['splitBytes', 0, 'an integer of at least 1, got 0', ['run', 'submit', 'simulate']],
   ['jobOutput', 'stdout', "a writable stream, got 'stdout'", ['run', 'simulate', 'check']],
   ['workers', 0, 'an integer from 1 to 1024, got 0', ['run', 'simulate']],
-  ['input', ['in', ''], 'a path or an array of paths', ['run', 'submit']],
+  ['input', ['in', ''], PATHS, ['run', 'submit']],
+  ['input', { orders: 1 }, PATHS, ['run', 'submit']],
   ['output', '', "the path of a directory, got ''", ['run', 'submit']],
   ['compress', 'zip', `"gzip", got 'zip'`, ['run', 'submit']],
   ['seed', 1, 'a string, got 1', ['simulate', 'check']],

@@ -1,6 +1,6 @@
 // `lisping doctor` reports each failed check with a hint, and still runs the independent checks.
 import { createServer } from 'node:http';
-import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
+import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   hadoopCluster,

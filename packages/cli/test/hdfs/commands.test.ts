@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { createHdfsResolver, webHdfs } from '@lisping/hadoop-bridge';
+import { createHdfsResolver, webHdfs } from '@lisping/hdfs';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
@@ -84,8 +84,8 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     expect(statSync(pipe).isFIFO()).toBe(true);
     const inside = await hdfs('get', `${dir}/x`, 'a/b', '--json');
     expect([inside.code, parseJson(inside)['error']]).toMatchObject([
-      4,
-      { code: 'LISPING_E_OUTPUT_WRITE', message: 'Cannot write a/b (ENOTDIR)' },
+      2,
+      { code: 'LISPING_E_FILE', message: 'Cannot write a/b (ENOTDIR)' },
     ]);
   });
 
@@ -120,15 +120,28 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     expect([stdout, stderr]).toEqual([reader === 'true' ? ':0\n' : 'big:0\n', '']);
   });
 
-  test('get downloads the files of a directory into an existing directory', async () => {
-    await hdfs('mkdir', `${dir}/out`);
-    await hdfs('put', 'a', `${dir}/out`);
+  test('put and get copy a directory to a new path, or into an existing one', async () => {
+    mkdirSync(sandbox.file('tree/day=1/none'), { recursive: true });
+    writeFileSync(sandbox.file('tree/day=1/a'), 'first\n');
+    writeFileSync(sandbox.file('tree/_SUCCESS'), '');
+    expect(await hdfs('put', 'tree', `${dir}/out`)).toMatchObject({ code: 0 });
     const web = cluster.nameNode.replace('http:', 'webhdfs:');
-    const none = await hdfs('get', `${dir}/out`, 'here');
-    expect([none.code, sandbox.listFiles()]).toEqual([2, ['a', 'b c', 'empty']]);
-    mkdirSync(sandbox.file('here'));
-    expect((await hdfs('get', `${web}${dir}/out`, 'here')).code).toBe(0);
-    expect(readFileSync(sandbox.file('here/a'), 'utf8')).toBe('first\n');
+    for (const copy of ['here', 'here/out']) {
+      expect(await hdfs('get', `${web}${dir}/out`, 'here')).toMatchObject({ code: 0 });
+      expect(sandbox.readDirectory(copy)).toEqual(sandbox.readDirectory('tree'));
+      expect(sandbox.listFiles()).toContain(`${copy}/day=1/none`);
+    }
+    expect((await hdfs('get', `${dir}/out`, 'here')).code).toBe(2);
+  });
+
+  test('LISPING_WEBHDFS_CLIENT selects the npm package, which rejects some names', async () => {
+    const environment = { LISPING_NAMENODE: cluster.nameNode, LISPING_WEBHDFS_CLIENT: 'webhdfs' };
+    await hdfs('put', 'a', `${dir}/a`);
+    await hdfs('put', 'a', `${dir}/a%20b`);
+    const cat = (name: string) =>
+      sandbox.lispingWithEnv(environment, 'hdfs', 'cat', `${dir}/${name}`);
+    expect(await cat('a')).toMatchObject({ code: 0, stdout: 'first\n' });
+    expect((await cat('a%20b')).stderr).toContain('LISPING_E_HDFS_UNSUPPORTED');
   });
 
   test('a glob is expanded unless a file has that literal name', async () => {

@@ -62,7 +62,7 @@ const first = (map: string): string =>
   `job({ map: ${map}, reduce(key, values, emit) { for (const value of values) return emit(key, value); } })`;
 const twoPasses = (second: string): string =>
   `pipeline([job({ name: 'one', map: (line, emit) => emit(line, 1), reduce: total }), ${second}])`;
-const SECOND_MAP = "(line, emit) => emit('all', Number(line.split('\\t')[0]))";
+const SECOND_MAP = "([line], emit) => emit('all', Number(line))";
 
 interface Bug {
   readonly wrong: string;

@@ -1,13 +1,10 @@
 // Runs a job over a real HDFS through a fault-injecting proxy. The job must either produce the same
 // output as a fault-free run, or fail without output.
 import { readFileSync } from 'node:fs';
-import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
+import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import {
-  startFaultProxy,
-  type FaultProxy,
-} from '../../../hadoop-bridge/test/support/fault-proxy.ts';
-import type { PlannedFault } from '../../../hadoop-bridge/test/support/fault.ts';
+import { startFaultProxy, type FaultProxy } from '../../../hdfs/test/support/fault-proxy.ts';
+import type { PlannedFault } from '../../../hdfs/test/support/fault.ts';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
 import { WORD_COUNT } from '../support/jobs.ts';

@@ -2,7 +2,7 @@
 // block boundaries, and the same parts as `lisping submit`.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
+import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
 import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
@@ -285,16 +285,32 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     other.remove();
   });
 
-  test('sim rejects HDFS input', async () => {
-    const result = await sandbox.lisping(
-      'sim',
-      'where.ts',
-      '--input',
-      `${web}${root}/lines`,
-      '--json',
+  test('sim and check read HDFS, and run writes to it', async () => {
+    await put('everywhere/a', 'one\ntwo\n');
+    await put('side.txt', 'side');
+    const map = `map(line, emit, { file }) { emit(line, readFileSync(file('side'), 'utf8')); },`;
+    writeFileSync(
+      sandbox.file('side.ts'),
+      `import { readFileSync } from 'node:fs';\n${jobFile(map)}`,
     );
-    expect(result.code).toBe(2);
-    expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_USAGE' } });
+    const job = [
+      'side.ts',
+      `--input=${web}${root}/everywhere`,
+      `--file=side=${web}${root}/side.txt`,
+    ];
+    const succeed = async (...args: string[]): Promise<void> => {
+      const result = await sandbox.lispingWithEnv({ HADOOP_USER_NAME: cluster.user }, ...args);
+      expect(result, result.stderr).toMatchObject({ code: 0 });
+    };
+    await succeed('check', ...job);
+    await succeed('sim', ...job, '--output=simulated');
+    await succeed('run', ...job, `--output=${web}${root}/written`);
+    await succeed('hdfs', 'get', `${web}${root}/written`, 'written');
+    for (const output of ['simulated', 'written'])
+      expect(sandbox.readDirectory(output)).toEqual({
+        _SUCCESS: '',
+        'part-00000': 'one\tside\ntwo\tside\n',
+      });
   });
 
   test.each([

@@ -2,8 +2,10 @@
 // @module-tag long
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { FileSystems } from '@lisping/io';
 import type * as Runtime from '@lisping/runtime';
 import { afterAll, expect, test } from 'vitest';
+import { contentOf } from '../../../io/test/support/contract.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox } from '../support/lisping.ts';
 
@@ -18,20 +20,13 @@ afterAll(() => sandbox.remove());
 
 test('gives the same parts as a local file', async () => {
   const offsets: number[] = [];
-  const remote: Runtime.RemoteInput = {
-    resolve: async () => [{ path: '/in.txt', size: bytes.length, blockSize: 10_000 }],
-    async *read(_file, offset, length) {
-      offsets.push(offset);
-      yield bytes.subarray(offset, offset + length);
-    },
-    locate: () => expect.unreachable(),
-    reopen: () => expect.unreachable(),
-    async verify() {},
-    delegate: () => expect.unreachable(),
-    revoke: () => expect.unreachable(),
-    async close() {},
-  };
-  const host = { running: { lisping: jobApi, 'lisping/job': jobApi }, connect: async () => remote };
+  const { memory } = new FileSystems(() => expect.unreachable());
+  await memory.create('hdfs:///in.txt', contentOf(bytes.toString()));
+  const [status, read] = [memory.status.bind(memory), memory.read.bind(memory)];
+  memory.status = async (location) => ({ ...(await status(location))!, blockSize: 10_000 });
+  memory.read = (file, range) => (offsets.push(range.start), read(file, range));
+  const running = { lisping: jobApi, 'lisping/job': jobApi };
+  const host = { running, connector: () => async () => memory };
   const partsOf = async (input: string, output: string): Promise<unknown> => {
     const options = { input, output: sandbox.file(output), workers: 2 };
     return (await run(sandbox.file('job.ts'), options, host)).parts;

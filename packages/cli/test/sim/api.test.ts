@@ -13,7 +13,7 @@ import { createSandbox, parseJson } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const require = createRequire(import.meta.url);
-const { check, job, pipeline, simulate, sum } = require('lisping') as typeof Lisping;
+const { check, job, lines, pipeline, simulate, sum } = require('lisping') as typeof Lisping;
 const { faultsArbitrary, matchers } = require('lisping/testing') as typeof Testing;
 expect.extend(matchers);
 
@@ -33,6 +33,7 @@ const wordCount = job({
 });
 const first = job({
   name: 'first',
+  input: lines(),
   map: (line, emit: Emit<string, string>) => emit('all', line),
   reduce: (key, lines, emit) => emit(key, [...lines][0] ?? ''),
 });
@@ -49,6 +50,9 @@ describe.each([
     const warnings = result.warnings.filter(({ code }) => code !== 'LISPING_W_TIME_ZONE');
     expect(parseJson(printed)).toEqual({
       ...result,
+      ...('passes' in result && {
+        passes: result.passes.map((pass) => ({ ...pass, wallMilliseconds: expect.any(Number) })),
+      }),
       verdict: 'passed',
       warnings,
       version: expect.any(String),

@@ -26,7 +26,7 @@ const FIRST = jobFile('').replace(
     }),
     job({
       name: 'first',
-      map(line, emit) { emit('first', line); },
+      map([line], emit) { emit('first', line); },
       reduce(key, [first], emit) { emit(key, first); },
     }),
   ]);`,
@@ -209,7 +209,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       'LISPING_E_VALUE_ORDER',
     ]);
     expect(await texts('.evidence dd')).toEqual(['first.ts', '2 of 2: first']);
-    const position = expect.stringMatching(/^pass-0\/part-0000\d:\d$/);
+    const position = expect.stringMatching(/^pass-1\/part-0000\d:\d$/);
     expect(await texts('.input th')).toEqual([position, position]);
     expect(await texts('.outputs th')).toEqual(['values in input order', 'values reversed']);
     expect(await texts('.differs td')).toEqual(

@@ -38,7 +38,8 @@ async function simulate(workers: number, environment: Record<string, string>, ..
     ...flags,
   );
   const threads = sandbox.listFiles().filter((name) => name.startsWith(`thread${workers}-`)).length;
-  return { json: { ...parseJson(result), wallMilliseconds: 0 }, threads };
+  const stdout = result.stdout.replaceAll(/"wallMilliseconds": \d+/g, '"wallMilliseconds": 0');
+  return { json: parseJson({ ...result, stdout }), threads };
 }
 
 const MANY = ['--schedules', '60', '--fail-rate', '1'];

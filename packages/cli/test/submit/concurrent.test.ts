@@ -1,5 +1,5 @@
 // Two jobs are submitted with the same output directory at once. One succeeds and one is rejected.
-import { webHdfs } from '@lisping/hadoop-bridge';
+import { webHdfs } from '@lisping/hdfs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
   hadoopCluster,

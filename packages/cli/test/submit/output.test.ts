@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { webHdfs, type Hdfs } from '@lisping/hadoop-bridge';
+import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import type * as Lisping from 'lisping';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {

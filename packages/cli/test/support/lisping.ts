@@ -7,6 +7,7 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +30,7 @@ export interface Sandbox {
   readonly path: string;
   /** Lists all paths in the directory, recursively and in sorted order. */
   listFiles(): string[];
-  /** Reads the files of a subdirectory, in sorted order. Each character stands for one byte. */
+  /** Reads the files below a subdirectory, in sorted order. Each character stands for one byte. */
   readDirectory(name: string): Record<string, string>;
   /** Returns the absolute path of a file in the directory. */
   file(name: string): string;
@@ -72,7 +73,8 @@ export function createSandbox(files: Readonly<Record<string, string | Uint8Array
     listFiles: () => readdirSync(path, { recursive: true }).map(String).sort(compare),
     readDirectory: (name) =>
       Object.fromEntries(
-        readdirSync(join(path, name))
+        readdirSync(join(path, name), { recursive: true, encoding: 'utf8' })
+          .filter((file) => statSync(join(path, name, file)).isFile())
           .sort(compare)
           .map((file) => [file, readFileSync(join(path, name, file), 'latin1')]),
       ),

@@ -3,14 +3,15 @@
 import { dirname, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
 import type { Counters, JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/core';
-import { displayPath, type PassRequest, type RunProgress } from '@lisping/runtime';
+import type { OnProgress, PassPlan } from '@lisping/driver';
+import { displayPath } from '@lisping/runtime';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';
 
 /** Waits for a job that the connection has just submitted or attached to. */
 export function follow(
   { connection, signal, onProgress, onNotice }: TransferContext,
-  request: PassRequest,
+  plan: PassPlan,
   job: JobId,
   options: ConnectionOptions,
 ): Promise<JobCompleted> {
@@ -19,10 +20,9 @@ export function follow(
   const report = (): void => {
     const progress = connection.client.progress(job);
     if (progress === undefined || progress.maps + progress.reduces === 0) return;
-    if (!hasEndedMaps) onProgress(phaseProgress(request, 'map', progress));
+    if (!hasEndedMaps) onProgress(phaseProgress(plan, 'map', progress));
     hasEndedMaps = progress.mapsDone === progress.maps;
-    if (hasEndedMaps && progress.reduces > 0)
-      onProgress(phaseProgress(request, 'reduce', progress));
+    if (hasEndedMaps && progress.reduces > 0) onProgress(phaseProgress(plan, 'reduce', progress));
   };
   return connection.waitFor((event) => {
     if (event.kind !== 'job-status' && event.kind !== 'job-completed') return undefined;
@@ -65,17 +65,17 @@ function createWaitReporter(
 }
 
 function phaseProgress(
-  { job, files }: PassRequest,
+  { files }: PassPlan,
   phase: 'map' | 'reduce',
   progress: JobProgress,
-): RunProgress {
+): Parameters<OnProgress>[0] {
   const { maps, mapsDone, mapProgress, reduces, reducesDone, reduceProgress } = progress;
   const [done, total, fraction] =
     phase === 'map' ? [mapsDone, maps, mapProgress] : [reducesDone, reduces, reduceProgress];
   // The primary does not report the size of the map output.
   const size = phase === 'map' ? files.reduce((sum, file) => sum + file.size, 0) : 0;
   const bytes = { done: Math.round(fraction * size), total: size };
-  return { job: job.name, phase, tasks: { done, total }, bytes, fraction };
+  return { phase, tasks: { done, total }, bytes, fraction };
 }
 
 /** Returns the counters of a job that succeeded, and throws the error of any other. */

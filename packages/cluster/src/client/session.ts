@@ -1,9 +1,8 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
-import { basename } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   assert,
   checkJobLimits,
@@ -14,15 +13,22 @@ import {
   sumCounters,
 } from '@lisping/core';
 import type { ErrorCode, JobId } from '@lisping/core';
-import type { ClusterSession, Engine, EngineContext } from '@lisping/runtime';
-import type { PassRequest, PassResult, RunOptions } from '@lisping/runtime';
-import { encodeManifest, type FileSource, type SideFile } from '../manifest.ts';
+import {
+  allFilesOf,
+  isSource,
+  type PassPlan,
+  type PassResult,
+  type ResolvedInputs,
+} from '@lisping/driver';
+import { localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
+import { capturesResults, passDirectory } from '@lisping/runtime';
+import type { ClusterSession, EngineContext, RunOptions } from '@lisping/runtime';
+import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
 import { passIds } from './job-ids.ts';
-import { ENVIRONMENT_PARAMETER } from '../task/messages.ts';
 import {
   downloadOutput,
   uploadBytes,
@@ -47,10 +53,8 @@ const RESUMABLE: readonly ErrorCode[] = [
   'LISPING_E_INTERRUPTED',
 ];
 
-export interface SessionOptions
-  extends
-    ConnectionOptions,
-    Pick<RunOptions, 'attach' | 'env' | 'output' | 'reduces' | 'nameNode'> {
+export interface SessionOptions extends ConnectionOptions, Pick<RunOptions, 'attach' | 'reduces'> {
+  readonly fileSystems: FileSystemSettings;
   /** The file URL of `lisping/job`. */
   readonly jobApi: string;
 }
@@ -59,7 +63,7 @@ export interface SessionOptions
  * Creates the cluster's side of one call of runtime's `run()`. It does nothing until that connects.
  *
  * @example
- * await run(file, options, { running, connect, cluster: createSession({ ...options, version, jobApi }) });
+ * await run(file, options, { running, connector, cluster: createSession({ ...options, version, jobApi }) });
  */
 export function createSession(options: SessionOptions): ClusterSession {
   return new Session(options);
@@ -70,14 +74,12 @@ class Session implements ClusterSession {
   #connection: Connection | null = null;
   /** The ids of all passes. They are known once the input has been hashed. */
   #ids: readonly JobId[] = [];
-  /** They are uploaded with the first pass, and every pass names them. */
-  #sideFiles: readonly SideFile[] = [];
-  /** The verified output of the last pass that has ended, which is the input of the next. */
-  #parts: readonly Extract<FileSource, { kind: 'part' }>[] = [];
+  /** Where replicas find the run's files and the verified parts of its passes, by their location. */
+  #sources = new Map<string, FileSource>();
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
-  /** Invalidates the credentials with which replicas read the remote input of the first pass. */
+  /** Invalidates the credentials with which replicas read the remote input of the current pass. */
   #revoke: (() => Promise<void>) | null = null;
   /** Reads the last attempts of the current pass, if the run writes a report. */
   #stopWatching: (() => Promise<void>) | undefined;
@@ -86,7 +88,7 @@ class Session implements ClusterSession {
     this.#options = options;
   }
 
-  async connect(context: EngineContext): Promise<Engine> {
+  async connect(context: EngineContext): ReturnType<ClusterSession['connect']> {
     const { jobFile, signal, onNotice } = context;
     const { jobApi, reconnectTimeout = RECONNECT_TIMEOUT_DEFAULT } = this.#options;
     assert(jobFile !== null, 'only a job file runs on a cluster');
@@ -95,7 +97,15 @@ class Session implements ClusterSession {
     bundle.catch(() => undefined); // an unreachable primary is reported first
     const connection = (this.#connection = await Connection.open(options));
     const { code } = await bundle;
-    return (request) => this.#runPass({ ...context, connection, jobFile }, code, request);
+    return (inputs, passes) => ({
+      runPass: async (plan, onProgress) => {
+        const transfer = { ...context, connection, jobFile, onProgress };
+        checkJobLimits(plan);
+        checkTaskCounts(plan.splits.length, plan.reduces);
+        if (plan.index === 0) await this.#begin(transfer, plan, { code, inputs, passes });
+        return await this.#runPass(transfer, code, plan);
+      },
+    });
   }
 
   async release(): Promise<string> {
@@ -132,38 +142,49 @@ class Session implements ClusterSession {
     return withHint(error, (hint) => `${hint} ${attach}`);
   }
 
+  /** Uploads the files of all passes, and chooses the ids of their jobs. */
+  async #begin(
+    context: TransferContext,
+    { splitBytes, parameters, environment }: PassPlan,
+    { code, inputs, passes }: { code: Uint8Array; inputs: ResolvedInputs; passes: number },
+  ): Promise<void> {
+    const { attach, reduces } = this.#options;
+    this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
+    const identify = ({ path, blockSize, location }: FileRef): unknown => [
+      path,
+      blockSize,
+      this.#sources.get(location),
+    ];
+    const files = [...inputs.files].map(([name, list]) => [name, list.map(identify)]);
+    const sideFiles = Object.entries(inputs.sideFiles).map(([name, { location }]) => [
+      name,
+      this.#sources.get(location),
+    ]);
+    const sorted = [parameters, environment.passed].map((values) =>
+      Object.entries(values).sort(([a], [b]) => compareStrings(a, b)),
+    );
+    const settings = [splitBytes, reduces, sorted, context.returnsPairs];
+    this.#ids = passIds([sha256Of(code), files, sideFiles, settings], passes, attach);
+  }
+
   async #runPass(
     context: TransferContext & { readonly jobFile: string },
     bundle: Uint8Array,
-    request: PassRequest,
+    plan: PassPlan,
   ): Promise<PassResult> {
     const { connection, signal } = context;
-    const { index, passes, reduces, parameters, splitBytes } = request;
-    const { on, attach, output } = this.#options;
-    const environment = jobEnvironment(this.#options.env, process.env);
-    const shipped = { ...parameters, [ENVIRONMENT_PARAMETER]: JSON.stringify(environment) };
-    checkJobLimits({ reduces, parameters: shipped });
+    const { index, name, reduces, parameters, splitBytes } = plan;
+    const { on, attach } = this.#options;
+    const job = this.#ids[index]!;
     // Later passes are submitted even when attaching. The primary runs each id only once.
     const attaches = attach !== undefined && index === 0;
-    const sources =
-      index === 0 ? await this.#upload(context, request, attaches) : this.#partsOf(request);
-    const manifest = this.#manifestOf(request, sources);
+    const manifest = encodeManifest(this.#manifestOf(context, plan));
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
-    if (index === 0) {
-      const sorted = [parameters, environment.passed].map((values) =>
-        Object.entries(values).sort(([a], [b]) => compareStrings(a, b)),
-      );
-      // Without an output directory, the last pass also captures its pairs for `run()` to return.
-      // `input` covers only the first pass's manifest, so it does not show that for a pipeline.
-      const returnsPairs = output === undefined;
-      const settings = [splitBytes, this.#options.reduces, sorted, returnsPairs];
-      this.#ids = passIds([code, input, settings], passes, attach);
-    }
-    const job = this.#ids[index]!;
     if (!attaches) await Promise.all([bundle, manifest].map((data) => uploadBytes(context, data)));
-    if (sources.some(({ kind }) => kind === 'url')) await this.#delegate(context, job, attaches);
-
-    const { name } = request.job;
+    const urls = plan.files
+      .map(({ location }) => location)
+      .filter((location) => this.#sources.get(location)?.kind === 'url');
+    if (urls.length > 0) await this.#delegate(context, job, urls, attaches);
     context.onNotice(
       `${attach === undefined ? 'Running' : 'Following'} ${name} on ${on} as job ${job}`,
     );
@@ -174,10 +195,10 @@ class Session implements ClusterSession {
     signal.throwIfAborted();
     this.#submitted.push(job);
     this.#state = 'running';
-    const spec = { job, name, input, code, pass: index, reduces, parameters: shipped, output: job };
+    const spec = { job, name, input, code, pass: index, reduces, parameters, output: job };
     if (attaches) connection.driver.call('attach', job);
     else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
-    const completed = await follow(context, request, job, this.#options);
+    const completed = await follow(context, plan, job, this.#options);
     this.#state = completed.status === 'succeeded' ? 'succeeded' : 'failed';
     await this.#stopWatching?.();
     await this.#revoke?.();
@@ -186,15 +207,21 @@ class Session implements ClusterSession {
     try {
       const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
       verifyParts(job, parts, connection.statuses.get(job)!);
-      this.#parts = parts.map(({ part: { name: part, sha256 } }) => ({
-        kind: 'part',
-        job,
-        name: part,
-        sha256,
-      }));
-      const withParts = index === passes - 1 && output !== undefined;
-      await downloadOutput(context, request, { job, parts, withParts });
-      return { parts: parts.map(({ part }) => part), counters };
+      // Only the parts that become output leave the primary.
+      const [directory, withParts] = [passDirectory(context, index), plan.directory !== null];
+      await downloadOutput(context, { job, parts, withParts, directory });
+      return {
+        parts: parts.map(({ part }) => {
+          const { name: path, bytes: size, sha256 } = part;
+          const location = join(directory, path);
+          this.#sources.set(location, { kind: 'part', job, name: path, sha256 });
+          const file = withParts
+            ? localFile(location, path)
+            : { path, location, size, version: sha256 };
+          return { file, summary: part };
+        }),
+        counters,
+      };
     } catch (error) {
       if (!isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING') throw error;
       throw new LispingError(
@@ -212,19 +239,20 @@ class Session implements ClusterSession {
    * credentials instead, because running tasks use them (ADR 40).
    */
   async #delegate(
-    { connection, inputs, signal }: TransferContext,
+    { connection, fileSystems, signal }: TransferContext,
     job: JobId,
+    urls: readonly string[],
     attaches: boolean,
   ): Promise<void> {
     const { api } = connection;
     signal.throwIfAborted();
     const pending = attaches
       ? connection.retry((abort) => api.getCredentials(job, abort), signal)
-      : inputs.delegate();
+      : fileSystems.delegate(urls);
     const revoke = async (): Promise<void> => {
       const timeout = sleep(CLEANUP_TIMEOUT_MS, null, { ref: false });
       const credentials = await Promise.race([pending.catch(() => null), timeout]);
-      if (credentials !== null) await inputs.revoke(credentials);
+      if (credentials !== null) await fileSystems.revoke(credentials);
     };
     let revoked: Promise<void> | undefined;
     // Set before waiting, because the run may be interrupted in the meantime.
@@ -234,48 +262,29 @@ class Session implements ClusterSession {
     await connection.retry((abort) => api.putCredentials(job, credentials, abort), signal);
   }
 
-  /** Uploads the input and the side files, and returns the sources of the input. */
-  async #upload(
-    context: TransferContext,
-    request: PassRequest,
-    dryRun: boolean,
-  ): Promise<FileSource[]> {
-    const { files, sideFiles } = request;
-    const all = [...files, ...sideFiles.values()];
-    const sources = await uploadInput(context, { ...request, files: all }, dryRun);
-    this.#sideFiles = [...sideFiles].map(([name, { path, size }], index) => ({
-      path: name,
-      suffix: sideFileSuffix(path),
-      size,
-      source: sources[files.length + index]!,
-    }));
-    return sources.slice(0, files.length);
-  }
-
-  #partsOf({ files }: PassRequest): FileSource[] {
-    const byName = new Map(this.#parts.map((part) => [part.name, part]));
-    return files.map(({ path }) => byName.get(basename(path))!);
-  }
-
-  #manifestOf(
-    { job, files, capturesResults }: PassRequest,
-    sources: readonly FileSource[],
-  ): Buffer {
-    const { nameNode, version } = this.#options;
-    return encodeManifest({
+  #manifestOf(context: EngineContext, plan: PassPlan): Manifest {
+    const { version, fileSystems } = this.#options;
+    const sourceOf = (file: FileRef): FileSource =>
+      isSource(file) ? { kind: 'none' } : this.#sources.get(file.location)!;
+    return {
       version,
-      files: files.map(({ path, size, blockSize }, file) => ({
-        path,
-        size,
-        ...(blockSize !== undefined && { blockSize }),
-        source: sources[file]!,
+      files: plan.files.map((file) => ({
+        path: file.path,
+        size: file.size,
+        input: file.input,
+        source: sourceOf(file),
       })),
-      ...(this.#sideFiles.length > 0 && { sideFiles: this.#sideFiles }),
-      isSplittable: job.isSplittable,
-      hasSource: job.source !== null,
-      capturesResults,
-      ...(nameNode !== undefined && sources.some(({ kind }) => kind === 'url') && { nameNode }),
-    });
+      splits: plan.splits,
+      sideFiles: Object.entries(plan.sideFiles).map(([name, file]) => ({
+        path: name,
+        suffix: sideFileSuffix(file.path),
+        size: file.size,
+        source: sourceOf(file),
+      })),
+      environment: plan.environment,
+      capturesResults: capturesResults(context, plan),
+      fileSystems,
+    };
   }
 
   async #close({ deletesOutput }: { readonly deletesOutput: boolean }): Promise<void> {
@@ -293,7 +302,5 @@ class Session implements ClusterSession {
 }
 
 function withHint(error: unknown, change: (hint: string) => string): unknown {
-  if (!isLispingError(error)) return error;
-  const { code, message, hint, where, record, cause } = error;
-  return new LispingError(code, message, { hint: change(hint), where, record, cause });
+  return isLispingError(error) ? error.replacing({ hint: change(error.hint) }) : error;
 }

@@ -1,9 +1,11 @@
 // Uploads a run's input to the primary, and downloads its output. Both survive a restart of the
 // primary: an upload repeats the files that were in flight, and a download resumes where it broke.
 import { createHash } from 'node:crypto';
-import { setImmediate } from 'node:timers/promises';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
 import {
+  isUrl,
   LispingError,
   partName,
   partsDigest,
@@ -11,63 +13,74 @@ import {
   type JobId,
   type JobStatus,
 } from '@lisping/core';
+import { PROGRESS_INTERVAL_MS, type OnProgress } from '@lisping/driver';
 import {
+  assertUnchanged,
+  createFileWriter,
   createPart,
   identityOf,
-  localFiles,
-  PROGRESS_INTERVAL_MS,
-  resultsFileName,
-} from '@lisping/runtime';
-import type { EngineContext, PassRequest, ResolvedFile, RunProgress } from '@lisping/runtime';
+  withWriteErrors,
+  type FileRef,
+} from '@lisping/io';
+import { resultsPath, type EngineContext } from '@lisping/runtime';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
 import type { Connection } from './connection.ts';
 
 /** Hides the latency of a request, and of the sync that ends it, when files are small. */
 const CONCURRENT_FILES = 4;
-const CHUNK_BYTES = 1024 * 1024;
 
 export interface TransferContext extends EngineContext {
   readonly connection: Connection;
+  readonly onProgress: OnProgress;
 }
 
-/** Uploads `data` unless the primary has it, and returns its hash. */
-export async function uploadBytes(context: TransferContext, data: Uint8Array): Promise<string> {
-  const sha256 = sha256Of(data);
-  await uploadIfMissing(context, sha256, () => data);
-  return sha256;
+/** Uploads `data` unless the primary has it. */
+export function uploadBytes(context: TransferContext, data: Uint8Array): Promise<void> {
+  return uploadIfMissing(context, sha256Of(data), () => data);
 }
 
 /**
- * Returns where replicas find each input file. Local files are identified by their content, and
- * uploaded unless the primary has them or `dryRun` is set.
+ * Returns where replicas find each file, by its location. Local files are identified by their content,
+ * and uploaded unless the primary has them or `dryRun` is set.
  */
 export async function uploadInput(
   context: TransferContext,
-  { job, files }: PassRequest,
+  files: readonly FileRef[],
   dryRun: boolean,
-): Promise<FileSource[]> {
-  const { inputs, signal } = context;
-  const sources = new Map<ResolvedFile, FileSource>();
-  const local = files.filter(({ remoteId }) => remoteId === undefined);
+): Promise<Map<string, FileSource>> {
+  const { fileSystems, signal } = context;
+  const sources = new Map<string, FileSource>();
+  const chunksOf = async function* (
+    file: FileRef,
+    onBytes?: (done: number) => void,
+  ): AsyncGenerator<Uint8Array> {
+    let done = 0;
+    for await (const chunk of fileSystems.read(file, { start: 0, length: file.size })) {
+      signal.throwIfAborted();
+      yield chunk;
+      onBytes?.((done += chunk.length));
+    }
+  };
+  const local = files.filter(({ location }) => !isUrl(location));
   const transfers = local.map((file) => ({
     bytes: file.size,
     async run(onBytes: (done: number) => void): Promise<void> {
       const hash = createHash('sha256');
-      for await (const chunk of chunksOf(file, signal)) hash.update(chunk);
+      for await (const chunk of chunksOf(file)) hash.update(chunk);
       const sha256 = hash.digest('hex');
-      sources.set(file, { kind: 'blob', sha256 });
-      if (!dryRun) await uploadIfMissing(context, sha256, () => chunksOf(file, signal, onBytes));
+      sources.set(file.location, { kind: 'blob', sha256 });
+      if (!dryRun) await uploadIfMissing(context, sha256, () => chunksOf(file, onBytes));
     },
   }));
-  // A file that has changed explains a failed upload best.
-  await runTransfers(context, job.name, 'upload', transfers).finally(() =>
-    inputs.assertUnchanged(),
-  );
-  inputs.stopWatching();
-  return files.map(
-    (file) => sources.get(file) ?? { kind: 'url', ...inputs.locate(file.remoteId!) },
-  );
+  try {
+    await runTransfers(context, 'upload', transfers);
+  } finally {
+    await assertUnchanged(fileSystems, local); // a change explains a failed upload best
+  }
+  for (const { location: url, version } of files)
+    if (isUrl(url)) sources.set(url, { kind: 'url', url, version });
+  return sources;
 }
 
 function uploadIfMissing(
@@ -79,29 +92,6 @@ function uploadIfMissing(
   return connection.retry(async (aborted) => {
     if (!(await api.hasBlob(sha256, aborted))) await api.putBlob(sha256, body(), aborted);
   }, signal);
-}
-
-/** Reads at most the size that was resolved, so that a growing file ends. */
-async function* chunksOf(
-  file: ResolvedFile,
-  signal: AbortSignal,
-  onBytes?: (done: number) => void,
-): AsyncGenerator<Uint8Array> {
-  const input = localFiles.open(file, { start: 0, length: file.size });
-  try {
-    for (let done = 0; done < file.size;) {
-      await setImmediate(); // reads and hashes are synchronous, and must not delay Ctrl-C
-      signal.throwIfAborted();
-      const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, file.size - done));
-      const length = input.read(buffer, done);
-      if (length === 0) return;
-      yield buffer.subarray(0, length);
-      done += length;
-      onBytes?.(done);
-    }
-  } finally {
-    input.close();
-  }
 }
 
 /**
@@ -137,24 +127,21 @@ export function verifyParts(job: JobId, stored: readonly StoredPart[], status: J
 /** Downloads and verifies a job's captured results, and its parts if `withParts` is set. */
 export function downloadOutput(
   context: TransferContext,
-  request: PassRequest,
   output: {
     readonly job: JobId;
     readonly parts: readonly StoredPart[];
     readonly withParts: boolean;
+    /** A local directory, which this creates. */
+    readonly directory: string;
   },
 ): Promise<void> {
-  const { plan } = request;
-  const { job, parts, withParts } = output;
-  const transfer = (
-    file: StoredFile,
-    digest: Digest,
-    directory: string,
-    name: string,
-  ): Transfer => ({
+  const { displayPath } = context;
+  const { job, parts, withParts, directory } = output;
+  withWriteErrors(displayPath, () => mkdirSync(directory));
+  const transfer = (file: StoredFile, digest: Digest, name: string, path: string): Transfer => ({
     bytes: digest.bytes,
     async run(onBytes) {
-      const copy = createPart({ ...plan, parts: directory }, name);
+      const copy = createPart(name, createFileWriter(path, join(displayPath, name)));
       try {
         let offset = 0;
         await context.connection.retry(async (signal) => {
@@ -174,17 +161,19 @@ export function downloadOutput(
   const transfers = parts.flatMap(({ part, results }, task) => {
     const { name, sha256 } = part;
     return [
-      withParts ? transfer({ kind: 'part', job, name, sha256 }, part, plan.parts, name) : null,
+      withParts
+        ? transfer({ kind: 'part', job, name, sha256 }, part, name, join(directory, name))
+        : null,
       results &&
         transfer(
           { kind: 'results', job, name, sha256 },
           results,
-          plan.workspace,
-          resultsFileName(task),
+          `results-${task}`,
+          resultsPath(directory, task),
         ),
     ].filter((each) => each !== null);
   });
-  return runTransfers(context, request.job.name, 'download', transfers);
+  return runTransfers(context, 'download', transfers);
 }
 
 function corruptError(job: JobId, name: string): LispingError {
@@ -200,9 +189,8 @@ interface Transfer {
 
 /** Throws the first error. That ends the run, whose signal stops the other transfers. */
 async function runTransfers(
-  { onProgress, signal }: EngineContext,
-  job: string,
-  phase: RunProgress['phase'],
+  { onProgress, signal }: TransferContext,
+  phase: 'upload' | 'download',
   transfers: readonly Transfer[],
 ): Promise<void> {
   if (transfers.length === 0) return;
@@ -211,7 +199,7 @@ async function runTransfers(
   let reportedAt = 0;
   const report = (): void => {
     reportedAt = performance.now();
-    onProgress({ job, phase, tasks: { ...tasks }, bytes: { ...bytes } });
+    onProgress({ phase, tasks: { ...tasks }, bytes: { ...bytes } });
   };
   report();
   const queue = transfers.values();

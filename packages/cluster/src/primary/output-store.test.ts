@@ -1,7 +1,7 @@
 // Tests the output store against the semantics of `StoreOperation`.
 import { readdirSync, readFileSync } from 'node:fs';
 import { jobId } from '@lisping/core';
-import { identityOf } from '@lisping/runtime';
+import { identityOf } from '@lisping/io';
 import { expect, test } from 'vitest';
 import { attemptOf, createStores, digestOf, streamOf } from '../../test/support/fixtures.ts';
 import { attemptFileName } from '../transport/primary-api.ts';

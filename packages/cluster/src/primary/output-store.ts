@@ -13,7 +13,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorCode, isLispingError, parseJson, partName, unreachable } from '@lisping/core';
 import type { LispingError, PartIdentity, StoreOperation, StoreStatus } from '@lisping/core';
-import { identityOf, writeError } from '@lisping/runtime';
+import { identityOf, writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';

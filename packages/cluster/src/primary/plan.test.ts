@@ -1,38 +1,32 @@
 // Tests planning from a manifest.
-import { planSplits } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { createStores, putBlob, putJob, VERSION } from '../../test/support/fixtures.ts';
 import { planJob } from './plan.ts';
 
 const source = { kind: 'url', url: 'hdfs://host/a', version: '1' } as const;
 
-test.each([0, 100])('plans the splits of a local run with splitBytes %i', async (splitBytes) => {
+test("adopts the manifest's splits", async () => {
   const stores = createStores();
-  const files = [
-    { path: 'a', size: 209, blockSize: 50, source },
-    { path: 'b.gz', size: 1e12, source },
+  const splits = [
+    { file: 0, start: 200, length: 9 },
+    { file: 0, start: 0, length: 200 },
   ];
-  expect(
-    await planJob({ ...(await putJob(stores, { files })), splitBytes }, stores, VERSION),
-  ).toMatchObject({
-    plan: { splits: planSplits(files, splitBytes || null, true) },
-  });
-});
-
-test('gives a job with a source one empty split', async () => {
-  const stores = createStores();
-  expect(await planJob(await putJob(stores, { hasSource: true }), stores, VERSION)).toMatchObject({
-    plan: { splits: [{ start: 0, length: 0 }] },
-  });
+  const spec = await putJob(stores, { files: [{ path: 'a', size: 209, source }], splits });
+  expect(await planJob(spec, stores, VERSION)).toMatchObject({ plan: { splits } });
 });
 
 test('rejects a job that is too large, has unsafe names, or lacks a file', async () => {
   const stores = createStores();
-  const spec = await putJob(stores, { files: [{ path: 'a', size: 1e15, source }] });
+  const files = [{ path: 'a', size: 10, source }];
+  const withSplits = (length: number, split = { file: 0, start: 0, length: 1 }) =>
+    putJob(stores, { files, splits: Array.from({ length }, () => split) });
+  const spec = await withSplits(10_000);
   const blob = { kind: 'blob', sha256: await putBlob(stores, 'four') } as const;
   const cases = [
-    [{ splitBytes: 1 }, '1,000,000,000,000,000 map tasks'],
-    [{ splitBytes: 1e11, reduces: 5_000 }, '10,000 map tasks and 5,000 reduce tasks'],
+    [await withSplits(100_001), '100,001 map tasks'],
+    [await withSplits(1, { file: 0, start: 5, length: 6 }), "a split is not in the job's input"],
+    [await withSplits(1, { file: 1, start: 0, length: 0 }), "a split is not in the job's input"],
+    [{ reduces: 5_000 }, '10,000 map tasks and 5,000 reduce tasks'],
     [{ reduces: 5_001 }, '5,001 reduce tasks, and the limit is 5,000'],
     [{ output: '../x' }, 'malformed name'],
     [{ input: '../primary.json' }, 'malformed name'],

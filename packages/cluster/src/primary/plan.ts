@@ -1,19 +1,19 @@
-// Plans a job from its manifest. The primary never runs user code, and never reads the input.
-import { BLOCK_BYTES_DEFAULT, compressionOf, formatCount, toLispingError } from '@lisping/core';
-import { checkJobLimits, LispingError, planSplits } from '@lisping/core';
-import type { EffectResult, JobSpec, Split } from '@lisping/core';
+// Validates the plan that a client has sent. The primary never runs user code, and never reads the input.
+import { checkJobLimits, toLispingError, type EffectResult, type JobSpec } from '@lisping/core';
 import * as v from 'valibot';
-import { allFilesOf, decodeManifest, type Manifest } from '../manifest.ts';
+import {
+  allFilesOf,
+  checkTaskCounts,
+  decodeManifest,
+  tooLargeError,
+  type Manifest,
+} from '../manifest.ts';
 import { sha256Schema } from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
 import { missingError } from './files.ts';
 import type { Stores } from './retention.ts';
 
-// These limits keep one job from exhausting the primary's memory. Part names have five digits.
 const MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
-const TASKS_MAX = 100_000;
-/** The primary keeps a checksum and a length for each pair of a map task and a reduce task. */
-const SEGMENTS_MAX = 10_000_000;
 
 /** Performs the effect `plan`, and renews the retention of the job's files. Never rejects. */
 export async function planJob(
@@ -23,7 +23,10 @@ export async function planJob(
 ): Promise<EffectResult> {
   try {
     checkJobLimits(spec);
-    const splits = splitsOf(spec, await checkFiles(spec, stores, version));
+    const { files, splits } = await checkFiles(spec, stores, version);
+    checkTaskCounts(splits.length, spec.reduces);
+    if (!splits.every(({ file, start, length }) => start + length <= (files[file]?.size ?? -1)))
+      throw badRequest("a split is not in the job's input");
     // The manifest fixes the content of every file, so a split needs no fingerprint of its own.
     const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
     return { kind: 'planned', plan };
@@ -54,37 +57,9 @@ async function checkFiles(
   }
   const manifest = decodeManifest(await blobs.read(spec.input), version);
   for (const { path, size, source } of allFilesOf(manifest)) {
-    if (source.kind === 'url') continue;
+    if (source.kind === 'url' || source.kind === 'none') continue;
     const stored = source.kind === 'blob' ? blobs.locate(source.sha256) : outputs.locate(source);
     if (stored?.length !== size) throw missingError(`the input ${path.slice(0, 1000)}`);
   }
   return manifest;
-}
-
-function splitsOf({ splitBytes, reduces }: JobSpec, manifest: Manifest): Split[] {
-  const { files, isSplittable, hasSource } = manifest;
-  const checkSize = (maps: number): void => {
-    if (maps <= TASKS_MAX && maps * reduces <= SEGMENTS_MAX) return;
-    throw tooLargeError(
-      `${formatCount(maps)} map tasks and ${formatCount(reduces)} reduce tasks`,
-      'Raise --split-bytes or lower --reduces, or run the job on Hadoop.',
-    );
-  };
-  // Check a lower bound first, because the splits themselves may not fit in memory.
-  let atLeast = 0;
-  for (const { path, size, blockSize = BLOCK_BYTES_DEFAULT } of files) {
-    const canSplit = isSplittable && compressionOf(path) === null;
-    atLeast += canSplit ? Math.floor(size / (splitBytes || blockSize)) : 1;
-  }
-  checkSize(atLeast);
-  const splits = hasSource
-    ? [{ file: 0, start: 0, length: 0 }]
-    : planSplits(files, splitBytes || null, isSplittable);
-  checkSize(splits.length);
-  return splits;
-}
-
-function tooLargeError(detail: string, hint: string): LispingError {
-  const message = `The job is too large for a live cluster: ${detail}`;
-  return new LispingError('LISPING_E_CLUSTER_LIMIT', message, { hint });
 }

@@ -11,7 +11,7 @@ import {
   timingForLease,
 } from '@lisping/core';
 import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
-import { withWriteErrors } from '@lisping/runtime';
+import { withWriteErrors } from '@lisping/io';
 import * as v from 'valibot';
 import { syncDirectory } from '../disk.ts';
 import { formatNodeId, PRIMARY, reachableEndpoint } from '../transport/address.ts';

@@ -18,13 +18,12 @@ import {
   type Fetch,
   type RunMap,
   type RunReduce,
-  type Split,
   type TaskError,
 } from '@lisping/core';
-import { identityOf, writeError } from '@lisping/runtime';
+import { identityOf, writeError } from '@lisping/io';
 import { taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
-import type { Manifest, ManifestFile, SideFile } from '../manifest.ts';
+import type { Manifest, SideFile } from '../manifest.ts';
 import { modulesOf } from '../task/bundle.ts';
 import type { TaskOrder } from '../task/messages.ts';
 import { formatNodeId } from '../transport/address.ts';
@@ -159,16 +158,20 @@ export class Attempt {
   async #install(
     directory: string,
     code: string,
-    { sideFiles = [], nameNode }: Manifest,
+    { sideFiles, fileSystems }: Manifest,
     signal: AbortSignal,
   ): Promise<void> {
     const { files } = this.#host;
     for (const [name, text] of modulesOf(await files.bundles.get(code)))
       await writeFile(join(directory, name), text);
     for (const [index, file] of sideFiles.entries()) {
-      const input = await files.open(file, { job: this.#id.job, nameNode }, signal);
+      const input = await files.open(file, { job: this.#id.job, fileSystems }, signal);
       try {
-        await writeFile(sideFilePath(directory, file, index), input.read(0, file.size), { signal });
+        await writeFile(
+          sideFilePath(directory, file, index),
+          input.read({ start: 0, length: file.size }),
+          { signal },
+        );
       } finally {
         await input.close?.();
       }
@@ -184,16 +187,23 @@ export class Attempt {
     const { files, timeoutSeconds, onProgress } = this.#host;
     const { job, task } = this.#id;
     const fetchedPath = join(process.directory, 'fetched');
-    let request: TaskOrder['request'] = { kind: 'map', task, input: null };
+    let request: TaskOrder['request'];
     let input: TaskInput | null = null;
     if (effect.kind === 'run-reduce') {
       const { path, segments } = this.#fetched.select(effect.sources);
       if (segments.length > 0) await rename(path, fetchedPath);
       request = { kind: 'reduce', task, fetched: { path: fetchedPath, segments } };
-    } else if (!manifest.hasSource) {
-      const { file, split } = splitOf(effect, manifest);
-      request = { ...request, input: { file: { path: file.path, size: file.size }, split } };
-      input = await files.open(file, { job, nameNode: manifest.nameNode }, signal);
+    } else {
+      const { split } = effect.task;
+      const file = split === null ? undefined : manifest.files[split.file];
+      if (split === null || file === undefined)
+        throw new LispingError(
+          'LISPING_E_INPUT_READ',
+          "The task's split is not in the job's input",
+        );
+      const { source: _source, ...described } = file;
+      request = { kind: 'map', task, file: { ...described, location: '', version: '' }, split };
+      input = await files.open(file, { job, fileSystems: manifest.fileSystems }, signal);
     }
     const order = this.#orderOf(process, effect, manifest, request);
     const total =
@@ -227,11 +237,11 @@ export class Attempt {
   #orderOf(
     { directory, scratch, isTraced }: TaskProcess,
     { task }: RunMap | RunReduce,
-    { capturesResults, sideFiles = [] }: Manifest,
+    { capturesResults, sideFiles, environment }: Manifest,
     request: TaskOrder['request'],
   ): TaskOrder {
     const { pass: index, maps, reduces, parameters } = task;
-    const pass = {
+    const settings = {
       index,
       maps,
       reduces,
@@ -240,29 +250,28 @@ export class Attempt {
         sideFiles.map((file, at) => [file.path, sideFilePath(directory, file, at)]),
       ),
       capturesResults,
-      valueOrder: undefined,
       memoryBytes: MEMORY_BYTES,
-      segments: scratch,
-      plan: { displayPath: scratch, workspace: scratch, parts: scratch },
+      directory: scratch,
+      displayPath: scratch,
     };
-    return { pass, request, number: this.#id.number, isTraced };
+    return { settings, environment, request, number: this.#id.number, isTraced };
   }
 
   /** Checks what the process has sent, and makes it the attempt's result. */
-  async #accept(outcome: TaskOutcome, { pass, request }: TaskOrder): Promise<EffectResult> {
+  async #accept(outcome: TaskOutcome, { settings, request }: TaskOrder): Promise<EffectResult> {
     if (outcome.kind === 'failed') return failed(outcome.error);
     const { counters } = outcome;
     const path = this.#pathOf('output');
-    const writesPart = request.kind === 'reduce' || pass.reduces === 0;
+    const writesPart = request.kind === 'reduce' || settings.reduces === 0;
     if (outcome.kind === 'mapped') {
       const { segments } = outcome;
-      if (writesPart || segments.length !== pass.reduces) throw new InvalidResultError();
+      if (writesPart || segments.length !== settings.reduces) throw new InvalidResultError();
       const index = { attempt: this.#id, counters, segments };
       const { checksums, lengths } = await this.#host.outputs.commit(path, index);
       return { kind: 'mapped', checksums, lengths, counters };
     }
     if (!writesPart) throw new InvalidResultError();
-    const pairsPath = pass.capturesResults ? this.#pathOf('results') : null;
+    const pairsPath = settings.capturesResults ? this.#pathOf('results') : null;
     const part = { ...(await digestOf(path)), records: outcome.records };
     const results = pairsPath === null ? null : await digestOf(pairsPath);
     this.#upload = {
@@ -309,16 +318,6 @@ function failed(error: TaskError): EffectResult {
     kind: 'failed',
     error: isInfrastructureError(error.code) ? withoutRecord : error,
   };
-}
-
-function splitOf(
-  { task: { split } }: RunMap,
-  { files }: Manifest,
-): { file: ManifestFile; split: Split } {
-  const file = split === null ? undefined : files[split.file];
-  if (split !== null && file !== undefined && split.start + split.length <= file.size)
-    return { file, split };
-  throw new LispingError('LISPING_E_INPUT_READ', "The task's split is not in the job's input");
 }
 
 /** The manifest comes from a client, so only a sanitized suffix becomes part of the path. */

@@ -1,8 +1,8 @@
 // Gets what a task needs to start: its code and manifest from the primary, and its input from the
-// primary or from HDFS.
+// primary or from a remote file system.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LispingError } from '@lisping/core';
-import type { RemoteInput } from '@lisping/runtime';
+import { LispingError, type ByteRange } from '@lisping/core';
+import { assertUnchanged, FileSystems, type Connect, type FileSystemSettings } from '@lisping/io';
 import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
 import { isTransient } from '../transport/errors.ts';
 import type { PrimaryApi } from '../transport/primary-api.ts';
@@ -14,15 +14,12 @@ const CACHE_ENTRIES_MAX = 16;
 const TRIES_MAX = 20;
 const RETRY_DELAY_MS = 500;
 
-/** Opens a source of `hdfs://` input, with the NameNode and the credentials that the client gave. */
-export type ConnectRemote = (
-  nameNode: string | undefined,
-  credentials: string | null,
-) => Promise<RemoteInput>;
+/** Returns the way to the remote file systems, given the settings of a job's client. */
+export type ConnectRemote = (settings: FileSystemSettings) => Connect;
 
 /** An input file that a map task reads. */
 export interface TaskInput {
-  readonly read: (start: number, end: number) => AsyncIterable<Uint8Array>;
+  readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
   /** Call after the last read. Throws `LISPING_E_INPUT_CHANGED` if the file has changed. */
   readonly verify?: () => Promise<void>;
   readonly close?: () => Promise<void>;
@@ -46,17 +43,24 @@ export class JobFiles {
 
   /** Reads are streams, so the network's buffers read ahead while the task maps. */
   async open(
-    { source }: ManifestFile,
-    { job, nameNode }: { readonly job: string; readonly nameNode: string | undefined },
+    { path, size, source }: ManifestFile,
+    { job, fileSystems }: { readonly job: string; readonly fileSystems: FileSystemSettings },
     signal: AbortSignal,
   ): Promise<TaskInput> {
+    if (source.kind === 'none') return { async *read() {} };
     const primary = this.#primary;
     if (source.kind === 'url') {
       const credentials = await withRetries(() => primary.getCredentials(job, signal), signal);
-      return await openRemote(await this.#connect(nameNode, credentials), source);
+      const files = new FileSystems(this.#connect(fileSystems), credentials);
+      const file = { path, size, location: source.url, version: source.version };
+      const verify = (): Promise<void> => assertUnchanged(files, [file]);
+      const close = (): Promise<void> => files.close();
+      await verify().catch((error: unknown) => close().then(() => Promise.reject(error as Error)));
+      return { read: (range) => files.read(file, range), verify, close };
     }
     return {
-      async *read(start, end) {
+      async *read({ start, length }) {
+        const end = start + length;
         for (let offset = start, tries = 1; offset < end; tries++) {
           try {
             for await (const chunk of primary.read(source, {
@@ -79,24 +83,6 @@ export class JobFiles {
         }
       },
     };
-  }
-}
-
-async function openRemote(
-  remote: RemoteInput,
-  location: Parameters<RemoteInput['reopen']>[0],
-): Promise<TaskInput> {
-  const close = (): Promise<void> => remote.close();
-  try {
-    const file = await remote.reopen(location);
-    return {
-      read: (start, end) => remote.read(file, start, end - start),
-      verify: () => remote.verify(file),
-      close,
-    };
-  } catch (error) {
-    await close();
-    throw error;
   }
 }
 

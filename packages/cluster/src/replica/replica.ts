@@ -17,7 +17,7 @@ import {
   type LocalMapOutput,
   type Replica,
 } from '@lisping/core';
-import { writeError } from '@lisping/runtime';
+import { writeError } from '@lisping/io';
 import { natural, nodeIdSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';

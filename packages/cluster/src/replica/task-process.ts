@@ -6,13 +6,7 @@ import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
-import {
-  HEADER_BYTES_MAX,
-  assert,
-  parseJson,
-  type SegmentInfo,
-  type TaskError,
-} from '@lisping/core';
+import { assert, parseJson, type ByteRange, type SegmentInfo, type TaskError } from '@lisping/core';
 import { countersSchema, natural, taskErrorSchema } from '@lisping/wire';
 import * as v from 'valibot';
 import {
@@ -22,7 +16,6 @@ import {
   FRAME_HEADER_BYTES,
   FROM_REPLICA_FD,
   HOST_MODULE,
-  inputRanges,
   TO_REPLICA_FD,
   type Frame,
   type TaskMessage,
@@ -33,7 +26,7 @@ import type { Sandbox } from './sandbox.ts';
 interface RunOptions {
   readonly order: TaskOrder;
   /** Yields a range of a map's input file. */
-  readonly read: ((start: number, end: number) => AsyncIterable<Uint8Array>) | undefined;
+  readonly read: ((range: ByteRange) => AsyncIterable<Uint8Array>) | undefined;
   /** The process is killed after this long without progress. */
   readonly timeoutSeconds: number;
   /** Kills the process. */
@@ -47,7 +40,7 @@ interface RunOptions {
 }
 
 /** How an attempt ended. */
-export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'header' | 'more' }>;
+export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'read' }>;
 
 type Verdict = TaskOutcome | { kind: 'timeout' } | { kind: 'thrown'; error: unknown };
 
@@ -58,8 +51,7 @@ export const segmentsSchema: v.GenericSchema<unknown, readonly SegmentInfo[]> = 
 const success = { counters: countersSchema, isReusable: v.boolean() };
 const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('progress'), bytes: natural }),
-  v.object({ kind: v.literal('header') }),
-  v.object({ kind: v.literal('more') }),
+  v.object({ kind: v.literal('read'), start: natural, length: natural }),
   v.object({ kind: v.literal('mapped'), segments: segmentsSchema, ...success }),
   v.object({ kind: v.literal('part'), records: natural, ...success }),
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
@@ -222,8 +214,7 @@ export class TaskProcess {
         if (!parsed.success) throw new InvalidResultError();
         const message = parsed.output;
         if (message.kind === 'progress') options.onProgress(message.bytes);
-        else if (message.kind === 'header') input.sendHeader();
-        else if (message.kind === 'more') input.sendNextRange();
+        else if (message.kind === 'read') input.enqueue(message);
         else return (verdict = message);
       }
       await this.#closed;
@@ -298,13 +289,12 @@ async function* readFrames(stream: AsyncIterable<Buffer>): AsyncGenerator<Frame,
 
 /** Writes a map's input to its process, one range at a time. */
 class InputFeeder {
-  readonly #ranges: Iterator<{ start: number; end: number }, void> | null;
+  readonly #size: number;
   readonly #read: RunOptions['read'];
   readonly #channel: Writable;
   readonly #onError: (error: unknown) => void;
   readonly #onReadingChange: () => void;
-  /** The bytes to send for the header. Zero once they have been sent. */
-  #headerBytes: number;
+  #pending = 0;
   #sent = Promise.resolve();
   /** The input is being read, so the task may be waiting for it. */
   isReading = false;
@@ -317,27 +307,17 @@ class InputFeeder {
     onReadingChange: () => void,
     onError: (error: unknown) => void,
   ) {
-    const input = request.kind === 'map' ? request.input : null;
-    this.#ranges = input && inputRanges(input.split, input.file.size);
-    this.#headerBytes = Math.min(input?.file.size ?? 0, HEADER_BYTES_MAX);
+    this.#size = request.kind === 'map' ? request.file.size : 0;
     this.#read = read;
     this.#channel = channel;
     this.#onReadingChange = onReadingChange;
     this.#onError = onError;
   }
 
-  sendNextRange(): void {
-    const range = this.#ranges?.next().value;
-    if (range !== undefined) this.#enqueue(range.start, range.end);
-  }
-
-  sendHeader(): void {
-    if (this.#headerBytes > 0) this.#enqueue(0, this.#headerBytes);
-    this.#headerBytes = 0;
-  }
-
-  #enqueue(start: number, end: number): void {
-    this.#sent = this.#sent.then(() => this.#send(start, end)).catch(this.#onError);
+  /** A process asks for a range only once it has the previous one, whose transfer may still be ending. */
+  enqueue({ start, length }: ByteRange): void {
+    if (start + length > this.#size || ++this.#pending > 2) throw new InvalidResultError();
+    this.#sent = this.#sent.then(() => this.#send({ start, length })).catch(this.#onError);
   }
 
   #setReading(isReading: boolean): void {
@@ -345,9 +325,9 @@ class InputFeeder {
     this.#onReadingChange();
   }
 
-  async #send(start: number, end: number): Promise<void> {
+  async #send(range: ByteRange): Promise<void> {
     this.#setReading(true);
-    for await (const chunk of this.#read?.(start, end) ?? []) {
+    for await (const chunk of this.#read?.(range) ?? []) {
       if (this.#channel.destroyed) return;
       if (this.isStopped) continue; // reading the rest keeps the connection usable
       this.#setReading(false);
@@ -355,6 +335,7 @@ class InputFeeder {
       if (await new Promise((resolve) => this.#channel.write(frame, resolve))) return;
       this.#setReading(true);
     }
+    this.#pending--;
     this.#setReading(false);
   }
 }

@@ -2,6 +2,8 @@
 // functions are synchronous.
 import { readSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
+import type { ByteRange } from '@lisping/core';
+import { streamedFile, type OpenFile } from '@lisping/io';
 import {
   decodeHeader,
   encodeFrame,
@@ -18,6 +20,8 @@ const PAYLOAD_BYTES_MAX = 2 ** 20;
 
 /** The bytes of the current frame from the replica that have not been read. */
 let unread = 0;
+/** The bytes of the requested range that have not been read. */
+let requested = 0;
 
 export function send(message: TaskMessage): void {
   write(encodeMessage(message));
@@ -49,15 +53,25 @@ export function receiveOrder(): TaskOrder {
   do readFully(unread);
   while (readHeader() !== 'message');
   const json = readFully(unread).toString();
-  unread = 0;
+  unread = requested = 0;
   return JSON.parse(json) as TaskOrder; // written by the replica
 }
 
-/** Reads the next bytes of the input that the map has requested. */
-export function readInput(buffer: Uint8Array): number {
+/** Opens the file of the current map. The replica detects whether it changes. */
+export const openInput: OpenFile = ({ size }, opened) => {
+  const request = (range: ByteRange): void => {
+    while (requested > 0) readInput(Buffer.allocUnsafe(Math.min(requested, PAYLOAD_BYTES_MAX)));
+    requested = range.length;
+    send({ kind: 'read', ...range });
+  };
+  return streamedFile({ request, take: readInput, close() {} }, size, opened);
+};
+
+function readInput(buffer: Uint8Array): number {
   while (unread === 0) readHeader();
   const got = read(buffer.subarray(0, unread));
   unread -= got;
+  requested -= got;
   return got;
 }
 

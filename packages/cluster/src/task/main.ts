@@ -4,20 +4,20 @@ import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
-import { enterEnvironment, jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { enterEnvironment } from '@lisping/bundle/environment';
 import {
-  assert,
   causesOf,
   compressionOf,
-  LispingError,
+  type LispingError,
   shortenError,
   toLispingError,
+  withInput,
   type AnyJob,
   type RecordRef,
   type SegmentInfo,
 } from '@lisping/core';
+import { bufferWrites } from '@lisping/io';
 import {
-  bufferWrites,
   evaluateJobFile,
   jobsOf,
   listenForAsyncErrors,
@@ -25,18 +25,11 @@ import {
   releaseBuffers,
   TaskHost,
   unexpectedExitError,
-  type OpenInput,
   type OutputSink,
 } from '@lisping/runtime/task';
-import { readInput, receiveOrder, redirectPrinting, send, sendBytes } from './channel.ts';
+import { openInput, receiveOrder, redirectPrinting, send, sendBytes } from './channel.ts';
 import { instrument, Pacer, traceRecords } from './instrument.ts';
-import {
-  ENVIRONMENT_PARAMETER,
-  inputRanges,
-  JOB_MODULE,
-  RECORD_FD,
-  type TaskOrder,
-} from './messages.ts';
+import { JOB_MODULE, RECORD_FD, type TaskOrder } from './messages.ts';
 import { watchProcessState } from './process-state.ts';
 
 /** The job file, and what all its attempts share. */
@@ -68,11 +61,7 @@ export async function main(file: string, api: object): Promise<never> {
 
 async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
   const { file, url, evaluate, settled } = program;
-  const { request, number } = order;
-  const { [ENVIRONMENT_PARAMETER]: shipped, ...parameters } = order.pass.parameters;
-  const pass = { ...order.pass, parameters };
-  const environment =
-    shipped === undefined ? jobEnvironment({}, {}) : (JSON.parse(shipped) as JobEnvironment); // written by the client
+  const { settings, environment, request, number } = order;
   const state = watchProcessState();
   const reportReads = enterEnvironment(process, environment);
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
@@ -85,12 +74,12 @@ async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
     const exported = await evaluateJobFile(evaluate, { file, locator });
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
-    return jobsOf(exported, file).map((job) => instrument(job, pacer, trace));
+    const input = request.kind === 'map' ? request.file.input : 0;
+    return jobsOf(exported, { file, locator }).map((job) =>
+      instrument(withInput(job, input), pacer, trace),
+    );
   };
-  const host: TaskHost = new TaskHost(
-    { instantiate, locator },
-    { open: (_file, { start }) => openInput(order, start) },
-  );
+  const host: TaskHost = new TaskHost({ instantiate, locator }, openInput);
   const onExit = (code: number): void => {
     const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
     sendFailure(error.with({ where: locator.find(error) }));
@@ -104,7 +93,7 @@ async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
   reportProgress(); // starts the timeout
   try {
     const result = await host.runOnce(
-      pass,
+      settings,
       request,
       number,
       (event) => {
@@ -115,9 +104,9 @@ async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
     );
     await host.finish(settled);
     const counters = reportReads(result.counters, locator.find);
-    releaseBuffers(pass.memoryBytes);
+    releaseBuffers(settings.memoryBytes);
     const success = { counters, isReusable: await state.restore() };
-    if (result.kind === 'part') send({ kind: 'part', records: result.file.records, ...success });
+    if (result.kind === 'part') send({ kind: 'part', records: result.part.records, ...success });
     else send({ kind: 'mapped', segments, ...success });
   } catch (error) {
     sendFailure(explainSandbox(toLispingError(error)));
@@ -130,33 +119,11 @@ function sendFailure(error: LispingError): void {
 
 /** Measures a slow map more finely than its reads do. */
 function bytesMapped({ request }: TaskOrder, record: RecordRef | undefined): number {
-  if (request.kind !== 'map' || request.input === null) return 0;
-  const { file, split } = request.input;
+  if (request.kind !== 'map') return 0;
+  const { file, split } = request;
   // In a compressed file, the offset of a record counts decompressed bytes.
   const isComparable = record?.input === file.path && compressionOf(file.path) === null;
   return isComparable ? record.offset - split.start : 0;
-}
-
-/** A header and a split are each read once and in order, as a stream. The replica detects changes. */
-function openInput({ request }: TaskOrder, start: number): OpenInput {
-  assert(request.kind === 'map' && request.input !== null, 'only a map with a split reads input');
-  const { file, split } = request.input;
-  const ranges = inputRanges(split, file.size);
-  const isHeader = start < split.start;
-  if (isHeader) send({ kind: 'header' });
-  let end = isHeader ? undefined : start; // of the bytes requested from `ranges`
-  return {
-    size: file.size,
-    read(buffer, position) {
-      if (position === end) {
-        end = ranges.next().value?.end;
-        send({ kind: 'more' });
-      }
-      return readInput(buffer);
-    },
-    verify: () => undefined,
-    close: () => undefined,
-  };
 }
 
 const DENIED = 'ERR_ACCESS_DENIED';
@@ -167,7 +134,6 @@ function denySignal(): never {
 
 /** Node's errors do not mention the sandbox, and that for a denied access omits the path. */
 function explainSandbox(error: LispingError): LispingError {
-  const { code, message, where, record } = error;
   const hint =
     'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Ship a data file with --file NAME=PATH, and read it at context.file(NAME).';
   const causes: (NodeJS.ErrnoException & { resource?: unknown })[] = causesOf(error);
@@ -176,11 +142,10 @@ function explainSandbox(error: LispingError): LispingError {
     if (cause.code === DENIED) {
       const subject = typeof resource === 'string' && resource !== '' ? resource : 'this API';
       const denial = `The task sandbox denies access to ${subject}`;
-      const explained = message.replace(cause.message, () => denial);
-      return new LispingError(code, explained, { hint, where, record });
+      return error.replacing({ message: error.message.replace(cause.message, () => denial), hint });
     }
     if (cause.code === 'ENOENT' && typeof path === 'string' && !isAbsolute(path)) {
-      return new LispingError(code, message, { hint, where, record });
+      return error.replacing({ hint });
     }
   }
   return error;

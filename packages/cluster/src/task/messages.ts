@@ -6,8 +6,9 @@
 //   descriptor 5    a file for the current record, if the process traces records
 //
 // A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
-import type { Counters, SegmentInfo, Split, TaskError } from '@lisping/core';
-import type { MapRequest, Pass, ReduceRequest } from '@lisping/runtime/task';
+import type { JobEnvironment } from '@lisping/bundle/environment';
+import type { ByteRange, Counters, SegmentInfo, TaskError } from '@lisping/core';
+import type { AttemptRequest, TaskSettings } from '@lisping/runtime/task';
 
 export const TO_REPLICA_FD = 3;
 export const FROM_REPLICA_FD = 4;
@@ -48,8 +49,9 @@ export function decodeHeader(header: Buffer): { kind: Frame['kind'] | undefined;
 
 /** An attempt for a task process to run. The next one is sent only after its result. */
 export interface TaskOrder {
-  readonly pass: Pass;
-  readonly request: MapRequest | ReduceRequest;
+  readonly settings: TaskSettings;
+  readonly environment: JobEnvironment;
+  readonly request: AttemptRequest;
   /** The value of `context.attempt`. */
   readonly number: number;
   /** Whether to keep the current record in `RECORD_FD` while the job's code runs. */
@@ -62,38 +64,12 @@ interface Success {
   readonly isReusable: boolean;
 }
 
-/** For each order, a process sends any number of `progress`, `header` and `more`, then one of the others. */
+/** For each order, a process sends any number of `progress` and `read`, then one of the others. */
 export type TaskMessage =
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
-  /** The map needs the first `HEADER_BYTES_MAX` bytes of its file, before its split. */
-  | { readonly kind: 'header' }
-  /** The map needs the first of its `inputRanges`, or has read one and needs the next. */
-  | { readonly kind: 'more' }
+  /** The map needs a range of its file. It has received all of the previous range. */
+  | ({ readonly kind: 'read' } & ByteRange)
   | ({ readonly kind: 'mapped'; readonly segments: readonly SegmentInfo[] } & Success)
   | ({ readonly kind: 'part'; readonly records: number } & Success)
   | { readonly kind: 'failed'; readonly error: TaskError };
-
-const READ_AHEAD_BYTES_MIN = 4 * 1024;
-const READ_AHEAD_BYTES_MAX = 64 * 1024;
-
-/**
- * Yields the ranges in which a map reads its file: the split with some read-ahead for its last
- * record, then ranges of doubling size, in case that record is longer.
- */
-export function* inputRanges(
-  split: Split,
-  size: number,
-): Generator<{ start: number; end: number }, void> {
-  let { start } = split;
-  let end = start + split.length;
-  const first = Math.min(Math.max(split.length, READ_AHEAD_BYTES_MIN), READ_AHEAD_BYTES_MAX);
-  for (let ahead = first; start < size; ahead *= 2) {
-    end = Math.min(end + ahead, size);
-    yield { start, end };
-    start = end;
-  }
-}
-
-/** The job parameter that carries the `JobEnvironment` as JSON. No `--param` can have this name. */
-export const ENVIRONMENT_PARAMETER = '=environment';

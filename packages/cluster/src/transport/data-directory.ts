@@ -18,7 +18,7 @@ import {
 import { connect, createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { errorCode, LispingError, parseJson, shellQuote } from '@lisping/core';
-import { withWriteErrors, writeError } from '@lisping/runtime';
+import { withWriteErrors, writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { replaceFile, syncDirectory } from '../disk.ts';
 

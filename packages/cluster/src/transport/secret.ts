@@ -2,7 +2,7 @@
 import { createSecretKey, hkdfSync, randomBytes, type KeyObject } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { errorCode, LispingError } from '@lisping/core';
-import { withWriteErrors } from '@lisping/runtime';
+import { withWriteErrors } from '@lisping/io';
 
 /** Anyone who records a handshake can test guesses offline, so a password is not enough. */
 const SECRET_LENGTH_MIN = 32;

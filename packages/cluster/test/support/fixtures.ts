@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { sha256Of } from '@lisping/bundle';
 import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/core';
-import { identityOf } from '@lisping/runtime';
+import { identityOf } from '@lisping/io';
 import { onTestFinished } from 'vitest';
 import { encodeManifest, type Manifest } from '../../src/manifest.ts';
 import { BlobStore } from '../../src/primary/blob-store.ts';
@@ -61,19 +61,22 @@ export async function putOutput({ outputs }: Stores, name: string, text: string)
   await outputs.perform({ kind: 'make-success', output: job, job, parts: 1 });
 }
 
+export const EMPTY_MANIFEST: Manifest = {
+  version: VERSION,
+  files: [],
+  splits: [],
+  sideFiles: [],
+  environment: { passed: { TZ: 'UTC' }, unpassed: [] },
+  capturesResults: false,
+  fileSystems: {},
+};
+
 /** Stores a job's code and manifest, and returns the job. */
 export async function putJob(stores: Stores, manifest: Partial<Manifest>): Promise<JobSpec> {
-  const defaults = {
-    version: VERSION,
-    files: [],
-    isSplittable: true,
-    hasSource: false,
-    capturesResults: false,
-  };
   return {
     job: jobId('job'),
     name: 'job',
-    input: await putBlob(stores, encodeManifest({ ...defaults, ...manifest })),
+    input: await putBlob(stores, encodeManifest({ ...EMPTY_MANIFEST, ...manifest })),
     code: await putBlob(stores, 'code'),
     output: 'job',
     splitBytes: 0,

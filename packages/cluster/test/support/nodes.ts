@@ -70,7 +70,7 @@ export async function startNodes() {
         taskMemoryMiB: 64,
         taskTimeoutSeconds: 60,
         drainTimeoutSeconds: 0,
-        connectRemote: () => Promise.reject(new Error('no remote input')),
+        connectRemote: () => () => Promise.reject(new Error('no remote input')),
       });
       untilTestEnds(replica);
       await expect.poll(async () => (await status()).replicas[0]?.state, POLL).toBe('idle');

@@ -139,3 +139,13 @@ function putPoint(bytes: Uint8Array, at: number, point: number): number {
   bytes[at++] = 0x80 | (point & 0x3f);
   return at;
 }
+
+/** Returns the number of bytes in the UTF-8 form of well-formed text. */
+export function utf8Length(text: string): number {
+  let bytes = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit >= 0x80) bytes += unit < 0x800 || (unit & 0xf800) === 0xd800 ? 1 : 2;
+  }
+  return bytes;
+}

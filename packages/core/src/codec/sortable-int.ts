@@ -4,7 +4,7 @@
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
-import { asciiCodec } from './ascii.ts';
+import { stringCodec } from './string-codec.ts';
 import type { BuiltInCodec } from './codec.ts';
 import { parseInteger, safeInteger } from './int.ts';
 
@@ -40,7 +40,7 @@ function complement(digits: string): string {
   return result;
 }
 
-const SORTABLE_INT = asciiCodec('sortableInt', encodeSortable, decodeSortable);
+const SORTABLE_INT = stringCodec('sortableInt', encodeSortable, decodeSortable);
 
 /**
  * A codec for safe integers that sort numerically: -1, 0, 9, 10. Use it for numeric keys, or for

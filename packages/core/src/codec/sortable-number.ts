@@ -4,13 +4,13 @@
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
-import { asciiCodec } from './ascii.ts';
+import { stringCodec } from './string-codec.ts';
 import type { BuiltInCodec } from './codec.ts';
 
 const SIGN = 0x8000_0000;
 const bits = new DataView(new ArrayBuffer(8));
 
-function encodeSortable(value: unknown): string {
+export function encodeSortable(value: unknown): string {
   if (typeof value !== 'number' || Number.isNaN(value)) {
     throw new InvalidValueError(
       `expected a number, got ${describeValue(value)}`,
@@ -26,7 +26,7 @@ function hex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, '0');
 }
 
-function decodeSortable(encoded: string): number {
+export function decodeSortable(encoded: string): number {
   if (!/^[0-9a-f]{16}$/.test(encoded)) {
     throw new InvalidValueError(
       `cannot decode ${describeValue(encoded)} as a sortable number`,
@@ -41,7 +41,7 @@ function decodeSortable(encoded: string): number {
   return bits.getFloat64(0);
 }
 
-const SORTABLE_NUMBER = asciiCodec('sortableNumber', encodeSortable, decodeSortable);
+const SORTABLE_NUMBER = stringCodec('sortableNumber', encodeSortable, decodeSortable);
 
 /**
  * A codec for numbers, including fractions and infinities, that sort numerically: -1.5, 9.5, 10.25.

@@ -67,10 +67,14 @@ export function recordText(record: unknown): string {
   if (record instanceof Uint8Array)
     return decodeUtf8(record, 0, Math.min(record.length, DECODED_BYTES_MAX));
   try {
-    return JSON.stringify(record) ?? describeValue(record);
+    return JSON.stringify(record, withBigints) ?? describeValue(record);
   } catch {
     return describeValue(record);
   }
+}
+
+function withBigints(_key: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? `${value}n` : value;
 }
 
 /**

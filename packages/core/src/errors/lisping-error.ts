@@ -23,12 +23,26 @@ export interface SourceRef {
   readonly column: number;
 }
 
+/** One of the passes of a program that has several. */
+export interface PassRef {
+  /** Its position in the order of execution, starting at 0. */
+  readonly index: number;
+  /** The name of its job. */
+  readonly name: string;
+}
+
+/** Returns the number and name of a pass for users, such as `2: ranking`. */
+export function describePass({ index, name }: PassRef): string {
+  return `${index + 1}: ${name}`;
+}
+
 /** The optional parts of an error. `hint` overrides the code's default hint. */
 export interface ErrorDetails {
   readonly hint?: string | undefined;
   readonly where?: SourceRef | undefined;
   readonly record?: RecordRef | undefined;
   readonly printed?: string | undefined;
+  readonly pass?: PassRef | undefined;
   readonly cause?: unknown;
 }
 
@@ -46,6 +60,8 @@ export interface ErrorReport {
   readonly record?: RecordRef;
   /** The last lines that the failed attempt printed, if it ran on a live cluster. */
   readonly printed?: string;
+  /** The pass that failed, if the program has several. */
+  readonly pass?: PassRef;
 }
 
 /**
@@ -67,6 +83,8 @@ export class LispingError extends Error {
   readonly record?: RecordRef;
   /** The last lines that the failed attempt printed, if it ran on a live cluster. */
   readonly printed?: string;
+  /** The pass that failed, if the program has several. */
+  readonly pass?: PassRef;
 
   /** Without a hint in `details`, the code's default applies. */
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
@@ -77,6 +95,12 @@ export class LispingError extends Error {
     if (details.where !== undefined) this.where = details.where;
     if (details.record !== undefined) this.record = truncateRecord(details.record);
     if (details.printed !== undefined) this.printed = details.printed;
+    if (details.pass !== undefined) this.pass = details.pass;
+  }
+
+  /** Rebuilds an error from the plain data of `toJSON`. */
+  static from({ code, message, ...details }: ErrorReport): LispingError {
+    return new LispingError(code, message, details);
   }
 
   /** The exit code of a command that fails with this error. */
@@ -84,15 +108,20 @@ export class LispingError extends Error {
     return ERRORS[this.code].exit;
   }
 
-  /** Returns a copy with a missing `where`, `record` or `cause` filled in from `details`. */
+  /** Returns a copy with a missing `where`, `record`, `pass` or `cause` filled in from `details`. */
   with(details: ErrorDetails): LispingError {
-    const copy = new LispingError(this.code, this.message, {
-      hint: this.hint,
+    return this.replacing({
       where: this.where ?? details.where,
       record: this.record ?? details.record,
-      printed: this.printed,
+      pass: this.pass ?? details.pass,
       cause: this.cause ?? details.cause,
     });
+  }
+
+  /** Returns a copy with other details, or another message. */
+  replacing(changes: ErrorDetails & { readonly message?: string }): LispingError {
+    const { code, message, ...details } = { ...this.toJSON(), cause: this.cause, ...changes };
+    const copy = new LispingError(code, message, details);
     if (this.stack !== undefined) copy.stack = this.stack;
     return copy;
   }
@@ -106,6 +135,7 @@ export class LispingError extends Error {
       ...(this.where === undefined ? {} : { where: this.where }),
       ...(this.record === undefined ? {} : { record: this.record }),
       ...(this.printed === undefined ? {} : { printed: this.printed }),
+      ...(this.pass === undefined ? {} : { pass: this.pass }),
     };
   }
 }

@@ -1,5 +1,6 @@
 // Every warning that Lisping reports, with its summary and default hint.
 // `npm run docs` lists them in docs/reference/errors.md.
+import type { PassRef } from './lisping-error.ts';
 
 /** All warning codes, in alphabetical order. A code has at most 40 characters, to fit a Hadoop counter. */
 export const WARNINGS = {
@@ -94,6 +95,8 @@ export interface Warning {
   readonly hint: string;
   /** The number of occurrences. */
   readonly count: number;
+  /** The pass in which it occurred, if the program has several. */
+  readonly pass?: PassRef;
 }
 
 /** Describes one occurrence of a warning. Without a hint, the code's default applies. */

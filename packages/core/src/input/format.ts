@@ -15,6 +15,15 @@ export interface OpenSplit {
   readonly length: number;
 }
 
+/** A range of a file, in bytes. */
+export interface ByteRange {
+  readonly start: number;
+  readonly length: number;
+}
+
+/** A computation on a file that does no I/O itself: it yields ranges, and receives their bytes. */
+export type Reading<T> = Generator<ByteRange, T, Uint8Array>;
+
 /** The services that a host provides to a parser. */
 export interface FormatContext {
   /** Converts a range of bytes to text, in the format's encoding. */
@@ -61,6 +70,20 @@ export interface InputFormat<R> {
   readonly splittable: boolean;
   /** The character encoding that the format reads, unless that is UTF-8. */
   readonly encoding?: string;
+  /** @internal The first record of each file names the columns. */
+  readonly hasHeader?: boolean;
+  /** @internal The delimiter of CSV. */
+  readonly delimiter?: string;
+  /** A file has the same records with and without a final LF. */
+  readonly ignoresFinalNewline?: boolean;
+  /**
+   * For a splittable format that cannot start at any byte: divides an uncompressed file into ranges
+   * of about `splitBytes`. By default, files are divided as on Hadoop.
+   */
+  planSplits?(
+    file: { readonly path: string; readonly size: number },
+    splitBytes: number,
+  ): Reading<ByteRange[]>;
   /**
    * For splittable files with a header: returns its length in bytes, or null if it does not end in
    * `head`, the first bytes of the file. Parsers receive it as `context.header`.

@@ -4,7 +4,10 @@ import { expect, test } from 'vitest';
 import { planSplits } from './plan-splits.ts';
 
 const splitRanges = (size: number, splitBytes: number): [number, number][] =>
-  planSplits([{ path: 'a', size }], splitBytes, true).map(({ start, length }) => [start, length]);
+  planSplits([{ path: 'a', size }], splitBytes, () => true).map(({ start, length }) => [
+    start,
+    length,
+  ]);
 
 test('puts the remainder in a shorter last split', () => {
   expect(splitRanges(39, 7)).toEqual([
@@ -46,16 +49,16 @@ test('gives an empty file one empty split, numbered last', () => {
     { path: 'a', size: 0 },
     { path: 'b', size: 5 },
   ];
-  expect(planSplits(files, 9, true).map(({ file }) => file)).toEqual([1, 0]);
+  expect(planSplits(files, 9, () => true).map(({ file }) => file)).toEqual([1, 0]);
 });
 
 test('keeps file order among equal splits, and reads a repeated file twice', () => {
   const files = ['b', 'a', 'b'].map((path) => ({ path, size: 4 }));
-  expect(planSplits(files, 9, true).map(({ file }) => file)).toEqual([0, 1, 2]);
+  expect(planSplits(files, 9, () => true).map(({ file }) => file)).toEqual([0, 1, 2]);
 });
 
 test('does not divide files of an unsplittable format', () => {
-  expect(planSplits([{ path: 'a', size: 100 }], 7, false)).toEqual([
+  expect(planSplits([{ path: 'a', size: 100 }], 7, () => false)).toEqual([
     { file: 0, start: 0, length: 100 },
   ]);
 });

@@ -1,5 +1,6 @@
 // Divides input files into splits and numbers them exactly as Hadoop's FileInputFormat does.
 import { compressionOf } from './compression.ts';
+import type { ByteRange } from './format.ts';
 
 const SLOP = 1.1; // Hadoop's SPLIT_SLOP: the last split may be 10% larger, to avoid a tiny one
 
@@ -12,14 +13,14 @@ export interface InputFile {
   readonly size: number;
   /** Absent if the file system has no blocks. */
   readonly blockSize?: number;
+  /** The index of the pass's input that the file belongs to. [default: 0] */
+  readonly input?: number;
 }
 
 /** A byte range of one file. Map task i reads split i. */
-export interface Split {
+export interface Split extends ByteRange {
   /** The file's index in the list of inputs. */
   readonly file: number;
-  readonly start: number;
-  readonly length: number;
 }
 
 /**
@@ -27,18 +28,25 @@ export interface Split {
  * sorted by length, longest first, and ties keep their file order. An empty file yields one empty
  * split, and a compressed file is never divided.
  *
+ * @param splitting - Whether a file can be divided, or the ranges into which its format divides it.
+ *
  * @example
- * planSplits([{ path: 'a', size: 209 }], 100, true); // lengths 109 (from 100), then 100 (from 0)
- * planSplits([{ path: 'a', size: 209, blockSize: 100 }], null, true); // the same
+ * planSplits([{ path: 'a', size: 209 }], 100, () => true); // lengths 109 (from 100), then 100 (from 0)
+ * planSplits([{ path: 'a', size: 209, blockSize: 100 }], null, () => true); // the same
  */
 export function planSplits(
   files: readonly InputFile[],
   splitBytes: number | null,
-  splittable: boolean,
+  splitting: (file: number) => boolean | readonly ByteRange[],
 ): Split[] {
   const splits: Split[] = [];
   files.forEach(({ path, size, blockSize = BLOCK_BYTES_DEFAULT }, file) => {
-    const canSplit = splittable && compressionOf(path) === null;
+    const ranges = splitting(file);
+    if (typeof ranges !== 'boolean') {
+      for (const { start, length } of ranges) splits.push({ file, start, length });
+      return;
+    }
+    const canSplit = ranges && compressionOf(path) === null;
     const step = splitBytes ?? blockSize;
     let start = 0;
     while (canSplit && (size - start) / step > SLOP) {

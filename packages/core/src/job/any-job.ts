@@ -24,11 +24,35 @@ export type AnyCombine =
 /** One output pair, as passed to `final`. */
 export type Result = readonly [key: unknown, value: unknown];
 
+/** Where a pass gets one of its inputs: from the run's input with this name, or from an earlier pass. */
+export type Origin =
+  | { readonly input: string; readonly pass?: undefined }
+  | { readonly pass: number; readonly input?: undefined };
+
+/** The place of a job in a graph of passes. */
+export interface PassLinks {
+  readonly index: number;
+  /** One for each input. */
+  readonly origins: readonly Origin[];
+  /** The passes whose output is a side file, by the file's name. Each must have one reduce task. */
+  readonly sideFiles: Readonly<Record<string, number>>;
+  /** Where the parts go within the run's output: '' is the top. Null for an intermediate pass. */
+  readonly directory: string | null;
+}
+
+/** The parts of a job that read and map one input. */
+export type Mapper = Pick<
+  AnyJob,
+  'input' | 'readsRows' | 'source' | 'map' | 'mapSetup' | 'mapCleanup'
+>;
+
 /** A job of any record, key and value types, as `job()` returns it. */
 export interface AnyJob {
   readonly [JOB]: true;
   readonly name: string;
   readonly map: MapFunction<unknown, unknown, unknown>;
+  /** Present if the definition had no `map`: the error to throw unless `pipeline()` supplies one. */
+  readonly lacksMap?: Error | undefined;
   readonly mapSetup: SetupFunction<MapContext> | null;
   readonly mapCleanup: CleanupFunction<MapContext> | null;
   readonly combine: AnyCombine;
@@ -48,10 +72,16 @@ export interface AnyJob {
   readonly reduces: number | null;
   /** Null means `lines()`, which core cannot import. */
   readonly input: InputFormat<unknown> | null;
+  /** Replaces the default input format by `rows()`. */
+  readonly readsRows?: boolean | undefined;
   /** In-memory records that replace input files. */
   readonly source: Iterable<unknown> | (() => Iterable<unknown>) | null;
   readonly final: ((results: Iterable<Result>) => void) | null;
   readonly sortValues: boolean;
+  /** Absent for a job that runs on its own. */
+  readonly links?: PassLinks;
+  /** Present if the pass has several inputs. A map task selects one with `withInput`. */
+  readonly mappers?: readonly Mapper[] | undefined;
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
   readonly instantiate?: () => AnyJob;
 }

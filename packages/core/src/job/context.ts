@@ -26,7 +26,7 @@ export interface Context {
   /** Sets the task's status message, on hosts that show one. */
   status(text: string): void;
   /**
-   * Returns a pseudorandom number in [0, 1). The sequence is seeded by the job's name and the task,
+   * Returns a pseudorandom number in [0, 1). The sequence is seeded by the job's name, its place in a pipeline and the task,
    * so every attempt on every host gets the same numbers. Throws in a combine function.
    */
   random(): number;

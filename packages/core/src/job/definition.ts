@@ -6,7 +6,7 @@ import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { Result } from './any-job.ts';
 import type { Context, MapContext } from './context.ts';
-import type { Emit, EmitOutput } from './functions.ts';
+import type { Emit } from './functions.ts';
 import type { OutputFormat } from './output-format.ts';
 
 /** The properties of every job. */
@@ -35,7 +35,7 @@ interface JobProperties<R, K> {
 }
 
 /** The properties of a job with a reduce phase. */
-interface ReduceProperties<K, V> {
+interface ReduceProperties<K, V, OK, OV> {
   /** The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`] */
   readonly value?: Codec<V>;
   /**
@@ -51,15 +51,16 @@ interface ReduceProperties<K, V> {
    * Called once per key, in key order within a task. `values` can be iterated only once, and their
    * order is unspecified unless `sortValues` is set.
    */
-  reduce(key: K, values: Iterable<V>, emit: EmitOutput, context: Context): void;
+  reduce(key: K, values: Iterable<V>, emit: Emit<OK, OV>, context: Context): void;
   /** Called once per reduce task before its first key. A task without input skips it. */
   reduceSetup?(context: Context): void;
   /** Called once per reduce task after its last key. A task without input skips it. */
-  reduceCleanup?(emit: EmitOutput, context: Context): void;
+  reduceCleanup?(emit: Emit<OK, OV>, context: Context): void;
 }
 
 /** A job whose combiner folds values `V` into accumulators `A`, which `reduce` then receives. */
-export interface FoldJob<R, K, V, A> extends JobProperties<R, K>, ReduceProperties<K, A> {
+export interface FoldJob<R, K, V, A, OK = unknown, OV = unknown>
+  extends JobProperties<R, K>, ReduceProperties<K, A, OK, OV> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */
@@ -69,7 +70,8 @@ export interface FoldJob<R, K, V, A> extends JobProperties<R, K>, ReduceProperti
 }
 
 /** A job with a combine function, or without a combiner. */
-export interface ReduceJob<R, K, V> extends JobProperties<R, K>, ReduceProperties<K, V> {
+export interface ReduceJob<R, K, V, OK = unknown, OV = unknown>
+  extends JobProperties<R, K>, ReduceProperties<K, V, OK, OV> {
   /** Called once per input record. It must be synchronous and deterministic. */
   map(record: R, emit: Emit<K, V>, context: MapContext): void;
   /** Called once per map task after its last record, even if the split has none. */
@@ -83,9 +85,22 @@ export interface ReduceJob<R, K, V> extends JobProperties<R, K>, ReducePropertie
 }
 
 /** A job with `sortValues` and no value codec, whose values are therefore strings. */
-export interface SortedTextJob<R, K> extends ReduceJob<R, K, string> {
+export interface SortedTextJob<R, K, OK, OV> extends ReduceJob<R, K, string, OK, OV> {
   readonly sortValues: true;
   readonly value?: never;
+}
+
+/**
+ * A later job of a pipeline, which groups the pairs of the previous job as they are. By default, its
+ * keys sort by value, and its keys and values keep their types.
+ */
+export interface ReduceOnlyJob<K, V, A, OK, OV>
+  extends
+    Pick<JobProperties<never, K>, 'name' | 'final' | 'key' | 'output'>,
+    ReduceProperties<K, A, OK, OV> {
+  readonly map?: never;
+  /** A fold or a combine function, as in a job with `map`. */
+  readonly combine?: FoldDefinition<V, A> | NonNullable<ReduceJob<never, K, V>['combine']>;
 }
 
 /** A job without `reduce`. It writes what `map` emits, unsorted, to one part per split. */

@@ -10,10 +10,12 @@ import type { InputFormat } from '../input/format.ts';
 import { emitRange } from './emit-range.ts';
 import type { Emit } from './functions.ts';
 import { job, type Job } from './job.ts';
+import { pipeline } from './pipeline.ts';
 
 type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 function expectSame<A, B>(_: Same<A, B>): void {}
+type TypesOf<J> = J extends Job<infer R, infer K, infer V> ? [R, K, V] : never;
 declare const pairs: InputFormat<[string, string]>;
 
 // Inferred from the fold in `combine`.
@@ -37,7 +39,7 @@ const byFold = job({
     emit(key);
   },
 });
-expectSame<typeof byFold, Job<string, string, number>>(true);
+expectSame<TypesOf<typeof byFold>, [string, string, number]>(true);
 
 job({
   map(line, emit) {
@@ -89,7 +91,7 @@ const byCodec = job({
     emit(key, count(values));
   },
 });
-expectSame<typeof byCodec, Job<[string, string], number, { stop: string }>>(true);
+expectSame<TypesOf<typeof byCodec>, [[string, string], number, { stop: string }]>(true);
 
 // Inferred from an annotated `emit`.
 const byAnnotation = job({
@@ -104,7 +106,7 @@ const byAnnotation = job({
     for (const value of values) emit(key, value);
   },
 });
-expectSame<typeof byAnnotation, Job<string, string, boolean>>(true);
+expectSame<TypesOf<typeof byAnnotation>, [string, string, boolean]>(true);
 
 // The defaults.
 const byDefault = job({
@@ -120,7 +122,7 @@ const byDefault = job({
     emit(key, count(values));
   },
 });
-expectSame<typeof byDefault, Job<string, string, unknown>>(true);
+expectSame<TypesOf<typeof byDefault>, [string, string, unknown]>(true);
 
 // Records come from the format or from the source.
 job({
@@ -141,7 +143,7 @@ const mapOnly = job({
     emit(line);
   },
 });
-expectSame<typeof mapOnly, Job<string, string, unknown>>(true);
+expectSame<TypesOf<typeof mapOnly>, [string, string, unknown]>(true);
 
 // With sortValues, values are strings unless there is a codec.
 const sorted = job({
@@ -154,7 +156,7 @@ const sorted = job({
     emit(key);
   },
 });
-expectSame<typeof sorted, Job<string, string, string>>(true);
+expectSame<TypesOf<typeof sorted>, [string, string, string]>(true);
 job({
   sortValues: true,
   map(line, emit) {
@@ -171,11 +173,11 @@ const numbers = job({
   },
   reduce() {},
 });
-expectSame<typeof numbers, Job<string, string, number>>(true);
+expectSame<TypesOf<typeof numbers>, [string, string, number]>(true);
 
 // Invalid definitions.
-// @ts-expect-error a job without map
-job({ reduce() {} });
+// @ts-expect-error a job without map or reduce
+job({});
 // @ts-expect-error count is not a fold
 job({ map() {}, combine: count, reduce() {} });
 // @ts-expect-error a combiner without a reducer
@@ -208,3 +210,20 @@ job({
   },
   reduce() {},
 });
+
+// Adjacent jobs of a pipeline must fit.
+const counts = job({
+  map: (line, emit) => emit(line, 1),
+  combine: sum,
+  reduce: (word, values, emit: Emit<string, number>) => emit(word, sum(values)),
+});
+const swap = job({
+  map: ([word, n]: [string, number], emit: Emit<number, string>) => emit(n, word),
+});
+const group = job({ reduce: (n: number, words: Iterable<string>, emit) => emit(n, [...words]) });
+pipeline([counts, swap, group]);
+pipeline([counts, byCodec]);
+// @ts-expect-error the keys are strings
+pipeline([counts, group]);
+// @ts-expect-error the records are pairs, not lines
+pipeline([counts, mapOnly]);

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import { count } from '../fold/count.ts';
 import { sum } from '../fold/sum.ts';
 import { isJob } from './any-job.ts';
+import { isPipeline } from './graph.ts';
 import { job } from './job.ts';
-import { isPipeline, pipeline } from './pipeline.ts';
+import { pipeline } from './pipeline.ts';
 
 const load = job as (definition: unknown) => unknown; // as a JavaScript file would call it
 const map = (): void => {};
@@ -11,7 +12,7 @@ const reduce = (): void => {};
 
 const INVALID: readonly [string, unknown, RegExp][] = [
   ['a missing definition', undefined, /expects an object, got undefined/],
-  ['a missing map', { reduce }, /no map/],
+  ['a job with no function', {}, /no map/],
   ['a map that is not a function', { map: 1 }, /"map" must be a synchronous function, got 1/],
   ['an async map', { map: async () => {} }, /"map" must be .* got an async function/],
   ['a generator', { map, *reduce() {} }, /"reduce" must be .* got a generator/],
@@ -80,8 +81,8 @@ test('isJob and isPipeline accept only their own kind', () => {
 });
 
 test('a pipeline needs at least one job, and only the first may have a source', () => {
-  const good = job({ map() {}, reduce() {} });
-  const sourced = job({ source: ['a'], map() {}, reduce() {} });
+  const good = job({ map(_: unknown) {}, reduce() {} });
+  const sourced = job({ source: [['a', 1]], map() {}, reduce() {} });
   expect(() => pipeline([])).toThrow(/one or more jobs/);
   expect(() => pipeline([{} as never])).toThrow(/one or more jobs/);
   expect(() => pipeline([good, sourced])).toThrow(/source/);

@@ -1,26 +1,52 @@
 // `job()`, the entry point of the job API.
 import { json } from '../codec/json.ts';
+import { ORDERED_CODEC } from '../codec/ordered-key.ts';
+import { ROW_CODEC } from '../codec/row.ts';
 import { text } from '../codec/text.ts';
 import { isFold } from '../fold/fold.ts';
 import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
-import type { FoldJob, MapOnlyJob, ReduceJob, SortedTextJob } from './definition.ts';
+import type { InputFormat } from '../input/format.ts';
+import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
+import { missingMapError } from './graph.ts';
 import type { CombineFunction } from './functions.ts';
 import { validateDefinition, type ValidDefinition } from './validate.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 
 declare const types: unique symbol;
 
-/** A job created by `job()`, which reads records `R` and maps them to keys `K` and values `V`. */
-export interface Job<R = unknown, K = unknown, V = unknown> extends AnyJob {
+/**
+ * A job created by `job()`, which reads records `R`, maps them to keys `K` and values `V`, and writes
+ * the pairs `Out`. `Input` is the type of its `input`.
+ */
+export interface Job<
+  R = unknown,
+  K = unknown,
+  V = unknown,
+  Out = unknown,
+  Input = unknown,
+> extends AnyJob {
   /** Carries the type parameters. It does not exist at run time. */
-  readonly [types]?: { readonly record: R; readonly key: K; readonly value: V };
+  readonly [types]?: {
+    readonly record: R;
+    readonly key: K;
+    readonly value: V;
+    readonly out: Out;
+    readonly input: Input;
+  };
 }
+
+/** Infers whether a definition has an `input`. */
+interface WithInput<Input> {
+  readonly input?: Input;
+}
+type MaybeFormat = InputFormat<unknown> | undefined;
 
 /**
  * Defines a MapReduce job. Make it the default export of a job file, or pass it to `run()`.
  *
- * - `map` (required), `combine`, `partition` and `reduce` process the data. They must be
- *   synchronous and deterministic. A job without `reduce` is map-only.
+ * - `map`, `combine`, `partition` and `reduce` process the data. They must be
+ *   synchronous and deterministic. A job without `reduce` is map-only. Only a later job of a
+ *   pipeline may omit `map`.
  * - `mapSetup`, `mapCleanup`, `reduceSetup` and `reduceCleanup` run at the start and end of a task.
  * - `input` or `source` provides the records, and `output` and `final` handle the results.
  * - `key` and `value` are the codecs for the pairs between `map` and `reduce`.
@@ -41,21 +67,51 @@ export interface Job<R = unknown, K = unknown, V = unknown> extends AnyJob {
  *   reduce(word, counts, emit) { emit(word, sum(counts)); },
  * });
  */
-export function job<V, A, R = string, K = string>(definition: FoldJob<R, K, V, A>): Job<R, K, V>;
-export function job<R = string, K = string>(definition: SortedTextJob<R, K>): Job<R, K, string>;
-export function job<R = string, K = string, V = unknown>(
-  definition: ReduceJob<R, K, V>,
-): Job<R, K, V>;
-export function job<R = string, K = string, V = unknown>(
-  definition: MapOnlyJob<R, K, V>,
-): Job<R, K, V>;
+export function job<
+  V,
+  A,
+  R = string,
+  K = string,
+  OK = unknown,
+  OV = unknown,
+  I extends MaybeFormat = undefined,
+>(definition: FoldJob<R, K, V, A, OK, OV> & WithInput<I>): Job<R, K, V, [OK, OV], I>;
+export function job<
+  R = string,
+  K = string,
+  OK = unknown,
+  OV = unknown,
+  I extends MaybeFormat = undefined,
+>(definition: SortedTextJob<R, K, OK, OV> & WithInput<I>): Job<R, K, string, [OK, OV], I>;
+export function job<
+  R = string,
+  K = string,
+  V = unknown,
+  OK = unknown,
+  OV = unknown,
+  I extends MaybeFormat = undefined,
+>(definition: ReduceJob<R, K, V, OK, OV> & WithInput<I>): Job<R, K, V, [OK, OV], I>;
+export function job<K = string, V = unknown, A = V, OK = unknown, OV = unknown>(
+  definition: ReduceOnlyJob<K, V, A, OK, OV>,
+): Job<[K, V], K, V, [OK, OV], undefined>;
+export function job<R = string, K = string, V = unknown, I extends MaybeFormat = undefined>(
+  definition: MapOnlyJob<R, K, V> & WithInput<I>,
+): Job<R, K, V, [K, V], I>;
 export function job(definition: unknown, ...surplus: unknown[]): Job {
   rejectSurplusArguments('job', surplus, 'Put all properties in one object.');
   const valid = validateDefinition(definition);
-  const sortValues = valid.sortValues ?? false;
+  const { name = 'job', sortValues = false } = valid;
+  // It is created here, so that its stack leads to the definition.
+  const lacksMap = valid.map === undefined ? missingMapError(name) : undefined;
+  const rejectRecord = (): never => {
+    throw missingMapError(name);
+  };
+  // Without `map`, the pairs of the previous pass must keep their types through the shuffle.
+  const [ordered, unordered] = lacksMap ? [ORDERED_CODEC, ROW_CODEC] : [text(), json()];
   return asJob({
-    name: valid.name ?? 'job',
-    map: valid.map.bind(definition),
+    name,
+    map: valid.map?.bind(definition) ?? rejectRecord,
+    lacksMap,
     mapSetup: valid.mapSetup?.bind(definition) ?? null,
     mapCleanup: valid.mapCleanup?.bind(definition) ?? null,
     combine: combineOf(valid, definition),
@@ -63,8 +119,8 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     reduceSetup: valid.reduceSetup?.bind(definition) ?? null,
     reduceCleanup: valid.reduceCleanup?.bind(definition) ?? null,
     partition: valid.partition?.bind(definition) ?? null,
-    key: valid.key ?? text(),
-    value: valid.value ?? (sortValues ? text() : json()),
+    key: valid.key ?? ordered,
+    value: valid.value ?? (sortValues ? ordered : unordered),
     output: valid.output ?? null,
     reduces: valid.reduce === undefined ? 0 : (valid.reduces ?? null),
     input: valid.input ?? null,

@@ -8,6 +8,8 @@ export interface PartFormatter {
   readonly quote?: string;
   /** Returns a record, including its final LF. `value` is undefined if none was emitted. */
   format(key: unknown, value: unknown): string;
+  /** @internal Returns the text after the last record. It is not called for a part without records. */
+  footer?(): string;
 }
 
 /**
@@ -19,6 +21,12 @@ export interface PartFormatter {
 export interface OutputFormat {
   /** Called once per part, and once by `job()` to report options that do not apply to output. */
   openOutput(): PartFormatter;
+  /** @internal The name of a built-in format. */
+  readonly builtIn?: string;
+  /** @internal The delimiter of CSV. */
+  readonly delimiter?: string;
+  /** @internal Present if each part is an archive of files, which have this format. */
+  readonly archived?: OutputFormat;
 }
 
 /** Returns whether a job's `output` is a format rather than a codec. */

@@ -3,54 +3,150 @@ import { unescapeBytes, unescapeText } from '../codec/escape.ts';
 import { codecName } from '../codec/wire.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
-import { asJob, isJob, type AnyJob } from './any-job.ts';
-import { isOutputFormat } from './output-format.ts';
+import { encodeRow } from '../codec/row.ts';
+import { asJob, isJob, type AnyJob, type Result } from './any-job.ts';
+import { graph, type Pipeline } from './graph.ts';
+import type { Job } from './job.ts';
+import { isOutputFormat, type OutputFormat } from './output-format.ts';
 
-const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
+/** Rejects a job without `input` whose records are not the pairs `Out`. */
+type Following<J, Out> =
+  J extends Job<infer R, unknown, unknown, unknown, infer Input>
+    ? [Input] extends [undefined]
+      ? Assumed<Out> extends R
+        ? J
+        : { readonly 'This job must take the [key, value] pairs of the previous job': Out }
+      : J
+    : J;
 
-/** A sequence of jobs created by `pipeline()`. */
-export interface Pipeline {
-  readonly [PIPELINE]: true;
-  readonly jobs: readonly AnyJob[];
-}
+/** The types of an `emit` without an annotation are unknown. They fit any pair. */
+type Assumed<Out> = Out extends [infer K, infer V]
+  ? [unknown extends K ? never : K, unknown extends V ? never : V]
+  : never;
+
+type OutOf<J> = J extends Job<unknown, unknown, unknown, infer Out> ? Out : unknown;
+
+/** Checks each job against the one before it. */
+type Chain<Jobs extends readonly unknown[]> = {
+  readonly [I in keyof Jobs]: I extends `${infer N extends number}`
+    ? N extends 0
+      ? Jobs[I]
+      : Following<Jobs[I], OutOf<[unknown, ...Jobs][N]>>
+    : Jobs[I];
+};
 
 /**
- * Chains jobs so that each reads the output parts of the previous one. Only the last job's output
- * is kept. Later jobs usually parse their input with `keyValue()`. With that format, `lines()` or
+ * Chains jobs so that each reads the output of the previous one. Only the last job's output is kept.
+ *
+ * A later job without `input` receives each `[key, value]` that the previous job emitted, and may omit
+ * `map`. Strings, numbers, bigints, booleans, Dates, null, arrays and plain objects keep their types.
+ * Annotate the `emit` of `reduce`, and TypeScript checks that the next job takes these pairs.
+ *
+ * A later job with `input` parses the previous job's parts as text. With `keyValue()`, `lines()` or
  * `bytes()`, tabs, line breaks and backslashes in a key or value arrive unchanged.
  *
- * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, or if any job but the
- * first has a `source` or an `encoding` other than UTF-8.
+ * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, if any job but the first
+ * has a `source` or an `encoding` other than UTF-8, or if a job would misread the `output` before it.
  * @example
- * export default pipeline([countWords, sortByCount]);
+ * const count = job({
+ *   map(line, emit) { for (const word of line.split(' ')) emit(word, 1); },
+ *   combine: sum,
+ *   reduce(word, counts, emit: Emit<number, string>) { emit(sum(counts), word); },
+ * });
+ * const group = job({ reduce(n: number, words: Iterable<string>, emit) { emit(n, [...words]); } });
+ * export default pipeline([count, group]);
  */
+export function pipeline<const Jobs extends readonly AnyJob[]>(
+  jobs: Jobs & NoInfer<Chain<Jobs>>,
+  ...none: []
+): Pipeline;
 export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
   const usage = 'Pass the jobs in one array, as in `pipeline([first, second])`.';
   rejectSurplusArguments('pipeline', none, usage);
   if (!Array.isArray(jobs) || jobs.length === 0 || !jobs.every(isJob)) {
-    throw new LispingError(
-      'LISPING_E_JOB_SHAPE',
+    throw shapeError(
       'pipeline() expects an array of one or more jobs',
-      { hint: 'Create each job with job(), then export `pipeline([first, second])`.' },
+      'Create each job with job(), then export `pipeline([first, second])`.',
     );
   }
-  const later = jobs.slice(1).find((job) => job.source !== null);
-  if (later !== undefined) {
-    throw new LispingError(
-      'LISPING_E_JOB_SHAPE',
-      `Job "${later.name}" has a source but is not the first job of its pipeline`,
-      { hint: 'Remove its `source`. Later jobs read the output of the previous job.' },
+  const passes = [...jobs];
+  if (passes[0]!.lacksMap) throw passes[0]!.lacksMap;
+  for (let pass = 1; pass < passes.length; pass++) {
+    const [writer, reader] = [passes[pass - 1]!, passes[pass]!];
+    assertCanFollow(writer, reader);
+    const connected = reader.input === null ? asPairs(writer, reader) : asText(writer, reader);
+    passes.splice(pass - 1, 2, ...connected);
+  }
+  return graph(
+    passes.map((job, pass) => ({
+      job,
+      inputs: [{ origin: pass === 0 ? { input: '' } : { pass: pass - 1 } }],
+      directory: pass === passes.length - 1 ? '' : null,
+    })),
+  );
+}
+
+function assertCanFollow(
+  { name: previous, output }: AnyJob,
+  { name, source, input }: AnyJob,
+): void {
+  if (source !== null) {
+    throw shapeError(
+      `Job "${name}" has a source but is not the first job of its pipeline`,
+      'Remove its `source`. Later jobs read the output of the previous job.',
     );
   }
-  for (const { name, input } of jobs.slice(1)) {
-    if (input?.encoding === undefined) continue;
-    throw new LispingError(
-      'LISPING_E_JOB_SHAPE',
+  if (input?.encoding !== undefined) {
+    throw shapeError(
       `Job "${name}" reads ${input.encoding} but is not the first job of its pipeline`,
-      { hint: 'Remove its `encoding`. The output of the previous job is UTF-8.' },
+      'Remove its `encoding`. The output of the previous job is UTF-8.',
     );
   }
-  return Object.freeze({ [PIPELINE]: true, jobs: connect(jobs) } as const);
+  const asPairsHint = `Remove \`output\` from "${previous}", and give "${name}" no \`input\`, so that it receives the [key, value] pairs.`;
+  if (!isOutputFormat(output) || output.builtIn === undefined) {
+    if (output === null || input !== null) return;
+    const message = `Job "${name}" has no input format, but job "${previous}" has an \`output\``;
+    throw shapeError(message, `${asPairsHint} Or give it an \`input\` that reads that text.`);
+  }
+  const { builtIn, delimiter } = output;
+  const hasHeader = output.openOutput().header !== '';
+  const options = [
+    ...(hasHeader ? ['header: true'] : []),
+    ...(delimiter === ',' ? [] : [`delimiter: ${JSON.stringify(delimiter)}`]),
+  ];
+  const fitting = `${builtIn}(${options.length === 0 ? '' : `{ ${options.join(', ')} }`})`;
+  const refuse = (problem: string): never => {
+    const message = `Job "${name}" ${problem}, but job "${previous}" writes ${fitting}`;
+    throw shapeError(message, `${asPairsHint} Or read the text with \`input: ${fitting}\`.`);
+  };
+  if (input === null) refuse('has no input format');
+  else if (input.name === 'keyValue') refuse('reads keyValue()');
+  else if (input.name !== builtIn) return;
+  else if (input.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
+  else if (input.delimiter !== delimiter)
+    refuse(`expects the delimiter ${JSON.stringify(input.delimiter)}`);
+}
+
+function shapeError(message: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
+}
+
+/** Writes each pair as a row. A pair without a value is an array of one element. */
+const PAIRS: OutputFormat = {
+  openOutput: () => ({
+    header: '',
+    format: (key, value) => `${encodeRow(value === undefined ? [key] : [key, value])}\n`,
+  }),
+};
+
+function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {
+  // Each record is a pair that `PAIRS` has written.
+  const identity: AnyJob['map'] = (pair, emit) => emit((pair as Result)[0], (pair as Result)[1]);
+  const map = reader.lacksMap ? identity : reader.map;
+  return [
+    asJob({ ...writer, output: PAIRS }),
+    asJob({ ...reader, readsRows: true, lacksMap: undefined, map }),
+  ];
 }
 
 type Unescape = (record: unknown) => unknown;
@@ -68,26 +164,15 @@ const UNESCAPE: ReadonlyMap<string, Unescape> = new Map<string, Unescape>([
   ],
 ]);
 
-/** Makes each job escape its output reversibly, if the next job can undo that. */
-function connect(jobs: readonly AnyJob[]): AnyJob[] {
-  const passes = [...jobs];
-  for (let pass = 1; pass < passes.length; pass++) {
-    const [writer, reader] = [passes[pass - 1]!, passes[pass]!];
-    const unescape = UNESCAPE.get(reader.input?.name ?? 'lines');
-    const { output } = writer;
-    const isEscaped = output === null || (!isOutputFormat(output) && codecName(output) === 'text');
-    if (unescape === undefined || !isEscaped) continue;
-    const { map } = reader;
-    passes[pass - 1] = asJob({ ...writer, escapesBackslash: true });
-    passes[pass] = asJob({
-      ...reader,
-      map: (record, emit, context) => map(unescape(record), emit, context),
-    });
-  }
-  return passes;
-}
-
-/** Returns whether `value` was created by `pipeline()`, even by another copy of Lisping. */
-export function isPipeline(value: unknown): value is Pipeline {
-  return typeof value === 'object' && value !== null && PIPELINE in value;
+/** Makes the writer escape its output reversibly, if the reader can undo that. */
+function asText(writer: AnyJob, reader: AnyJob): AnyJob[] {
+  const unescape = UNESCAPE.get(reader.input?.name ?? '');
+  const { output } = writer;
+  const isEscaped = output === null || (!isOutputFormat(output) && codecName(output) === 'text');
+  if (unescape === undefined || !isEscaped) return [writer, reader];
+  const { map } = reader;
+  return [
+    asJob({ ...writer, escapesBackslash: true }),
+    asJob({ ...reader, map: (record, emit, context) => map(unescape(record), emit, context) }),
+  ];
 }

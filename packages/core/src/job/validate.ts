@@ -20,7 +20,7 @@ import { isOutputFormat, type OutputFormat } from './output-format.ts';
 /** A validated definition with its type parameters erased. */
 export interface ValidDefinition {
   readonly name?: string;
-  readonly map: MapFunction<unknown, unknown, unknown>;
+  readonly map?: MapFunction<unknown, unknown, unknown>;
   readonly combine?: FoldDefinition<unknown, unknown> | CombineFunction<unknown, unknown>;
   readonly reduce?: ReduceFunction<unknown, unknown>;
   readonly partition?: PartitionFunction<unknown>;
@@ -101,7 +101,7 @@ export function validateDefinition(definition: unknown): ValidDefinition {
   const properties = withoutUndefined(definition);
   for (const [name, value] of Object.entries(properties)) checkProperty(name, value);
   const { map, reduce, combine, reduces, partition, sortValues, input, source } = properties;
-  if (map === undefined)
+  if (map === undefined && (reduce === undefined || (input ?? source) !== undefined))
     throw definitionError('The job has no map() function', 'Add `map(record, emit) { ... }`.');
   if (combine !== undefined) checkCombine(combine);
   if (reduce === undefined) {
@@ -127,7 +127,7 @@ export function validateDefinition(definition: unknown): ValidDefinition {
       'Keep `input` to read files, or `source` to read records from memory.',
     );
   }
-  return properties as unknown as ValidDefinition; // every property was checked above
+  return properties; // every property was checked above
 }
 
 function checkProperty(name: string, value: unknown): void {

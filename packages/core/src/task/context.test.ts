@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { runMap, runRecords } from '../../test/support/run-records.ts';
 import type { MapContext } from '../job/context.ts';
+import { graph } from '../job/graph.ts';
 import { job } from '../job/job.ts';
 import { createRandom } from './random.ts';
 
@@ -27,6 +28,15 @@ describe('random', () => {
     expect(runRecords(renamed, [['a', 'a']]).parts[0]).not.toBe(first);
     const [one, two] = first!.trimEnd().split('\n');
     expect(one).not.toBe(two);
+  });
+
+  test('differs between two passes of the same job', () => {
+    const again = graph([
+      { job: drawing, inputs: [{ origin: { input: '' } }] },
+      { job: drawing, inputs: [{ origin: { pass: 0 } }] },
+    ]);
+    const [first, second] = again.jobs.map((pass) => runRecords(pass, [['a']]).parts[0]);
+    expect(second).not.toBe(first);
   });
 
   test('throws in a combine function', () => {

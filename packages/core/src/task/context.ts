@@ -9,9 +9,6 @@ import { createRandom } from './random.ts';
 import { trackReads } from './job-warnings.ts';
 import type { TaskConfig } from './config.ts';
 
-/** Seeds `context.random()` along with the job and task, so that all hosts draw the same numbers. */
-const SEED = '';
-
 /** Creates the context of a reduce task. */
 export function createContext(
   config: TaskConfig,
@@ -35,7 +32,7 @@ function commonContext(
 ): Omit<Context, 'attempt'> {
   const { job, task, parameters, files = {}, onStatus } = config;
   const markParameterRead = trackReads('param', parameters, counters);
-  const markFileRead = trackReads('file', files, counters);
+  const markFileRead = trackReads('file', givenFiles(config), counters);
   const rejectSurplus = (signature: string, surplus: unknown): void => {
     if (surplus !== undefined) throw failures.record(surplusContextError(signature, surplus));
   };
@@ -55,7 +52,7 @@ function commonContext(
     },
     random(surplus?: unknown) {
       rejectSurplus('random()', surplus);
-      draw ??= createRandom(SEED, job.name, kind, task);
+      draw ??= createRandom(job.links?.index || '', job.name, kind, task);
       return draw();
     },
     file(name, surplus?: unknown) {
@@ -78,6 +75,14 @@ function commonContext(
       );
     },
   };
+}
+
+/** Leaves out the side files that are the output of earlier passes. */
+function givenFiles({ job, files = {} }: TaskConfig): Record<string, string> {
+  const ofPasses = job.links?.sideFiles ?? {};
+  return Object.fromEntries(
+    Object.entries(files).filter(([name]) => !Object.hasOwn(ofPasses, name)),
+  );
 }
 
 /** Creates the context of a map task. `position` returns the location of the current record. */

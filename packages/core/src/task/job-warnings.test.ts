@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CounterSet, sumCounters, type Counters } from './counters.ts';
-import { jobWarnings, trackReads } from './job-warnings.ts';
+import { passWarnings, trackReads, unusedWarnings } from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
 
@@ -14,16 +14,15 @@ function task(reads: readonly string[], messages: readonly string[]): Counters {
 
 test('counts all occurrences, and describes the first in task order', () => {
   const totals = sumCounters([task([], []), task([], ['z', 'y']), task([], ['a'])]);
-  expect(jobWarnings(totals, { parameters: {}, isEmpty: false })).toMatchObject({
+  expect(passWarnings(totals)).toMatchObject({
     warnings: [{ code: 'LISPING_W_LOCALE', message: 'z', count: 3 }],
   });
 });
 
 test('a parameter is unused only if no task has read it', () => {
   const totals = sumCounters([task(['c', 'other', 'c'], []), task(['c', 'a'], [])]);
-  const { counters, warnings } = jobWarnings(totals, { parameters, isEmpty: false });
-  expect(counters).toEqual({ own: 2 });
-  expect(warnings).toMatchObject([
+  expect(passWarnings(totals).counters).toEqual({ own: 2 });
+  expect(unusedWarnings('param', parameters, totals)).toMatchObject([
     { message: 'The job never read --param b, --param d', count: 2 },
   ]);
 });
@@ -33,7 +32,8 @@ test('a side file is tracked apart from a parameter of the same name', () => {
   const counters = new CounterSet();
   trackReads('param', { a: '' }, counters)('a');
   trackReads('file', files, counters)('b');
-  const found = jobWarnings(counters.snapshot(), { parameters: { a: '' }, files, isEmpty: false });
-  expect(found.counters).toEqual({});
-  expect(found.warnings).toMatchObject([{ message: 'The job never read --file a' }]);
+  expect(unusedWarnings('param', { a: '' }, counters.snapshot())).toEqual([]);
+  expect(unusedWarnings('file', files, counters.snapshot())).toMatchObject([
+    { message: 'The job never read --file a' },
+  ]);
 });

@@ -1,11 +1,11 @@
 // Collects the warnings of a finished job from its counters, in the same way on every host.
-import { LispingError } from '../errors/lisping-error.ts';
+import { describePass, LispingError } from '../errors/lisping-error.ts';
 import { WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
 /** Parameters or side files, by name. */
-type Named = Readonly<Record<string, string>>;
+type Named = Readonly<Record<string, unknown>>;
 
 /**
  * The flags whose names a job is expected to read. `prefix` is followed by a hexadecimal mask over
@@ -43,7 +43,7 @@ export function trackReads(
 }
 
 /** Returns one warning for all the `given` names that no task has read, or none. */
-function unusedWarnings(flag: TrackedFlag, given: Named, counters: Counters): Warning[] {
+export function unusedWarnings(flag: TrackedFlag, given: Named, counters: Counters): Warning[] {
   const { prefix, code } = TRACKED[flag];
   let mask = 0n;
   for (const name of Object.keys(counters)) {
@@ -60,19 +60,8 @@ export function createWarning(code: WarningCode, message: string, hint?: string)
   return { code, message, hint: hint ?? WARNINGS[code].hint, count: 1 };
 }
 
-/**
- * Returns the warnings of a job that succeeded, and its counters without those that carried them.
- *
- * @param totals - The counters of all passes.
- */
-export function jobWarnings(
-  totals: Counters,
-  {
-    parameters,
-    files = {},
-    isEmpty,
-  }: { readonly parameters: Named; readonly files?: Named | undefined; readonly isEmpty: boolean },
-): { counters: Counters; warnings: Warning[] } {
+/** Returns the warnings that a pass's counters carry, and its other counters. */
+export function passWarnings(totals: Counters): { counters: Counters; warnings: Warning[] } {
   const split = splitWarnings(totals);
   const counters = Object.entries(split.counters).filter(
     ([name]) => !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
@@ -81,16 +70,11 @@ export function jobWarnings(
   const warnings = split.warnings.map((warning) =>
     warning.code === 'LISPING_W_ENVIRONMENT' ? { ...warning, count: 1 } : warning,
   );
-  warnings.push(
-    ...unusedWarnings('param', parameters, totals),
-    ...unusedWarnings('file', files, totals),
-  );
-  if (isEmpty) warnings.push(emptyOutputWarning(totals));
   return { counters: Object.fromEntries(counters), warnings };
 }
 
 /** As on Hadoop, empty output is not an error, but it is usually a mistake. */
-function emptyOutputWarning(counters: Counters): Warning {
+export function emptyOutputWarning(counters: Counters): Warning {
   const code = 'LISPING_W_EMPTY_OUTPUT';
   const records = (name: string): number => counters[`lisping.${name}_records`] ?? 0;
   if (records('map_input') === 0)
@@ -108,7 +92,8 @@ function emptyOutputWarning(counters: Counters): Warning {
 export function rejectWarnings(warnings: readonly Warning[]): void {
   if (warnings.length === 0) return;
   const messages = warnings.map(
-    ({ code, message, count }) => `${message} (${code}${count > 1 ? `, ${count} times` : ''})`,
+    ({ code, message, count, pass }) =>
+      `${message} (${code}${pass ? ` in pass ${describePass(pass)}` : ''}${count > 1 ? `, ${count} times` : ''})`,
   );
   throw new LispingError('LISPING_E_STRICT', messages.join('; '), {
     hint: `${warnings.map(({ hint }) => hint).join(' ')} Without --strict, this is only a warning.`,

@@ -1,4 +1,9 @@
 // A task's position in its input, for error reports and `context.input`.
+import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeOrdered } from '../codec/ordered-key.ts';
+import { codecName } from '../codec/wire.ts';
+import { recordText } from '../errors/describe.ts';
+import type { AnyJob } from '../job/any-job.ts';
 import type { RecordRef } from '../errors/lisping-error.ts';
 
 /** Updated in place for every record. `text` is lazy, because only errors need it. */
@@ -12,4 +17,10 @@ export interface Position {
 /** Takes a snapshot of a position for an error. */
 export function recordAt({ input, offset, text }: Position): RecordRef {
   return { input, offset, text: text() };
+}
+
+/** Returns an encoded key as an error shows it. The user has not chosen the ordered encoding. */
+export function keyText(job: AnyJob, bytes: Uint8Array, start: number, end: number): string {
+  const text = decodeUtf8(bytes, start, end);
+  return codecName(job.key) === 'ordered' ? recordText(decodeOrdered(text)) : text;
 }

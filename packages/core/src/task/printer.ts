@@ -31,7 +31,11 @@ const REVERSIBLE_LINE: Uint8Array = BREAKS_LINE.slice();
 REVERSIBLE_LINE[BACKSLASH] = BACKSLASH;
 
 /** Appends the output line for a pair. Fails the task if the pair cannot be encoded. */
-export type Printer = (out: ByteWriter, key: unknown, value: unknown) => void;
+export interface Printer {
+  (out: ByteWriter, key: unknown, value: unknown): void;
+  /** Appends what follows the last pair. */
+  readonly end?: (out: ByteWriter) => void;
+}
 
 /** The state of the task that a printer reports to. */
 interface PrinterContext {
@@ -98,17 +102,20 @@ function printWith(
   failures: FailureTracker,
   onResult: TaskConfig['onResult'],
 ): Printer {
-  let { header } = formatter;
-  return (out, key, value) => {
+  let isEmpty = true;
+  const print: Printer = (out, key, value) => {
     if (key === undefined) throw failures.encodingFailed('key', missingKeyError());
     try {
-      writeUtf8(out, header + formatter.format(key, value));
+      writeUtf8(out, (isEmpty ? formatter.header : '') + formatter.format(key, value));
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
-    header = '';
+    isEmpty = false;
     onResult?.(key, value);
   };
+  const end = (out: ByteWriter): void =>
+    writeUtf8(out, isEmpty ? '' : (formatter.footer?.() ?? ''));
+  return Object.assign(print, { end });
 }
 
 type Put = (out: ByteWriter, item: unknown, escapes: Uint8Array, role: Role) => void;

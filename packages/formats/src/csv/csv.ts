@@ -60,11 +60,16 @@ export function csv(
   options: CsvOptions = {},
 ): InputFormat<CsvRecord | Partial<Record<string, string>>> | OutputFormat {
   const checked = checkCsvOptions(options);
-  const output: OutputFormat = { openOutput: () => openCsvOutput(options) };
+  const output: OutputFormat = {
+    builtIn: 'csv',
+    delimiter: checked.delimiter,
+    openOutput: () => openCsvOutput(options),
+  };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
   const format = utf8Csv(checked);
-  return { ...textFormat(format, options, !format.splittable), ...output };
+  const traits = { hasHeader: checked.header, ignoresFinalNewline: true };
+  return { ...textFormat(format, options, !format.splittable), ...traits, ...output };
 }
 
 /** Creates the input format for UTF-8, without the check for binary files. */

@@ -27,7 +27,9 @@ export function readSplits<R>(
   chunkBytes: number,
 ): SplitRead<R>[] {
   const files = [{ path: 'f', size: bytes.length }];
-  const splits = planSplits(files, splitBytes, format.splittable).sort((a, b) => a.start - b.start);
+  const splits = planSplits(files, splitBytes, () => format.splittable).sort(
+    (a, b) => a.start - b.start,
+  );
   return splits.map((split) => readSplit(format, bytes, split, chunkBytes));
 }
 

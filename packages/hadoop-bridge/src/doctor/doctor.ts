@@ -2,14 +2,18 @@
 // files that it creates along the way.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { nameNodeUrls, resourceManagerList } from '../conf/addresses.ts';
-import type { Configuration } from '../conf/configuration.ts';
-import { localConfiguration } from '../conf/local-configuration.ts';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import { childOf, homeOf } from '../hdfs/hdfs-path.ts';
-import type { RetryConfig } from '../hdfs/options.ts';
-import { webHdfs } from '../hdfs/webhdfs.ts';
-import { resolveUser } from '../security/resolve-user.ts';
+import {
+  childOf,
+  homeOf,
+  localConfiguration,
+  nameNodeUrls,
+  resolveUser,
+  resourceManagerList,
+  webHdfs,
+  type Configuration,
+  type Hdfs,
+  type RetryConfig,
+} from '@lisping/hdfs';
 import { readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
 import { checkQueue } from '../submit/preflight.ts';

@@ -1,11 +1,7 @@
 // The doctor's HDFS checks: NameNode reachability, write permission and a DataNode round trip.
 import { randomBytes } from 'node:crypto';
 import { isLispingError, LispingError, type InputFile } from '@lisping/core';
-import { childOf, parentOf } from '../hdfs/hdfs-path.ts';
-import { exists } from '../hdfs/exists.ts';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import type { HdfsOptions } from '../hdfs/options.ts';
-import { webHdfs } from '../hdfs/webhdfs.ts';
+import { childOf, exists, parentOf, webHdfs, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
 

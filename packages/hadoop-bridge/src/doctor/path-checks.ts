@@ -1,10 +1,14 @@
 // The doctor's checks of a job's input and output paths.
 import type { WalkOptions } from '@lisping/core';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import type { HdfsOptions } from '../hdfs/options.ts';
-import { parentOf } from '../hdfs/hdfs-path.ts';
-import { createWriteProbe } from '../hdfs/write-probe.ts';
-import { findInputs } from '../input/find-inputs.ts';
+import {
+  createWriteProbe,
+  hdfsFileSystem,
+  parentOf,
+  type Hdfs,
+  type HdfsOptions,
+} from '@lisping/hdfs';
+import { findFiles } from '@lisping/io';
+import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
@@ -25,7 +29,13 @@ export async function checkInputPaths(
   paths: DoctorPaths,
   options: WalkOptions,
 ): Promise<string> {
-  const files = await findInputs(hdfs, toClusterPaths(inputs, paths), options);
+  const files = await findFiles(
+    hdfsFileSystem(hdfs),
+    toClusterPaths(inputs, paths)
+      .map((path) => CLUSTER + path)
+      .join(),
+    options,
+  );
   await checkReadable(hdfs, files);
   const size = files.reduce((sum, file) => sum + file.size, 0);
   return `${files.length} ${files.length === 1 ? 'file' : 'files'}, ${size} bytes`;

@@ -2,8 +2,8 @@
 // nodes have both the Streaming jar and Node.
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
+import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
-import type { Hdfs } from '../hdfs/hdfs.ts';
 import { submit, type Submission, type SubmitOptions } from '../submit/submit.ts';
 import { readSmallFile } from './hdfs-checks.ts';
 import trialJob from './trial-job.ts';
@@ -40,7 +40,7 @@ export async function startTrial(
   const file = fileURLToPath(new URL(`trial-job.${EXTENSION}`, import.meta.url));
   const submission = submit({
     ...settings,
-    passes: [{ job: trialJob, reduces: 0 }],
+    jobs: [trialJob],
     bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
     inputs: [],
     output: `${directory}/trial-${randomBytes(4).toString('hex')}`,

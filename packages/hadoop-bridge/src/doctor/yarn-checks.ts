@@ -1,7 +1,7 @@
 // The doctor's YARN checks: the ResourceManager, the NodeManagers and the history server.
 import { LispingError } from '@lisping/core';
+import { redactUrl } from '@lisping/hdfs';
 import * as v from 'valibot';
-import { redactUrl } from '../conf/redact-url.ts';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import {
   request,

@@ -1,26 +1,28 @@
 // The process that Hadoop Streaming starts as a mapper or reducer. It exits with 0 once it has read
 // all input and written all output. On failure it writes an error report to standard error.
-import { readFileSync, realpathSync } from 'node:fs';
+import { openSync, readFileSync, realpathSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
+import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
-  isJob,
   isLispingError,
-  isPipeline,
-  pendingWorkError,
+  isOutputFormat,
+  passesOf,
   LispingError,
-  drainTimeoutMs,
   toLispingError,
   type AnyJob,
   type ErrorCode,
   type RecordRef,
 } from '@lisping/core';
 import { taskEnvironment } from './environment.ts';
-import { startHeartbeat } from './heartbeat.ts';
-import type { ChildResult } from './map-child.ts';
-import type { ChildSettings } from './plan.ts';
+import { startHeartbeat, type Heartbeat } from './heartbeat.ts';
+import type * as HdfsAccess from './hdfs-access.ts';
+import { decodeManifestLine } from './manifest.ts';
+import type { ChildResult, MapChild } from './map-child.ts';
+import { HDFS_ACCESS_NAME, type ChildSettings } from './plan.ts';
 import { readSettings } from './program.ts';
 import { createStatus, oneLine, reportCounters, reportFailure } from './reporter.ts';
 import { readStream } from './standard-input.ts';
@@ -34,6 +36,9 @@ const kind = KINDS.find((known) => known === process.argv[2]) ?? 'map';
  * The URL of this bundle, as it appears in stack traces. `import.meta.url` is a placeholder here.
  */
 const program = pathToFileURL(realpathSync(process.argv[1] ?? ''));
+/** These are resolved before the job can change the working directory. */
+const HDFS_ACCESS_URL = pathToFileURL(HDFS_ACCESS_NAME);
+const PART_PATH = resolve('lisping-part');
 let phase: 'loading' | 'running' | 'ended' = 'loading';
 let jobName = 'job';
 const output = new ByteOutput(isolateOutput());
@@ -62,13 +67,25 @@ export async function runChild(exported: unknown): Promise<void> {
     const job = jobOf(exported, settings.pass);
     jobName = job.name;
     phase = 'running';
-    const before = process.getActiveResourcesInfo();
-    const { counters, recordsRead } = runWithHeartbeat(job);
-    const left = pendingWorkError(before, process.getActiveResourcesInfo());
-    await drainEventLoop(); // an error thrown by a timer is more useful than "a timer was pending"
+    const heartbeat = startHeartbeat({
+      timeoutMs: environment.timeoutMs,
+      stuckAfterMs: settings.stuckAfterMs,
+    });
+    const hdfs = await connectToHdfs();
+    const direct =
+      kind === 'map' && settings.input === 'manifest' ? await hdfs?.openSplit() : undefined;
+    const uploads = settings.writesFiles && (kind === 'reduce' || settings.reduces === 0);
+    const sink = uploads ? new ByteOutput(openSync(PART_PATH, 'w')) : output;
+    const pendingWork = watchPendingWork();
+    const { counters, recordsRead } = run(job, heartbeat, sink, direct);
+    const left = pendingWork();
+    await waitUntilIdle(); // an error thrown by a timer is more useful than "a timer was pending"
     if (left !== null) fail(left);
+    const task = direct?.task ?? environment.task;
+    const writesArchives = isOutputFormat(job.output) && job.output.archived !== undefined;
+    if (uploads) await hdfs?.upload({ task, writesArchives, onProgress: heartbeat.onProgress });
     const all = reportReads(counters, (read) => findPortableSourceLocation(read, program.href));
-    reportCounters(all, recordsRead, { kind, task: environment.task });
+    reportCounters(all, recordsRead, { kind, task });
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
   } catch (error) {
@@ -76,17 +93,45 @@ export async function runChild(exported: unknown): Promise<void> {
   }
 }
 
-function runWithHeartbeat(job: AnyJob): ChildResult {
-  const { timeoutMs } = environment;
-  const heartbeat = startHeartbeat({ timeoutMs, stuckAfterMs: settings.stuckAfterMs });
+/** Loads the bundle with the HDFS client, if the pass has shipped it. */
+async function connectToHdfs() {
+  if (settings.hdfs === undefined) return undefined;
+  const access = (await import(HDFS_ACCESS_URL.href)) as typeof HdfsAccess; // built by bundleHdfsAccess
+  const options = access.clientOptions(settings.hdfs, environment.tokenFile);
+  const { compress } = settings;
+  return {
+    async openSplit(): Promise<MapChild['direct']> {
+      const [input, chunks] = [readStream(), [] as Uint8Array[]];
+      for (let chunk = input.next(); chunk !== null; chunk = input.next())
+        chunks.push(chunk.slice());
+      const line = decodeManifestLine(Buffer.concat(chunks).toString());
+      return { ...line, read: await access.startReader(options, HDFS_ACCESS_URL) };
+    },
+    upload: (part: { task: number; writesArchives: boolean; onProgress: () => void }) =>
+      access.uploadPart(options, {
+        ...part,
+        compress,
+        path: PART_PATH,
+        directory: environment.outputDirectory,
+      }),
+  };
+}
+
+function run(
+  job: AnyJob,
+  heartbeat: Heartbeat,
+  sink: ByteOutput,
+  direct: MapChild['direct'],
+): ChildResult {
   const onStatus = createStatus((text) => heartbeat.status(oneLine(text)));
   return runTask({
     kind,
     job,
     settings,
     environment,
+    direct,
     input: readStream(),
-    output,
+    output: sink,
     onProgress: heartbeat.onProgress,
     onLate: fail,
     onStatus,
@@ -95,25 +140,9 @@ function runWithHeartbeat(job: AnyJob): ChildResult {
 }
 
 function jobOf(exported: unknown, pass: number): AnyJob {
-  const jobs = isPipeline(exported) ? exported.jobs : [exported];
-  const job = jobs[pass];
-  if (isJob(job)) return job;
+  const job = passesOf(exported)?.[pass];
+  if (job !== undefined) return job;
   throw new LispingError('LISPING_E_NOT_A_JOB', 'The default export of the job file is not a job');
-}
-
-const POLL_MS = 20;
-
-/** Waits briefly for the job's pending async work, so that late errors and emits are reported. */
-async function drainEventLoop(): Promise<void> {
-  const began = performance.now();
-  await new Promise((resolve) => setTimeout(resolve, 1));
-  await new Promise((resolve) => {
-    setInterval(() => {
-      const timeoutMs = drainTimeoutMs(process.getActiveResourcesInfo());
-      if (performance.now() - began > timeoutMs) resolve(null);
-    }, POLL_MS).unref();
-    process.once('beforeExit', resolve);
-  });
 }
 
 /** Reports the error and exits. */

@@ -10,9 +10,12 @@ export interface TaskEnvironment {
   readonly inputLength: number;
   /** Hadoop kills a task that reports no progress for this long. 0 means no timeout. */
   readonly timeoutMs: number;
+  /** The URL of the directory whose content Hadoop commits if this attempt succeeds. */
+  readonly outputDirectory: string;
+  /** The file with the container's credentials. */
+  readonly tokenFile: string | undefined;
 }
 
-const STAND_IN = /^.*?\/lisping-stand-ins(\/.*)\.empty$/s;
 const TIMEOUT_MS = 600_000; // Hadoop's default
 
 /**
@@ -27,15 +30,12 @@ export function taskEnvironment(
   return {
     task: numberOf(env['mapreduce_task_partition']) ?? 0,
     attempt: numberOf(env['mapreduce_task_attempt_id']?.split('_').at(-1)) ?? 0,
-    inputFile: pathOf(env['mapreduce_map_input_file'] ?? '').replace(STAND_IN, '$1'),
+    inputFile: pathOf(env['mapreduce_map_input_file'] ?? ''),
     inputLength: numberOf(env['mapreduce_map_input_length']) ?? 0,
     timeoutMs: numberOf(env['mapreduce_task_timeout']) ?? TIMEOUT_MS,
+    outputDirectory: env['mapreduce_task_output_dir'] ?? '',
+    tokenFile: env['HADOOP_TOKEN_FILE_LOCATION'],
   };
-}
-
-/** The path of a plain file in `directory` that Hadoop reads in place of the empty file `path`. */
-export function standInPath(directory: string, path: string): string {
-  return `${directory}/lisping-stand-ins${path}.empty`;
 }
 
 function numberOf(text: string | undefined): number | undefined {

@@ -10,6 +10,8 @@ import {
   runMapTask,
 } from '@lisping/core';
 import { inputFormatOf, NUMBERED_LINES } from '@lisping/formats';
+import type { ReadSplit } from './hdfs-access.ts';
+import type { ManifestLine } from './manifest.ts';
 import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';
@@ -26,6 +28,8 @@ export interface MapChild {
   readonly inputLength: number;
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
+  /** In the mode `manifest`: the task's line, which was all of its standard input. */
+  readonly direct?: (ManifestLine & { readonly read: ReadSplit }) | undefined;
   readonly input: ByteStream;
   readonly output: ByteOutput;
   /** Called before each record is mapped. */
@@ -46,11 +50,16 @@ export function runMapChild(child: MapChild): ChildResult {
   const { config, settings, input, output, onProgress } = child;
   const task = createStreamingMapTask(config, createPairOutput(settings, output));
   child.trackPosition(() => task.where());
+  const run = (bytes: MapInput | null): Counters => runMapTask(task, bytes, onProgress).counters;
+  const { direct } = child;
   const split = splitOf(child);
-  const { counters } = runMapTask(task, split, onProgress);
+  const counters =
+    direct === undefined || config.job.source !== null
+      ? run(split)
+      : direct.read({ ...direct, format: inputFormatOf(config.job) }, run);
   for (let chunk = input.next(); chunk !== null; chunk = input.next());
   output.flush();
-  return { counters, recordsRead: split?.recordsRead() ?? 0 };
+  return { counters, recordsRead: direct === undefined ? (split?.recordsRead() ?? 0) : 1 };
 }
 
 /** Standard input as a split, which counts the Hadoop records that it receives. */
@@ -61,6 +70,7 @@ interface CountingInput extends MapInput {
 function splitOf(child: MapChild): CountingInput | null {
   switch (child.settings.input) {
     case 'source':
+    case 'manifest':
       return null;
     case 'numbered-lines':
       return numberedLines(child);

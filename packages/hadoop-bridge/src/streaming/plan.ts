@@ -7,6 +7,18 @@ import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from
 
 /** The file name of the bundle in a task's working directory. */
 export const PROGRAM_NAME = 'lisping-job.mjs';
+/** The file name of the bundle of hdfs-access.ts. */
+export const HDFS_ACCESS_NAME = 'lisping-hdfs.mjs';
+
+/** How a task reaches HDFS by itself. */
+export interface HdfsSettings {
+  readonly nameNodes: readonly string[];
+  readonly user: string;
+  /** With Kerberos, the `host:port` or nameservice that selects the container's token. Otherwise null. */
+  readonly authority: string | null;
+  /** Further certificate authorities, as PEM. */
+  readonly ca: string | null;
+}
 
 /** The settings that are appended to the bundle for the mapper and reducer to read. */
 export interface ChildSettings {
@@ -17,7 +29,14 @@ export interface ChildSettings {
   readonly input: InputMode;
   /** See {@link StreamingOptions.headers}. */
   readonly headers: Readonly<Record<string, string>>;
+  /** The path that the job sees and the index of the input, for files where these are not their own and 0. */
+  readonly aliases: Readonly<Record<string, { readonly path: string; readonly input: number }>>;
   readonly pairs: PartitionMode;
+  /** The tasks that write output upload it themselves. */
+  readonly writesFiles: boolean;
+  readonly compress?: 'gzip' | undefined;
+  /** Present if tasks read a manifest or write files. */
+  readonly hdfs?: HdfsSettings | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   /** For each side file's name, its file name in the task's working directory. */
   readonly files?: Readonly<Record<string, string>>;
@@ -28,16 +47,17 @@ export interface ChildSettings {
   readonly combineBytes: number;
 }
 
-export interface StreamingOptions {
+export interface StreamingOptions extends Partial<
+  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 'hdfs'>
+> {
   readonly job: AnyJob;
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
   readonly reduces: number;
   readonly pass?: number;
-  readonly hasCompressedInput?: boolean;
+  /** Default: the mode for uncompressed files. */
+  readonly input?: InputMode;
   /** The result of `readHeaders`: the input files' headers in base64, by path. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Makes Hadoop compress the parts. */
-  readonly compress?: 'gzip' | undefined;
   readonly parameters?: Readonly<Record<string, string>>;
   /** See {@link ChildSettings.files}. */
   readonly files?: Readonly<Record<string, string>>;
@@ -53,11 +73,6 @@ export interface StreamingPlan {
   readonly mapper: string;
   /** Null for a map-only job. */
   readonly reducer: string | null;
-  readonly reduces: number;
-  /** With `source`, the submitter must supply one empty input file, to get one map task. */
-  readonly input: InputMode;
-  /** If false, each file is one split regardless of its size. */
-  readonly splittable: boolean;
   /** Serialized {@link ChildSettings}, to pass to `buildProgram`. */
   readonly settings: string;
   /** Job properties, for job.xml or `-D`. Do not trim the values: one may be a line break. */
@@ -74,8 +89,6 @@ const KEY_ONLY_READER = 'org.apache.hadoop.streaming.io.KeyOnlyTextOutputReader'
 /**
  * Plans the Streaming job for one pass.
  *
- * @throws LISPING_E_FORMAT if Hadoop Streaming cannot feed the job's input format.
- *
  * @example
  * const { mapper, reducer, properties } = planStreaming({ job, reduces: 3 });
  */
@@ -83,7 +96,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
   const { job, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
   const { stuckAfterMs = STUCK_AFTER_MS, combineBytes = COMBINE_BYTES } = options;
   assert(job.reduce !== null || reduces === 0, 'A job without reduce must have 0 reduce tasks');
-  const input = inputModeOf(job, options.hasCompressedInput);
+  const { input = inputModeOf(job), writesFiles = false, compress, hdfs } = options;
   const pairs = partitionModeOf(job, reduces);
   const settings: ChildSettings = {
     version: 1,
@@ -91,7 +104,11 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     reduces,
     input,
     headers: options.headers ?? {},
+    aliases: options.aliases ?? {},
     pairs,
+    writesFiles,
+    compress,
+    hdfs,
     parameters,
     ...(options.files !== undefined && { files: options.files }),
     environment: options.environment ?? jobEnvironment({}, {}),
@@ -101,9 +118,6 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
   return {
     mapper: commandLine([...node.map, PROGRAM_NAME, 'map']),
     reducer: reduces === 0 ? null : commandLine([...node.reduce, PROGRAM_NAME, 'reduce']),
-    reduces,
-    input,
-    splittable: input !== 'whole-files' && input !== 'undivided-files',
     settings: JSON.stringify(settings),
     properties: {
       'mapreduce.job.reduces': String(reduces),
@@ -120,7 +134,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
       'stream.jobconf.truncate.limit': '20000',
       'stream.stderr.reporter.prefix': REPORTER_PREFIX,
       ...LOSSLESS_PROPERTIES,
-      ...(options.compress === undefined ? {} : GZIP_PROPERTIES),
+      ...(writesFiles ? OWN_FILES_PROPERTIES : compress && GZIP_PROPERTIES),
       ...inputProperties(input),
       ...pairProperties(pairs, job.sortValues),
     },
@@ -133,6 +147,12 @@ const LOSSLESS_PROPERTIES: Readonly<Record<string, string>> = {
   'mapreduce.input.linerecordreader.line.maxlength': '2147483647',
   'mapreduce.map.failures.maxpercent': '0',
   'mapreduce.reduce.failures.maxpercent': '0',
+};
+
+/** Version 2 of the committer would leave the files of finished tasks visible if the job is killed. */
+const OWN_FILES_PROPERTIES: Readonly<Record<string, string>> = {
+  'mapred.output.format.class': 'org.apache.hadoop.mapred.lib.NullOutputFormat',
+  'mapreduce.fileoutputcommitter.algorithm.version': '1',
 };
 
 const GZIP_PROPERTIES: Readonly<Record<string, string>> = {
@@ -156,6 +176,7 @@ function inputProperties(input: InputMode): Record<string, string> {
   switch (input) {
     case 'numbered-lines':
     case 'source':
+    case 'manifest':
       return withOffsets;
     case 'whole-files':
     case 'undivided-files':

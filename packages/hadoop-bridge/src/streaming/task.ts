@@ -5,13 +5,14 @@ import {
   isOutputFormat,
   LispingError,
   SOURCE_FILE,
+  withInput,
   type AnyJob,
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
 import { NATIVE_TEXT } from '@lisping/formats';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
-import { runMapChild, type ChildResult } from './map-child.ts';
+import { runMapChild, type ChildResult, type MapChild } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
 import { runReduceChild } from './reduce-child.ts';
 import { reportCounters } from './reporter.ts';
@@ -21,7 +22,7 @@ import { ByteOutput } from './standard-output.ts';
 export type TaskKind = 'map' | 'reduce';
 
 /** The arguments of {@link runTask}. */
-export interface Task {
+export interface Task extends Pick<MapChild, 'direct'> {
   readonly kind: TaskKind;
   readonly job: AnyJob;
   readonly settings: ChildSettings;
@@ -39,11 +40,13 @@ export interface Task {
 
 /** Runs a task to completion. */
 export function runTask(options: Task): ChildResult {
-  const { kind, job, settings, environment, input, output, onProgress, trackPosition } = options;
+  const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
   const { task, attempt, inputFile, inputLength } = environment;
+  const file = direct?.file ?? settings.aliases[inputFile] ?? { path: inputFile, input: 0 };
+  const job = withInput(options.job, file.input);
   const config: TaskConfig = {
-    job: rejectingCarriageReturns(job),
-    task,
+    job: settings.writesFiles ? job : rejectingCarriageReturns(job),
+    task: direct?.task ?? task,
     attempt,
     reduces: settings.reduces,
     parameters: settings.parameters,
@@ -57,11 +60,16 @@ export function runTask(options: Task): ChildResult {
   const common = { settings, input, output, onProgress, trackPosition };
   switch (kind) {
     case 'map': {
-      const file =
-        settings.input === 'source' ? SOURCE_FILE : displayFile(inputFile, settings.pass);
+      const path = job.source === null ? file.path : SOURCE_FILE;
       const encoded = settings.headers[inputFile];
       const header = encoded === undefined ? undefined : Buffer.from(encoded, 'base64');
-      return runMapChild({ ...common, header, config: { ...config, file }, inputLength });
+      return runMapChild({
+        ...common,
+        header,
+        direct,
+        config: { ...config, file: path },
+        inputLength,
+      });
     }
     case 'reduce':
       return runReduceChild({ ...common, config });
@@ -84,11 +92,6 @@ function rejectingCarriageReturns(job: AnyJob): AnyJob {
     );
   };
   return { ...job, output: { openOutput: () => ({ header: part.header, format }) } };
-}
-
-/** Later passes see `pass-0/part-00000`, as in `lisping run`, without the random work directory. */
-function displayFile(path: string, pass: number): string {
-  return pass === 0 ? path : path.split('/').slice(-2).join('/');
 }
 
 /** A task that a stub child, started by Hadoop, delegates to this process. */

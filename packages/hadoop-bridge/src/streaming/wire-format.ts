@@ -1,6 +1,6 @@
 // Chooses how a job's input and pairs pass through unmodified Hadoop Streaming. The job properties
 // and the child's settings are both derived from this choice, so they always agree.
-import { codecName, LispingError, type AnyJob } from '@lisping/core';
+import { codecName, withInput, type AnyJob } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 
 /**
@@ -10,8 +10,10 @@ import { inputFormatOf } from '@lisping/formats';
  * - `undivided-files`: Hadoop sends each file as one record. It does not report the decompressed
  *   length of a file, without which `whole-files` cannot tell whether the file ends with LF.
  * - `source`: the job supplies its own records, and the child ignores Hadoop's input.
+ * - `manifest`: Hadoop sends a line that describes the split, and the child reads it from HDFS.
  */
-export type InputMode = 'numbered-lines' | 'whole-files' | 'undivided-files' | 'source';
+export type InputMode =
+  'numbered-lines' | 'whole-files' | 'undivided-files' | 'source' | 'manifest';
 
 /**
  * How pairs are partitioned.
@@ -22,21 +24,21 @@ export type InputMode = 'numbered-lines' | 'whole-files' | 'undivided-files' | '
  */
 export type PartitionMode = 'none' | 'hash' | 'first-field' | 'token';
 
-/** @throws LISPING_E_FORMAT if Hadoop Streaming cannot feed the job's input format. */
+/** A Hadoop job has one mode, so inputs that need different ones get a manifest. */
 export function inputModeOf(job: AnyJob, hasCompressedInput = false): InputMode {
+  const inputs = job.mappers?.map((_, input) => withInput(job, input)) ?? [job];
+  const [mode, ...others] = inputs.map((each) => modeOf(each, hasCompressedInput));
+  return others.every((other) => other === mode && mode !== 'source') ? mode! : 'manifest';
+}
+
+function modeOf(job: AnyJob, hasCompressedInput: boolean): InputMode {
   if (job.source !== null) return 'source';
   const format = inputFormatOf(job);
-  if (format.openNumbered !== undefined) return 'numbered-lines';
-  // A final LF makes no difference to CSV, whose files may be too large for one record.
-  const needsLastByte = hasCompressedInput && format.name !== 'csv';
-  if (!format.splittable) return needsLastByte ? 'undivided-files' : 'whole-files';
-  throw new LispingError(
-    'LISPING_E_FORMAT',
-    `Input format ${format.name} has its own split rules, which Hadoop Streaming does not support`,
-    {
-      hint: 'Set `splittable: false` on the format, or implement openNumbered if its records are lines.',
-    },
-  );
+  if (format.splittable)
+    return format.openNumbered && !format.planSplits ? 'numbered-lines' : 'manifest';
+  return hasCompressedInput && format.ignoresFinalNewline !== true
+    ? 'undivided-files'
+    : 'whole-files';
 }
 
 export function partitionModeOf(job: AnyJob, reduces: number): PartitionMode {
@@ -47,4 +49,4 @@ export function partitionModeOf(job: AnyJob, reduces: number): PartitionMode {
 }
 
 /** The field partitioner decodes keys as UTF-8, so it would hash invalid bytes as U+FFFD. */
-const ALWAYS_UTF8 = new Set(['text', 'int', 'json', 'sortableInt', 'sortableNumber']);
+const ALWAYS_UTF8 = new Set(['text', 'int', 'json', 'sortableInt', 'sortableNumber', 'ordered']);

@@ -1,8 +1,6 @@
 // Extracts the settings that a submission needs from the cluster's configuration, falling back to
 // Hadoop's defaults.
-import { replaceWildcardHost } from '../conf/addresses.ts';
-import { parseCommaList } from '../conf/comma-list.ts';
-import type { Configuration } from '../conf/configuration.ts';
+import { parseCommaList, replaceWildcardHost, type Configuration } from '@lisping/hdfs';
 import {
   applicationAcls,
   applicationFields,

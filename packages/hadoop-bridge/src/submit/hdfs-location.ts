@@ -1,10 +1,14 @@
 // Resolves a job's input and output paths, which may be URIs, absolute, or relative to the home
 // directory.
 import { LispingError, splitPathList } from '@lisping/core';
-import { stripDefaultRpcPort } from '../conf/addresses.ts';
-import { assertNoToken } from '../conf/redact-url.ts';
-import { resolveInHome, normalizePath } from '../hdfs/hdfs-path.ts';
-import { authorityOf, parseServer } from '../hdfs/http/server.ts';
+import {
+  assertNoToken,
+  authorityOf,
+  normalizePath,
+  parseServer,
+  resolveInHome,
+  stripDefaultRpcPort,
+} from '@lisping/hdfs';
 
 /** The user and the cluster that paths are resolved against. */
 export interface PathContext {

@@ -6,9 +6,11 @@ import {
   HEADER_BYTES_MAX,
   headerOf,
   type InputFile,
+  type InputFormat,
+  withInput,
 } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
-import { inParallel } from './in-parallel.ts';
+import { inParallel } from '@lisping/io';
 
 const CONCURRENCY = 8;
 
@@ -23,10 +25,15 @@ export async function readHeaders(
   files: readonly InputFile[],
   read: (path: string, length: number) => AsyncIterable<Uint8Array>,
 ): Promise<Record<string, string>> {
-  const format = inputFormatOf(job);
-  if (format.headerLength === undefined) return {};
-  const plain = files.filter(({ path, size }) => size > 0 && compressionOf(path) === null);
-  const entries = await inParallel(CONCURRENCY, plain, async ({ path, size }) => {
+  const formatOf = ({ input }: InputFile): InputFormat<unknown> =>
+    inputFormatOf(withInput(job, input));
+  const plain = files.filter(
+    (file) =>
+      file.size > 0 && compressionOf(file.path) === null && 'headerLength' in formatOf(file),
+  );
+  const entries = await inParallel(CONCURRENCY, plain, async (file) => {
+    const { path, size } = file;
+    const format = formatOf(file);
     let head = Buffer.alloc(0);
     for await (const chunk of read(path, Math.min(size, HEADER_BYTES_MAX))) {
       head = Buffer.concat([head, chunk]);

@@ -1,6 +1,6 @@
 // Divides a task container's memory between the JVM and Node. Hadoop's defaults assume only a JVM.
 import { LispingError } from '@lisping/core';
-import type { Configuration } from '../conf/configuration.ts';
+import type { Configuration } from '@lisping/hdfs';
 import type { Properties } from './http/job-xml.ts';
 
 const JVM_OVERHEAD_MB = 150; // a JVM's non-heap memory

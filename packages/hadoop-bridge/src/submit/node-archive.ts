@@ -5,9 +5,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { sha256Of } from '@lisping/bundle';
 import { isLispingError, LispingError } from '@lisping/core';
-import { exists } from '../hdfs/exists.ts';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import { homeOf } from '../hdfs/hdfs-path.ts';
+import { exists, homeOf, type Hdfs } from '@lisping/hdfs';
 import type { CacheEntry } from './streaming-job.ts';
 
 const NAME = 'lisping-node';

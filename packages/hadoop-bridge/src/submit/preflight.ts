@@ -1,12 +1,15 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
-import { ambiguousPathError, splitPathList, LispingError, type InputFile } from '@lisping/core';
-import type { Configuration } from '../conf/configuration.ts';
-import { statusOrNull } from '../hdfs/exists.ts';
-import type { FileStatus, Hdfs } from '../hdfs/hdfs.ts';
-import { parentOf } from '../hdfs/hdfs-path.ts';
-import type { Access, WriteProbe } from '../hdfs/write-probe.ts';
-import { findInputs } from '../input/find-inputs.ts';
+import { ambiguousPathError, splitPathList, LispingError } from '@lisping/core';
+import {
+  parentOf,
+  statusOrNull,
+  type Access,
+  type Configuration,
+  type FileStatus,
+  type Hdfs,
+  type WriteProbe,
+} from '@lisping/hdfs';
 import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
@@ -21,25 +24,6 @@ interface OutputCheck {
   readonly output: string;
   readonly staging: string;
   readonly reduces: number;
-}
-
-export interface FileCheck extends OutputCheck {
-  /** HDFS paths and patterns. */
-  readonly inputs: readonly string[];
-  readonly recursive: boolean;
-}
-
-/**
- * Checks the output and returns the input files.
- *
- * @throws LISPING_E_HDFS_MISSING, LISPING_E_HDFS_PATH, or the errors of {@link checkOutput}.
- */
-export async function checkFiles(check: FileCheck): Promise<InputFile[]> {
-  const { hdfs, inputs, recursive, output } = check;
-  assertNoVariables('output', output);
-  const [, files] = await allInOrder([checkOutput(check), findInputs(hdfs, inputs, { recursive })]);
-  for (const { path } of files) assertNoVariables('input', path);
-  return files;
 }
 
 /** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */
@@ -57,7 +41,7 @@ export async function checkLists(
 }
 
 /** Hadoop would expand `${...}` in the path, and read or write a different file. */
-function assertNoVariables(what: 'input' | 'output', path: string): void {
+export function assertNoVariables(what: 'input' | 'output', path: string): void {
   const [variable] = /\$\{[^}$ ]+\}/.exec(path) ?? [];
   if (variable === undefined) return;
   const text = `The ${what} path ${path} contains ${variable}, which Hadoop would expand as a variable`;
@@ -69,6 +53,7 @@ function assertNoVariables(what: 'input' | 'output', path: string): void {
  */
 export async function checkOutput(check: OutputCheck): Promise<void> {
   const { hdfs, output, staging, reduces } = check;
+  assertNoVariables('output', output);
   await allInOrder([
     assertOutputMissing(hdfs, output),
     checkAccess(check),

@@ -2,20 +2,21 @@
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
 import { isLispingError, LispingError } from '@lisping/core';
 import {
+  localConfiguration,
   mayShareFileSystem,
   mergeConfigurations,
+  missingDirectoryNote,
   nameNodeUrls,
+  parseCommaList,
+  parseServer,
+  principalAt,
+  redactUrl,
+  resolveUser,
   resourceManagerList,
-} from '../conf/addresses.ts';
-import { parseCommaList } from '../conf/comma-list.ts';
-import type { Configuration } from '../conf/configuration.ts';
-import { localConfiguration, missingDirectoryNote } from '../conf/local-configuration.ts';
-import { redactUrl } from '../conf/redact-url.ts';
-import { parseServer } from '../hdfs/http/server.ts';
-import type { HdfsOptions } from '../hdfs/options.ts';
-import { unknownNameNode } from '../hdfs/resolve.ts';
-import { principalAt } from '../security/authenticate.ts';
-import { resolveUser } from '../security/resolve-user.ts';
+  unknownNameNode,
+  type Configuration,
+  type HdfsOptions,
+} from '@lisping/hdfs';
 import type { YarnOptions } from '../yarn/failover.ts';
 import {
   fetchConfiguration,

@@ -1,18 +1,10 @@
 // Prepares side files for Hadoop's distributed cache. A local file is uploaded with the job, and a
 // file in HDFS is referenced where it is.
-import { readFile } from 'node:fs/promises';
-import {
-  checkSideFileName,
-  isLispingError,
-  isUrl,
-  sideFileError,
-  sideFileSuffix,
-} from '@lisping/core';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import { toClusterPath, type PathContext } from './hdfs-location.ts';
+import { sideFileSuffix } from '@lisping/core';
+import { readAll, splitOrigin, type FileRef, type FileSystem } from '@lisping/io';
 import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
-export interface SideFiles {
+interface SideFiles {
   /** For each name, the file name in a task's working directory. */
   readonly linkNames: Readonly<Record<string, string>>;
   readonly files: readonly ShippedFile[];
@@ -22,38 +14,18 @@ export interface SideFiles {
 /** Hadoop keeps the cache as a comma-separated list of URIs, which it does not escape reliably. */
 const SAFE_PATH = /^[\w./=@-]+$/;
 
-/** Reads the local files and checks the others. @throws `LISPING_E_SIDE_FILE` */
 export async function prepareSideFiles(
-  hdfs: Pick<Hdfs, 'status'>,
-  paths: Readonly<Record<string, string>>,
-  home: PathContext,
+  fileSystem: FileSystem,
+  sideFiles: Readonly<Record<string, FileRef>>,
 ): Promise<SideFiles> {
   const files: ShippedFile[] = [];
   const links: CacheEntry[] = [];
   const linkNames: Record<string, string> = {};
-  for (const [index, [name, given]] of Object.entries(paths).entries()) {
-    checkSideFileName(name);
-    const link = `lisping-file-${index}${sideFileSuffix(given)}`;
-    linkNames[name] = link;
-    const refuse = (problem: string): never => {
-      throw sideFileError(name, given, problem);
-    };
-    if (!isUrl(given)) {
-      const bytes = await readFile(given).catch(({ code }: NodeJS.ErrnoException) =>
-        refuse(code === 'ENOENT' ? 'does not exist on this machine' : `cannot be read (${code})`),
-      );
-      files.push({ name: link, bytes });
-      continue;
-    }
-    const path = toClusterPath(given, home);
-    if (!SAFE_PATH.test(path)) refuse('may contain only letters, digits and _ . / = @ - on Hadoop');
-    const { kind } = await hdfs.status(path).catch((error: unknown) => {
-      if (isLispingError(error) && error.code === 'LISPING_E_HDFS_MISSING')
-        refuse('does not exist');
-      throw error;
-    });
-    if (kind !== 'file') refuse('is not a regular file');
-    links.push({ name: link, path });
+  for (const [index, [given, file]] of Object.entries(sideFiles).entries()) {
+    const name = (linkNames[given] = `lisping-file-${index}${sideFileSuffix(file.path)}`);
+    const [origin, path] = splitOrigin(file.location);
+    if (origin !== '' && SAFE_PATH.test(path)) links.push({ name, path });
+    else files.push({ name, bytes: await readAll(fileSystem, file) });
   }
   return { linkNames, files, links };
 }

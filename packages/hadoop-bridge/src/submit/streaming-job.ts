@@ -1,5 +1,5 @@
 // Describes one Hadoop Streaming job, independently of how it is submitted.
-import { planSplits, type InputFile } from '@lisping/core';
+import type { InputFile, Split } from '@lisping/core';
 import type { Properties } from './http/job-xml.ts';
 
 /** A file to place in every task's working directory. */
@@ -15,6 +15,21 @@ export interface CacheEntry {
   readonly path: string;
 }
 
+/** The planned input of a pass. All paths are absolute HDFS paths. */
+export interface StreamingInput {
+  readonly files: readonly InputFile[];
+  readonly splits: readonly Split[];
+  /** The size that the user asked for, or null. */
+  readonly splitBytes: number | null;
+  /** Whether Hadoop may divide the files. */
+  readonly splittable: boolean;
+  /** The paths and patterns that expand to `files`, if there are such. */
+  readonly paths: readonly string[] | null;
+  readonly recursive: boolean;
+  /** The file that Hadoop reads in place of the input, with the offset of each task's line. */
+  readonly manifest: { readonly path: string; readonly offsets: readonly number[] } | null;
+}
+
 export interface StreamingJob {
   readonly name: string;
   /** A command line in Streaming's syntax: words, optionally grouped by quotes. */
@@ -28,17 +43,7 @@ export interface StreamingJob {
   readonly archives: readonly CacheEntry[];
   /** The YARN queue, or null to let the cluster choose. */
   readonly queue: string | null;
-  /** Null to split at the block boundaries of the input files. */
-  readonly splitBytes: number | null;
-  readonly splittable: boolean;
+  readonly input: StreamingInput;
   /** An absolute HDFS path. */
   readonly output: string;
-}
-
-/** The number of map tasks that the job has for these files. */
-export function countMaps(
-  { splitBytes, splittable }: StreamingJob,
-  files: readonly InputFile[],
-): number {
-  return planSplits(files, splitBytes, splittable).length;
 }

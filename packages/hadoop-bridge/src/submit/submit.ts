@@ -1,59 +1,57 @@
-// Submits the passes of a job in sequence and reads the output. It chooses the route and runs all
-// preflight checks before it writes anything.
+// Runs a program on Hadoop: chooses the route, runs all preflight checks before it writes anything,
+// gives the program to the driver, and reads the output.
 import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
 import type { PortableBundle } from '@lisping/bundle';
-import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import {
-  BLOCK_BYTES_DEFAULT,
-  isLispingError,
-  LispingError,
-  passName,
-  sumCounters,
-  type AnyJob,
-  type Counters,
-  type InputFile,
   createWarning,
-  jobWarnings,
-  rejectWarnings,
+  LispingError,
+  outlineOf,
   WARNINGS,
+  type AnyJob,
   type Warning,
   type WarningCode,
 } from '@lisping/core';
-import type { Hdfs } from '../hdfs/hdfs.ts';
-import { parentOf } from '../hdfs/hdfs-path.ts';
-import { temporaryPathIn } from '../hdfs/temporary-path.ts';
-import type { HdfsOptions } from '../hdfs/options.ts';
-import { createWriteProbe } from '../hdfs/write-probe.ts';
-import { webHdfs } from '../hdfs/webhdfs.ts';
-import { findInputs } from '../input/find-inputs.ts';
-import { planStreaming, PROGRAM_NAME } from '../streaming/plan.ts';
-import { buildProgram } from '../streaming/program.ts';
+import { programOf, reducesOf, resolveInputs, runPasses, validateInputs } from '@lisping/driver';
+import type {
+  InputArgument,
+  Program,
+  ResolvedInputs,
+  RunProgress,
+  RunSummary,
+} from '@lisping/driver';
+import {
+  createWriteProbe,
+  defaultAuthority,
+  hdfsFileSystem,
+  nameNodeUrls,
+  parentOf,
+  temporaryPathIn,
+  webHdfs,
+  type Hdfs,
+  type HdfsOptions,
+} from '@lisping/hdfs';
+import {
+  committing,
+  FileSystems,
+  localFileSystem,
+  splitOrigin,
+  type OutputCommitter,
+} from '@lisping/io';
+import type { HdfsSettings } from '../streaming/plan.ts';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
-import { historyServerAt } from '../yarn/mapreduce-job.ts';
-import { commandInputs } from './cli/command-inputs.ts';
-import {
-  isCompressed,
-  needsStandIn,
-  splitBytesForCommand,
-  withStandIns,
-} from './compressed-input.ts';
-import { diagnoseFailure } from './diagnose/diagnose.ts';
-import { retryWhileUnreachable } from './http/poll.ts';
-import { toClusterPath, toClusterPaths } from './hdfs-location.ts';
-import { readHeaders } from './headers.ts';
-import { assertNotReserved } from './reserved-properties.ts';
-import { checkRecordsRead, jobCounters } from './output/counters.ts';
-import { taskMemory, type TaskMemory } from './memory.ts';
-import { SHIPPED_NODE, shipNode } from './node-archive.ts';
+import { allInOrder } from './all-in-order.ts';
+import { CLUSTER, HadoopEngine } from './engine.ts';
+import { toClusterPath, toClusterPaths, type PathContext } from './hdfs-location.ts';
+import { isKerberized } from './http/application-token.ts';
+import { createLauncher, type Launcher } from './launcher.ts';
+import { taskMemory } from './memory.ts';
+import { shipNode } from './node-archive.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
-import { readParts, checkFetchDirectory, type HdfsPart } from './output/parts.ts';
-import { checkFiles, checkLists, checkMemory, checkQueue } from './preflight.ts';
-import {
-  runOverHttp,
-  runThroughCommand,
-  type PassOptions,
-  type RunningPass,
-} from './running-pass.ts';
+import { readParts, type HdfsPart } from './output/parts.ts';
+import { assertNoVariables, checkLists, checkOutput } from './preflight.ts';
+import { assertNotReserved } from './reserved-properties.ts';
 import {
   findRoute,
   type CommandRoute,
@@ -61,23 +59,17 @@ import {
   type RouteOptions,
   type Via,
 } from './route.ts';
-import { prepareSideFiles, type SideFiles } from './side-files.ts';
-import { countMaps, type CacheEntry, type StreamingJob } from './streaming-job.ts';
-
-/** One job of a pipeline. */
-export interface Pass {
-  readonly job: AnyJob;
-  /** 0 for a job without `reduce`. */
-  readonly reduces: number;
-}
 
 /** Options of {@link submit}. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
-  readonly passes: readonly Pass[];
+  /** The job, or the passes of a pipeline. */
+  readonly jobs: readonly AnyJob[];
+  /** The value of `--reduces`. */
+  readonly reduces?: number | undefined;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
   /** HDFS paths, patterns or comma-separated lists of them. Empty for a job with a `source`. */
-  readonly inputs: readonly string[];
+  readonly inputs: readonly InputArgument[];
   /** Reads the subdirectories of input directories, to any depth. Default: false. */
   readonly recursive?: boolean;
   readonly output: string;
@@ -112,34 +104,21 @@ export type SubmitEvent =
   /** The application is being sent to YARN, and may be running from now on. */
   | { readonly kind: 'submitted'; readonly application: string }
   | { readonly kind: 'accepted'; readonly application: string }
-  | {
-      readonly kind: 'tasks';
-      /** The `hadoop` command reports only percentages. */
-      readonly unit: 'tasks' | 'percent';
-      readonly of: 'map' | 'reduce';
-      readonly done: number;
-      readonly total: number;
-    }
+  | { readonly kind: 'progress'; readonly progress: RunProgress }
   | { readonly kind: 'note'; readonly text: string };
 
 /** The result of a successful `submit()`. */
-export interface SubmitResult {
-  /** The job's name. For a pipeline, the names joined by ` + `. */
-  readonly job: string;
+export interface SubmitResult extends Omit<RunSummary, 'inputRecords'> {
   /** The output directory, as given in the options. */
   readonly output: string;
   /** How the job was submitted. */
   readonly via: Via;
   /** One YARN application id per pass. */
   readonly applications: readonly string[];
-  /** The number of records that the first pass read, or null if Hadoop returned no counters. */
+  /** The number of records that were read from the input, or null if Hadoop returned no counters. */
   readonly inputRecords: number | null;
   /** The files of the output, in order. */
   readonly parts: readonly HdfsPart[];
-  /** Summed over tasks and passes. */
-  readonly counters: Counters;
-  /** Problems that may have made the output wrong, one per code. */
-  readonly warnings: readonly Warning[];
 }
 
 export interface Submission {
@@ -161,7 +140,7 @@ export interface Submission {
  * - `succeeded`: all passes succeeded, and the output is complete.
  * - `ended`: the latest pass has ended, but the job has not succeeded.
  */
-export type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
+type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
 
 /**
  * Runs a job on a Hadoop cluster.
@@ -173,7 +152,7 @@ export type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
  * diagnostics, or with LISPING_E_HADOOP_JOB.
  *
  * @example
- * const { parts } = await submit({ passes: [{ job, reduces: 4 }], bundle, inputs: ['/in'], output: '/out', ... }).result;
+ * const { parts } = await submit({ jobs: [job], reduces: 4, bundle, inputs: ['/in'], output: '/out', ... }).result;
  */
 export function submit(options: SubmitOptions): Submission {
   const submitter = new Submitter(options);
@@ -185,68 +164,64 @@ export function submit(options: SubmitOptions): Submission {
   };
 }
 
+/** The cluster of a submission, and what it is to run. */
+interface Context {
+  readonly route: HttpRoute | CommandRoute;
+  readonly launcher: Launcher;
+  readonly hdfs: Hdfs;
+  readonly fileSystems: FileSystems;
+  readonly home: PathContext;
+  readonly program: Program;
+  /** An absolute HDFS path. */
+  readonly output: string;
+}
+
 class Submitter {
   readonly #options: SubmitOptions;
-  readonly #applications: string[] = [];
-  readonly #taskEnvironment: JobEnvironment;
-  /** The warnings of the submitter itself, as opposed to those of tasks. */
-  readonly #warnings = new Map<WarningCode, Warning>();
-  #hdfs: Hdfs | null = null;
-  #running: RunningPass | null = null;
+  /** The warnings from before the first pass. */
+  readonly #warnings: Warning[];
   readonly #stop = new AbortController();
+  #hdfs: Hdfs | null = null;
+  #engine: HadoopEngine | null = null;
   #hasSucceeded = false;
   #isOver = false;
-  /** This submission has claimed the output directory, and removes it if the job fails. */
-  #ownsOutput = false;
-  /** The number of parts that the last pass writes. */
-  #parts = 0;
-  #sideFiles: SideFiles = { linkNames: {}, files: [], links: [] };
 
   constructor(options: SubmitOptions) {
     this.#options = options;
-    this.#taskEnvironment = jobEnvironment(options.env, options.environment ?? process.env);
+    this.#warnings = [...options.bundle.warnings];
   }
 
   async run(): Promise<SubmitResult> {
-    const { passes, output, fetch, properties, environment = process.env } = this.#options;
+    const { output, compress, properties, environment = process.env } = this.#options;
+    const stop = this.#stop.signal;
     assertNotReserved(properties);
-    if (fetch !== null) await checkFetchDirectory(fetch);
-    const finding = findRoute({
-      ...this.#options,
-      environment,
-      onWait: this.#onWait,
-      stop: this.#stop.signal,
+    validateInputs(this.#options.jobs.map(outlineOf), {
+      command: 'submit',
+      inputs: this.#options.inputs,
     });
+    const fetch = await this.#openFetch();
+    const finding = findRoute({ ...this.#options, environment, onWait: this.#onNote, stop });
     // Nothing has to be cleaned up yet, so a kill need not wait for a silent server or KDC.
-    const killed = once(this.#stop.signal, 'abort').then(() => {
+    const killed = once(stop, 'abort').then(() => {
       throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
     });
     const route = await Promise.race([finding, killed]);
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
-    for (const warning of this.#options.bundle.warnings) this.#warnings.set(warning.code, warning);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     const context = this.#createContext(route);
-    this.#hdfs = context.hdfs;
     try {
-      const input = await this.#check(context);
-      if (this.#options.strict) rejectWarnings([...this.#warnings.values()]);
-      const counters = await this.#runPasses(context, input);
-      const summary = await this.#summarize(context, counters);
+      const summary = await this.#runPasses(context, await this.#check(context));
       this.#hasSucceeded = true;
-      const reading = {
-        count: this.#parts,
-        directory: fetch,
-        stop: this.#stop.signal,
-        compress: this.#options.compress,
-        format: passes.at(-1)?.job.output ?? null,
-      };
+      const { applications, outputs } = this.#engine!;
+      const isCounted = summary.warnings.every(({ code }) => code !== 'LISPING_W_NO_COUNTERS');
       return {
-        job: passes.map(({ job }) => job.name).join(' + '),
+        ...summary,
+        inputRecords: isCounted ? summary.inputRecords : null,
+        warnings: summary.warnings.map((warning) => withLogs(warning, applications)),
         output,
         via: route.via,
-        applications: this.#applications,
-        parts: await readParts(context.hdfs, context.output, reading),
-        ...summary,
+        applications,
+        parts: await readParts(context.hdfs, context.output, { outputs, compress, fetch, stop }),
       };
     } finally {
       await this.detach();
@@ -260,308 +235,226 @@ class Submitter {
 
   async kill(): Promise<void> {
     this.#stop.abort();
-    if (!this.#hasSucceeded) await this.#running?.kill();
+    if (!this.#hasSucceeded) await this.#engine?.running?.kill();
   }
 
   state(): SubmissionState {
     if (this.#hasSucceeded) return 'succeeded';
     if (this.#mayRun()) return 'running';
-    return this.#applications.length === 0 ? 'pending' : 'ended';
+    return this.#engine?.applications[0] === undefined ? 'pending' : 'ended';
+  }
+
+  /** While a pass may be running, its files must not be deleted. */
+  #mayRun(): boolean {
+    return this.#engine?.running?.mayRun() ?? false;
   }
 
   /** After one concurrent request has failed the submission, others may still be retrying. */
-  readonly #onWait = (text: string): void => {
+  readonly #onNote = (text: string): void => {
     if (!this.#isOver) this.#options.onEvent({ kind: 'note', text });
   };
 
   /** Also sends a note at once, because the warning may explain a failure. */
   #warn(code: WarningCode, text: string): void {
-    this.#warnings.set(code, createWarning(code, text));
-    this.#options.onEvent({ kind: 'note', text });
+    this.#warnings.push(createWarning(code, text));
+    this.#onNote(text);
   }
 
-  /** Collects the warnings. If `strict` rejects them, removes the output. */
-  async #summarize(
-    { hdfs, output }: SubmitContext,
-    passes: readonly Counters[],
-  ): Promise<Pick<SubmitResult, 'inputRecords' | 'counters' | 'warnings'>> {
-    const { parameters, strict } = this.#options;
-    const isCounted = !this.#warnings.has('LISPING_W_NO_COUNTERS');
-    const lastPhase = this.#options.passes.at(-1)?.reduces === 0 ? 'map' : 'reduce';
-    const found = jobWarnings(sumCounters(passes), {
-      parameters: isCounted ? parameters : {},
-      files: isCounted ? this.#sideFiles.linkNames : {},
-      isEmpty: isCounted && !passes.at(-1)?.[`lisping.${lastPhase}_output_records`],
-    });
-    const logs = this.#applications.map(
-      (id) => `\`yarn logs -applicationId ${id} | grep ${WARNING_PREFIX}\``,
-    );
-    const withLogs = (warning: Warning): Warning =>
-      warning.message === WARNINGS[warning.code].summary
-        ? { ...warning, hint: `${warning.hint} For the locations, run ${logs.join(' and ')}.` }
-        : warning;
-    const warnings = [...this.#warnings.values(), ...found.warnings.map(withLogs)];
-    if (strict && warnings.length > 0) {
-      await removeQuietly(hdfs, output);
-      rejectWarnings(warnings);
+  /** Tries out the directory of `--fetch`, so that it does not fail after the job has run. */
+  async #openFetch(): Promise<OutputCommitter | null> {
+    const { fetch } = this.#options;
+    if (fetch === null) return null;
+    const committer = await localFileSystem.committer(fetch, null);
+    try {
+      await committer.setupJob();
+    } finally {
+      await committer.abortJob();
     }
-    const inputRecords = passes[0]?.['lisping.map_input_records'] ?? (isCounted ? 0 : null);
-    return { inputRecords, counters: found.counters, warnings };
+    return committer;
   }
 
-  #createContext(route: Route): SubmitContext {
-    const { hdfs: clientOptions = {}, inputs, output: requested } = this.#options;
-    const { user, nameNodes, cluster, configuration } = route;
+  #createContext(route: Context['route']): Context {
+    const { user, nameNodes, cluster } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
-    const output = toClusterPath(requested, home);
-    const memoryMax = route.via === 'http' ? route.application.memoryMax : Number.POSITIVE_INFINITY;
-    const hdfsOptions = { ...clientOptions, nameNodes, user, onWait: this.#onWait };
+    const output = toClusterPath(this.#options.output, home);
+    const hdfsOptions = { ...this.#options.hdfs, nameNodes, user, onWait: this.#onNote };
+    const hdfs = (this.#hdfs = webHdfs(hdfsOptions));
+    const fileSystems = new FileSystems(hdfsFileSystem(hdfs));
+    const launcher = createLauncher(route, { hdfs, hdfsOptions });
     return {
       route,
-      hdfs: webHdfs(hdfsOptions),
-      hdfsOptions,
-      inputs: toClusterPaths(inputs, home),
+      launcher,
+      hdfs,
+      fileSystems,
+      home,
       output,
-      work: temporaryPathIn(parentOf(output)),
-      memory: taskMemory(configuration, memoryMax),
+      program: programOf(this.#options.jobs, fileSystems),
     };
   }
 
-  async #check({ route, hdfs, inputs, output }: SubmitContext): Promise<PassInput> {
-    const { passes, queue, recursive = false } = this.#options;
-    const { user } = route;
-    const reduces = Math.max(...passes.map((pass) => pass.reduces));
+  async #check({
+    route,
+    launcher,
+    hdfs,
+    fileSystems,
+    home,
+    program,
+    output,
+  }: Context): Promise<ResolvedInputs> {
+    const { user, nameNodes } = route;
+    const reduces = Math.max(...reducesOf(program.passes, this.#options.reduces));
     const staging = `${route.cluster.staging}/${user}`;
-    const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes: route.nameNodes, user });
+    const locate = (list: string): string =>
+      toClusterPaths([list], home)
+        .map((path) => CLUSTER + path)
+        .join();
+    const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes, user });
     try {
-      const home = { user, nameNodes: route.nameNodes, fileSystem: route.cluster.fileSystem };
-      await checkLists(hdfs, this.#options.inputs, home);
-      this.#sideFiles = await prepareSideFiles(hdfs, this.#options.files ?? {}, home);
-      const [files, queues] = await Promise.all([
-        checkFiles({ hdfs, probe, inputs, recursive, output, staging, reduces }),
-        route.via === 'http' ? route.resourceManager.queues() : null,
+      await checkLists(
+        hdfs,
+        this.#options.inputs.filter((input) => typeof input === 'string'),
+        home,
+      );
+      const [, inputs] = await allInOrder([
+        checkOutput({ hdfs, probe, output, staging, reduces }),
+        resolveInputs(program.passes, { ...this.#options, command: 'submit', locate }, fileSystems),
+        launcher.check(this.#options.queue),
       ]);
-      const [first] = passes;
-      if (first !== undefined && route.via === 'cli') {
-        splitBytesForCommand(files, this.#options.splitBytes, planStreaming(first).splittable);
-      }
-      const enclosing = inputs.find((input) => output.startsWith(`${input}/`));
+      for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
+      const enclosing = [...patternsOf(inputs, home).values()]
+        .flat()
+        .find((input) => output.startsWith(`${input}/`));
       if (enclosing !== undefined)
         this.#warn(
           'LISPING_W_OUTPUT_IN_INPUT',
           `Output ${output} is inside the input ${enclosing}, so later jobs on that input will read it too`,
         );
-      checkQueue(queue, queues);
-      if (route.via === 'http') checkMemory(route.configuration, route.application.memoryMax);
-      if (route.via === 'http') return { files, paths: inputs };
-      return { files, paths: await commandInputs(hdfs, { paths: inputs, recursive, files }) };
+      return inputs;
     } finally {
       probe.close();
     }
   }
 
-  async #runPasses(context: SubmitContext, firstInput: PassInput): Promise<Counters[]> {
-    const { route, hdfs, output, work } = context;
-    const { passes, shipNode: isShipped } = this.#options;
-    const archives = isShipped ? [await shipNode(hdfs, route.user, this.#stop.signal)] : [];
-    const counters: Counters[] = [];
+  async #runPasses(context: Context, inputs: ResolvedInputs): Promise<RunSummary> {
+    const { route, launcher, hdfs, fileSystems, home, program, output } = context;
+    const { reduces, splitBytes, parameters, compress, strict = false, onEvent } = this.#options;
+    const { environment: variables = process.env, recursive = false } = this.#options;
+    const environment = jobEnvironment(this.#options.env, variables);
+    const stop = this.#stop.signal;
+    const work = temporaryPathIn(parentOf(output));
+    // If only the last pass writes output, Hadoop commits it, and the client need not outlive the job.
+    const isInPlace = program.passes.every(
+      ({ directory }, index, { length }) => directory === (index === length - 1 ? '' : null),
+    );
+    const committer = isInPlace
+      ? this.#inPlace(context, work)
+      : await fileSystems.committer(CLUSTER + output, null);
+    const engine = (this.#engine = new HadoopEngine({
+      ...this.#options,
+      launcher,
+      hdfs,
+      fileSystems,
+      patterns: patternsOf(inputs, home),
+      recursive,
+      output: splitOrigin(committer.staging)[1],
+      marksSuccess: isInPlace,
+      work,
+      compress,
+      memory: taskMemory(route.configuration, launcher.memoryMax),
+      node: this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null,
+      taskHdfs: taskHdfsOf(route, variables),
+      stop,
+      onPass: ({ name, index }) =>
+        onEvent({ kind: 'pass', job: name, index, total: program.passes.length }),
+      onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
+      onAccepted: (application) => onEvent({ kind: 'accepted', application }),
+      onNote: this.#onNote,
+    }));
+    const onProgress = (progress: RunProgress): void => onEvent({ kind: 'progress', progress });
+    const request = {
+      inputs,
+      reduces,
+      splitBytes,
+      parameters,
+      environment,
+      strict,
+      warnings: this.#warnings,
+      onProgress,
+    };
+    const abortJob = async (): Promise<void> =>
+      this.#mayRun() ? undefined : await committer.abortJob();
     try {
-      await this.#claim(context);
-      let input: PassInput = {
-        ...firstInput,
-        files: await withStandIns(hdfs, firstInput.files, work),
-      };
-      if (passes[0]?.job.source !== null) input = await emptyInput(hdfs, work);
-      for (const [index, pass] of passes.entries()) {
-        const isLast = index === passes.length - 1;
-        const target = isLast ? output : `${work}/${passName(index)}`;
-        const headers = await readHeaders(pass.job, input.files, (path, length) =>
-          hdfs.open(path, { length }),
-        );
-        const job = this.#streamingJob(context, {
-          pass,
-          index,
-          headers,
-          output: target,
-          files: input.files,
-          archives,
-        });
-        this.#parts = pass.reduces === 0 ? countMaps(job, input.files) : pass.reduces;
-        counters.push(await this.#runPass(context, { index, job, input }));
-        if (!isLast) input = { files: await findInputs(hdfs, [target]), paths: [target] };
-      }
-      return counters;
-    } catch (error) {
-      if (this.#ownsOutput && !this.#mayRun()) await removeFailedOutput(hdfs, output);
-      throw error;
+      return (
+        await committing({ ...committer, abortJob }, () => runPasses(program, request, engine))
+      ).summary;
     } finally {
-      const hasWork =
-        passes.length > 1 || passes[0]?.job.source !== null || firstInput.files.some(needsStandIn);
-      if (hasWork && !this.#mayRun()) await removeQuietly(hdfs, work);
+      if (engine.usesWork && !this.#mayRun()) await removeQuietly(hdfs, work);
     }
   }
 
-  /** Not for the `hadoop` command, which creates the directory itself and fails if it exists. */
-  async #claim({ route, hdfs, output, work }: SubmitContext): Promise<void> {
-    if (route.via === 'cli') return;
-    await claimOutput(hdfs, output, `${work}-output`, route.configuration);
-    this.#ownsOutput = true;
-  }
-
-  /** While a pass may be running, its files must not be deleted. */
-  #mayRun(): boolean {
-    return this.#running?.mayRun() ?? false;
-  }
-
-  async #runPass(
-    { route, hdfs, hdfsOptions }: SubmitContext,
-    { index, job, input }: { index: number; job: StreamingJob; input: PassInput },
-  ): Promise<Counters> {
-    const { onEvent, passes } = this.#options;
-    onEvent({ kind: 'pass', job: job.name, index, total: passes.length });
-    const unit = route.via === 'cli' ? 'percent' : 'tasks';
-    const options: PassOptions = {
-      job,
-      hdfs,
-      hdfsOptions,
-      user: route.user,
-      files: input.files,
-      inputs: input.paths,
-      events: {
-        onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
-        onAccepted: (application) => {
-          this.#applications.push(application);
-          if (index === passes.length - 1) this.#ownsOutput = true;
-          onEvent({ kind: 'accepted', application });
-        },
-        onTasks: (of, done, total) => onEvent({ kind: 'tasks', unit, of, done, total }),
+  /** Leaves the commit to Hadoop's own committer, which writes `_SUCCESS` last. */
+  #inPlace(
+    { route, launcher, hdfs, program, output }: Context,
+    work: string,
+  ): Omit<OutputCommitter, 'workspace' | 'commitTask'> {
+    let isClaimed = false;
+    return {
+      staging: output,
+      async setupJob() {
+        if (launcher.createsOutput) return;
+        await claimOutput(hdfs, output, `${work}-output`, route.configuration);
+        isClaimed = true;
+      },
+      async commitJob() {},
+      abortJob: async () => {
+        const { outputs = [], applications = [] } = this.#engine ?? {};
+        // Hadoop may have succeeded with an output that is wrong, or that `strict` rejects.
+        if (outputs.length > 0) await removeQuietly(hdfs, output);
+        else if (isClaimed || applications.length === program.passes.length)
+          await removeFailedOutput(hdfs, output);
       },
     };
-    const application =
-      route.via === 'http' && index > 0
-        ? await retryWhileUnreachable(() => route.resourceManager.newApplication())
-        : null;
-    if (this.#stop.signal.aborted)
-      throw new LispingError(
-        'LISPING_E_INTERRUPTED',
-        'Interrupted before the next pass was submitted',
-      );
-    this.#running =
-      route.via === 'cli'
-        ? runThroughCommand(route, options)
-        : runOverHttp(route, application ?? route.application, options);
-    const counters = await this.#awaitPass(route, this.#running);
-    if (counters === null) {
-      this.#warn('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE);
-      return {};
-    }
-    try {
-      checkRecordsRead(counters);
-    } catch (error) {
-      await removeQuietly(hdfs, job.output); // it has _SUCCESS but is wrong
-      throw error;
-    }
-    return jobCounters(counters);
-  }
-
-  /** Waits for a pass and returns its counters. If it fails, throws the diagnosed error. */
-  async #awaitPass(route: Route, { counters }: RunningPass): Promise<PassCounters> {
-    try {
-      return await counters;
-    } catch (error) {
-      const application = this.#applications.at(-1);
-      const isOfJob = isLispingError(error) && error.code === 'LISPING_E_HADOOP_JOB';
-      if (!isOfJob || application === undefined) throw error;
-      throw await diagnoseFailure({
-        application,
-        historyServer: historyServerAt(route.cluster.historyServer, route.user),
-        resourceManager: route.via === 'http' ? route.resourceManager : null,
-        original: error,
-      });
-    }
-  }
-
-  #streamingJob(
-    { memory, route }: SubmitContext,
-    { pass, index, headers, output, files, archives }: PassTarget,
-  ): StreamingJob {
-    const { bundle, parameters, queue, properties, shipNode: isShipped } = this.#options;
-    // Split intermediate files as `lisping run` does, regardless of the cluster's block size.
-    const defaultSplitBytes = index === 0 ? null : BLOCK_BYTES_DEFAULT;
-    const requested = this.#options.splitBytes ?? defaultSplitBytes;
-    const nodeWith = (heapMb: number): string[] => {
-      return [isShipped ? SHIPPED_NODE : 'node', `--max-old-space-size=${heapMb}`];
-    };
-    const plan = planStreaming({
-      ...pass,
-      pass: index,
-      compress: index === this.#options.passes.length - 1 ? this.#options.compress : undefined,
-      hasCompressedInput: files.some(isCompressed),
-      headers,
-      parameters,
-      files: this.#sideFiles.linkNames,
-      environment: this.#taskEnvironment,
-      node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
-    });
-    const splitBytes =
-      route.via === 'cli' ? splitBytesForCommand(files, requested, plan.splittable) : requested;
-    return {
-      name: pass.job.name,
-      mapper: plan.mapper,
-      reducer: plan.reducer,
-      properties: { ...properties, ...memory.properties, ...plan.properties },
-      files: [
-        { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, plan.settings) },
-        ...this.#sideFiles.files,
-      ],
-      links: this.#sideFiles.links,
-      archives,
-      queue,
-      splitBytes: plan.splittable ? splitBytes : Number.MAX_SAFE_INTEGER,
-      splittable: plan.splittable,
-      output,
-    };
   }
 }
 
-const NO_COUNTERS_NOTE =
-  'The history server returned no counters, so Lisping could not verify that every record was read';
-
-type Route = HttpRoute | CommandRoute;
-type PassCounters = Awaited<RunningPass['counters']>;
-
-/** The state shared by all passes. */
-interface SubmitContext {
-  readonly route: Route;
-  readonly hdfs: Hdfs;
-  readonly hdfsOptions: HdfsOptions;
-  /** HDFS paths and patterns. */
-  readonly inputs: readonly string[];
-  /** An absolute HDFS path. */
-  readonly output: string;
-  /** A hidden sibling of the output that holds the intermediate output of the passes. */
-  readonly work: string;
-  readonly memory: TaskMemory;
+/** Returns the absolute paths and patterns of each input. */
+function patternsOf({ bound }: ResolvedInputs, home: PathContext): Map<string, string[]> {
+  const paths = [...bound].map(
+    ([name, given]) =>
+      [
+        name,
+        toClusterPaths(
+          given.filter((path) => typeof path === 'string'),
+          home,
+        ),
+      ] as const,
+  );
+  return new Map(paths);
 }
 
-interface PassTarget {
-  readonly headers: Readonly<Record<string, string>>;
-  readonly pass: Pass;
-  readonly index: number;
-  readonly output: string;
-  readonly files: readonly InputFile[];
-  readonly archives: readonly CacheEntry[];
+/** Prefers the cluster's own addresses, since those of the client may be of a gateway or a tunnel. */
+function taskHdfsOf(
+  { configuration, nameNodes: given, user }: Context['route'],
+  environment: NodeJS.ProcessEnv,
+): HdfsSettings {
+  const configured = nameNodeUrls(configuration, null);
+  const nameNodes = configured.length > 0 ? configured : given;
+  const certificates = environment['NODE_EXTRA_CA_CERTS'] ?? '';
+  const needsCa =
+    nameNodes.some((url) => /^(https|swebhdfs):/.test(url)) && existsSync(certificates);
+  return {
+    nameNodes,
+    user,
+    authority: isKerberized(configuration, given[0]!)
+      ? (defaultAuthority(configuration) ?? '')
+      : null,
+    ca: needsCa ? readFileSync(certificates, 'utf8') : null,
+  };
 }
 
-/** The input of a pass. */
-interface PassInput {
-  readonly files: readonly InputFile[];
-  readonly paths: readonly string[];
-}
-
-/** A job with a `source` still needs one map task, which Hadoop creates for an empty file. */
-async function emptyInput(hdfs: Hdfs, directory: string): Promise<PassInput> {
-  const path = `${directory}/source`;
-  await hdfs.create(path, new Uint8Array(0));
-  return { files: [{ path, size: 0 }], paths: [path] };
+/** A warning whose description did not fit into Hadoop's counters is in the logs of its pass. */
+function withLogs(warning: Warning, applications: readonly string[]): Warning {
+  if (warning.message !== WARNINGS[warning.code].summary) return warning;
+  const command = `yarn logs -applicationId ${applications[warning.pass?.index ?? 0]} | grep ${WARNING_PREFIX}`;
+  return { ...warning, hint: `${warning.hint} For the locations, run \`${command}\`.` };
 }

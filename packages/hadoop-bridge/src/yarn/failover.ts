@@ -2,8 +2,7 @@
 // that a standby redirects to, then to the others. If none is active, it waits for a failover.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode, isLispingError, LispingError } from '@lisping/core';
-import { parseCommaList } from '../conf/comma-list.ts';
-import { redactUrl } from '../conf/redact-url.ts';
+import { parseCommaList, redactUrl } from '@lisping/hdfs';
 import { reasonOf, request, type RestCall, type RestResponse, type Service } from './rest.ts';
 
 const FAILOVER_TIMEOUT_MS = 120_000;

@@ -1,8 +1,7 @@
 // A client for the parts of the ResourceManager's REST API that Lisping uses.
 import { LispingError } from '@lisping/core';
+import { redactUrl, resourceManagerUrls } from '@lisping/hdfs';
 import * as v from 'valibot';
-import { resourceManagerUrls } from '../conf/addresses.ts';
-import { redactUrl } from '../conf/redact-url.ts';
 import type { ContainerRef } from './container-log.ts';
 import { Failover, type FailoverCall, type YarnOptions } from './failover.ts';
 import { listOf } from './list-of.ts';

@@ -2,9 +2,8 @@
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
+import { redactUrl, sendAuthenticated } from '@lisping/hdfs';
 import * as v from 'valibot';
-import { redactUrl } from '../conf/redact-url.ts';
-import { sendAuthenticated } from '../security/authenticate.ts';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
 

@@ -1,13 +1,6 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
 import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
-import {
-  errorMessage,
-  isJob,
-  isLispingError,
-  isPipeline,
-  LispingError,
-  type AnyJob,
-} from '@lisping/core';
+import { errorMessage, isLispingError, passesOf, LispingError, type AnyJob } from '@lisping/core';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 import type { SourceLocator } from './source-locator.ts';
@@ -93,10 +86,14 @@ function missingExport(reason: string, running: Partial<RunningCopy>): string | 
 }
 
 /** Returns the exported job, or the jobs of the exported pipeline. */
-export function jobsOf(exported: unknown, file: string): readonly AnyJob[] {
-  if (isJob(exported)) return [exported];
-  if (isPipeline(exported)) return exported.jobs;
-  const path = displayPath(file);
+export function jobsOf(exported: unknown, options: ImportOptions): readonly AnyJob[] {
+  try {
+    const jobs = passesOf(exported);
+    if (jobs !== null) return jobs;
+  } catch (error) {
+    throw loadError(error, options);
+  }
+  const path = displayPath(options.file);
   throw new LispingError(
     'LISPING_E_NOT_A_JOB',
     exported === undefined

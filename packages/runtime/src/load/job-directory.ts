@@ -4,8 +4,7 @@ import { mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { hostId, isAlive } from '../output/owner.ts';
-import { withWriteErrors } from '../output/write-errors.ts';
+import { hostId, isAlive, withWriteErrors } from '@lisping/io';
 
 /** Directories are named lisping-job-HOST-PID-THREAD-RND. */
 const PREFIX = 'lisping-job-';
@@ -18,6 +17,18 @@ export function makeJobDirectory(): string {
   });
   const prefix = join(tmpdir(), prefixOf(threadId));
   return withWriteErrors(tmpdir(), () => realpathSync(mkdtempSync(prefix)));
+}
+
+/** Calls `use` with a function that returns a temporary directory. It is created on the first call. */
+export async function withJobDirectory<T>(
+  use: (directory: () => string) => Promise<T>,
+): Promise<T> {
+  let path: string | undefined;
+  try {
+    return await use(() => (path ??= makeJobDirectory()));
+  } finally {
+    if (path !== undefined) rmSync(path, { recursive: true, force: true });
+  }
 }
 
 /** Removes the directories of one thread of this process. */

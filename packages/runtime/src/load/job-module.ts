@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
-import { withWriteErrors } from '../output/write-errors.ts';
+import { withWriteErrors } from '@lisping/io';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import { findJobFile } from './job-file.ts';
 

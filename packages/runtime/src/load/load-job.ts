@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyJob } from '@lisping/core';
-import { withWriteErrors } from '../output/write-errors.ts';
+import { withWriteErrors } from '@lisping/io';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import {
   defaultOf,
@@ -44,11 +44,13 @@ export interface LoadedJob extends Pick<Bundle, 'warnings'> {
 export async function loadJob(path: string, running: RunningCopy): Promise<LoadedJob> {
   const bundle = await bundleJob(findJobFile(path), running);
   const { file, hash, warnings } = bundle;
-  const { exported, locator } = await importBundle(bundle, running);
-  const reload = async (): Promise<readonly AnyJob[]> =>
-    jobsOf((await importBundle(bundle, running)).exported, file);
+  const load = async (): Promise<Pick<LoadedJob, 'jobs' | 'locator'>> => {
+    const { exported, locator } = await importBundle(bundle, running);
+    return { jobs: jobsOf(exported, { file, locator, running }), locator };
+  };
+  const reload = async (): Promise<readonly AnyJob[]> => (await load()).jobs;
   const isolate = (): ReturnType<LoadedJob['isolate']> => importIsolated(bundle, running);
-  return { file, jobs: jobsOf(exported, file), locator, hash, warnings, reload, isolate };
+  return { file, ...(await load()), hash, warnings, reload, isolate };
 }
 
 async function importIsolated(
@@ -62,11 +64,12 @@ async function importIsolated(
   });
   if (imported === null) return null;
   const evaluate = imported.exported as () => unknown; // written by `toSynchronousFactory`
+  const options = { file: bundle.file, locator: imported.locator, running };
   const instances = (): readonly AnyJob[] => {
     try {
-      return jobsOf(unwrapTranspiled(evaluate()), bundle.file);
+      return jobsOf(unwrapTranspiled(evaluate()), options);
     } catch (error) {
-      throw loadError(error, { file: bundle.file, locator: imported.locator, running });
+      throw loadError(error, options);
     }
   };
   const jobs = instances().map((job, pass) => ({ ...job, instantiate: () => instances()[pass]! }));
@@ -95,7 +98,8 @@ export async function importJobModule(module: JobModule): Promise<JobFactory> {
     locator,
     async instantiate() {
       removeNewGlobals();
-      return jobsOf(await evaluateJobFile(evaluate, { file, locator, running }), file);
+      const options = { file, locator, running };
+      return jobsOf(await evaluateJobFile(evaluate, options), options);
     },
   };
 }

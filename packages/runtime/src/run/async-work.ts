@@ -1,12 +1,7 @@
 // Detects asynchronous work that a job started. Job functions must be synchronous, because anything
 // that a timer or promise emits later is lost. The check runs before the output is committed.
-import {
-  describeThrown,
-  drainTimeoutMs,
-  isLispingError,
-  LispingError,
-  pendingWorkError,
-} from '@lisping/core';
+import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
+import { describeThrown, isLispingError, LispingError } from '@lisping/core';
 
 /** Catches uncaught exceptions and unhandled rejections, which would otherwise end the thread. */
 export interface AsyncErrorListener {
@@ -22,7 +17,6 @@ export function listenForAsyncErrors(): AsyncErrorListener {
   process.on('unhandledRejection', onError);
   return {
     async settled() {
-      await runDueCallbacks();
       await waitUntilIdle();
       if (first !== null) throw first;
     },
@@ -47,42 +41,17 @@ export interface AsyncWorkWatcher {
  */
 export function watchForAsyncWork(): AsyncWorkWatcher {
   let late: LispingError | null = null;
-  const before = process.getActiveResourcesInfo();
+  const pendingWork = watchPendingWork();
   return {
     onLate: (error) => void (late ??= error),
     async check(settled) {
-      const pending = pendingWorkError(before, process.getActiveResourcesInfo());
+      const pending = pendingWork();
       // An error thrown by a timer is more useful than the fact that a timer was pending.
       await settled();
       const first = late ?? pending;
       if (first !== null) throw first;
     },
   };
-}
-
-/** Lets zero-delay timers (which Node delays by 1 ms) and then immediates run. */
-async function runDueCallbacks(): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, 1));
-  await new Promise((resolve) => setImmediate(resolve));
-}
-
-const POLL_MS = 20;
-
-/** Waits until the event loop is empty or the drain timeout has passed. */
-async function waitUntilIdle(): Promise<void> {
-  const began = performance.now();
-  await new Promise<void>((resolve) => {
-    const end = (): void => {
-      clearInterval(poll);
-      process.off('beforeExit', end);
-      resolve();
-    };
-    const poll = setInterval(() => {
-      const timeout = drainTimeoutMs(process.getActiveResourcesInfo());
-      if (performance.now() - began > timeout) end();
-    }, POLL_MS).unref();
-    process.once('beforeExit', end);
-  });
 }
 
 /** A late `emit` already throws `LISPING_E_ASYNC`. Anything else is wrapped. */

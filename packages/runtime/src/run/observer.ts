@@ -1,6 +1,6 @@
 // What an engine tells the report of a run about its attempts.
 import type { Counters, Split } from '@lisping/core';
-import type { ResolvedFile } from '../input/input-port.ts';
+import type { PassPlan } from '@lisping/driver';
 import type { AttemptRequest, TaskResult } from '../task/messages.ts';
 
 interface NodeEvent {
@@ -35,12 +35,8 @@ export interface AttemptEnded extends NodeEvent {
 export type AttemptEvent = AttemptStarted | AttemptEnded | (NodeEvent & { readonly kind: 'lost' });
 
 export interface RunObserver {
-  /** Called before each pass. An exception fails the run. */
-  onPass(pass: {
-    readonly job: string;
-    readonly passes: number;
-    readonly files: readonly ResolvedFile[];
-  }): void;
+  /** Called before each pass, with the number of passes. An exception fails the run. */
+  onPass(plan: PassPlan, passes: number): void;
   onAttempt(event: AttemptEvent): void;
   /** Called if events of the current pass may be missing, with the reason. */
   onGap(reason: string): void;
@@ -57,6 +53,7 @@ export function observeTask(
   observer: RunObserver,
   worker: number,
   request: AttemptRequest,
+  planned: Split | undefined,
 ): TaskObserver {
   let number = 0;
   const now = (): NodeEvent & { attempt: string } => ({
@@ -64,7 +61,7 @@ export function observeTask(
     node: `worker-${worker}`,
     attempt: `${request.kind}-${request.task}.${number}`,
   });
-  const split = (request.kind === 'map' ? request.input?.split : null) ?? null;
+  const split = (request.kind === 'map' ? planned : null) ?? null;
   const start = (): void => observer.onAttempt({ kind: 'started', ...now(), split });
   const fail = (reason: string): void =>
     observer.onAttempt({ kind: 'ended', ...now(), outcome: 'failed', reason });
@@ -79,7 +76,7 @@ export function observeTask(
     succeeded(result) {
       const { counters } = result;
       const sizes = result.kind === 'mapped' && { output: result.lengths, spills: result.spills };
-      const part = result.kind === 'part' && { output: result.file.bytes };
+      const part = result.kind === 'part' && { output: result.part.bytes };
       const outcome = 'committed';
       observer.onAttempt({ kind: 'ended', ...now(), outcome, counters, ...sizes, ...part });
     },

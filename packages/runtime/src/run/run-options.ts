@@ -1,17 +1,18 @@
 // The options of `run()`.
-import type { RunProgress } from './engine.ts';
+import type { RunProgress } from '@lisping/driver';
 
 /** The options of `run()`. */
 export interface RunOptions {
   /**
    * Files, directories, globs or comma-separated lists, local or in HDFS. `-` reads stdin. Omit it
-   * for a job with a `source`.
+   * for a job with a `source`. For a program with named inputs, an object gives the paths of each.
    */
-  readonly input?: string | readonly string[] | undefined;
+  readonly input?:
+    string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /**
-   * The output directory. It must not exist, unless `overwrite` is set. `-` writes the output to
+   * The output directory, local or in HDFS. It must not exist, unless `overwrite` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.
    */
   readonly output?: string | undefined;
@@ -40,7 +41,7 @@ export interface RunOptions {
   readonly workers?: number | undefined;
   /** The limit for the buffers of all workers together, in MiB. [default: 512] */
   readonly maxMemory?: number | undefined;
-  /** The NameNode's web address, for `hdfs://` input. [default: as for `lisping run`] */
+  /** The NameNode's web address, for `hdfs://` paths. [default: as for `lisping run`] */
   readonly nameNode?: string | undefined;
   /** Runs a job file on the cluster whose primary listens at this `HOST:PORT`. */
   readonly on?: string | undefined;

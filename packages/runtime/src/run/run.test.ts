@@ -2,8 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { job, sum, type Emit } from '@lisping/core';
+import { FileSystems } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
-import type { RemoteInput } from '../input/remote-input.ts';
+import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
 import { run } from './run.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'lisping-source-'));
@@ -60,30 +61,14 @@ test('retries a map over a source if it reads context.attempt', async () => {
   expect(readFileSync(join(output, 'part-00000'), 'utf8')).toBe('a\t2\n');
 });
 
-test.each([
-  ['maps its bytes', false],
-  ['fails if it changes meanwhile', true],
-])('downloads remote input for a job object, and %s', async (_what, hasChanged) => {
-  const remote: RemoteInput = {
-    resolve: async () => [{ path: '/logs/a', size: 4, blockSize: 2 }],
-    async *read() {
-      yield Buffer.from('a\nb\n');
-    },
-    locate: () => expect.unreachable(),
-    reopen: () => expect.unreachable(),
-    async verify() {
-      if (hasChanged) throw new Error('changed');
-    },
-    delegate: () => expect.unreachable(),
-    revoke: () => expect.unreachable(),
-    async close() {},
-  };
-  const host = { running: { lisping: '', 'lisping/job': '' }, connect: async () => remote };
-  const output = join(directory, `remote-${hasChanged}`);
+test('downloads remote input for a job object, and commits remote output', async () => {
+  const { memory } = new FileSystems(() => expect.unreachable());
+  await memory.create('hdfs:///logs/a', contentOf('a\nb\n'));
+  const host = { running: { lisping: '', 'lisping/job': '' }, connector: () => async () => memory };
   const copy = job({ map: (line, emit) => emit(line, 1) });
-  const outcome = await run(copy, { input: 'hdfs:///logs', output }, host).then(
-    ({ parts }) => parts.map(({ name }) => readFileSync(join(output, name), 'utf8')),
-    String,
-  );
-  expect(outcome).toEqual(hasChanged ? 'Error: changed' : ['a\t1\nb\t1\n', '']);
+  await run(copy, { input: 'hdfs:///logs', output: 'hdfs:///out' }, host);
+  expect(await treeOf(memory, 'hdfs:///out')).toEqual({
+    _SUCCESS: '',
+    'part-00000': 'a\t1\nb\t1\n',
+  });
 });

@@ -1,11 +1,9 @@
 // The exports of @lisping/runtime/task, which runs tasks in a process of the live cluster. It is a
 // separate entry point because portable bundles include it, and they must not include esbuild.
-export type { OpenInput } from '../input/input-port.ts';
 export { evaluateJobFile, jobsOf, trackGlobals } from '../load/evaluate.ts';
-export { bufferWrites } from '../output/file-writer.ts';
 export { listenForAsyncErrors } from '../run/async-work.ts';
 export { releaseBuffers } from '../worker/release-buffers.ts';
 export { processExitError, unexpectedExitError } from '../worker/supervise.ts';
 export type { OutputSink } from './attempts.ts';
-export type { MapRequest, Pass, ReduceRequest } from './messages.ts';
+export type { AttemptRequest, ReduceRequest, TaskSettings } from './messages.ts';
 export { TaskHost } from './task-host.ts';

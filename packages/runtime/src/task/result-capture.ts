@@ -10,8 +10,7 @@ import {
   type AnyJob,
   type Result,
 } from '@lisping/core';
-import { createFileWriter, type FileWriter } from '../output/file-writer.ts';
-import type { TaskPaths } from '../output/output-plan.ts';
+import type { FileWriter } from '@lisping/io';
 
 /** Records the output pairs of one attempt. */
 interface Capture {
@@ -23,12 +22,7 @@ interface Capture {
 
 const LENGTH_BYTES = 4;
 
-/** Starts an attempt's capture, discarding that of the task's earlier attempts. */
-export function captureResults(
-  plan: TaskPaths,
-  task: number,
-  file: FileWriter = createFileWriter(pathOf(plan, task), plan.displayPath),
-): Capture {
+export function captureResults(file: FileWriter): Capture {
   const errors: unknown[] = [];
   return {
     add(key, value) {
@@ -47,13 +41,9 @@ export function captureResults(
   };
 }
 
-function pathOf(plan: TaskPaths, task: number): string {
-  return join(plan.workspace, resultsFileName(task));
-}
-
-/** Names the file in the workspace that holds a task's captured pairs. */
-export function resultsFileName(task: number): string {
-  return `results-${task}`;
+/** Returns the file in the directory of a pass that holds a task's captured pairs. */
+export function resultsPath(directory: string, task: number): string {
+  return join(directory, `results-${task}`);
 }
 
 function encodeResult(result: Result): Buffer {
@@ -64,10 +54,10 @@ function encodeResult(result: Result): Buffer {
 }
 
 /** Calls the job's `final` with the results of all tasks. */
-export function callFinal({ final }: AnyJob, plan: TaskPaths, tasks: number): void {
+export function callFinal({ final }: AnyJob, paths: readonly string[]): void {
   try {
     // The results can be iterated more than once, like an array.
-    const returned: unknown = final?.({ [Symbol.iterator]: () => readResults(plan, tasks) });
+    const returned: unknown = final?.({ [Symbol.iterator]: () => readResults(paths) });
     if (returned instanceof Promise)
       throw new LispingError('LISPING_E_ASYNC', 'final() returned a Promise');
   } catch (cause) {
@@ -78,9 +68,9 @@ export function callFinal({ final }: AnyJob, plan: TaskPaths, tasks: number): vo
   }
 }
 
-/** Yields the captured pairs in task order. */
-export function* readResults(plan: TaskPaths, tasks: number): Generator<Result> {
-  for (let task = 0; task < tasks; task++) yield* resultsIn(pathOf(plan, task));
+/** Yields the captured pairs in the order of their files. */
+export function* readResults(paths: readonly string[]): Generator<Result> {
+  for (const path of paths) yield* resultsIn(path);
 }
 
 /** Reads one result at a time, because the file may not fit in memory. */

@@ -24,22 +24,13 @@ export async function withRetries<T>(
       if (!isLispingError(error)) throw error;
       if (isInfrastructureError(error.code)) throw withoutRecord(error);
       if (ERRORS[error.code].exit !== 1 || !canRetry()) throw error;
-      if (number === ATTEMPTS_MAX - 1) throw retriesExhaustedError(task, error);
+      if (number === ATTEMPTS_MAX - 1)
+        throw error.replacing({
+          message: `${error.message} (${task} failed ${ATTEMPTS_MAX} times)`,
+        });
       onRetry(number, error);
     }
   }
-}
-
-function retriesExhaustedError(task: string, error: LispingError): LispingError {
-  const { code, message, hint, where, record, cause } = error;
-  const last = new LispingError(code, `${message} (${task} failed ${ATTEMPTS_MAX} times)`, {
-    hint,
-    where,
-    record,
-    cause,
-  });
-  if (error.stack !== undefined) last.stack = error.stack;
-  return last;
 }
 
 /** A failure such as a full disk is unrelated to the record that was being processed. */

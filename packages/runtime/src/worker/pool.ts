@@ -4,20 +4,21 @@ import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import type { JobEnvironment } from '@lisping/bundle/environment';
 import type { AnyJob } from '@lisping/core';
-import { serveInput } from '../input/input-server.ts';
-import { localFiles } from '../input/local-files.ts';
-import type { RemoteFiles } from '../input/remote-input.ts';
+import type { FileSystems } from '@lisping/io';
 import type { JobModule } from '../load/job-module.ts';
-import type { JobOutline, OnTaskEvent, Pass, TaskRequest, TaskResult } from '../task/messages.ts';
+import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, readSharedRecord } from './current-record.ts';
-import type { WorkerData, WorkerEvent, WorkerRequest } from './run-worker.ts';
+import { handleRequest } from './handle-request.ts';
+import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */
 export interface TaskWorker {
-  outline(): Promise<JobOutline[]>;
-  run(pass: Pass, request: TaskRequest, onEvent: OnTaskEvent): Promise<TaskResult>;
+  call<R extends WorkerRequest>(
+    request: R,
+    onEvent?: OnTaskEvent,
+  ): Promise<WorkerResponses[R['kind']]>;
   /** Ends the worker. Throws `LISPING_E_ASYNC` if the job left asynchronous work behind. */
   finish(): Promise<void>;
   /** Terminates a thread, even inside a loop. A request in progress then never settles. */
@@ -78,20 +79,18 @@ export class Pool {
 
 /**
  * Starts a worker thread, which boots while `module` is still being compiled. The calling thread
- * serves its reads of `remote`, so its event loop must stay free.
+ * serves its reads of remote files, so its event loop must stay free.
  */
 export function startThread(
   module: Promise<JobModule>,
-  remote: RemoteFiles,
+  files: FileSystems,
   jobOutput: NodeJS.WritableStream,
   environment: JobEnvironment,
 ): TaskWorker {
-  const server = serveInput(remote);
   const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
   const data: WorkerData = {
     requests: workerPort,
-    inputChannel: server.channel,
     sharedRecord,
     environment,
   };
@@ -102,14 +101,15 @@ export function startThread(
     jobOutput: new Writable({
       write: (chunk: Buffer, _encoding, done) => void jobOutput.write(chunk, () => done()),
     }),
-    transferred: [workerPort, server.channel.port],
+    files,
+    transferred: [workerPort],
   });
   // The next request reports a failure that occurs while the worker is idle.
   thread.result.catch(() => undefined);
 
   let isLoaded = false;
-  const send = async (request: WorkerRequest['request'], pass?: Pass): Promise<void> => {
-    const message: WorkerRequest = { request, pass, module: isLoaded ? undefined : await module };
+  const send = async (request: ToWorker['request']): Promise<void> => {
+    const message: ToWorker = { request, module: isLoaded ? undefined : await module };
     isLoaded = true;
     port.postMessage(message);
   };
@@ -121,14 +121,12 @@ export function startThread(
         event.kind === 'response' ? resolve(event.response as T) : onEvent?.(event);
     });
   return {
-    outline: () => send({ kind: 'outline' }).then(() => response()),
-    run: (pass, request, onEvent) => send(request, pass).then(() => response(onEvent)),
+    call: (request, onEvent) => send(request).then(() => response(onEvent)),
     async finish() {
       await send({ kind: 'finish' });
       await thread.result;
     },
     async stop() {
-      server.close();
       port.close();
       await thread.stop();
     },
@@ -140,17 +138,17 @@ export function startThread(
 }
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
-export function inCallingThread(jobs: readonly AnyJob[]): TaskWorker {
+export function inCallingThread(jobs: readonly AnyJob[], files: FileSystems): TaskWorker {
   const factory = { instantiate: async () => jobs, locator: { find: () => undefined } };
-  const host = new TaskHost(factory, localFiles);
+  const host = new TaskHost(factory, files.open);
   let isStopped = false;
   return {
-    outline: () => host.outline(),
-    async run(pass, request, onEvent) {
+    async call<R extends WorkerRequest>(request: R, onEvent?: OnTaskEvent) {
       await setImmediate(); // lets the program handle events, and abort the run, between tasks
       if (isStopped) throw new Error('The worker has been stopped');
       // The caller's callbacks must not run inside a task: their timers would be blamed on the job.
-      return await host.run(pass, request, (event) => event.kind === 'retry' && onEvent(event));
+      const onRetry: OnTaskEvent = (event) => event.kind === 'retry' && onEvent?.(event);
+      return (await handleRequest(host, files, request, onRetry)) as WorkerResponses[R['kind']];
     },
     // Uncaught errors are the calling program's business. Only let due callbacks reveal a late emit.
     finish: () => host.finish(() => setImmediate()),

@@ -1,9 +1,9 @@
 // Runs user code in a worker thread, so that the main thread can always handle Ctrl-C, draw progress
 // and terminate an infinite loop. Every path that the worker may create is known in advance (see
-// `OutputPlan` and `makeJobDirectory`), so the main thread can clean up after it.
+// `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
 import { errorCode, LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
-import { deserializeError } from './deserialize-error.ts';
+import { createFileChannel, serveFiles, type FileSystem } from '@lisping/io';
 import { removeJobDirectories } from '../load/job-directory.ts';
 
 /** A worker sends any number of `progress` messages, then one `done` or `failed`. */
@@ -24,6 +24,8 @@ export interface SupervisorOptions<Progress> {
   readonly onProgress: (progress: Progress) => void;
   /** Receives the worker's stdout. With `--json`, this must not be the process's stdout. */
   readonly jobOutput: NodeJS.WritableStream;
+  /** Serves the worker's reads of URLs. This thread's event loop must stay free for that. */
+  readonly files?: FileSystem | undefined;
   /** The worker's heap limits. [default: Node's] */
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
@@ -34,15 +36,23 @@ export interface SupervisorOptions<Progress> {
 export function supervise<Progress, Result>(
   entry: URL,
   task: object,
-  { onProgress, jobOutput, resourceLimits = {}, transferred = [] }: SupervisorOptions<Progress>,
+  {
+    onProgress,
+    jobOutput,
+    files,
+    resourceLimits = {},
+    transferred = [],
+  }: SupervisorOptions<Progress>,
 ): Supervised<Result> {
+  const { client, server } = createFileChannel();
   const worker = new Worker(entry, {
-    workerData: task,
+    workerData: { task, fileChannel: client },
     stdout: true,
     stderr: false,
     resourceLimits,
-    transferList: [...transferred],
+    transferList: [...transferred, client.port],
   });
+  if (files !== undefined) worker.once('exit', serveFiles(files, server));
   const printed = new Promise((resolve) => worker.stdout.once('end', resolve));
   worker.stdout.pipe(jobOutput, { end: false });
   jobOutput.once('unpipe', () => worker.stdout.resume()); // keep draining if the destination closes
@@ -94,7 +104,7 @@ function deserializeWithStack({
   error: ErrorReport;
   stack: string;
 }): LispingError {
-  return Object.assign(deserializeError(error), { stack });
+  return Object.assign(LispingError.from(error), { stack });
 }
 
 function workerError(error: Error): LispingError {

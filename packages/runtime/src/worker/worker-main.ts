@@ -1,10 +1,13 @@
 // The worker thread's side of `supervise`.
 import { parentPort, workerData } from 'node:worker_threads';
 import { toLispingError, type LispingError } from '@lisping/core';
+import { connectToThread, FileSystems, type FileChannel } from '@lisping/io';
 import { listenForAsyncErrors } from '../run/async-work.ts';
 import type { WorkerMessage } from './supervise.ts';
 
 interface WorkerContext {
+  /** Local files, and the remote ones that the supervisor serves. */
+  readonly fileSystems: FileSystems;
   /** Call before committing output. Throws the first error from a timer or promise in the job. */
   settled(): Promise<void>;
   /**
@@ -37,10 +40,13 @@ export async function workerMain<Task, Progress, Result>(
   process.once('exit', onProcessExit);
   try {
     // The caller of `supervise` passes the task type that matches this entry point.
-    const task = workerData as Task;
+    const { task, fileChannel } = workerData as { task: Task; fileChannel: FileChannel };
+    const fileSystems = new FileSystems(connectToThread(fileChannel));
     const report = (progress: Progress): void => send({ kind: 'progress', progress });
     const onExit = (error: typeof exitError): void => void (exitError = error);
-    const result = await withAsyncCheck((settled) => work(task, report, { settled, onExit }));
+    const result = await withAsyncCheck((settled) =>
+      work(task, report, { fileSystems, settled, onExit }),
+    );
     process.off('exit', onProcessExit);
     send({ kind: 'done', result });
   } catch (error) {

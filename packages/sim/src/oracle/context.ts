@@ -27,7 +27,7 @@ export function createContext(
     },
     status() {},
     random() {
-      draw ??= createRandom(['', job.name, kind, String(task)].join('\0'));
+      draw ??= createRandom([job.links?.index || '', job.name, kind, String(task)].join('\0'));
       return draw();
     },
     file(name) {

@@ -2,7 +2,7 @@
 // it.
 import { bytesCodec, int, job, json, pipeline, sortableInt, sum, text } from '@lisping/core';
 import type { AnyJob, Emit } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv, lines } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { expectedOutput } from './oracle.ts';
@@ -58,16 +58,18 @@ test('groups JSON keys whatever their property order, and writes one CSV header'
   expect(partsOf(table, input)).toEqual(['b,a,n\n2,1,2\n0,3,1\n']);
 });
 
+const readsLines = job({ input: lines(), map() {} });
+
 test('escapes backslashes between the passes of a pipeline', () => {
   const first = job({ map: (line: string, emit) => emit(line, ['\n']) });
-  expect(partsOf(pipeline([first, wordCount]).jobs[0]!, 'a\\b', { reduces: 0 })).toEqual([
+  expect(partsOf(pipeline([first, readsLines]).jobs[0]!, 'a\\b', { reduces: 0 })).toEqual([
     'a\\\\b\t["\\\\n"]\n',
   ]);
 });
 
 test('protects a leading U+FEFF between the passes of a pipeline', () => {
   const first = job({ map: (line: string, emit) => emit(`\uFEFF${line}`) });
-  const [part] = partsOf(pipeline([first, wordCount]).jobs[0]!, 'a\nb', { reduces: 0 });
+  const [part] = partsOf(pipeline([first, readsLines]).jobs[0]!, 'a\nb', { reduces: 0 });
   expect(part).toBe('\uFEFF\uFEFFa\n\uFEFFb\n');
 });
 

@@ -13,8 +13,8 @@ import { messageOf } from '../workload/user-errors.ts';
 import { createContext } from './context.ts';
 import { encode, decode } from './encoding.ts';
 import type { Encoded } from './encoding.ts';
-import { formatLine } from './print.ts';
-import { readTasks } from './read.ts';
+import { PartWriter } from './print.ts';
+import { mapperOf, readTasks } from './read.ts';
 import type { TaskInput } from './read.ts';
 import type { OracleInput } from './input.ts';
 
@@ -47,9 +47,13 @@ class TaskFailure extends Error {
 export function expectedOutput(run: OracleInput): Expected {
   const tasks = readTasks(run.job, run.inputs, run.splits);
   if (run.reduces === 0) {
-    return collectParts(tasks.map((input, task) => () => mapOnlyTask(forTask(run), task, input)));
+    return collectParts(
+      tasks.map((input, task) => () => mapOnlyTask(forTask(run, task), task, input)),
+    );
   }
-  const pairs = runTasks(tasks.map((input, task) => () => mapTask(forTask(run), task, input)));
+  const pairs = runTasks(
+    tasks.map((input, task) => () => mapTask(forTask(run, task), task, input)),
+  );
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
   return collectParts(
     groupAll(run, pairs.values).map(
@@ -58,19 +62,18 @@ export function expectedOutput(run: OracleInput): Expected {
   );
 }
 
-/** Gives a task its own instance of the job, if the job's module can be evaluated again. */
-function forTask(run: OracleInput): OracleInput {
-  return run.job.instantiate === undefined ? run : { ...run, job: run.job.instantiate() };
+/** Gives a task its own instance of the job, if there can be one, with the mapper of its input. */
+function forTask(run: OracleInput, map?: number): OracleInput {
+  const input = map === undefined ? undefined : run.inputs[run.splits[map]?.file ?? 0];
+  return { ...run, job: mapperOf(run.job.instantiate?.() ?? run.job, input) };
 }
 
 // -------------------------------------------------------------------- map
 
 function mapOnlyTask(run: OracleInput, task: number, input: TaskInput): Uint8Array {
-  const lines: string[] = [];
-  mapRecords(run, task, input, (key, value) => {
-    lines.push(formatLine(run.job, key, value, lines.length === 0));
-  });
-  return Buffer.from(lines.join(''), 'latin1');
+  const part = new PartWriter(run.job);
+  mapRecords(run, task, input, (key, value) => part.write(key, value));
+  return part.finish();
 }
 
 /** Runs one map task and its combiner. With a fold, returns one accumulator per key. */
@@ -113,7 +116,7 @@ export function recordsByKey(run: OracleInput): KeyGroup[] {
   const groups = new Map<string, KeyGroup>();
   const tasks = readTasks(run.job, run.inputs, run.splits).map((input, task) => () => {
     const file = run.splits[task]?.file ?? 0;
-    mapRecords(forTask(run), task, input, (key, _value, offset) => {
+    mapRecords(forTask(run, task), task, input, (key, _value, offset) => {
       const { wire } = encode(run.job.key, key, 'key');
       const group = groups.get(wire);
       if (group === undefined) groups.set(wire, [{ file, offset }]);
@@ -227,14 +230,14 @@ function combineGroup(run: OracleInput, task: number, pairs: readonly Pair[]): P
 
 function reduceTask(run: OracleInput, partition: number, groups: Map<string, Group>): Uint8Array {
   const { job } = run;
-  const lines: string[] = [];
+  const part = new PartWriter(job);
   const position = { file: `reduce-${partition}`, offset: 0 };
   const context = createContext(run, 'reduce', partition, position);
   const end = job.sortValues ? '\t' : '';
   const keys = [...groups.keys()].sort((a, b) => compare(a + end, b + end));
   const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
     requireAbsent(surplus);
-    lines.push(formatLine(job, key, value, lines.length === 0));
+    part.write(key, value);
   };
   if (keys.length > 0) inHook(() => job.reduceSetup?.(context));
   keys.forEach((wire, number) => {
@@ -247,7 +250,7 @@ function reduceTask(run: OracleInput, partition: number, groups: Map<string, Gro
     });
   });
   if (keys.length > 0) inHook(() => job.reduceCleanup?.(emit, context));
-  return Buffer.from(lines.join(''), 'latin1');
+  return part.finish();
 }
 
 function compare(a: string, b: string): number {

@@ -1,15 +1,35 @@
 /** The oracle's own implementation of the text format of part files. */
-import type { AnyJob } from '@lisping/core';
+import type { AnyJob, PartFormatter } from '@lisping/core';
 import { isOutputFormat, json } from '@lisping/core';
 import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
-/** Formats one output line, as a Latin-1 string of its bytes. A header precedes the first one. */
-export function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {
-  if (key === undefined) throw new TypeError('The key is undefined');
-  if (isOutputFormat(job.output)) {
-    const part = job.output.openOutput();
-    return byteString((isFirst ? part.header : '') + part.format(key, value));
+/** Collects the output of one task. A header precedes the first record, and a footer follows the last. */
+export class PartWriter {
+  private readonly job: AnyJob;
+  private readonly formatter: PartFormatter | null;
+  /** Latin-1 strings of the bytes. */
+  private readonly lines: string[] = [];
+
+  constructor(job: AnyJob) {
+    this.job = job;
+    this.formatter = isOutputFormat(job.output) ? job.output.openOutput() : null;
   }
+
+  write(key: unknown, value: unknown): void {
+    if (key === undefined) throw new TypeError('The key is undefined');
+    const { job, formatter, lines } = this;
+    const isFirst = lines.length === 0;
+    if (formatter === null) lines.push(formatLine(job, key, value, isFirst));
+    else lines.push(byteString((isFirst ? formatter.header : '') + formatter.format(key, value)));
+  }
+
+  finish(): Uint8Array {
+    const footer = this.lines.length === 0 ? '' : (this.formatter?.footer?.() ?? '');
+    return Buffer.from(this.lines.join('') + byteString(footer), 'latin1');
+  }
+}
+
+function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {
   const field = formatField(job, key, 'key', value === undefined ? /[\n\r]/g : /[\n\r\t]/g);
   // The next pass drops one byte order mark from the start of the part.
   const start = isFirst && job.escapesBackslash ? field.replace(/^\xef\xbb\xbf/, '$&$&') : field;

@@ -1,5 +1,5 @@
 /**
- * The generator behind `context.random()`: sfc32 (from PractRand), seeded by the job name, the task
+ * The generator behind `context.random()`: sfc32 (from PractRand), seeded by the pass, the job name, the task
  * kind and the task number. It deliberately duplicates the engine's, so that the oracle checks that
  * every host produces the same sequence.
  */

@@ -9,7 +9,7 @@
 import type { AnyJob, FormatContext, Split } from '@lisping/core';
 import { runParser, SOURCE_FILE } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
-import type { InputBytes } from '../workload/job-workload.ts';
+import { readsOnlySource, type InputBytes } from '../workload/job-workload.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
@@ -43,20 +43,33 @@ export function readTasks(
   inputs: readonly InputBytes[],
   splits: readonly Split[],
 ): TaskInput[] {
-  if (job.source !== null) return [drain(job.source)];
-  const tasks: OracleRecord[][] = splits.map(() => []);
-  const { splittable } = inputFormatOf(job);
+  if (readsOnlySource(job)) return [drain(job.source!)];
+  const tasks: TaskInput[] = [];
   inputs.forEach((input, file) => {
+    const mapper = mapperOf(job, input);
+    const format = inputFormatOf(mapper);
+    const own = [...splits.entries()].filter(([, split]) => split.file === file);
+    const records = own.map((): OracleRecord[] => []);
+    own.forEach(
+      ([task], at) =>
+        (tasks[task] = mapper.source === null ? { records: records[at]! } : drain(mapper.source)),
+    );
+    if (mapper.source !== null) return;
+    // A format that plans its splits starts them at records.
+    const belongs = format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
-      for (const read of readFile(job, input)) {
-        const owner = splits.findIndex(
-          (split) => split.file === file && (!splittable || owns(split, read.offset)),
-        );
-        tasks[owner]?.push(read);
-      }
+      for (const read of readFile(mapper, input))
+        records[
+          own.findIndex(([, split]) => !format.splittable || belongs(split, read.offset))
+        ]?.push(read);
     });
   });
-  return tasks.map((records) => ({ records }));
+  return tasks;
+}
+
+/** Returns the job with the format and the mapper of a file's input. */
+export function mapperOf(job: AnyJob, file: InputBytes | undefined): AnyJob {
+  return { ...job, ...job.mappers?.[file?.input ?? 0] };
 }
 
 /**
@@ -70,9 +83,9 @@ export function readRecords(
 ): { file: string; offset: number; value: unknown }[] {
   const inFile = (file: string, records: readonly OracleRecord[]) =>
     records.map(({ record, offset }) => ({ file, offset, value: record }));
-  if (job.source !== null) return inFile(SOURCE_FILE, drain(job.source).records);
+  if (readsOnlySource(job)) return inFile(SOURCE_FILE, drain(job.source!).records);
   return inputs.flatMap((input) =>
-    runParser(input.path, () => inFile(input.path, readFile(job, input))),
+    runParser(input.path, () => inFile(input.path, readFile(mapperOf(job, input), input))),
   );
 }
 
@@ -91,6 +104,10 @@ function drain(source: NonNullable<AnyJob['source']>): TaskInput {
 /** Hadoop's rule: a split owns the records that start in (start, start + length], and byte 0. */
 function owns({ start, length }: Split, offset: number): boolean {
   return offset === 0 ? start === 0 : start < offset && offset <= start + length;
+}
+
+function contains({ start, length }: Split, offset: number): boolean {
+  return start <= offset && offset < start + length;
 }
 
 function readFile(job: AnyJob, { path, bytes }: InputBytes): OracleRecord[] {

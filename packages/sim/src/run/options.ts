@@ -1,6 +1,6 @@
 /** The options of `simulate()` and their validation. */
 import { LispingError, requireInteger } from '@lisping/core';
-import type { AnyJob, Microseconds, Timing } from '@lisping/core';
+import type { AnyJob, Microseconds, Split, Timing } from '@lisping/core';
 import type { ClusterConfig } from '../cluster/config.ts';
 import { replicasWithKnobs } from '../cluster/knobs.ts';
 import type { KnobGenerator, Knobs } from '../cluster/knobs.ts';
@@ -33,6 +33,8 @@ export interface SimulationOptions {
   readonly reduces: number;
   /** The split size in bytes. Each split becomes one map task. */
   readonly splitBytes: number;
+  /** The splits that the driver has planned for `inputs`. [default: planned with `splitBytes`] */
+  readonly splits?: readonly Split[] | undefined;
   /** Any string. The seed of each schedule is derived from it. */
   readonly seed: string;
   /** The number of schedules to run. A schedule is one execution of the job, with its faults. */

@@ -1,5 +1,5 @@
 /**
- * Runs a job's user code on the real record engine: plans the splits, and executes a map over a
+ * Runs a job's user code on the real record engine: executes a map over a
  * split or a reduce over segments. It knows nothing about simulated time, nodes or faults.
  */
 import {
@@ -14,14 +14,17 @@ import {
   runMapTask,
   segmentSource,
   SOURCE_FILE,
+  withInput,
 } from '@lisping/core';
 import type {
   AnyJob,
+  ByteRange,
   JobPlan,
   JobSpec,
   MapInput,
   PlannedSplit,
   Segment,
+  Split,
   TaskCounters,
   TaskConfig,
 } from '@lisping/core';
@@ -38,6 +41,8 @@ export interface InputBytes {
   readonly bytes: Uint8Array;
   /** The size on disk in bytes, if the file is compressed. Map tasks are ordered by that size. */
   readonly compressedSize?: number;
+  /** If the job has several inputs, the index of this file's. An input with a `source` has one empty file. */
+  readonly input?: number | undefined;
 }
 
 export interface JobWorkloadOptions {
@@ -45,6 +50,7 @@ export interface JobWorkloadOptions {
   readonly inputs: readonly InputBytes[];
   readonly reduces: number;
   readonly splitBytes: number;
+  readonly splits?: readonly Split[] | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** The wall-clock time after which a task is considered stuck. */
@@ -59,38 +65,48 @@ const FEED_BYTES = 65_536;
 /** The task timeout never shrinks below this. */
 const MIN_TIMEOUT_MS = 200;
 
+/** Whether the job's only input is its `source`, so that it has no files. */
+export function readsOnlySource({ source, mappers }: AnyJob): boolean {
+  return source !== null && mappers === undefined;
+}
+
 /**
- * Plans the input splits by Hadoop's rules.
- *
- * @returns One split per map task, in task order. `file` indexes `inputs`; `start` and `length` are
- * in bytes. A job with a `source` has exactly one split.
+ * Returns one split per map task, in task order. That of a compressed file covers its decompressed
+ * bytes. Without the driver's `planned` splits, as for the inputs that shrinking tries, it plans them.
  */
 export function splitsOf(
   job: AnyJob,
   inputs: readonly InputBytes[],
   splitBytes: number,
-): Omit<PlannedSplit, 'identity'>[] {
-  if (job.source !== null) return [{ file: 0, start: 0, length: 0 }];
+  planned?: readonly Split[],
+): Split[] {
+  if (readsOnlySource(job)) return [{ file: 0, start: 0, length: 0 }];
   const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length }) => ({
     path,
     size,
   }));
-  const splits = planSplits(files, splitBytes, inputFormatOf(job).splittable);
-  return splits.map(({ file, start, length }) => {
+  const splitting = (file: number): boolean | ByteRange[] => {
+    const { bytes, input, compressedSize } = inputs[file]!;
+    const format = inputFormatOf(withInput(job, input));
+    if (!format.splittable || !format.planSplits || compressedSize !== undefined)
+      return format.splittable;
+    const reading = format.planSplits(files[file]!, splitBytes);
+    let step = reading.next();
+    while (step.done !== true)
+      step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
+    return step.value;
+  };
+  return (planned ?? planSplits(files, splitBytes, splitting)).map(({ file, start, length }) => {
     const input = inputs[file];
     const isWhole = input?.compressedSize !== undefined;
     return { file, start, length: isWhole ? input.bytes.length : length };
   });
 }
 
-/** Plans the splits and identifies each file by its checksum. */
-function plannedSplits(
-  job: AnyJob,
-  inputs: readonly InputBytes[],
-  splitBytes: number,
-): PlannedSplit[] {
-  const identities = job.source === null ? inputs.map(({ bytes }) => checksum(bytes)) : [];
-  return splitsOf(job, inputs, splitBytes).map(({ file, start, length }) => ({
+/** Identifies the file of each split by its checksum. */
+function plannedSplits({ job, inputs, splitBytes, splits }: JobWorkloadOptions): PlannedSplit[] {
+  const identities = readsOnlySource(job) ? [] : inputs.map(({ bytes }) => checksum(bytes));
+  return splitsOf(job, inputs, splitBytes, splits).map(({ file, start, length }) => ({
     file,
     start,
     length,
@@ -115,9 +131,9 @@ export class JobWorkload {
 
   constructor(options: JobWorkloadOptions) {
     this.options = options;
-    const { job, inputs, splitBytes } = options;
-    this.inputs = job.source === null ? inputs.map((input) => input.path) : [SOURCE_FILE];
-    this.splits = plannedSplits(job, inputs, splitBytes);
+    const { job, inputs } = options;
+    this.inputs = readsOnlySource(job) ? [SOURCE_FILE] : inputs.map((input) => input.path);
+    this.splits = plannedSplits(options);
   }
 
   plan(spec: JobSpec): JobPlan {
@@ -159,7 +175,7 @@ export class JobWorkload {
     if (split === undefined)
       throw new LispingError('LISPING_E_INTERNAL', `Map ${task} has no split`);
     const probe = new AttemptProbe(attempt);
-    const config = this.taskConfig(task, probe);
+    const config = this.taskConfig(task, probe, this.options.inputs[split.file]?.input);
     const mapTask = createMapTask({
       file: this.inputs[split.file] ?? '',
       ...config,
@@ -241,9 +257,9 @@ export class JobWorkload {
     throw error;
   }
 
-  private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe) {
+  private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe, input?: number) {
     const { reduces, parameters, files, onLate } = this.options;
-    const job = this.options.job.instantiate?.() ?? this.options.job;
+    const job = withInput(this.options.job.instantiate?.() ?? this.options.job, input);
     return { job, task, attempt, onAttempt, reduces, parameters, files, decode, onLate };
   }
 

@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { jobWarnings, plural } from '@lisping/core';
+import { passWarnings, plural } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
@@ -51,6 +51,7 @@ export class RunCollector {
       reduces,
       splitBytes,
       inputs,
+      splits: undefined,
       schedules: 1,
       makespan: 0,
       trace: (event) => events.push(event),
@@ -109,7 +110,7 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
   const { counters = {}, partitions = [] } = resolved.committed ?? {};
   // Some counters only carry warnings.
   return {
-    counters: jobWarnings(counters, { parameters: {}, isEmpty: false }).counters,
+    counters: passWarnings(counters).counters,
     partitions,
   };
 }

@@ -2,7 +2,7 @@
 // (which Perfetto opens) if the file name ends in `.json`.
 import type { TraceEvent } from '@lisping/sim';
 import { chromeEvents } from '@lisping/report';
-import { createAtomicFile } from './atomic-file.ts';
+import { createAtomicFile } from '@lisping/io';
 
 export interface TraceFile {
   write(event: TraceEvent): void;

@@ -3,13 +3,13 @@ import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
 import { modelRunAhead, runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
-import { loadSimulation, type LoadedSimulation } from '../load.ts';
+import { loadProgram, type LoadedProgram } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { SimSubject } from '../subject.ts';
 import { Claims } from './claims.ts';
 import type { HelperReply, HelperTask } from './pool.ts';
 
-function runnerFor(task: HelperTask, loaded: LoadedSimulation): RunAhead {
+function runnerFor(task: HelperTask, loaded: LoadedProgram): RunAhead {
   const { options, pass, isSwarm, jobHash } = task;
   const swarm = isSwarm ? { faults: swarmFaults, knobs: swarmKnobs } : {};
   if ('workload' in options) return modelRunAhead({ ...options, ...swarm });
@@ -23,7 +23,7 @@ await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
     // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
     const subject: SimSubject =
       request.subject.kind === 'workload' ? { kind: 'built-in' } : request.subject;
-    const loaded = await loadSimulation({ ...request, subject, inputs: [], files: {} });
+    const loaded = await loadProgram({ ...request, subject });
     for await (const [message] of on(port, 'message')) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);

@@ -3,6 +3,7 @@ import { LispingError } from '@lisping/core';
 import { NO_KNOBS, type Knobs, type SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
+import type { SimInput } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
@@ -30,13 +31,17 @@ export function recordOf(
     inputs:
       program.kind !== 'job' && request.inputs.length === 0
         ? (replayOf(request.subject)?.record.inputs ?? [])
-        : loaded.inputs.map((input) => inputRecord(input, request)),
+        : loaded.inputs.map(inputRecord),
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
     reduces: request.reduces,
     splitBytes: request.splitBytes,
     parameters: { ...request.parameters },
-    ...(Object.keys(loaded.sideFiles).length > 0 && { files: loaded.sideFiles }),
+    ...(Object.keys(loaded.sideFiles).length > 0 && {
+      files: Object.fromEntries(
+        Object.entries(loaded.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
+      ),
+    }),
     ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
     sample: request.sample,
@@ -53,21 +58,14 @@ export function recordOf(
   };
 }
 
-/** Embeds an input that is in no file: it was passed in memory, or embedded in the replayed id. */
-function inputRecord(
-  input: LoadedSimulation['inputs'][number],
-  { inputs, subject }: SimRequest,
-): ReplayRecord['inputs'][number] {
-  const { path, bytes } = input;
-  const isEmbedded =
-    inputs.includes(input) ||
-    replayOf(subject)?.record.inputs.some(
-      (other) => other.path === path && other.content !== undefined,
-    );
-  const hash = contentHash(bytes);
-  return isEmbedded === true
-    ? { path, hash, content: Buffer.from(bytes).toString('base64') }
-    : { path, hash };
+export function inputRecord({
+  path,
+  bytes,
+  name,
+  isEmbedded,
+}: SimInput): ReplayRecord['inputs'][number] {
+  const content = isEmbedded && { content: Buffer.from(bytes).toString('base64') };
+  return { path, hash: contentHash(bytes), ...content, ...(name !== '' && { name }) };
 }
 
 function recordedKnobs(results: readonly SimulationResult[]): { readonly knobs?: Knobs } {

@@ -1,9 +1,10 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import { BLOCK_BYTES_DEFAULT, LispingError, reducesOf } from '@lisping/core';
-import { readWhole } from '@lisping/runtime';
+import { LispingError } from '@lisping/core';
+import { reducesOf } from '@lisping/driver';
 import type { InputBytes, SimulationResult } from '@lisping/sim';
 import { isRegularFile } from '../files/regular-file.ts';
+import { inputsAlone, readWhole } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PipelineResult } from '../pipeline.ts';
@@ -28,26 +29,29 @@ export function regressionTest(
   const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
-  const isDefaultSplit = program.kind === 'job' && loaded.splitBytes === BLOCK_BYTES_DEFAULT;
   const jobs = only === undefined ? loaded.jobs : [only.job];
   const reduces = only?.reduces ?? request.reduces ?? undefined;
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
     program.kind === 'job' &&
-    jobs.every((job) => reducesOf(job, undefined, jobs.length > 1) === reduces);
+    reducesOf(loaded.program.passes, undefined)
+      .slice(only ? passOptions.length - 1 : 0, only ? passOptions.length : undefined)
+      .every((own) => own === reduces);
   const name = jobs.map((job) => job.name).join(' + ');
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
     matcher: 'toSurviveFaults',
     job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
-    inputs: hasOwnInput || only ? (only ?? loaded).inputs.map(pathIfLarge) : [],
+    inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? loaded.inputs : []).map(
+      (input) => ({ name: input.name, source: pathIfLarge(input) }),
+    ),
     files: request.files ?? {},
     env: request.env,
     options: {
       pass: only === undefined ? request.pass : passOptions.length - 1,
       parameters: request.parameters,
       reduces: isOwnReduces ? undefined : reduces,
-      splitBytes: isDefaultSplit ? undefined : loaded.splitBytes,
+      splitBytes: loaded.splitBytes ?? undefined,
       replicas: request.replicas,
       faults: hasFaults ? faults : [],
       allowFatalFaults: (hasFaults && typeof last?.faults === 'function') || undefined,

@@ -2,16 +2,17 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { LispingError } from '@lisping/core';
+import { isUrl, LispingError } from '@lisping/core';
+import { withFileErrors } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
-import { withFileErrors } from '../files/file-errors.ts';
 
 /** A test of a job. Paths are relative to the current directory. */
 export interface JobTest {
   readonly title: string;
   readonly matcher: 'toSurviveFaults' | 'toPassCheck';
   readonly job: string | { readonly builtIn: 'word-count' };
-  readonly inputs: readonly (string | InputBytes)[];
+  /** The name of a job's only input is ''. */
+  readonly inputs: readonly { readonly name: string; readonly source: string | InputBytes }[];
   readonly files: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
   /** The other options of the matcher. Undefined values and empty objects are left out. */
@@ -49,10 +50,19 @@ const TEST_TIMEOUT_MS = 300_000;
 
 function sourceOf(file: string, test: JobTest): string {
   const { title, matcher, job, inputs, files, env } = test;
-  const at = (path: string): Code => new Code(`path(${quoted(relativeTo(file, path))})`);
-  const input = inputs.map((each) => (typeof each === 'string' ? at(each) : inMemory(each)));
+  const at = (path: string): Code | string =>
+    isUrl(path) ? path : new Code(`path(${quoted(relativeTo(file, path))})`);
+  const filesOf = (name: string): unknown => {
+    const own = inputs
+      .filter((input) => input.name === name)
+      .map(({ source }) => (typeof source === 'string' ? at(source) : inMemory(source)));
+    return own.length > 1 ? own : own[0];
+  };
+  const hasNames = inputs.some(({ name }) => name !== '');
   const options = Object.entries({
-    input: input.length > 1 ? input : input[0],
+    input: hasNames
+      ? Object.fromEntries(inputs.map(({ name }) => [name, filesOf(name)]))
+      : filesOf(''),
     files: Object.fromEntries(Object.entries(files).map(([name, path]) => [name, at(path)])),
     env,
     ...test.options,

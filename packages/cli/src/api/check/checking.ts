@@ -1,11 +1,11 @@
 // Implements `check()`, and through it `lisping check`.
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/check';
-import { isPipeline, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
+import { passesOf, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { inputsOf, randomSeed, untilStopped } from '../test-options.ts';
+import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { TestOptions } from '../test-options.ts';
 
 export async function checkJob(
@@ -24,18 +24,23 @@ export async function checkJob(
     env,
     sample,
     seed,
+    warnings: processWarnings(job, { env }),
   };
-  const ofProcess = processWarnings(job, { env });
   const isInThread = typeof job !== 'string';
-  const result = await untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
-    isInThread
-      ? checkJobs(isPipeline(job) ? job.jobs : [job], settings, { progress })
-      : checkInWorker(
-          { ...settings, job, running: RUNNING_COPY },
-          { onProgress: progress, jobOutput: options.jobOutput ?? process.stdout },
-        ),
+  const result = await withFileSystems(options, (fileSystems) =>
+    untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
+      isInThread
+        ? checkJobs(passesOf(job)!, settings, { progress, fileSystems })
+        : checkInWorker(
+            { ...settings, job, running: RUNNING_COPY },
+            {
+              onProgress: progress,
+              jobOutput: options.jobOutput ?? process.stdout,
+              files: fileSystems,
+            },
+          ),
+    ),
   );
-  const warnings = [...ofProcess, ...result.warnings];
-  if (options.strict && result.verdict === 'passed') rejectWarnings(warnings);
-  return { ...result, warnings };
+  if (options.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
+  return result;
 }

@@ -1,5 +1,6 @@
 // The options and the result of `simulate()`.
 import type { ErrorReport } from '@lisping/core';
+import type { PassSummary } from '@lisping/driver';
 import type { Fault, Knobs } from '@lisping/sim';
 import type { SimReply } from '@lisping/testing';
 import type { TestOptions } from '../test-options.ts';
@@ -73,7 +74,10 @@ export interface SimulateResult extends Pick<
   | 'warnings'
   | 'output'
   | 'memo'
+  | 'counters'
 > {
+  /** The passes that ran. Their counters are those of the last schedule that succeeded. */
+  readonly passes: readonly PassSummary[];
   /** The job's name. For a pipeline, the names joined by ` + `. */
   readonly job: string;
   /** Pass it as `seed` to repeat the simulation. */

@@ -67,6 +67,12 @@ export function simResult(
     checks: reply.checks,
     properties: reply.properties,
     sample: reply.sample,
+    passes: reply.passes.map(({ name, counters, wallMilliseconds }) => ({
+      name,
+      counters,
+      wallMilliseconds,
+    })),
+    counters: reply.counters,
     warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,

@@ -1,5 +1,5 @@
 // Implements `simulate()`: validates its arguments, and converts its progress and its result.
-import { isPipeline, type Job, type Pipeline } from '@lisping/core';
+import { passesOf, type Job, type Pipeline } from '@lisping/core';
 import type { SimProgress, SimReply } from '@lisping/testing';
 import { toJobPath } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
@@ -31,7 +31,7 @@ export async function simulateJob(
 
 function subjectOf(job: Job | Pipeline | string): Parameters<typeof simulateSubject>[0] {
   if (typeof job === 'string') return { kind: 'job', path: job };
-  return { kind: 'objects', jobs: isPipeline(job) ? job.jobs : [job] };
+  return { kind: 'objects', jobs: passesOf(job)! };
 }
 
 function isBuiltIn(job: unknown): job is BuiltInJob {

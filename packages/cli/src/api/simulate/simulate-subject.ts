@@ -1,18 +1,30 @@
 // Runs one simulation. `simulate()`, the matchers, `lisping sim` and `lisping replay` all call it.
 import { availableParallelism } from 'node:os';
-import { rejectWarnings, type AnyJob } from '@lisping/core';
-import { discardOutput, processWarnings } from '@lisping/runtime';
-import { discardTemporary, simulateInThread, simulateInWorker } from '@lisping/testing';
+import { sha256Of } from '@lisping/bundle';
+import type { AnyJob, Warning } from '@lisping/core';
+import { commitOutputs } from '@lisping/driver';
+import {
+  committing,
+  discardTemporary,
+  type FileSystems,
+  type OutputCommitter,
+  type Part,
+} from '@lisping/io';
+import { processWarnings } from '@lisping/runtime';
+import { simulateInThread, simulateInWorker } from '@lisping/testing';
 import type { SimProgress, SimReply, SimRequest, SimSubject } from '@lisping/testing';
 import { RUNNING_COPY } from '../../running-copy.ts';
-import { inputsOf, randomSeed, untilStopped } from '../test-options.ts';
+import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { SimulateOptions } from './options.ts';
 
 /** The options of `simulate()`, and those that only the commands have. */
 export interface SubjectOptions
   extends
     Omit<SimulateOptions, 'onProgress'>,
-    Partial<Pick<SimRequest, 'trace' | 'withRecording' | 'plan' | 'compress'>> {
+    Partial<Pick<SimRequest, 'trace' | 'withRecording'>> {
+  /** The directory to write the output to. */
+  readonly output?: string | undefined;
+  readonly compress?: 'gzip' | undefined;
   /** A JSON file with a list of faults, instead of `faults`. */
   readonly faultsFile?: string | undefined;
   readonly onProgress: (event: SimProgress) => void;
@@ -28,28 +40,62 @@ interface JobObjects {
 export async function simulateSubject(
   subject: SimSubject | JobObjects,
   options: SubjectOptions,
-): Promise<SimReply> {
+): Promise<SimReply & { readonly parts?: readonly Part[] }> {
+  const { output, jobOutput = process.stdout } = options;
   const isInThread = subject.kind === 'objects';
+  const warnings = processWarnings(isInThread ? subject.jobs : 'job file', { env: options.env });
   // The replay id of job objects names a placeholder for their file.
-  const request = requestOf(isInThread ? { kind: 'job', path: 'job.ts' } : subject, options);
-  const ofProcess = processWarnings(isInThread ? subject.jobs : 'job file', { env: options.env });
-  try {
-    const reply = await untilStopped<SimProgress, SimReply>(options, isInThread, (onProgress) =>
-      isInThread
-        ? simulateInThread(subject.jobs, request, onProgress)
-        : simulateInWorker(request, { onProgress, jobOutput: options.jobOutput ?? process.stdout }),
-    );
-    if (request.strict && reply.verdict === 'passed') rejectWarnings(ofProcess);
-    return { ...reply, warnings: [...ofProcess, ...reply.warnings] };
-  } catch (error) {
-    if (request.plan !== undefined) discardOutput(request.plan);
-    if (request.trace !== undefined) discardTemporary(request.trace);
-    throw error;
-  }
+  const request = requestOf(
+    isInThread ? { kind: 'job', path: 'job.ts' } : subject,
+    options,
+    warnings,
+  );
+  return await withFileSystems(options, async (files) => {
+    const committer = output === undefined ? undefined : await files.committer(output, null);
+    try {
+      const { outputs, ...reply } = await untilStopped<SimProgress, SimReply>(
+        options,
+        isInThread,
+        (onProgress) =>
+          isInThread
+            ? simulateInThread(subject.jobs, request, files, onProgress)
+            : simulateInWorker(request, { onProgress, jobOutput, files }),
+      );
+      if (committer === undefined || outputs === undefined) return reply;
+      return {
+        ...reply,
+        parts: await writeOutput(outputs, committer, files, options),
+        written: [output!, ...reply.written],
+      };
+    } catch (error) {
+      if (request.trace !== undefined) discardTemporary(request.trace);
+      throw error;
+    }
+  });
+}
+
+function writeOutput(
+  outputs: NonNullable<SimReply['outputs']>,
+  committer: OutputCommitter,
+  files: FileSystems,
+  { compress, signal }: SubjectOptions,
+): Promise<Part[]> {
+  const stored = outputs.map((output) => ({
+    ...output,
+    parts: output.parts.map(({ bytes, records }) => ({
+      file: files.memory.add('', bytes),
+      summary: { records, sha256: sha256Of(bytes) },
+    })),
+  }));
+  return committing(committer, () => commitOutputs(stored, { files, committer, compress, signal }));
 }
 
 /** Applies the defaults. */
-function requestOf(subject: SimSubject, options: SubjectOptions): SimRequest {
+function requestOf(
+  subject: SimSubject,
+  options: SubjectOptions,
+  warnings: readonly Warning[],
+): SimRequest {
   return {
     running: RUNNING_COPY,
     subject,
@@ -77,8 +123,8 @@ function requestOf(subject: SimSubject, options: SubjectOptions): SimRequest {
     taskTimeoutMs: options.taskTimeoutMs,
     trace: options.trace,
     withRecording: options.withRecording ?? false,
-    plan: options.plan,
-    compress: options.compress,
+    withOutput: options.output !== undefined,
+    warnings,
   };
 }
 

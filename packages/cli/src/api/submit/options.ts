@@ -1,5 +1,5 @@
 // The options of `submit()`.
-import type { RunProgress } from '@lisping/runtime';
+import type { RunProgress } from '@lisping/driver';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {
@@ -25,8 +25,12 @@ export interface ClusterOptions {
 
 /** The options of `submit()`. Relative HDFS paths start at the user's home directory. */
 export interface SubmitOptions extends ClusterOptions {
-  /** Files, directories, globs or comma-separated lists in HDFS. Omit it for a job with a `source`. */
-  readonly input?: string | readonly string[] | undefined;
+  /**
+   * Files, directories, globs or comma-separated lists in HDFS. Omit it for a job with a `source`. For a
+   * program with named inputs, an object gives the paths of each.
+   */
+  readonly input?:
+    string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /** The output directory in HDFS. It must not exist. */
@@ -60,8 +64,6 @@ export interface SubmitOptions extends ClusterOptions {
  * `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
  */
 export interface SubmitProgress extends RunProgress {
-  /** The phase of the current application. */
-  readonly phase: 'map' | 'reduce';
   /** The part of the phase that is done, from 0 to 1. */
   readonly fraction: number;
   /** The id of the YARN application. Each job of a pipeline has its own. */

@@ -1,13 +1,10 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
-import { LispingError, reducesOf } from '@lisping/core';
-import {
-  bundleForHadoop,
-  hdfsEnvironment,
-  type Pass,
-  type PortableBundle,
-  type SubmitEvent,
-} from '@lisping/hadoop-bridge';
+import type { PortableBundle } from '@lisping/bundle';
+import { LispingError, outlineOf, type AnyJob } from '@lisping/core';
+import { reducesOf } from '@lisping/driver';
+import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
+import { hdfsEnvironment } from '@lisping/hdfs';
 import { loadJob } from '@lisping/runtime';
 import { parseServerUrls } from '../../flags/server-url.ts';
 import { usageError } from '../../flags/usage-error.ts';
@@ -44,7 +41,7 @@ export function clusterOptions(options: ClusterOptions, environment = process.en
 interface PreparedJob {
   /** The resolved path of the job file. */
   readonly file: string;
-  readonly passes: readonly Pass[];
+  readonly jobs: readonly AnyJob[];
   readonly bundle: PortableBundle;
 }
 
@@ -55,7 +52,7 @@ interface PreparedJob {
  */
 export async function prepareJob(path: string, reduces?: number): Promise<PreparedJob> {
   const { file, jobs } = await loadJob(path, RUNNING_COPY);
-  const passes = jobs.map((job) => ({ job, reduces: reducesOf(job, reduces, jobs.length > 1) }));
+  reducesOf(jobs.map(outlineOf), reduces); // throws if the flag does not fit the job
   const withFinal = jobs.find((job) => job.final !== null);
   if (withFinal !== undefined) {
     throw usageError(
@@ -65,7 +62,7 @@ export async function prepareJob(path: string, reduces?: number): Promise<Prepar
   }
   // The running copy is bundled with the command line. Hadoop's tasks need the separate modules.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
-  return { file, passes, bundle };
+  return { file, jobs, bundle };
 }
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;
@@ -78,30 +75,23 @@ export function reportSubmitEvents({
   onProgress,
   onNotice,
 }: Callbacks): (event: SubmitEvent) => unknown {
-  let [job, application] = ['', ''];
+  let application = '';
   return (event) => {
     switch (event.kind) {
       case 'route':
         return onNotice?.(`Submitting via ${event.via}: ${event.reason}`);
       case 'pass':
-        job = event.job;
         if (event.total === 1) return undefined;
-        return onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${job}`);
+        return onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${event.job}`);
       case 'submitted':
         return undefined;
       case 'accepted':
         application = event.application;
         return onNotice?.(`YARN accepted ${application}`);
-      case 'tasks': {
-        const { of: phase, done, total } = event;
-        const tasks = event.unit === 'tasks' ? { done, total } : UNKNOWN;
-        const fraction = total === 0 ? 1 : done / total;
-        return onProgress?.({ job, application, phase, tasks, bytes: UNKNOWN, fraction });
-      }
+      case 'progress':
+        return onProgress?.({ fraction: 0, ...event.progress, application });
       case 'note':
         return onNotice?.(event.text);
     }
   };
 }
-
-const UNKNOWN = Object.freeze({ done: 0, total: 0 });

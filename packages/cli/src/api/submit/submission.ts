@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
+import { CallerWatch, inputArguments } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
-import { CallerWatch, validateInputs } from '@lisping/runtime';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
 import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
@@ -60,17 +60,16 @@ export class JobSubmission {
   async #submit(watch: CallerWatch): Promise<SubmitResult> {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
-    const { file, passes, bundle } = await prepareJob(this.#job, options.reduces);
-    const inputs = [options.input ?? []].flat();
-    validateInputs(passes[0]?.job, inputs, 'submit');
+    const { file, jobs, bundle } = await prepareJob(this.#job, options.reduces);
     watch.stopped.throwIfAborted();
     const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
       ...cluster,
       environment: this.#environment,
-      passes,
+      jobs,
+      reduces: options.reduces,
       bundle,
-      inputs,
+      inputs: inputArguments(options.input),
       recursive: options.recursive ?? false,
       output: options.output,
       compress: options.compress,
@@ -138,9 +137,9 @@ export class JobSubmission {
 
 /** Rebases an error's source location from the job file's directory onto the working directory. */
 function relocate(error: LispingError, jobFile: string): LispingError {
-  const { code, message, hint, where, record, cause } = error;
+  const { where } = error;
   if (where === undefined) return error;
   const file = relative('', join(dirname(jobFile), where.file));
   if (!existsSync(file)) return error;
-  return new LispingError(code, message, { hint, where: { ...where, file }, record, cause });
+  return error.replacing({ where: { ...where, file } });
 }

@@ -1,4 +1,4 @@
-// `lisping hdfs get`: downloads files from HDFS.
+// `lisping hdfs get`: downloads files and directories from HDFS.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
 import { hdfsDescription, namenodeFlag } from '../../flags/common.ts';
@@ -7,10 +7,10 @@ import type { CommandIO } from '../../lifecycle.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class GetCommand extends BaseCommand {
-  static override summary = 'Download files from HDFS';
+  static override summary = 'Download files and directories from HDFS';
   static override usage = 'hdfs get PATH... LOCAL [FLAGS]';
   static override description = hdfsDescription(
-    'Each file appears under its final name only once it is complete. To download several files, or the files in a directory, LOCAL must be an existing directory.',
+    'Each file appears under its final name only once it is complete. If LOCAL is an existing directory, the copies go into it. A directory is copied with everything in it, and its _SUCCESS last.',
   );
   static override examples = [
     'lisping hdfs get counts/part-00000 counts.tsv',

@@ -1,4 +1,4 @@
-// `lisping hdfs put`: uploads local files to HDFS.
+// `lisping hdfs put`: uploads local files and directories to HDFS.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
 import { hdfsDescription, namenodeFlag } from '../../flags/common.ts';
@@ -7,15 +7,18 @@ import type { CommandIO } from '../../lifecycle.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class PutCommand extends BaseCommand {
-  static override summary = 'Upload local files to HDFS';
+  static override summary = 'Upload local files and directories to HDFS';
   static override usage = 'hdfs put LOCAL... PATH [FLAGS]';
   static override description = hdfsDescription(
-    'Each file appears under its final name only once it is complete. To upload several files, PATH must be an existing directory.',
+    'Each file appears under its final name only once it is complete. If PATH is an existing directory, the copies go into it. A directory is copied with everything in it, and its _SUCCESS last.',
   );
-  static override examples = ['lisping hdfs put books/*.txt /user/ann/books'];
+  static override examples = [
+    'lisping hdfs put books /user/ann/books',
+    'lisping hdfs put *.txt /user/ann/books',
+  ];
 
   static override args = {
-    local: hdfsArg({ multiple: true, required: true, description: 'Local file' }),
+    local: hdfsArg({ multiple: true, required: true, description: 'Local file or directory' }),
     path: hdfsArg({ required: true, description: 'Target file or directory in HDFS' }),
   };
 

@@ -1,7 +1,8 @@
 // Describes a check as a test, for `lisping check --as-test`.
+import { existsSync } from 'node:fs';
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import { isLispingError } from '@lisping/core';
-import { localFiles } from '@lisping/runtime';
+import { isLispingError, splitPathList } from '@lisping/core';
+import type { InputBytes } from '@lisping/sim';
 import type { JobTest } from '@lisping/testing';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { inputsOf, type InMemoryFile } from '../../api/test-options.ts';
@@ -16,20 +17,24 @@ export async function checkTest(
   const failed = result.properties.find(({ status }) => status === 'failed');
   const embedded = failed === undefined ? null : await failingFiles(job, failed, options);
   // A test makes each path relative to its own location, so it cannot hold a comma-separated list.
-  const paths = input.flatMap((path) =>
-    path.includes(',')
-      ? localFiles.resolve([path], { recursive: recursive ?? false }).map((file) => file.path)
-      : path,
-  );
+  const paths = input.flatMap((given) => {
+    // A local path that starts with NAME= is one that exists.
+    const [, name = '', list = given] =
+      (!existsSync(given) && /^([\w-]+)=(.+)$/s.exec(given)) || [];
+    return splitPathList(list).map((source) => ({ name, source }));
+  });
+  const inMemory =
+    embedded && (inputsOf(embedded) as InputBytes[]).map((source) => ({ name: '', source }));
   return {
     title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
     matcher: 'toPassCheck',
     job,
-    inputs: inputsOf(embedded ?? paths),
+    inputs: inMemory ?? paths,
     files,
     env,
     options: {
       recursive: (recursive && embedded === null) || undefined,
+      nameNode: options.nameNode,
       reduces,
       parameters,
       sample: options.sample,

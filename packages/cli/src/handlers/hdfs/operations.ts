@@ -1,21 +1,21 @@
-// Implements the `lisping hdfs` subcommands on the Hadoop bridge's WebHDFS client.
+// Implements the `lisping hdfs` subcommands on the WebHDFS client.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LispingError } from '@lisping/core';
 import {
-  getFile,
+  download,
   createHdfsResolver,
-  putFile,
+  upload,
   removePath,
   resolveUser,
-  webHdfs,
+  selectClient,
   type Hdfs,
-} from '@lisping/hadoop-bridge';
+} from '@lisping/hdfs';
 import { usageError } from '../../flags/usage-error.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';
 import { forEachPath } from './for-each-path.ts';
-import { expandDirectories, expandGlobs, type Resolve } from './sources.ts';
+import { expandGlobs, type Resolve } from './sources.ts';
 import { needsDirectory, requireHdfsDirectory, requireLocalDirectory } from './target.ts';
 
 /** How long Ctrl-C waits for a partly written file to be deleted. */
@@ -56,9 +56,10 @@ export function put(
   return withHdfs('put', [target], flags, io, async (resolve, signal) => {
     const { hdfs, path } = resolve(target);
     if (needsDirectory(sources, target)) await requireHdfsDirectory(hdfs, path);
-    const { results: files, error } = await forEachPath(sources, signal, (source) =>
-      putFile(hdfs, source, path, { overwrite: flags.overwrite, stop: signal }),
+    const { results, error } = await forEachPath(sources, signal, (source) =>
+      upload(hdfs, source, path, { overwrite: flags.overwrite, stop: signal }),
     );
+    const files = results.flat();
     return { json: { files }, text: formatTransfers(files), error };
   });
 }
@@ -70,13 +71,13 @@ export function get(
   io: CommandIO,
 ): Promise<Outcome> {
   return withHdfs('get', paths, flags, io, async (resolve, signal) => {
-    const matches = await expandGlobs(paths, resolve);
-    const { sources, hasDirectory } = await expandDirectories(matches, resolve);
-    if (needsDirectory(sources, target) || hasDirectory) await requireLocalDirectory(target);
-    const { results: files, error } = await forEachPath(sources, signal, (source) => {
+    const sources = await expandGlobs(paths, resolve);
+    if (needsDirectory(sources, target)) await requireLocalDirectory(target);
+    const { results, error } = await forEachPath(sources, signal, (source) => {
       const { hdfs, path } = resolve(source);
-      return getFile(hdfs, path, target, { overwrite: flags.overwrite, stop: signal });
+      return download(hdfs, path, target, { overwrite: flags.overwrite, stop: signal });
     });
+    const files = results.flat();
     return { json: { files }, text: formatTransfers(files), error };
   });
 }
@@ -142,11 +143,12 @@ async function withHdfs(
     const user = await resolveUser({ ...locate('/').options, onWait: io.progress.note });
     locate = createHdfsResolver({ ...resolverOptions, homeUser: user });
   }
+  const connect = await selectClient(process.env);
   const clients = new Map<string, Hdfs>();
   const resolve: Resolve = (pathOrUri) => {
     const { options, path } = locate(pathOrUri);
     const key = options.nameNodes.join();
-    const hdfs = clients.get(key) ?? webHdfs({ ...options, onWait: io.progress.note });
+    const hdfs = clients.get(key) ?? connect({ ...options, onWait: io.progress.note });
     clients.set(key, hdfs);
     return { hdfs, path };
   };

@@ -1,6 +1,5 @@
 // Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
 import { LispingError, shellQuote } from '@lisping/core';
-import { planOutput } from '@lisping/runtime';
 import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
 import type { SimProgram, SimSubject } from '@lisping/testing';
 import type { SubjectOptions } from '../../api/simulate/simulate-subject.ts';
@@ -49,7 +48,8 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
       shrink: !flags['no-shrink'],
       checkDeterminism: flags['check-determinism'],
       trace: trace ?? undefined,
-      plan: flags.output === undefined ? undefined : planOutput(flags.output, null),
+      output: flags.output,
+      nameNode: flags.namenode,
       compress: flags.compress,
     },
     report,
@@ -90,6 +90,7 @@ export function replayCall(
     invocation: { subject, env, schedules: 1, allChecks: flags.checks, rerunCommand },
     options: {
       input: flags.input,
+      nameNode: flags.namenode,
       recursive: flags.recursive,
       replicas,
       failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
@@ -126,6 +127,7 @@ function replayCommandLine(
   if (flags.recursive) words.push('--recursive');
   for (const flag of ['file', 'env'] as const)
     for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
+  if (flags.namenode !== undefined) words.push('--namenode', flags.namenode);
   if (flags.anyway) words.push('--anyway');
   return words.map(shellQuote).join(' ');
 }
@@ -140,6 +142,7 @@ function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   add('workload', flags.workload);
   for (const input of flags.input ?? []) add('input', input);
   if (flags.recursive) words.push('--recursive');
+  add('namenode', flags.namenode);
   add('replicas', flags.replicas);
   if (flags['fail-rate'] !== 0) add('fail-rate', flags['fail-rate']);
   add('reduces', flags.reduces);

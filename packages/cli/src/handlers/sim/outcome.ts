@@ -1,4 +1,5 @@
 // Derives the exit code, the JSON object and the summary from a simulation's reply.
+import type { Part } from '@lisping/io';
 import { printableReplayId, type SimReply } from '@lisping/testing';
 import { exitCode, simError, simResult } from '../../api/simulate/result.ts';
 import type { CommandIO } from '../../lifecycle.ts';
@@ -7,7 +8,7 @@ import { formatSimSummary } from '../../render/sim/summary.ts';
 import type { SimCall } from './arguments.ts';
 
 export function simOutcome(
-  workerReply: SimReply,
+  workerReply: SimReply & { readonly parts?: readonly Part[] },
   { invocation, options }: SimCall,
   io: CommandIO,
 ): Outcome {
@@ -19,7 +20,7 @@ export function simOutcome(
     json: {
       ...simResult(workerReply, error, wallMilliseconds),
       workload: reply.model === null ? undefined : workloadJson(reply.model),
-      parts: options.plan === undefined ? undefined : reply.parts,
+      parts: options.output === undefined ? undefined : (workerReply.parts ?? []),
     },
     text: formatSimSummary(reply, { wallMilliseconds, error, invocation }, io.stdout),
   };

@@ -1,6 +1,6 @@
 // Formats an error: the message and code, the source location, the record, what the task
 // printed, and the hint.
-import { quoteRecord, type ErrorReport, type RecordRef } from '@lisping/core';
+import { describePass, quoteRecord, type ErrorReport, type RecordRef } from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeControls } from '../terminal/escape.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -12,7 +12,7 @@ const LABEL_WIDTH = 8;
 /** `stack` is included only under LISPING_DEBUG=1. */
 export function formatError(error: ErrorReport, stack: string, output: Output): string {
   const { style, width } = output;
-  const { code, where, record, printed } = error;
+  const { code, where, record, printed, pass } = error;
   const field = (label: string, text: string): string =>
     `  ${style('dim', label.padEnd(LABEL_WIDTH))}${escapeControls(text)}`;
 
@@ -20,6 +20,7 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   const lastLine = `${MESSAGE_INDENT}${message}  ${code}`.split('\n').at(-1) ?? '';
   const gap = stringWidth(lastLine) > width ? `\n${MESSAGE_INDENT}` : '  ';
   const lines = [`${style(['red', 'bold'], 'error')} ${message}${gap}${style('dim', code)}`];
+  if (pass !== undefined) lines.push(field('pass', describePass(pass)));
   if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
   if (record !== undefined) lines.push(field(...describeRecord(record)));
   for (const [index, line] of printed?.split(/\r?\n/).entries() ?? [])

@@ -1,7 +1,7 @@
 // Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
 // where, the smallest input, the two outputs, and the fix.
 import type { Counterexample, PropertyResult } from '@lisping/check';
-import type { ErrorReport, Warning } from '@lisping/core';
+import { describePass, type ErrorReport, type Warning } from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeLine } from '../terminal/escape.ts';
 import { badge, row, unwrappedRow, wrap } from '../terminal/layout.ts';
@@ -13,6 +13,7 @@ export interface Failure extends Pick<ErrorReport, 'message'> {
   readonly verdict: 'FAILED' | 'NO CONVERGENCE' | 'WARNING';
   /** The error code, or the name of the property. */
   readonly code: string;
+  readonly pass?: ErrorReport['pass'] | undefined;
   readonly where?: ErrorReport['where'] | undefined;
   readonly record?: ErrorReport['record'] | undefined;
   readonly input?: FailingInput | undefined;
@@ -50,6 +51,9 @@ export function formatFailure(failure: Failure, output: Output): string {
   const { outputs = [], details = [], hint = '', stack = '' } = failure;
   const { location, record, input } = evidenceOf(failure);
   const facts = [
+    ...(failure.pass === undefined
+      ? []
+      : [row('Pass', escapeLine(describePass(failure.pass)), output)]),
     ...(location === undefined ? [] : [unwrappedRow('At', location, output)]),
     ...(record === undefined ? [] : [row(...record, output)]),
     ...(input === undefined ? [] : inputLines(input, output)),

@@ -1,13 +1,14 @@
 // Formats the warnings of a job for the summaries of `run`, `sim` and `submit`.
-import { formatCount, plural, type Warning } from '@lisping/core';
+import { describePass, formatCount, plural, type Warning } from '@lisping/core';
 import { badge, row } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
 
 /** Returns a block per warning, with blank lines between them. */
 export function warningLines(warnings: readonly Warning[], output: Output): string[] {
-  return warnings.flatMap(({ code, message, hint, count }, index) => [
+  return warnings.flatMap(({ code, message, hint, count, pass }, index) => [
     ...(index === 0 ? [] : ['']),
     row('Warning', message.endsWith('.') ? message : `${message}.`, output),
+    ...(pass === undefined ? [] : [row('Pass', describePass(pass), output)]),
     row('Count', [formatCount(count), code], output),
     row('Hint', hint, output),
   ]);

@@ -1,6 +1,6 @@
 // Turns the progress of a run into updates with tasks, throughput and time left.
-import { formatCount } from '@lisping/core';
-import type { RunProgress } from '@lisping/runtime';
+import { describePass, formatCount } from '@lisping/core';
+import type { RunProgress } from '@lisping/driver';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { ProgressUpdate } from '../terminal/progress.ts';
 
@@ -14,12 +14,25 @@ const PHASES = {
   download: { label: 'Download', items: 'parts' },
 } as const;
 
+/** Returns a label such as `Map`, or `Pass 2: ranking · Map` if the program has several passes. */
+export function phaseLabel({
+  pass,
+  phase,
+}: {
+  readonly pass?: RunProgress['pass'];
+  readonly phase: RunProgress['phase'];
+}): string {
+  const { label } = PHASES[phase];
+  return pass === undefined ? label : `Pass ${describePass(pass)} · ${label}`;
+}
+
 /** Describes a phase that has been running for `elapsedMs`. */
 export function describeRunProgress(
-  { phase, tasks, bytes, fraction }: RunProgress,
+  { pass, phase, tasks, bytes, fraction }: RunProgress,
   elapsedMs: number,
 ): ProgressUpdate {
-  const { label, items } = PHASES[phase];
+  const label = phaseLabel({ pass, phase });
+  const { items } = PHASES[phase];
   const details = [`${formatCount(tasks.done)}/${formatCount(tasks.total)} ${items}`];
   if (bytes.total === 0) {
     if (fraction === undefined) return { label, ...tasks };

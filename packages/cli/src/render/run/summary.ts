@@ -1,5 +1,5 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
-import { formatCount, plural } from '@lisping/core';
+import { describePass, formatCount, plural, type Counters } from '@lisping/core';
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -17,7 +17,7 @@ export function formatJobSummary(
   wallMilliseconds: number,
   output: Output,
 ): string {
-  const { counters, parts, warnings } = result;
+  const { counters, passes, parts, warnings } = result;
   const isSubmit = 'applications' in result;
   const lines = [
     ...partLines(parts, output),
@@ -25,10 +25,9 @@ export function formatJobSummary(
     row('Input', inputTotals(result), output),
     row('Output', outputTotals(parts), output),
   ];
-  const shownCounters = Object.entries(counters)
-    .filter(([name]) => !name.startsWith('lisping.') || name === 'lisping.invalid_utf8_lines')
-    .map(([name, value]) => `${escapeControls(name)} ${formatCount(value)}`);
-  if (shownCounters.length > 0) lines.push(row('Counters', shownCounters, output));
+  if (passes.length > 1) lines.push(...passes.map((pass, index) => passRow(pass, index, output)));
+  else if (shownCounters(counters).length > 0)
+    lines.push(row('Counters', shownCounters(counters), output));
   if (isSubmit) lines.push(row('YARN', [...result.applications, `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
@@ -38,6 +37,33 @@ export function formatJobSummary(
   return (
     header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output) + lines.join('\n')
   );
+}
+
+function passRow(
+  { name, counters, wallMilliseconds }: JobResult['passes'][number],
+  index: number,
+  output: Output,
+): string {
+  const read = counters['lisping.map_input_records'];
+  const written =
+    counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
+  const flow = read === undefined ? [] : [`${formatCount(read)} → ${plural(written, 'record')}`];
+  return row(
+    'Pass',
+    [
+      describePass({ index, name }),
+      ...flow,
+      formatDuration(wallMilliseconds),
+      ...shownCounters(counters),
+    ],
+    output,
+  );
+}
+
+function shownCounters(counters: Counters): string[] {
+  return Object.entries(counters)
+    .filter(([name]) => !name.startsWith('lisping.') || name === 'lisping.invalid_utf8_lines')
+    .map(([name, value]) => `${escapeControls(name)} ${formatCount(value)}`);
 }
 
 /** Names the report of a run, or says why there is none. */
@@ -64,9 +90,8 @@ function partLines(parts: JobResult['parts'], { style, width }: Output): string[
 }
 
 function inputTotals(result: JobResult): string[] {
-  const { inputRecords } = result;
+  const { inputRecords, inputFiles: files } = result;
   const records = inputRecords === null ? 'not counted' : plural(inputRecords, 'record');
-  const files = 'inputFiles' in result ? result.inputFiles : 0;
   return files === 0 ? [records] : [records, plural(files, 'file')];
 }
 

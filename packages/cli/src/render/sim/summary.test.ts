@@ -7,6 +7,7 @@ import { formatSimSummary, type SummaryOptions } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
+const PASS = { name: 'word-count', counters: {}, wallMilliseconds: 500, schedules: 1 };
 const PASSED: SimReply = {
   title: {
     job: 'word-count',
@@ -28,7 +29,7 @@ const PASSED: SimReply = {
     map: { total: 200, attempts: 224, lost: 20 },
     reduce: { total: 16, attempts: 18, lost: 2 },
   },
-  passes: [{ maps: 200, schedules: 1 }],
+  passes: [{ ...PASS, maps: 200 }],
   traceHash: '6f43970bcaab8a3c',
   makespan: 30_000_000,
   checks: [{ name: 'nothing-left-behind', title: 'Nothing leaks', ok: true }],
@@ -36,7 +37,6 @@ const PASSED: SimReply = {
   failedJobs: 0,
   output: { records: 10, sha256: '' },
   counters: {},
-  parts: [],
   written: [],
   memo: { hits: 0, misses: 0 },
   error: null,
@@ -131,7 +131,7 @@ test('notes when a passing run tested little', () => {
   expect(summarize({ title })).not.toContain('--split-bytes');
   expect(summarize({ title: { ...title, faults: 'swarm' } })).not.toContain('--faults');
 
-  const oneSplit = { passes: [{ maps: 1, schedules: 1 }] };
+  const oneSplit = { passes: [{ ...PASS, maps: 1 }] };
   const text = summarize({ ...oneSplit, title });
   expect(text).toMatch(/--split-bytes[^]*--faults swarm/);
   expect(maxWidth(text)).toBeLessThanOrEqual(80);

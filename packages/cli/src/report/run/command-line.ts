@@ -10,7 +10,13 @@ export function commandOf(jobFile: string, options: RunOptions): string {
   };
   const hidden = (name: string, values: RunOptions['env'] = {}): string[] =>
     Object.keys(values).map((key) => `--${name} ${shellQuote(key)}=…`);
-  const input = [options.input ?? []].flat();
+  const { input: given = [] } = options;
+  const input: string[] =
+    typeof given === 'string' || Array.isArray(given)
+      ? [given].flat()
+      : Object.entries(given).flatMap(([name, paths]) =>
+          [paths].flat().map((path) => `${name}=${path}`),
+        );
   return [
     `lisping run ${shellQuote(jobFile)}`,
     ...input.flatMap((path) => flag('input', withoutCredentials(path))),

@@ -1,9 +1,10 @@
 // Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
 import { isLispingError, plural, toLispingError, type LispingError } from '@lisping/core';
+import { isSource } from '@lisping/driver';
 import { encodeRealRun, renderReport } from '@lisping/report';
 import type { RealRun, Report, ReportedProblem } from '@lisping/report';
 import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
-import { createAtomicFile, discardTemporary } from '@lisping/testing';
+import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';
 import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
 import { lispingVersion } from '../../version.ts';
@@ -41,7 +42,8 @@ export async function withReport<Result extends Finished>(
   const passes: PassLog[] = [];
   const recording: Recording = { jobFile, options, began: new Date(), passes, planned: 0 };
   const observer: RunObserver = {
-    onPass({ job, files, passes: planned }) {
+    onPass({ name: job, files: all }, planned) {
+      const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
       if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });

@@ -1,14 +1,15 @@
 // Turns the events of one pass of a run into the bars, details and totals of its report.
-import { formatCount, jobWarnings, plural, sumCounters, type Counters } from '@lisping/core';
+import { formatCount, passWarnings, plural, sumCounters, type Counters } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
-import type { AttemptEnded, AttemptEvent, AttemptStarted, ResolvedFile } from '@lisping/runtime';
+import type { FileRef } from '@lisping/io';
+import type { AttemptEnded, AttemptEvent, AttemptStarted } from '@lisping/runtime';
 import { formatBytes } from '../../render/terminal/numbers.ts';
 import { withoutCredentials } from './command-line.ts';
 
 /** What has been observed of a pass. Times are readings of `performance.now()`. */
 export interface PassLog {
   readonly job: string;
-  readonly files: readonly ResolvedFile[];
+  readonly files: readonly FileRef[];
   readonly start: number;
   readonly events: AttemptEvent[];
   readonly notes: { readonly at: number; readonly text: string }[];
@@ -115,13 +116,13 @@ function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['pa
 
 /** Leaves out the counters that carry warnings and other bookkeeping. */
 function shown(counters: Counters): Counters {
-  return jobWarnings(counters, { parameters: {}, isEmpty: false }).counters;
+  return passWarnings(counters).counters;
 }
 
 function detailsOf(
   started: AttemptStarted,
   ending: AttemptEnded | undefined,
-  files: readonly ResolvedFile[],
+  files: readonly FileRef[],
   partitions: RealRun['partitions'],
 ): LabeledText[] {
   const { split, isSpeculative = false } = started;

@@ -3,13 +3,13 @@ import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { isPattern, LispingError, splitPathList } from '@lisping/core';
 import type { RunOptions } from '@lisping/runtime';
-import { withFileErrors } from '@lisping/testing';
+import { withFileErrors } from '@lisping/io';
 import { validateTraceFiles } from '../trace-files.ts';
 
 /** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */
 export function validateReportTarget(report: string, options: RunOptions): void {
   const { output, recursive = false, files = {} } = options;
-  const inputs = [options.input ?? []].flat().flatMap((list) => splitPathList(list));
+  const inputs = pathsOf(options.input).flatMap((list) => splitPathList(list));
   validateTraceFiles({ trace: undefined, report, input: [...inputs, ...Object.values(files)] });
   const refuse = (problem: string, hint: string): never => {
     throw new LispingError('LISPING_E_FILE', `--report ${report} ${problem}`, { hint });
@@ -42,6 +42,10 @@ export function validateReportTarget(report: string, options: RunOptions): void 
   if (report.endsWith(sep) || statSync(report, { throwIfNoEntry: false })?.isDirectory() === true) {
     refuse('is a directory', `Pass the path of a file, such as ${join(report, 'run.html')}.`);
   }
+}
+
+function pathsOf(input: RunOptions['input'] = []): string[] {
+  return typeof input === 'string' ? [input] : Object.values(input).flat();
 }
 
 /** Returns the names that lead from `directory` to `path`, or null if it is not inside. */

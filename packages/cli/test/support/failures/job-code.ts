@@ -34,7 +34,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
       error: {
         code: 'LISPING_E_MAP_THREW',
         where: at(5),
-        record: { input: expect.stringMatching(/^pass-0\/part-/) as string, offset: 0 },
+        record: { input: expect.stringMatching(/^pass-1\/part-/) as string, offset: 0 },
       },
       message: /no second time; map task 0 of/,
       hint: /temporary directory that has been deleted.*lisping run/,

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { webHdfs } from '@lisping/hadoop-bridge';
+import { webHdfs } from '@lisping/hdfs';
 import { freePorts } from '../../../../../tools/hadoop/src/index.ts';
 import { poll, type Fixture } from './fixture.ts';
 

@@ -1,8 +1,8 @@
 // Resolves input paths to files by the rules of Hadoop's FileInputFormat: globs are expanded, names
 // that start with `_` or `.` are hidden, a directory means the files in it, and a subdirectory is an
 // error unless the walk is recursive. Unlike on Hadoop, `**` matches any depth, and wildcards do not
-// enter hidden directories. The walk is a generator that yields file system requests, so that both
-// synchronous and asynchronous file systems can drive it.
+// enter hidden directories. The walk is a generator that yields file system requests, so that this
+// module does no I/O.
 import { isLispingError, LispingError } from '../../errors/lisping-error.ts';
 import { compressionOf } from '../compression.ts';
 import type { InputFile } from '../plan-splits.ts';
@@ -12,8 +12,8 @@ import { compareMatches, compareNames } from './order.ts';
 import { splitPathList } from './path-list.ts';
 
 /** The type of a path. `other` is neither a regular file nor a directory. */
-export type InputEntry =
-  | { readonly kind: 'file'; readonly size: number; readonly blockSize?: number }
+type InputEntry =
+  | { readonly kind: 'file'; readonly size: number }
   /** `id` identifies the directory on a file system whose symbolic links can form a cycle. */
   | { readonly kind: 'directory'; readonly id?: string }
   | { readonly kind: 'other' };
@@ -98,30 +98,6 @@ function* addEscapingHint(given: string, error: unknown): Walk<unknown> {
     hint: `${given} exists, but , * ? [ ] { } \\ are special in input paths, as on Hadoop. To match this file, write '${pattern}'.`,
     cause: error,
   });
-}
-
-/** Runs {@link inputWalk} against a synchronous file system. */
-export function walkInputs(
-  paths: readonly string[],
-  absolute: ResolvePath,
-  respond: (request: WalkRequest) => WalkResponse,
-  options?: WalkOptions,
-): InputFile[] {
-  const walk = inputWalk(paths, absolute, options);
-  let step = walk.next(null);
-  while (step.done !== true) step = walk.next(respond(step.value));
-  return step.value;
-}
-
-/** Returns the empty response if the request tolerates `error`, and otherwise throws it. */
-export function fallbackResponse(
-  { kind, ignoreErrors }: WalkRequest,
-  error: unknown,
-  isMissing: boolean,
-): WalkResponse {
-  const isIgnored = ignoreErrors === 'absence' ? isMissing : ignoreErrors === 'everything';
-  if (!isIgnored) throw error;
-  return kind === 'names' ? [] : null;
 }
 
 /** Normalizes `a//b`, `a/./b`, `c/../a/b` and `a/b/` to `a/b`. Hadoop does this to globs too. */
@@ -296,8 +272,7 @@ function nestedDirectoryError(directory: string, child: string): LispingError {
 function inputFile(path: string, entry: Exclude<InputEntry, { kind: 'directory' }>): InputFile {
   compressionOf(path); // fail early on an unsupported format
   if (entry.kind === 'file') {
-    const { kind: _, ...sizes } = entry;
-    return { path, ...sizes };
+    return { path, size: entry.size };
   }
   throw new LispingError('LISPING_E_FILE', `Input is not a regular file: ${path}`, {
     hint: 'Inputs must be seekable. Save the data to a file first, or pipe it into `lisping run --input -`.',

@@ -12,7 +12,7 @@ import type { FailureTracker } from '../failure-tracker.ts';
 import type { CounterSet } from '../counters.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { PairWriter } from './pair-writer.ts';
-import type { Position } from '../position.ts';
+import { keyText, type Position } from '../position.ts';
 import type { RecordStore } from '../segment/record-store.ts';
 import { keyEnd } from '../segment/sort-key.ts';
 import { NO_VALUE, Values } from '../values.ts';
@@ -76,7 +76,7 @@ function combineGroup(
   const first = group[0]!;
   const start = store.startOf(first);
   const end = keyEnd(job, bytes, start, store.middleOf(first));
-  position.text = () => decode(bytes, start, end);
+  position.text = () => keyText(job, bytes, start, end);
   let isCombining = true;
 
   const emit = (emitted: unknown, value?: unknown, surplus?: unknown): void => {

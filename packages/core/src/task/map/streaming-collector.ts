@@ -112,6 +112,9 @@ export function createMapOnlyCollector(
       if (out.length >= CHUNK) flush();
     },
     emitRange: null,
-    finish: () => finishStreaming({ flush }),
+    finish() {
+      print.end?.(out);
+      return finishStreaming({ flush });
+    },
   };
 }

@@ -1,20 +1,28 @@
-// Tests when the `hadoop` command gets the user's paths, and when it gets a list of files.
+// Tests when the `hadoop` command gets the user's paths, a list of files, or neither.
+import { planSplits } from '@lisping/core';
+import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
-import type { Hdfs } from '../../hdfs/hdfs.ts';
-import { commandInputs } from './command-inputs.ts';
+import { contentOf } from '../../../../io/test/support/contract.ts';
+import type { StreamingInput } from '../streaming-job.ts';
+import { commandInput } from './command-inputs.ts';
 
-const LISTINGS: Readonly<Record<string, readonly string[]>> = {
-  '/t': ['_tmp', 'day'],
-  '/t/_tmp': ['a'],
-  '/t/day': ['a', '_SUCCESS'],
-};
-const statusOf = (path: string) => ({ path, kind: path in LISTINGS ? 'directory' : 'file' });
-// The cast is safe: expanding a pattern uses only these operations and fields.
-const hdfs = {
-  status: (path: string) => Promise.resolve(statusOf(path)),
-  list: (path: string) =>
-    Promise.resolve((LISTINGS[path] ?? []).map((name) => statusOf(`${path}/${name}`))),
-} as unknown as Hdfs;
+const { memory } = new FileSystems(() => expect.unreachable());
+for (const path of ['/t/_tmp/a', '/t/day/a', '/t/day/_SUCCESS'])
+  await memory.create(path, contentOf());
+
+function inputOf(paths: readonly string[], changes?: Partial<StreamingInput>) {
+  const files = paths.map((path) => ({ path, size: 100, blockSize: 10 }));
+  const splits = planSplits(files, null, () => true);
+  const given = { paths: ['/t'], recursive: true, manifest: null };
+  return commandInput(memory, {
+    files,
+    splits,
+    splitBytes: null,
+    splittable: true,
+    ...given,
+    ...changes,
+  });
+}
 
 test.each([
   ['/t/day', false, '/t/day'],
@@ -23,15 +31,22 @@ test.each([
   ['/t/**/a', false, '/t/day/a'],
   ['/t', true, '/t/day/a'],
 ])('%s, recursive: %s', async (path, recursive, expected) => {
-  const files = [{ path: '/t/day/a' }];
-  expect(await commandInputs(hdfs, { paths: [path], recursive, files })).toEqual([expected]);
+  const input = await inputOf(['/t/day/a'], { paths: [path], recursive });
+  expect(input).toEqual({ paths: [expected], splitBytes: null });
 });
 
-test('escapes the listed files, and refuses a list that is empty or too long', async () => {
-  const list = (...paths: string[]) =>
-    commandInputs(hdfs, { paths: ['/t'], recursive: true, files: paths.map((path) => ({ path })) });
-  expect(await list('/t/a[1],b')).toEqual([String.raw`/t/a\[1\]{\,}b`]);
-  await expect(list()).rejects.toThrow(/a list of 0/);
-  const many = Array.from({ length: 1000 }, () => '/name'.repeat(120));
-  await expect(list(...many)).rejects.toThrow(/a list of 1,000/);
+test('escapes the listed files, and gives no list that is empty or too long', async () => {
+  expect((await inputOf(['/t/a[1],b']))?.paths).toEqual([String.raw`/t/a\[1\]{\,}b`]);
+  expect(await inputOf([])).toBeNull();
+  expect(await inputOf(Array.from({ length: 1000 }, () => '/name'.repeat(120)))).toBeNull();
+});
+
+test('gives no arguments with which Hadoop would compute other splits', async () => {
+  const splits = [
+    { file: 0, start: 7, length: 93 },
+    { file: 0, start: 0, length: 7 },
+  ];
+  expect(await inputOf(['/a'], { splits })).toBeNull();
+  expect(await inputOf(['/a.bz2'])).toMatchObject({ splitBytes: Number.MAX_SAFE_INTEGER });
+  expect(await inputOf(['/a.bz2', '/b'])).toBeNull();
 });

@@ -1,43 +1,57 @@
-// Chooses the `-input` arguments of the `hadoop` command, which expands paths itself. Where its rules
-// differ from Lisping's, it gets the files one by one.
-import { escapeName, formatCount, isPattern, LispingError, matchesAnyDepth } from '@lisping/core';
-import type { Hdfs } from '../../hdfs/hdfs.ts';
-import { findPaths } from '../../input/find-inputs.ts';
+// Chooses the `-input` arguments and the split size of the `hadoop` command, which expands paths and
+// plans splits itself.
+import { isDeepStrictEqual } from 'node:util';
+import {
+  BLOCK_BYTES_DEFAULT,
+  compressionOf,
+  escapeName,
+  isPattern,
+  matchesAnyDepth,
+  planSplits,
+} from '@lisping/core';
+import { findPaths, type FileSystem } from '@lisping/io';
+import type { StreamingInput } from '../streaming-job.ts';
 
 /** Half of the 1 MiB that macOS allows for a command line. Linux allows 2 MiB. */
 const ARGUMENT_BYTES_MAX = 512 * 1024;
 /** `-input`, two terminators and two pointers. */
 const BYTES_PER_INPUT = 24;
 
-interface ResolvedInputs {
-  /** Absolute HDFS paths and patterns. */
+export interface CommandInput {
+  /** HDFS paths and patterns. */
   readonly paths: readonly string[];
-  readonly recursive: boolean;
-  readonly files: readonly { readonly path: string }[];
+  /** One size for all files, or null for their block sizes. */
+  readonly splitBytes: number | null;
 }
 
-/**
- * Returns the paths that make Hadoop read exactly `files`.
- *
- * @throws LISPING_E_USAGE if the files must be listed, and there are none or too many.
- */
-export async function commandInputs(
-  hdfs: Hdfs,
-  { paths, recursive, files }: ResolvedInputs,
-): Promise<readonly string[]> {
-  if (paths.length === 0 || (!recursive && (await expandAlike(hdfs, paths)))) return paths;
-  const listed = files.map(({ path }) => escapeName(path));
-  const bytes = listed.reduce((sum, path) => sum + Buffer.byteLength(path) + BYTES_PER_INPUT, 0);
-  if (listed.length > 0 && bytes <= ARGUMENT_BYTES_MAX) return listed;
-  throw new LispingError(
-    'LISPING_E_USAGE',
-    `The hadoop command needs this input as a list of files, and cannot take a list of ${formatCount(listed.length)}`,
-    { hint: 'Submit with `--via http`, or pass the directories that directly contain the files.' },
+/** Returns the arguments with which Hadoop computes the planned splits, or null if there are none. */
+export async function commandInput(
+  hdfs: FileSystem,
+  input: StreamingInput,
+): Promise<CommandInput | null> {
+  const { files, splits, splittable } = input;
+  // Unlike Lisping, Hadoop splits a bzip2 file.
+  const asHadoop = files.map((file) =>
+    compressionOf(file.path) === 'bzip2' ? { ...file, path: '' } : file,
   );
+  const knowsBlocks = files.every(({ blockSize }) => blockSize !== undefined);
+  const requested = input.splitBytes ?? (knowsBlocks ? null : BLOCK_BYTES_DEFAULT);
+  const splitBytes = [...(splittable ? [requested] : []), Number.MAX_SAFE_INTEGER].find((size) =>
+    isDeepStrictEqual(
+      planSplits(asHadoop, size, () => true),
+      splits,
+    ),
+  );
+  if (splitBytes === undefined) return null;
+  if (input.paths !== null && !input.recursive && (await expandAlike(hdfs, input.paths)))
+    return { paths: input.paths, splitBytes };
+  const paths = files.map(({ path }) => escapeName(path));
+  const bytes = paths.reduce((sum, path) => sum + Buffer.byteLength(path) + BYTES_PER_INPUT, 0);
+  return paths.length > 0 && bytes <= ARGUMENT_BYTES_MAX ? { paths, splitBytes } : null;
 }
 
 /** Hadoop treats `**` as `*`, and its wildcards enter hidden directories. */
-async function expandAlike(hdfs: Hdfs, paths: readonly string[]): Promise<boolean> {
+async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<boolean> {
   for (const pattern of paths.filter(isPattern)) {
     if (matchesAnyDepth(pattern)) return false;
     const matches = await findPaths(hdfs, pattern);

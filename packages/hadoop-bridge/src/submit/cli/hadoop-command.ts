@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { compareStrings, LispingError } from '@lisping/core';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
+import type { CommandInput } from './command-inputs.ts';
 import { readCommandOutput, type CommandOutput } from './command-output.ts';
 import { lostContactError, killedError } from '../http/poll.ts';
 import type { HadoopCounter } from '../output/counters.ts';
@@ -19,14 +20,9 @@ import type { CacheEntry, StreamingJob } from '../streaming-job.ts';
 
 export interface CommandSubmission {
   readonly job: StreamingJob;
-  /** HDFS paths and patterns, one per entry. */
-  readonly inputs: readonly string[];
+  readonly input: CommandInput;
   /** The prefix of file URIs: `hdfs://host:port`. */
   readonly fileSystem: string;
-  /** The total size of the input files. */
-  readonly inputBytes: number;
-  /** The number of map tasks that Lisping's split planning expects. */
-  readonly maps: number;
   /** The application is about to be submitted to YARN, and may be running from now on. */
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
@@ -75,6 +71,8 @@ const SHORT_TIMEOUTS: Properties = {
 
 /** Without this property, the command would default to running the job locally. */
 const ON_YARN: Properties = { 'mapreduce.framework.name': 'yarn' };
+
+const ONE_LINE_PER_TASK = 'org.apache.hadoop.mapred.lib.NLineInputFormat';
 
 class RunningCommand {
   readonly #command: string;
@@ -198,7 +196,7 @@ class RunningCommand {
   }
 
   #splitCountError(): LispingError | null {
-    const { maps } = this.#submission;
+    const maps = this.#submission.job.input.splits.length;
     if (this.#splits === null || this.#splits === maps) return null;
     const more = this.mayRun() ? `, and ${this.#applicationId()} may still be running` : '';
     const message = `Expected ${maps} splits, but the hadoop command created ${this.#splits}${more}`;
@@ -261,14 +259,13 @@ class RunningCommand {
   }
 }
 
-function argumentsOf(
-  { job, inputs, inputBytes, fileSystem }: CommandSubmission,
-  directory: string,
-): string[] {
+function argumentsOf({ job, input, fileSystem }: CommandSubmission, directory: string): string[] {
+  const inputBytes = job.input.files.reduce((sum, { size }) => sum + size, 0);
+  const outputFormat = job.properties['mapred.output.format.class'];
   const properties: Properties = {
     'mapreduce.job.name': job.name,
     ...(job.queue === null ? {} : { 'mapreduce.job.queuename': job.queue }),
-    ...splitProperties(job.splitBytes, inputBytes),
+    ...splitProperties(input.splitBytes, inputBytes),
     ...job.properties,
     ...ON_YARN,
   };
@@ -282,7 +279,9 @@ function argumentsOf(
       ',',
     ),
     ...(archives.length === 0 ? [] : ['-archives', archives.join(',')]),
-    ...inputs.flatMap((input) => ['-input', input]),
+    ...input.paths.flatMap((path) => ['-input', path]),
+    ...(job.input.manifest === null ? [] : ['-inputformat', ONE_LINE_PER_TASK]),
+    ...(outputFormat === undefined ? [] : ['-outputformat', outputFormat]),
     '-output',
     job.output,
     '-mapper',

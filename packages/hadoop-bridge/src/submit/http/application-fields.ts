@@ -1,7 +1,6 @@
 // Converts job properties (priority, tags, node labels, ACLs) into fields of the YARN submission.
 // Hadoop's client normally does this; YARN does not read them from job.xml.
-import { parseCommaList } from '../../conf/comma-list.ts';
-import type { Configuration } from '../../conf/configuration.ts';
+import { parseCommaList, type Configuration } from '@lisping/hdfs';
 
 /** Named as in YARN's REST API. Unset properties are omitted. */
 export interface ApplicationFields {

@@ -1,12 +1,12 @@
 // Stages a job in HDFS over HTTP and builds its YARN submission. It needs no local Java or Hadoop.
-import { isLispingError, planSplits, type ErrorCode, type InputFile } from '@lisping/core';
-import type { Hdfs } from '../../hdfs/hdfs.ts';
-import { credentialsOf, SECURE_JOB_PROPERTIES } from '../../security/application-token.ts';
+import { isLispingError, type ErrorCode, type InputFile } from '@lisping/core';
+import type { Hdfs } from '@lisping/hdfs';
+import { inParallel } from '@lisping/io';
+import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';
 import type { ClusterConfig } from '../cluster-config.ts';
-import { inParallel } from '../in-parallel.ts';
 import { jobXml } from './job-xml.ts';
 import { buildJobProperties } from './job-properties.ts';
 import { encodeSplitFiles, type FileSplit } from './split-files.ts';
@@ -15,7 +15,6 @@ import type { CacheEntry, ShippedFile, StreamingJob } from '../streaming-job.ts'
 
 export interface HttpSubmission {
   readonly job: StreamingJob;
-  readonly inputs: readonly InputFile[];
   readonly hdfs: Hdfs;
   readonly cluster: ClusterConfig;
   readonly user: string;
@@ -106,16 +105,19 @@ async function uploadAll(
 
 const LOOKUPS = 16;
 
-/** Plans the splits, with the hosts of their blocks as locality hints. */
-async function fileSplits({ job, inputs, hdfs, cluster }: HttpSubmission): Promise<FileSplit[]> {
-  const files = [...new Set(inputs)].filter(({ size }) => size > 0);
-  const hosts = new Map(
-    await inParallel(LOOKUPS, files, async (file) => [file, await hostsOf(hdfs, file)] as const),
+/** Converts the planned splits, with the hosts of their data as locality hints. */
+async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Promise<FileSplit[]> {
+  const { files, splits, manifest } = input;
+  const hosts = await inParallel(LOOKUPS, files, async (file) =>
+    file.size > 0 ? await hostsOf(hdfs, file) : null,
   );
-  return planSplits(inputs, job.splitBytes, job.splittable).map(({ file, start, length }) => {
-    const input = inputs[file]!; // planSplits returns indexes into `inputs`
-    const uri = cluster.fileSystem + input.path;
-    return { uri, start, length, hosts: hosts.get(input)?.(start) ?? [] };
+  return splits.map(({ file, start, length }, task) => {
+    // A split gets the line that starts just after its first byte, and the first split gets line 0.
+    const { path, ...range } =
+      manifest === null
+        ? { path: files[file]!.path, start, length }
+        : { path: manifest.path, start: Math.max(0, manifest.offsets[task]! - 1), length: 1 };
+    return { uri: cluster.fileSystem + path, ...range, hosts: hosts[file]?.(start) ?? [] };
   });
 }
 

@@ -1,10 +1,7 @@
 // Claims and cleans up the output directory. Without an atomic claim, two concurrent submissions
 // could both find it missing, then overwrite and delete each other's parts.
 import { isLispingError, LispingError } from '@lisping/core';
-import type { Configuration } from '../../conf/configuration.ts';
-import { exists } from '../../hdfs/exists.ts';
-import type { FileStatus, Hdfs } from '../../hdfs/hdfs.ts';
-import { childOf } from '../../hdfs/hdfs-path.ts';
+import { childOf, exists, type Configuration, type FileStatus, type Hdfs } from '@lisping/hdfs';
 
 /**
  * Creates the output directory atomically. MKDIRS succeeds on an existing directory but RENAME does

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
+import type { Hdfs } from '@lisping/hdfs';
+import { localFileSystem } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
-import type { Hdfs } from '../../hdfs/hdfs.ts';
 import { readParts } from './parts.ts';
 
 const here = mkdtempSync(join(tmpdir(), 'lisping-fetch-'));
@@ -15,7 +16,7 @@ afterAll(() => rmSync(here, { recursive: true }));
 
 /** A fake HDFS with slow files in /out. Reading the file named `broken` fails. */
 function hdfsWith(names: readonly string[], broken?: string): Hdfs {
-  const list = names.map((name) => ({ path: `/out/${name}`, kind: 'file' }));
+  const list = names.map((name) => ({ path: `/out/${name}`, kind: 'file', length: 1 }));
   const open = async function* (path: string): AsyncGenerator<Buffer> {
     for (let chunk = 0; chunk < 20; chunk++) {
       await sleep(1);
@@ -30,18 +31,25 @@ function hdfsWith(names: readonly string[], broken?: string): Hdfs {
 }
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
-const reading = { count: PARTS.length, directory: join(here, 'out') };
+const outputs = [{ directory: '', count: PARTS.length, format: null }];
+const fetching = async () => ({
+  outputs,
+  fetch: await localFileSystem.committer(join(here, 'out'), null),
+});
 
 test('leaves no files if one part cannot be read', async () => {
   const stop = new AbortController().signal;
-  const failing = readParts(hdfsWith(PARTS, 'part-00004'), '/out', { ...reading, stop });
+  const failing = readParts(hdfsWith(PARTS, 'part-00004'), '/out', { ...(await fetching()), stop });
   await expect(failing).rejects.toMatchObject({ code: 'LISPING_E_HDFS_DENIED' });
   expect(readdirSync(here)).toEqual([]);
 });
 
 test('leaves no files if it is interrupted', async () => {
   const interruption = new AbortController();
-  const fetched = readParts(hdfsWith(PARTS), '/out', { ...reading, stop: interruption.signal });
+  const fetched = readParts(hdfsWith(PARTS), '/out', {
+    ...(await fetching()),
+    stop: interruption.signal,
+  });
   setTimeout(() => interruption.abort(), 10);
   await expect(fetched).rejects.toMatchObject({ code: 'LISPING_E_INTERRUPTED' });
   expect(readdirSync(here)).toEqual([]);
@@ -50,7 +58,7 @@ test('leaves no files if it is interrupted', async () => {
 test('counts the decompressed lines of gzip parts, and rejects plain ones in their place', async () => {
   const names = PARTS.map((name) => `${name}.gz`);
   const stop = new AbortController().signal;
-  const options = { ...reading, directory: null, stop, compress: 'gzip' } as const;
+  const options = { outputs, fetch: null, stop, compress: 'gzip' } as const;
   const parts = await readParts(hdfsWith(names), '/out', options);
   expect(parts.map(({ name, records }) => [name, records])).toEqual(
     names.map((name) => [name, 20]),
@@ -64,7 +72,7 @@ test('counts the decompressed lines of gzip parts, and rejects plain ones in the
 test('rejects compressed parts', async () => {
   const compressed = PARTS.map((name) => `${name}.deflate`);
   const stop = new AbortController().signal;
-  const read = readParts(hdfsWith(compressed), '/out', { ...reading, directory: null, stop });
+  const read = readParts(hdfsWith(compressed), '/out', { outputs, fetch: null, stop });
   await expect(read).rejects.toMatchObject({
     message: expect.stringMatching(/part-00000.deflate/),
   });
@@ -72,7 +80,7 @@ test('rejects compressed parts', async () => {
 
 test('copies every part and writes _SUCCESS', async () => {
   const stop = new AbortController().signal;
-  const parts = await readParts(hdfsWith(PARTS), '/out', { ...reading, stop });
+  const parts = await readParts(hdfsWith(PARTS), '/out', { ...(await fetching()), stop });
   expect(parts.map(({ name, records }) => [name, records])).toEqual(
     PARTS.map((name) => [name, 20]),
   );

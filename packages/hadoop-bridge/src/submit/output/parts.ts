@@ -1,36 +1,23 @@
 // Reads the parts of a finished job once, to count and hash them and optionally to download them.
 import { createHash } from 'node:crypto';
-import { constants } from 'node:fs';
-import {
-  access,
-  chmod,
-  lstat,
-  mkdir,
-  mkdtemp,
-  open,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { basename } from 'node:path';
+import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import {
   compareStrings,
   isLispingError,
+  isOutputFormat,
   LispingError,
   type AnyJob,
   type ErrorCode,
 } from '@lisping/core';
-import type { FileStatus, Hdfs } from '../../hdfs/hdfs.ts';
-import { toWriteError } from '../../hdfs/transfer.ts';
-import { inParallel } from '../in-parallel.ts';
+import type { FileStatus, Hdfs } from '@lisping/hdfs';
+import { committing, inParallel, type OutputCommitter } from '@lisping/io';
 import { createRecordCounter } from './record-counter.ts';
 
 /** A part of the output in HDFS. */
 export interface HdfsPart {
-  /** The file name, such as `part-00000`. */
+  /** The path within the output, such as `part-00000`. */
   readonly name: string;
   /** The size of the file. For a compressed part, its compressed size. */
   readonly bytes: number;
@@ -44,15 +31,22 @@ const CONCURRENCY = 4;
 /** Output larger than this is not downloaded merely to count and hash it. */
 const READ_BYTES_MAX = 256 * 1024 * 1024;
 
-export interface ReadPartsOptions {
-  /** The expected number of parts. */
-  readonly count: number;
+/** What one pass has written to the output. */
+export interface WrittenOutput {
+  /** Relative to the output. */
+  readonly directory: string;
+  /** The number of parts, or null if its tasks wrote files in subdirectories. */
+  readonly count: number | null;
+  /** The `output` of its job. */
+  readonly format: AnyJob['output'];
+}
+
+interface ReadPartsOptions {
+  readonly outputs: readonly WrittenOutput[];
   /** The expected compression of the parts. */
   readonly compress?: 'gzip' | undefined;
-  /** The `output` of the job that wrote the parts. */
-  readonly format?: AnyJob['output'];
-  /** The local directory to copy the parts to, or null. */
-  readonly directory: string | null;
+  /** Receives a copy of the parts. */
+  readonly fetch: OutputCommitter | null;
   /** Aborts the download and removes the partial copy. */
   readonly stop: AbortSignal;
 }
@@ -85,34 +79,54 @@ function fetchError(error: LispingError): LispingError {
   return new LispingError(code, text, { hint, cause: error });
 }
 
+interface StoredPart extends Pick<WrittenOutput, 'format'> {
+  readonly name: string;
+  readonly status: FileStatus;
+}
+
 async function readAllParts(
   hdfs: Hdfs,
   output: string,
-  { count, compress, format = null, directory, stop }: ReadPartsOptions,
+  { outputs, compress, fetch, stop }: ReadPartsOptions,
 ): Promise<HdfsPart[]> {
-  const files = (await hdfs.list(output)).filter(({ kind }) => kind === 'file');
-  const parts = files.filter(({ path }) => basename(path).startsWith('part-'));
-  parts.sort((a, b) => compareStrings(a.path, b.path));
-  assertPartCount(output, parts, count);
-  assertCompression(parts, compress);
-  const readAll = async (copies: string | null): Promise<HdfsPart[]> =>
-    await inParallel(CONCURRENCY, parts, (part, failed) =>
-      readPart(hdfs, part, { format, directory: copies, stop: AbortSignal.any([stop, failed]) }),
-    );
-  if (directory === null) {
-    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    return bytes > READ_BYTES_MAX ? parts.map(listed) : await readAll(null);
+  const parts: StoredPart[] = [];
+  for (const { directory, count, format } of outputs) {
+    const path = directory === '' ? output : `${output}/${directory}`;
+    const files = await listParts(hdfs, path, count === null);
+    if (count !== null) assertPartCount(path, files.length, count);
+    assertCompression(files, compress);
+    const inner = isOutputFormat(format) ? (format.archived ?? format) : format;
+    for (const status of files)
+      parts.push({ name: status.path.slice(output.length + 1), status, format: inner });
   }
-  return await createAtomically(directory, async (temporary) => {
-    const copied = await readAll(temporary);
-    await writeFile(join(temporary, '_SUCCESS'), '');
-    if (stop.aborted) throw interruptedError(output);
-    return copied;
-  });
+  parts.sort((a, b) => compareStrings(a.name, b.name));
+  const readAll = async (): Promise<HdfsPart[]> => {
+    const read = await inParallel(CONCURRENCY, parts, (part, failed) =>
+      readPart(hdfs, part, fetch, AbortSignal.any([stop, failed])),
+    );
+    if (stop.aborted && fetch !== null) throw interruptedError(output);
+    return read;
+  };
+  if (fetch !== null) return await committing(fetch, readAll);
+  if (parts.reduce((sum, { status }) => sum + status.length, 0) <= READ_BYTES_MAX)
+    return await readAll();
+  return parts.map(({ name, status }) => ({
+    name,
+    bytes: status.length,
+    records: null,
+    sha256: null,
+  }));
 }
 
-function listed({ path, length }: FileStatus): HdfsPart {
-  return { name: basename(path), bytes: length, records: null, sha256: null };
+async function listParts(hdfs: Hdfs, directory: string, recursive: boolean): Promise<FileStatus[]> {
+  const entries = await hdfs.list(directory);
+  const below = entries.filter(({ kind }) => recursive && kind === 'directory');
+  const nested: FileStatus[][] = [];
+  for (const { path } of below) nested.push(await listParts(hdfs, path, true));
+  return [
+    ...entries.filter(({ kind, path }) => kind === 'file' && basename(path).startsWith('part-')),
+    ...nested.flat(),
+  ];
 }
 
 /** Lisping sets the output compression, but a cluster can override it. */
@@ -127,94 +141,42 @@ function assertCompression(parts: readonly FileStatus[], compress: 'gzip' | unde
 }
 
 /** Hadoop writes exactly one part per task, even an empty one. */
-function assertPartCount(output: string, parts: readonly FileStatus[], count: number): void {
-  if (parts.length === count) return;
-  const text = `Found ${parts.length} parts in ${output}, but the job wrote ${count}`;
+export function assertPartCount(output: string, found: number, count: number): void {
+  if (found === count) return;
+  const text = `Found ${found} parts in ${output}, but the job wrote ${count}`;
   throw new LispingError('LISPING_E_HDFS_CHANGED', text, {
     hint: 'Another client is writing to the same directory. Submit again with a different --output.',
   });
 }
 
-/** @throws LISPING_E_FILE if the local directory already exists or cannot be created. */
-export async function checkFetchDirectory(directory: string): Promise<void> {
-  await assertMissing(directory);
-  const nearest = await nearestExisting(dirname(resolve(directory)));
-  const isWritable = await access(nearest, constants.W_OK | constants.X_OK).then(
-    () => true,
-    () => false,
-  );
-  if (isWritable && (await stat(nearest)).isDirectory()) return;
-  const text = `--fetch ${directory}: ${nearest} is not a writable directory`;
-  throw new LispingError('LISPING_E_FILE', text, { hint: 'Choose another directory.' });
-}
-
-async function nearestExisting(path: string): Promise<string> {
-  const existing = await lstat(path).catch(() => null);
-  return existing === null && path !== dirname(path) ? await nearestExisting(dirname(path)) : path;
-}
-
-async function assertMissing(directory: string): Promise<void> {
-  const existing = await lstat(directory).catch(() => null); // lstat also finds a dangling symlink
-  if (existing === null) return;
-  throw new LispingError('LISPING_E_FILE', `--fetch ${directory}: the directory already exists`, {
-    hint: 'Choose a directory that does not exist yet.',
-  });
-}
-
-/** Fills a temporary directory and renames it, so that `directory` is never partial. */
-async function createAtomically<T>(
-  directory: string,
-  fill: (temporary: string) => Promise<T>,
-): Promise<T> {
-  const parent = dirname(resolve(directory));
-  try {
-    await mkdir(parent, { recursive: true });
-    const temporary = await mkdtemp(join(parent, '.lisping-fetch-'));
-    try {
-      const result = await fill(temporary);
-      await assertMissing(directory);
-      await chmod(temporary, 0o777 & ~process.umask()); // mkdtemp creates it with mode 700
-      await rename(temporary, directory);
-      return result;
-    } catch (error) {
-      await rm(temporary, { recursive: true, force: true });
-      throw error;
-    }
-  } catch (error) {
-    throw toWriteError(error, directory);
-  }
-}
-
 async function readPart(
   hdfs: Hdfs,
-  status: FileStatus,
-  { format = null, directory, stop }: Omit<ReadPartsOptions, 'count'>,
+  { name, status, format }: StoredPart,
+  fetch: OutputCommitter | null,
+  stop: AbortSignal,
 ): Promise<HdfsPart> {
-  const name = basename(status.path);
   const hash = createHash('sha256');
-  const copy = directory === null ? null : await open(join(directory, name), 'wx');
   const records = createRecordCounter(format);
-  let bytes = 0;
-  const stored = async function* (): AsyncGenerator<Uint8Array> {
+  // The local committer reads this once.
+  const content = async function* (): AsyncGenerator<Uint8Array, void> {
+    const gunzip = name.endsWith('.gz')
+      ? createGunzip().on('data', (chunk: Buffer) => records.add(chunk))
+      : null;
+    const ended = gunzip && finished(gunzip);
+    ended?.catch(() => undefined); // awaited below
     for await (const chunk of chunksOf(hdfs, status)) {
       if (stop.aborted) throw interruptedError(status.path);
       hash.update(chunk);
-      bytes += chunk.length;
-      await copy?.writeFile(chunk);
+      if (gunzip === null) records.add(chunk);
+      else await Promise.race([ended, new Promise((resolve) => gunzip.write(chunk, resolve))]);
       yield chunk;
     }
+    gunzip?.end();
+    await ended;
   };
-  const countRecords = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
-    for await (const chunk of chunks) records.add(chunk);
-  };
-  try {
-    if (name.endsWith('.gz')) await pipeline(stored(), createGunzip(), countRecords);
-    else await countRecords(stored());
-    await copy?.sync();
-  } finally {
-    await copy?.close();
-  }
-  return { name, bytes, records: records.count(), sha256: hash.digest('hex') };
+  if (fetch !== null) await fetch.commitTask([{ name, content }]);
+  else for await (const _ of content());
+  return { name, bytes: status.length, records: records.count(), sha256: hash.digest('hex') };
 }
 
 async function* chunksOf(hdfs: Hdfs, status: FileStatus): AsyncGenerator<Uint8Array> {

@@ -106,20 +106,19 @@ function toLines(bytes: Uint8Array, file: number): Chunk[] {
   return lines;
 }
 
-/** Builds the input from the chunks, dropping empty files. Without chunks, keeps one empty file. */
+/** Builds the input from the chunks. It drops empty files, but keeps one for each input of the job. */
 function assemble(inputs: readonly InputBytes[], chunks: readonly Chunk[]): InputBytes[] {
-  if (chunks.length === 0) {
-    return inputs.slice(0, 1).map(({ path }) => ({ path, bytes: new Uint8Array() }));
-  }
-  return inputs.flatMap(({ path, bytes }, file) => {
+  const covered = new Set(chunks.map(({ file }) => inputs[file]!.input));
+  return inputs.flatMap(({ path, bytes, input }, file) => {
     const fileChunks = chunks.filter((chunk) => chunk.file === file);
-    if (fileChunks.length === 0) return [];
+    if (fileChunks.length === 0 && covered.has(input)) return [];
+    covered.add(input);
     const kept = new Uint8Array(fileChunks.reduce((sum, { start, end }) => sum + end - start, 0));
     let at = 0;
     for (const { start, end } of fileChunks) {
       kept.set(bytes.subarray(start, end), at);
       at += end - start;
     }
-    return [{ path, bytes: kept }];
+    return [{ path, bytes: kept, ...(input !== undefined && { input }) }];
   });
 }

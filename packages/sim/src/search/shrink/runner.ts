@@ -115,7 +115,7 @@ export class ShrinkRunner {
     const { options } = this.config;
     const simulation = new Simulation(
       // The faults are explicit, so the makespan need not be measured.
-      { ...options, seed, replicas, reduces, splitBytes, inputs, makespan: 0 },
+      { ...options, seed, replicas, reduces, splitBytes, inputs, splits: undefined, makespan: 0 },
       sibling,
     );
     this.latest = { testCase: candidate, simulation };

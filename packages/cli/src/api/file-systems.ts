@@ -1,0 +1,59 @@
+// Connects the public functions and the replicas to remote file systems, by URL scheme. A client is
+// loaded only when a URL needs it.
+import { LispingError } from '@lisping/core';
+import type { Connect, FileSystemSettings } from '@lisping/io';
+
+/** Returns the settings that the options of a call imply. They also go to the replicas of a cluster. */
+export function settingsOf({
+  nameNode = process.env['LISPING_NAMENODE'],
+}: {
+  readonly nameNode?: string | undefined;
+}): FileSystemSettings {
+  return nameNode === undefined ? {} : { hdfs: { nameNode } };
+}
+
+/** `onWait` receives a message for the user before each retry. */
+export function connector(
+  settings: FileSystemSettings,
+  onWait: (message: string) => void,
+): Connect {
+  const environment = { ...process.env };
+  let hdfs: Promise<Connect> | undefined;
+  return async (origin, credentials) => {
+    const [scheme] = origin.split(':');
+    if (!['hdfs', 'webhdfs', 'swebhdfs'].includes(scheme!)) {
+      throw new LispingError('LISPING_E_USAGE', `Unsupported URI scheme "${scheme}"`, {
+        hint: 'Use a local path, or one of hdfs://, webhdfs:// and swebhdfs://.',
+      });
+    }
+    const nameNode = settings['hdfs']?.['nameNode'];
+    hdfs ??= import('@lisping/hdfs').then(({ hdfsConnector }) =>
+      hdfsConnector({ nameNode, environment, onWait }),
+    );
+    return await (
+      await hdfs
+    )(origin, credentials);
+  };
+}
+
+/** Gives a call whose options name a URL its own Kerberos session. */
+export async function inSession<T>(
+  options: { readonly input?: unknown; readonly output?: unknown; readonly files?: unknown },
+  call: () => Promise<T>,
+): Promise<T> {
+  const hasUrl = (value: unknown): boolean =>
+    typeof value === 'string'
+      ? value.includes('://')
+      : isContainer(value) && Object.values(value).some(hasUrl);
+  if (![options.input, options.output, options.files].some(hasUrl)) return await call();
+  const environment = { ...process.env };
+  const { withKerberosSession } = await import('@lisping/hdfs');
+  return await withKerberosSession(environment, call);
+}
+
+/** The content of a file in memory is not searched. */
+function isContainer(value: unknown): value is object {
+  return (
+    typeof value === 'object' && value !== null && !('lines' in value) && !('content' in value)
+  );
+}

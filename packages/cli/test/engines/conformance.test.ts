@@ -1,0 +1,128 @@
+// The same plans give the same files, counters and warnings on every engine. The local engine is
+// checked against answers that were worked out by hand.
+// @module-tag long
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+import { startLiveCluster } from '../support/live-cluster.ts';
+import { INPUTS, PLANS } from './plans.ts';
+
+type Plan = keyof typeof PLANS;
+const BOTH = Object.keys(PLANS) as Plan[];
+
+const sandbox = createSandbox({ ...PLANS, ...INPUTS });
+afterAll(() => sandbox.remove());
+
+let runs = 0;
+
+/** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
+async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', environment = {}) {
+  const output = `out-${runs++}`;
+  const named = Object.keys(INPUTS).map((path) => path.slice('in/'.length));
+  const result = await sandbox.lispingWithEnv(
+    environment,
+    ...flags.slice(0, 1),
+    plan,
+    ...named.map((name) => `--input=${name.split('.')[0]}=${inputs}/${name}`),
+    '--reduces=2',
+    '--split-bytes=80',
+    '--param=unused=1',
+    '--json',
+    ...flags.slice(1),
+    output,
+  );
+  expect(result, result.stdout).toMatchObject({ code: 0 });
+  const json = parseJson(result) as { parts: unknown; passes: Pass[]; warnings: Warning[] };
+  return {
+    files: sandbox.readDirectory(output),
+    parts: json.parts,
+    passes: json.passes.map(({ name, counters }) => ({ name, counters })),
+    warnings: json.warnings.map(({ code, count, pass }) => ({ code, count, pass })),
+  };
+}
+
+interface Pass {
+  readonly name: string;
+  readonly counters: unknown;
+}
+interface Warning {
+  readonly code: string;
+  readonly count: number;
+  readonly pass?: unknown;
+}
+
+const local = new Map<Plan, Awaited<ReturnType<typeof outcomeOf>>>();
+beforeAll(async () => {
+  for (const plan of BOTH) local.set(plan, await outcomeOf(plan, ['run', '--output']));
+});
+
+test('the local engine gives the right answers', () => {
+  const [onePass, diamond] = BOTH.map((plan) => local.get(plan)!);
+  expect(onePass!.files).toEqual({
+    _SUCCESS: '',
+    'half=1/part-00000': 'key,value\nann,oslo 99\nbob,bern 101\n',
+    'half=1/part-00001': 'key,value\ncy,oslo 102\n',
+    'half=2/rest/part-00001': 'key,value\npam,lima 103\ntom,rome 104\nzoe,bern 103\n',
+  });
+  expect(onePass!.passes[0]!.counters).toMatchObject({
+    'lisping.map_input_records': 21,
+    'refunds in the split at 0': 2,
+  });
+  const share = (key: string, total: number, pass = 2): string =>
+    `${key},${total} in pass-${pass}/part-00000 of all\t612\n`;
+  expect(diamond!.files).toEqual({
+    _SUCCESS: '',
+    'shares/half=1/part-00000': `key,value\n${share('all', 612, 3)}${share('bern', 204)}${share('lima', 103)}`,
+    'shares/half=2/rest/part-00000': `key,value\n${share('oslo', 201)}${share('rome', 104)}`,
+  });
+  expect(diamond!.warnings).toEqual([
+    { code: 'LISPING_W_MALFORMED_RECORD', count: 1, pass: { index: 0, name: 'join' } },
+    { code: 'LISPING_W_UNUSED_PARAMETER', count: 1 },
+  ]);
+});
+
+// The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
+test.each(BOTH)('%s in the simulator', async (plan) => {
+  const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
+  expect(await outcomeOf(plan, ['sim', ...faults, '--output'])).toEqual(local.get(plan));
+});
+
+test('both plans on a live cluster', async () => {
+  const cluster = await startLiveCluster({ replicas: 2 });
+  onTestFinished(() => cluster.stop());
+  for (const plan of BOTH)
+    expect(await outcomeOf(plan, ['run', ...cluster.flags, '--output'])).toEqual(local.get(plan));
+});
+
+describe.each([
+  ['diamond.mjs', 'http', false],
+  ['one-pass.mjs', 'cli', false],
+  ['one-pass.mjs', 'http', true],
+] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {
+  test.skipIf(skipReason({ secure }) !== null)(
+    'equals a local run',
+    { timeout: 600_000 },
+    async () => {
+      const cluster = secure ? await hadoopCluster({ secure }) : await hadoopCluster();
+      const env = {
+        HADOOP_CONF_DIR: cluster.conf,
+        HADOOP_HOME: cluster.command.split('/bin/')[0]!,
+        ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
+      };
+      const home = `engines-${process.pid}-${via}`;
+      const hdfs = async (...args: string[]): Promise<void> =>
+        expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
+      await hdfs('mkdir', home);
+      onTestFinished(() => hdfs('rm', '--recursive', home));
+      await hdfs('put', 'in', home);
+      const flags = ['submit', `--via=${via}`, `--output=${home}/out`, '--fetch'];
+      expect(await outcomeOf(plan, flags, `${home}/in`, env)).toEqual(local.get(plan));
+      // Neither the failed attempt nor an intermediate pass has left a file.
+      await hdfs('get', home, `copy-${via}-${secure}`);
+      expect(Object.keys(sandbox.readDirectory(`copy-${via}-${secure}`))).toEqual([
+        ...Object.keys(INPUTS).sort(),
+        ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
+      ]);
+    },
+  );
+});

@@ -1,0 +1,88 @@
+// Hand-built graphs of passes, for what `job()` and `pipeline()` cannot express.
+import { createRequire } from 'node:module';
+
+const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
+
+/** The mappers of the three inputs, and a reducer that fails once, after it has written a file. */
+const SHARED = `import { readFileSync } from 'node:fs';
+import { csv, job, jsonLines, keyValue, lines, sum } from 'lisping';
+import { graph, inDirectories } from ${core};
+
+const orders = job({
+  input: csv({ header: true, quotedNewlines: false, malformed: 'skip' }),
+  map: ({ user, amount }, emit) => emit(user, Number(amount)),
+});
+const users = job({ input: jsonLines(), map: ({ id, city }, emit) => emit(String(id), city) });
+// The first byte of a file says where its second split starts.
+const refunds = job({
+  input: {
+    ...lines(),
+    *planSplits({ size }) {
+      const [middle] = yield { start: 0, length: 1 };
+      return [{ start: 0, length: middle }, { start: middle, length: size - middle }];
+    },
+  },
+  map(line, emit, context) {
+    context.counter('refunds in the split at ' + context.task);
+    emit(line.split(' ')[0], -1);
+  },
+});
+const inputs = Object.entries({ orders, users, refunds }).map(([input, mapper]) => ({ origin: { input }, mapper }));
+
+function cityAndTotal(values) {
+  const all = [...values];
+  return [all.find((value) => typeof value === 'string'), sum(all.filter(Number.isFinite))];
+}
+
+const inTwoDirectories = {
+  output: inDirectories(csv({ header: true, columns: ['key', 'value'] }), (key) => key < 'm' ? 'half=1' : 'half=2/rest'),
+  reduceCleanup(emit, context) {
+    if (context.parameter('throws', 'yes') === 'yes' && context.task === 0 && context.attempt === 0) throw new Error('The first attempt fails');
+  },
+};
+`;
+
+export const PLANS = {
+  'one-pass.mjs': `${SHARED}
+const totals = job({
+  ...inTwoDirectories,
+  map() {},
+  reduce: (user, values, emit) => emit(user, cityAndTotal(values).join(' ')),
+});
+export default graph([{ job: totals, inputs, directory: '' }]);`,
+
+  'diamond.mjs': `${SHARED}
+const join = job({ name: 'join', map() {}, reduce: (user, values, emit) => emit(...cityAndTotal(values)) });
+const summing = (name, keyOf, reduces) => job({
+  name,
+  reduces,
+  input: keyValue(),
+  map: ([city, total], emit) => emit(keyOf(city), Number(total)),
+  reduce: (key, totals, emit) => emit(key, sum(totals)),
+});
+const shares = job({
+  ...inTwoDirectories,
+  name: 'shares',
+  input: keyValue(),
+  map: ([key, total], emit, { input }) => emit(key, total + ' in ' + input.file),
+  reduce: (key, [total], emit, context) => emit(key, total + ' of ' + readFileSync(context.file('all'), 'utf8').trim()),
+});
+export default graph([
+  { job: join, inputs },
+  { job: summing('by-city', (city) => city), inputs: [{ origin: { pass: 0 } }] },
+  { job: summing('all', () => 'all', 1), inputs: [{ origin: { pass: 0 } }], directory: null },
+  { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, directory: 'shares' },
+]);`,
+};
+
+const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
+const orders = Object.keys(USERS).flatMap((user, n) => [`${user},${n}\n`, `${user},100\n`]);
+
+export const INPUTS = {
+  'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
+  'in/users.jsonl': Object.entries(USERS)
+    .map(([id, city]) => `${JSON.stringify({ id, city })}\n`)
+    .join(''),
+  // "a" is byte 97.
+  'in/refunds.txt': `ann ${'.'.repeat(90)}\nzoe\nzoe\n`,
+};

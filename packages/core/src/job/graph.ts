@@ -1,0 +1,116 @@
+// A program is a graph of passes. Each pass is one job, which may read inputs of the run and the
+// output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
+import { assert } from '../errors/assert.ts';
+import { LispingError } from '../errors/lisping-error.ts';
+import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
+import { isOutputFormat } from './output-format.ts';
+
+const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
+
+/** The jobs of a program with several passes, as `pipeline()` returns them. */
+export interface Pipeline {
+  readonly [PIPELINE]: true;
+  readonly jobs: readonly AnyJob[];
+}
+
+/** A pass, and its place in a graph. */
+export interface PassDefinition extends Partial<Pick<PassLinks, 'sideFiles' | 'directory'>> {
+  readonly job: AnyJob;
+  /** `mapper` parses and maps one input in place of `job`. */
+  readonly inputs: readonly { readonly origin: Origin; readonly mapper?: Mapper }[];
+}
+
+/**
+ * Connects passes, which run in the given order. A pass without a `directory` is intermediate.
+ *
+ * @example
+ * graph([
+ *   { job: count, inputs: [{ origin: { input: 'books' } }] },
+ *   { job: rank, inputs: [{ origin: { pass: 0 } }], directory: '' },
+ * ]);
+ */
+export function graph(passes: readonly PassDefinition[]): Pipeline {
+  const jobs = passes.map(({ job, inputs, sideFiles = {}, directory = null }, index) => {
+    const origins = inputs.map(({ origin }) => origin);
+    const read = [...origins.flatMap((origin) => origin.pass ?? []), ...Object.values(sideFiles)];
+    assert(
+      read.every((pass) => pass < index && (passes[pass]!.directory ?? null) === null),
+      'a pass reads only earlier, intermediate passes',
+    );
+    const mappers = inputs.map(({ mapper = job }) => mapperOf(mapper));
+    const links = { index, origins, sideFiles, directory };
+    return asJob({ ...job, ...mappers[0], links, ...(inputs.length > 1 && { mappers }) });
+  });
+  return Object.freeze({ [PIPELINE]: true, jobs } as const);
+}
+
+function mapperOf({ input, readsRows, source, map, mapSetup, mapCleanup }: Mapper): Mapper {
+  return { input, readsRows, source, map, mapSetup, mapCleanup };
+}
+
+/** Returns whether `value` was created by `pipeline()`, even by another copy of Lisping. */
+export function isPipeline(value: unknown): value is Pipeline {
+  return typeof value === 'object' && value !== null && PIPELINE in value;
+}
+
+/**
+ * Returns the passes of a job or a pipeline, or null for anything else.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` if the first job has no `map`.
+ */
+export function passesOf(program: unknown): readonly AnyJob[] | null {
+  if (isPipeline(program)) return program.jobs;
+  if (!isJob(program)) return null;
+  if (program.lacksMap) throw program.lacksMap;
+  return [program];
+}
+
+export function missingMapError(name: string): LispingError {
+  return new LispingError('LISPING_E_JOB_SHAPE', `Job "${name}" has no map() function`, {
+    hint: 'Add `map(record, emit) { ... }`. Only a later job of a pipeline may omit it.',
+  });
+}
+
+/** Returns the job as a map task of one of its inputs runs it. */
+export function withInput(job: AnyJob, input = 0): AnyJob {
+  return job.mappers === undefined ? job : { ...job, ...job.mappers[input], mappers: undefined };
+}
+
+/** What the driver needs to know about a pass, as plain data. */
+export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'name' | 'reduces'> {
+  readonly inputs: readonly InputOutline[];
+  readonly hasReduce: boolean;
+  readonly hasFinal: boolean;
+  /** Each part is an archive of several files. */
+  readonly writesArchives: boolean;
+}
+
+export interface InputOutline {
+  /** Null reads the mapper's `source`. */
+  readonly origin: Origin | null;
+  /** `format` means that the input format plans the splits. */
+  readonly splitting: 'none' | 'bytes' | 'format';
+}
+
+const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
+
+/** `index` is the position of the job among those that run. */
+export function outlineOf(job: AnyJob, index: number): PassOutline {
+  const { name, reduces, output, links: { origins, ...links } = ONLY_PASS } = job;
+  const inputs = origins.map((origin, at): InputOutline => {
+    const { source, input } = withInput(job, at);
+    const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
+    if (source !== null) return { origin: null, splitting: 'none' };
+    return { origin, splitting: input?.splittable === false ? 'none' : splitting };
+  });
+  return {
+    ...links,
+    index,
+    name,
+    reduces,
+    inputs,
+    hasReduce: job.reduce !== null,
+    hasFinal: job.final !== null,
+    writesArchives: isOutputFormat(output) && output.archived !== undefined,
+  };
+}

@@ -1,0 +1,111 @@
+// Turns the parts of a run into the files of its output. It unpacks archives and compresses here, so
+// that tasks write the same bytes whatever the output is.
+import { createHash } from 'node:crypto';
+import { pipeline, Readable } from 'node:stream';
+import { createGzip } from 'node:zlib';
+import { assert, compareStrings, listArchive, partName, type ByteRange } from '@lisping/core';
+import {
+  inParallel,
+  type FileRef,
+  type FileSystem,
+  type OutputCommitter,
+  type Part,
+} from '@lisping/io';
+import type { TaskPart } from './engine.ts';
+import { runReading } from './program.ts';
+import type { PassOutput } from './run-passes.ts';
+
+/** The size of Node's thread pool, in which zlib runs. */
+const CONCURRENCY = 4;
+const CHUNK_BYTES = 1024 * 1024;
+
+export interface CommitOptions {
+  /** Holds the parts. */
+  readonly files: Pick<FileSystem, 'read'>;
+  readonly committer: Pick<OutputCommitter, 'commitTask'>;
+  readonly compress?: 'gzip' | undefined;
+  /** Stops the copying, which then throws its reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Commits the files of every task, and describes them in the order of their directories. */
+export async function commitOutputs(
+  outputs: readonly PassOutput[],
+  options: CommitOptions,
+): Promise<Part[]> {
+  const tasks = outputs.flatMap((output) =>
+    output.parts.map((part, task) => ({ output, part, task })),
+  );
+  const files = await inParallel(CONCURRENCY, tasks, ({ output, part, task }) =>
+    commitPart(output, part, task, options),
+  );
+  return files.flat().sort((a, b) => compareStrings(a.name, b.name));
+}
+
+/** Commits the files of one task. */
+export async function commitPart(
+  { directory, writesArchives }: Pick<PassOutput, 'directory' | 'writesArchives'>,
+  { file, summary }: TaskPart,
+  task: number,
+  options: CommitOptions,
+): Promise<Part[]> {
+  const { files, committer, compress } = options;
+  const nameIn = (inner: string): string =>
+    [directory, inner, partName(task) + (compress === undefined ? '' : '.gz')]
+      .filter(Boolean)
+      .join('/');
+  if (writesArchives) {
+    const committed: Part[] = [];
+    for (const { directory: inner, records, ...range } of await runReading(
+      files,
+      file,
+      listArchive(file.size),
+    ))
+      committed.push(await copy(file, range, { name: nameIn(inner), records }, options));
+    return committed;
+  }
+  assert(summary !== undefined, 'the engine has described the part');
+  const [name, range] = [nameIn(''), { start: 0, length: file.size }];
+  if (compress !== undefined)
+    return [await copy(file, range, { name, records: summary.records }, options)];
+  await committer.commitTask([
+    { name, location: file.location, content: () => chunksOf(file, range, options) },
+  ]);
+  return [{ name, bytes: file.size, records: summary.records, sha256: summary.sha256 }];
+}
+
+async function copy(
+  file: FileRef,
+  range: ByteRange,
+  { name, records }: Pick<Part, 'name' | 'records'>,
+  options: CommitOptions,
+): Promise<Part> {
+  let [hash, bytes] = [createHash('sha256'), 0];
+  const content = async function* (): AsyncGenerator<Uint8Array, void> {
+    [hash, bytes] = [createHash('sha256'), 0];
+    const plain = chunksOf(file, range, options);
+    // An error of the source destroys the last stream, whose iteration then throws it.
+    const stored: AsyncIterable<Uint8Array> =
+      options.compress === undefined
+        ? plain
+        : pipeline(Readable.from(plain), createGzip({ chunkSize: CHUNK_BYTES }), () => {});
+    for await (const chunk of stored) {
+      hash.update(chunk);
+      bytes += chunk.length;
+      yield chunk;
+    }
+  };
+  await options.committer.commitTask([{ name, content }]);
+  return { name, bytes, records, sha256: hash.digest('hex') };
+}
+
+async function* chunksOf(
+  file: FileRef,
+  range: ByteRange,
+  { files, signal }: CommitOptions,
+): AsyncGenerator<Uint8Array, void> {
+  for await (const chunk of files.read(file, range)) {
+    signal?.throwIfAborted();
+    yield chunk;
+  }
+}

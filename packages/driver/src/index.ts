@@ -1,0 +1,31 @@
+// The exports of @lisping/driver, in the order in which a run uses them.
+export { CallerWatch } from './caller-watch.ts';
+export { type Program, programOf, type SplitRequest } from './program.ts';
+export {
+  allFilesOf,
+  type InputArgument,
+  inputArguments,
+  LocalCopies,
+  pathsOf,
+  type ResolvedInputs,
+  resolveInputs,
+  validateInputs,
+} from './inputs.ts';
+export { isSource, reducesOf } from './plan.ts';
+export {
+  type Engine,
+  type OnProgress,
+  type PassPlan,
+  type PassResult,
+  PROGRESS_INTERVAL_MS,
+  type RunProgress,
+  type TaskPart,
+} from './engine.ts';
+export {
+  type PassOutput,
+  type PassSummary,
+  runPasses,
+  type RunRequest,
+  type RunSummary,
+} from './run-passes.ts';
+export { commitOutputs, commitPart } from './commit.ts';

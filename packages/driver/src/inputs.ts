@@ -1,0 +1,263 @@
+// Binds the paths that the user gave to the inputs of a program, and resolves them to files.
+import { accessSync, constants } from 'node:fs';
+import { join, resolve } from 'node:path';
+import {
+  checkSideFileName,
+  compareStrings,
+  errorCode,
+  escapeName,
+  isUrl,
+  LispingError,
+  sideFileError,
+  sideFileSuffix,
+  type PassOutline,
+} from '@lisping/core';
+import {
+  fileAt,
+  findFiles,
+  findPaths,
+  localFile,
+  type FileRef,
+  type FileSystems,
+} from '@lisping/io';
+
+/** A path, glob or list, a file that needs no resolving, or the content of a file. */
+export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
+
+/** A string may also name its input, as in `NAME=PATH`. */
+export type InputArgument = InputSource | { readonly name: string; readonly source: InputSource };
+
+/** Converts the option `input`, which is one source, a list of them, or an object of such by name. */
+export function inputArguments<T extends InputSource>(
+  input: string | readonly T[] | Readonly<Record<string, string | readonly T[]>> = [],
+): InputArgument[] {
+  if (typeof input === 'string' || Array.isArray(input)) return [input as string | T[]].flat();
+  return Object.entries(input as Record<string, string | T[]>).flatMap(([name, sources]) =>
+    [sources].flat().map((source) => ({ name, source })),
+  );
+}
+
+export interface InputRequest {
+  /** The command, for hints. */
+  readonly command: string;
+  readonly inputs: readonly InputArgument[];
+  readonly recursive?: boolean | undefined;
+  /** The path or URL of each side file, by name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
+  /** Converts a path to the location that it stands for. [default: a plain path is local] */
+  readonly locate?: (path: string) => string;
+}
+
+export interface ResolvedInputs {
+  /** The paths and files that each input of the program is bound to, by its name. */
+  readonly bound: ReadonlyMap<string, readonly InputSource[]>;
+  /** The files of each input. The only input of a job has the name ''. */
+  readonly files: ReadonlyMap<string, readonly FileRef[]>;
+  readonly sideFiles: Readonly<Record<string, FileRef>>;
+}
+
+/**
+ * Finds the input files and side files of a run, and notes their versions.
+ *
+ * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
+ * the errors of `findFiles`.
+ */
+export async function resolveInputs(
+  passes: readonly PassOutline[],
+  request: InputRequest,
+  fileSystems: FileSystems,
+): Promise<ResolvedInputs> {
+  const { recursive, locate = (path) => path } = request;
+  const bound = await bindInputs(passes, request, (glob) => findPaths(fileSystems, locate(glob)));
+  const files = new Map<string, FileRef[]>();
+  for (const [name, paths] of bound) {
+    const found: FileRef[][] = [];
+    for (const path of paths) {
+      if (typeof path === 'string')
+        found.push(await findFiles(fileSystems, locate(path), { recursive }));
+      else found.push(['bytes' in path ? fileSystems.memory.add(path.path, path.bytes) : path]);
+    }
+    files.set(name, found.flat());
+  }
+  const sideFiles: Record<string, FileRef> = {};
+  const named = Object.entries(request.files ?? {}).sort(([a], [b]) => compareStrings(a, b));
+  for (const [name, path] of named)
+    sideFiles[name] = await findSideFile(
+      fileSystems,
+      name,
+      path,
+      isUrl(path) ? locate(path) : resolve(path),
+    );
+  return { bound, files, sideFiles };
+}
+
+/** Returns the input files, and then the side files. */
+export function allFilesOf({ files, sideFiles }: ResolvedInputs): FileRef[] {
+  return [...[...files.values()].flat(), ...Object.values(sideFiles)];
+}
+
+/** Returns the names of the inputs that a program reads. */
+function inputNamesOf(passes: readonly PassOutline[]): string[] {
+  return [
+    ...new Set(passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []))),
+  ];
+}
+
+/** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
+export function validateInputs(
+  passes: readonly PassOutline[],
+  { command, inputs }: InputRequest,
+): void {
+  const names = inputNamesOf(passes);
+  if (names.length === 0 && inputs.length > 0) {
+    const message = `Cannot use --input: job "${passes[0]?.name}" has a source`;
+    throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
+  }
+  if (names[0] !== '' || inputs.length > 0) return;
+  const hint = `Pass the job's input files with \`--input PATH\`. See \`lisping ${command} --help\`.`;
+  throw usageError('Missing required flag --input', hint);
+}
+
+/**
+ * `NAME=PATH` binds an input by name. A path without a name binds the only input, or else is a
+ * directory that holds `NAME` or `NAME.*` for the inputs that are not bound by name.
+ */
+async function bindInputs(
+  passes: readonly PassOutline[],
+  request: InputRequest,
+  expand: (glob: string) => Promise<string[]>,
+): Promise<Map<string, InputSource[]>> {
+  validateInputs(passes, request);
+  const names = inputNamesOf(passes);
+  const refuse = (problem: string): never => {
+    if (names[0] === '')
+      throw usageError(
+        `${problem}. The job has one input, which has no name`,
+        'Pass only its paths.',
+      );
+    const flags = names.map((name) => `--input ${name}=PATH`).join(' ');
+    const directory = 'one directory that holds a file or directory with the name of each';
+    const hint = `Pass \`${flags}\`${names.length > 1 ? `, or ${directory}` : ''}. Write a path that starts with NAME= as ./PATH.`;
+    throw usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
+  };
+  const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
+  const directories: string[] = [];
+  for (const given of request.inputs) {
+    const [name, path] = splitName(given, names[0] !== '');
+    const target = name ?? (names.length === 1 ? names[0] : undefined);
+    if (target !== undefined) (bound.get(target) ?? refuse(`Unknown input "${target}"`)).push(path);
+    else if (typeof path === 'string') directories.push(path);
+    else refuse(`The input ${path.path} needs a name`);
+  }
+  for (const [name, paths] of bound) {
+    for (const directory of paths.length === 0 ? directories : []) {
+      const [match, other] = await expand(
+        `${directory}/{${escapeName(name)},${escapeName(name)}.*}`,
+      );
+      if (other !== undefined) refuse(`Both ${match} and ${other} could be the input "${name}"`);
+      if (match !== undefined) paths.push(escapeName(match));
+    }
+    if (paths.length === 0)
+      refuse(
+        `The input "${name}" is not bound${directories.map((each) => `, and ${each} has no ${name} or ${name}.*`).join('')}`,
+      );
+  }
+  return bound;
+}
+
+function splitName(given: InputArgument, hasNames: boolean): [string | undefined, InputSource] {
+  if (typeof given !== 'string')
+    return 'source' in given ? [given.name, given.source] : [undefined, given];
+  const [, name, path = given] = (hasNames && /^([\w-]+)=(.+)$/s.exec(given)) || [];
+  return [name, path];
+}
+
+function usageError(message: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_USAGE', message, { hint });
+}
+
+/** `location` is literal, and not a glob. */
+async function findSideFile(
+  fileSystems: FileSystems,
+  name: string,
+  given: string,
+  location: string,
+): Promise<FileRef> {
+  checkSideFileName(name);
+  try {
+    if (!isUrl(location)) accessSync(location, constants.R_OK);
+  } catch (error) {
+    const code = errorCode(error);
+    throw sideFileError(
+      name,
+      given,
+      code === 'ENOENT' ? 'does not exist on this machine' : `cannot be read (${code})`,
+    );
+  }
+  const status = await fileSystems.status(location);
+  if (status?.kind === 'file') return fileAt(location, status);
+  throw sideFileError(name, given, status === null ? 'does not exist' : 'is not a regular file');
+}
+
+/**
+ * Copies remote files to a local directory, for a job that opens them itself or a thread that cannot
+ * block on them. The job sees the same paths, and each copy keeps its suffix.
+ */
+export class LocalCopies {
+  readonly #fileSystems: FileSystems;
+  readonly #directory: () => string;
+  readonly #signal: AbortSignal | undefined;
+  readonly #copies = new Map<string, FileRef>();
+
+  /** `directory` is called only if something must be copied. */
+  constructor(fileSystems: FileSystems, directory: () => string, signal?: AbortSignal) {
+    this.#fileSystems = fileSystems;
+    this.#directory = directory;
+    this.#signal = signal;
+  }
+
+  /** Returns the side files on the local disk. */
+  async ofSideFiles(files: Readonly<Record<string, FileRef>>): Promise<Record<string, FileRef>> {
+    const local: Record<string, FileRef> = {};
+    for (const [name, file] of Object.entries(files))
+      local[name] = isUrl(file.location) ? await this.#copy(file) : file;
+    return local;
+  }
+
+  /** Returns inputs whose files can all be opened on this thread. */
+  async ofInputs(inputs: ResolvedInputs): Promise<ResolvedInputs> {
+    const files = new Map<string, FileRef[]>();
+    for (const [name, list] of inputs.files) {
+      const local: FileRef[] = [];
+      for (const file of list)
+        local.push(this.#fileSystems.canOpen(file) ? file : await this.#copy(file));
+      files.set(name, local);
+    }
+    return { ...inputs, files };
+  }
+
+  async #copy(file: FileRef): Promise<FileRef> {
+    const known = this.#copies.get(file.location);
+    if (known !== undefined) return known;
+    const [fileSystems, signal] = [this.#fileSystems, this.#signal];
+    const location = join(
+      this.#directory(),
+      `copy-${this.#copies.size}${sideFileSuffix(file.path)}`,
+    );
+    await fileSystems.create(location, async function* () {
+      for await (const chunk of fileSystems.read(file, { start: 0, length: file.size })) {
+        signal?.throwIfAborted();
+        yield chunk;
+      }
+    });
+    this.#copies.set(file.location, { ...file, ...localFile(location, file.path) });
+    return this.#copies.get(file.location)!;
+  }
+}
+
+/** Returns the paths that `context.file()` gives for side files on the local disk. */
+export function pathsOf(sideFiles: Readonly<Record<string, FileRef>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(sideFiles).map(([name, { location }]) => [name, resolve(location)]),
+  );
+}

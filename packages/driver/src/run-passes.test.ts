@@ -1,0 +1,76 @@
+// The driver with an engine that only records what it is asked to do.
+import { CounterSet, graph, job, LispingError, type Pipeline } from '@lisping/core';
+import { FileSystems } from '@lisping/io';
+import { expect, test } from 'vitest';
+import type { PassPlan, PassResult } from './engine.ts';
+import { resolveInputs } from './inputs.ts';
+import { programOf } from './program.ts';
+import { runPasses } from './run-passes.ts';
+
+const named = (name: string, reduces?: number) =>
+  job({ name, ...(reduces !== undefined && { reduces }), map() {}, reduce() {} });
+
+const DIAMOND = graph([
+  { job: named('top'), inputs: [{ origin: { input: '' } }] },
+  { job: named('left', 1), inputs: [{ origin: { pass: 0 } }] },
+  { job: named('right'), inputs: [{ origin: { pass: 0 } }] },
+  { job: named('end'), inputs: [{ origin: { pass: 2 } }], sideFiles: { left: 1 }, directory: '' },
+]);
+
+async function run({ jobs }: Pipeline, onPass: (plan: PassPlan) => Partial<PassResult>) {
+  const files = new FileSystems(() => expect.unreachable());
+  const program = programOf(jobs, files);
+  const given = { command: 'run', inputs: [{ path: 'in', bytes: new Uint8Array(10) }] };
+  const request = {
+    inputs: await resolveInputs(program.passes, given, files),
+    reduces: 3,
+    splitBytes: null,
+    parameters: {},
+    environment: { passed: { TZ: 'UTC' }, unpassed: [] },
+    strict: false,
+    warnings: [],
+  };
+  const part = { file: files.memory.add('', new Uint8Array(1)) };
+  return await runPasses(program, request, {
+    runPass: async (plan) => ({
+      parts: Array.from({ length: plan.reduces }, () => part),
+      counters: { 'lisping.reduce_output_records': 1 },
+      ...onPass(plan),
+    }),
+  });
+}
+
+test('plans each pass on earlier output, and deletes that after its last reader', async () => {
+  const events: string[] = [];
+  await run(DIAMOND, ({ name, splits, reduces, sideFiles }) => {
+    const side = Object.values(sideFiles).map(({ path }) => ` with ${path}`);
+    events.push(`${name}: ${splits.length} maps, ${reduces} reduces${side.join('')}`);
+    return { discard: async () => void events.push(`delete ${name}`) };
+  });
+  expect(events).toEqual([
+    'top: 1 maps, 3 reduces',
+    'left: 3 maps, 1 reduces',
+    'right: 3 maps, 3 reduces',
+    'delete top',
+    'end: 3 maps, 3 reduces with pass-2/part-00000',
+    'delete right',
+    'delete left',
+  ]);
+});
+
+test('names the pass of an error and of a warning', async () => {
+  const failing = run(DIAMOND, ({ index }) => {
+    if (index === 2) throw new LispingError('LISPING_E_VALUE', 'No');
+    return {};
+  });
+  await expect(failing).rejects.toMatchObject({ pass: { index: 2, name: 'right' } });
+
+  const counters = new CounterSet();
+  counters.warn('LISPING_W_LOCALE', () => ({ message: 'Careful' }));
+  const { summary } = await run(DIAMOND, ({ index }) =>
+    index === 1 ? { counters: counters.snapshot() } : {},
+  );
+  expect(summary.warnings).toMatchObject([
+    { message: 'Careful', pass: { index: 1, name: 'left' } },
+  ]);
+});

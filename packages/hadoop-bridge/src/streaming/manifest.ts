@@ -1,0 +1,27 @@
+// The input of a pass whose mappers read their splits themselves. It has one line per map task, and
+// Hadoop gives each task one line.
+import type { ByteRange } from '@lisping/core';
+import type { FileRef } from '@lisping/io';
+
+export interface ManifestLine {
+  /** The task's number in the plan. The `hadoop` command may number its tasks differently. */
+  readonly task: number;
+  readonly file: FileRef;
+  readonly split: ByteRange;
+}
+
+/** Returns the content of a manifest, and the offset of each line. */
+export function encodeManifest(lines: readonly ManifestLine[]): {
+  bytes: Buffer;
+  offsets: number[];
+} {
+  const encoded = lines.map((line) => Buffer.from(`${JSON.stringify(line)}\n`));
+  let end = 0;
+  const offsets = encoded.map(({ length }) => (end += length) - length);
+  return { bytes: Buffer.concat(encoded), offsets };
+}
+
+/** Parses all of a mapper's standard input, which is `offset TAB line LF`. */
+export function decodeManifestLine(input: string): ManifestLine {
+  return JSON.parse(input.slice(input.indexOf('\t') + 1)) as ManifestLine; // written by encodeManifest
+}

@@ -1,0 +1,259 @@
+// Hadoop as an engine: it runs each planned pass as one Streaming job.
+import {
+  compressionOf,
+  createWarning,
+  escapeName,
+  isLispingError,
+  LispingError,
+  passName,
+  type AnyJob,
+} from '@lisping/core';
+import type { PortableBundle } from '@lisping/bundle';
+import { isSource } from '@lisping/driver';
+import type { Engine, OnProgress, PassPlan, PassResult } from '@lisping/driver';
+import type { Hdfs } from '@lisping/hdfs';
+import { findFiles, inParallel, splitOrigin, type FileSystems } from '@lisping/io';
+import { bundleHdfsAccess } from '../streaming/bundle.ts';
+import { encodeManifest } from '../streaming/manifest.ts';
+import {
+  HDFS_ACCESS_NAME,
+  planStreaming,
+  PROGRAM_NAME,
+  type HdfsSettings,
+} from '../streaming/plan.ts';
+import { buildProgram } from '../streaming/program.ts';
+import { inputModeOf } from '../streaming/wire-format.ts';
+import { diagnoseFailure } from './diagnose/diagnose.ts';
+import { readHeaders } from './headers.ts';
+import type { Properties } from './http/job-xml.ts';
+import type { Launcher, RunningPass } from './launcher.ts';
+import type { TaskMemory } from './memory.ts';
+import { SHIPPED_NODE } from './node-archive.ts';
+import { checkRecordsRead, jobCounters } from './output/counters.ts';
+import { removeQuietly } from './output/directory.ts';
+import { assertPartCount, type WrittenOutput } from './output/parts.ts';
+import { prepareSideFiles } from './side-files.ts';
+import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
+
+/** The origin of the cluster's files in a plan. */
+export const CLUSTER = 'hdfs://';
+
+const CONCURRENCY = 8;
+const NO_COUNTERS_NOTE =
+  'The history server returned no counters, so Lisping could not verify that every record was read';
+
+export interface EngineOptions {
+  readonly jobs: readonly AnyJob[];
+  readonly bundle: PortableBundle;
+  readonly launcher: Launcher;
+  readonly hdfs: Hdfs;
+  readonly fileSystems: FileSystems;
+  /** The absolute paths and patterns of each input of the program. */
+  readonly patterns: ReadonlyMap<string, readonly string[]>;
+  readonly recursive: boolean;
+  /** The directory that the last passes write to. */
+  readonly output: string;
+  /** Hadoop writes `_SUCCESS` there. */
+  readonly marksSuccess: boolean;
+  /** A hidden directory for intermediate output, which need not exist. */
+  readonly work: string;
+  readonly compress: 'gzip' | undefined;
+  readonly queue: string | null;
+  readonly properties: Properties;
+  readonly memory: TaskMemory;
+  /** The archive with Node, if it is shipped. */
+  readonly node: CacheEntry | null;
+  readonly taskHdfs: HdfsSettings;
+  readonly stop: AbortSignal;
+  readonly onPass: (plan: PassPlan) => void;
+  readonly onSubmitted: (application: string) => void;
+  readonly onAccepted: (application: string) => void;
+  readonly onNote: (text: string) => void;
+}
+
+export class HadoopEngine implements Engine {
+  /** The applications that YARN has accepted, in the order of the passes. */
+  readonly applications: string[] = [];
+  /** What the passes that have succeeded have written to the output. */
+  readonly outputs: WrittenOutput[] = [];
+  /** The directory `work` may exist. */
+  usesWork = false;
+  /** The latest pass. */
+  running: RunningPass | null = null;
+  readonly #options: EngineOptions;
+
+  constructor(options: EngineOptions) {
+    this.#options = options;
+  }
+
+  async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
+    const { jobs, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
+    const { onPass, onSubmitted, onAccepted, onNote } = this.#options;
+    const { index, directory, writesArchives } = plan;
+    onPass(plan);
+    const target =
+      directory === null
+        ? this.#inWork(passName(index))
+        : [output, directory].filter(Boolean).join('/');
+    const start = await launcher.prepare(await this.#streamingJob(plan, target), {
+      onSubmitted,
+      onAccepted: (application) => {
+        this.applications.push(application);
+        onAccepted(application);
+      },
+      onProgress,
+    });
+    if (stop.aborted)
+      throw new LispingError(
+        'LISPING_E_INTERRUPTED',
+        'Interrupted before the next pass was submitted',
+      );
+    this.running = start();
+    const counters = await this.running.counters.catch((error: unknown) => this.#diagnose(error));
+    const count = plan.reduces === 0 ? plan.splits.length : plan.reduces;
+    if (directory !== null)
+      this.outputs.push({
+        directory,
+        count: writesArchives ? null : count,
+        format: jobs[index]!.output,
+      });
+    if (counters === null) onNote(NO_COUNTERS_NOTE);
+    else checkRecordsRead(counters);
+    const files =
+      directory === null ? await findFiles(fileSystems, CLUSTER + escapeName(target)) : [];
+    if (directory === null) assertPartCount(target, files.length, count);
+    return {
+      parts: files.map((file) => ({ file })),
+      counters: jobCounters(counters ?? []),
+      isPartial: counters === null,
+      warnings: counters === null ? [createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE)] : [],
+      discard: () => removeQuietly(hdfs, `${work}/${passName(index)}`),
+    };
+  }
+
+  #inWork(name: string): string {
+    this.usesWork = true;
+    return `${this.#options.work}/${name}`;
+  }
+
+  async #diagnose(error: unknown): Promise<never> {
+    const application = this.applications.at(-1);
+    const isOfJob = isLispingError(error) && error.code === 'LISPING_E_HADOOP_JOB';
+    if (!isOfJob || application === undefined) throw error;
+    const { historyServer, resourceManager } = this.#options.launcher;
+    throw await diagnoseFailure({ application, historyServer, resourceManager, original: error });
+  }
+
+  async #streamingJob(plan: PassPlan, output: string): Promise<StreamingJob> {
+    const { jobs, bundle, launcher, hdfs, fileSystems, memory, node, queue } = this.#options;
+    const { index, name, reduces, parameters, environment, directory, writesArchives } = plan;
+    const job = jobs[index]!;
+    const input = await this.#inputOf(plan);
+    const { manifest, files } = input;
+    const sideFiles = await prepareSideFiles(fileSystems, plan.sideFiles);
+    const nodeWith = (heapMb: number): string[] => [
+      node === null ? 'node' : SHIPPED_NODE,
+      `--max-old-space-size=${heapMb}`,
+    ];
+    // Hadoop names a part after its own number for the task.
+    const writesFiles =
+      writesArchives || (manifest !== null && reduces === 0 && !launcher.keepsTaskOrder);
+    const usesHdfs = manifest !== null || writesFiles;
+    const read = (path: string, length: number): AsyncIterable<Uint8Array> =>
+      hdfs.open(path, { length });
+    const streaming = planStreaming({
+      job,
+      reduces,
+      pass: index,
+      compress: directory === null ? undefined : this.#options.compress,
+      input: manifest === null ? inputModeOf(job, hasCompressed(plan)) : 'manifest',
+      headers: manifest === null ? await readHeaders(job, files, read) : {},
+      aliases: Object.fromEntries(
+        (manifest === null ? plan.files : []).flatMap(({ path, input: number }, at) =>
+          path === files[at]!.path && number === 0
+            ? []
+            : [[files[at]!.path, { path, input: number }]],
+        ),
+      ),
+      parameters,
+      files: sideFiles.linkNames,
+      environment,
+      node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
+      writesFiles,
+      ...(usesHdfs && { hdfs: this.#options.taskHdfs }),
+    });
+    const marksSuccess = directory === null || this.#options.marksSuccess;
+    return {
+      ...streaming,
+      name,
+      properties: {
+        ...this.#options.properties,
+        ...memory.properties,
+        ...streaming.properties,
+        ...(!marksSuccess && { 'mapreduce.fileoutputcommitter.marksuccessfuljobs': 'false' }),
+      },
+      files: [
+        { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, streaming.settings) },
+        ...(usesHdfs ? [{ name: HDFS_ACCESS_NAME, bytes: await bundleHdfsAccess() }] : []),
+        ...sideFiles.files,
+      ],
+      links: sideFiles.links,
+      archives: node === null ? [] : [node],
+      queue,
+      input,
+      output,
+    };
+  }
+
+  /** Lets Hadoop read the input if one of its modes serves all of it, and else writes a manifest. */
+  async #inputOf(plan: PassPlan): Promise<StreamingInput> {
+    const { jobs, launcher, hdfs, patterns, recursive, work } = this.#options;
+    const { index, splits, splitBytes } = plan;
+    const mode = inputModeOf(jobs[index]!, hasCompressed(plan));
+    const files = plan.files.map((file) => ({ ...file, path: splitOrigin(file.location)[1] }));
+    const paths = plan.inputs.flatMap(({ origin }) => {
+      if (origin === null) return [];
+      return origin.input === undefined
+        ? [escapeName(`${work}/${passName(origin.pass)}`)]
+        : patterns.get(origin.input)!;
+    });
+    const input = {
+      files,
+      splits,
+      splitBytes,
+      splittable: mode === 'numbered-lines',
+      paths,
+      recursive,
+      manifest: null,
+    };
+    // A mapper tells its input by the path of its file.
+    const inputOfPath = new Map(files.map(({ path, input: number }) => [path, number]));
+    const isAmbiguous = files.some(({ path, input: number }) => inputOfPath.get(path) !== number);
+    if (mode !== 'manifest' && !isAmbiguous) {
+      // Hadoop needs a file to create the task of a `source`, and rejects an empty compressed one.
+      const standIns: string[] = [];
+      const readable = files.map((file, at) => {
+        if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
+        standIns.push(this.#inWork(`empty-${index}-${at}`));
+        return { ...file, path: standIns.at(-1)! };
+      });
+      const direct = { ...input, files: readable, paths: standIns.length === 0 ? paths : null };
+      if (await launcher.computesSplits(direct)) {
+        await inParallel(CONCURRENCY, standIns, (path) => hdfs.create(path, new Uint8Array(0)));
+        return direct;
+      }
+    }
+    const lines = splits.map(({ file, ...split }, task) => ({
+      task,
+      file: plan.files[file]!,
+      split,
+    }));
+    const { bytes, offsets } = encodeManifest(lines);
+    const { path } = await hdfs.create(this.#inWork(`manifest-${index}`), bytes);
+    return { ...input, manifest: { path, offsets } };
+  }
+}
+
+function hasCompressed({ files }: PassPlan): boolean {
+  return files.some(({ path }) => compressionOf(path) !== null);
+}

@@ -1,0 +1,66 @@
+// The credentials of a YARN application on a kerberized cluster. Its containers have no Kerberos
+// ticket, so they use one HDFS delegation token, which the ResourceManager renews and cancels.
+import { randomBytes } from 'node:crypto';
+import { LispingError } from '@lisping/core';
+import {
+  defaultAuthority,
+  getToken,
+  principalAt,
+  stripDefaultRpcPort,
+  type Configuration,
+  type HdfsOptions,
+} from '@lisping/hdfs';
+
+const PRINCIPAL = 'yarn.resourcemanager.principal';
+
+/** Without this filter, the application master answers YARN's proxy with 401. */
+export const SECURE_JOB_PROPERTIES: Readonly<Record<string, string>> = {
+  'hadoop.http.filter.initializers':
+    'org.apache.hadoop.yarn.server.webproxy.amfilter.AmFilterInitializer',
+};
+
+/** Without a configuration that says so, it depends on whether `server` has asked for a ticket. */
+export function isKerberized(configuration: Configuration, server: string): boolean {
+  const fallback = principalAt(server) === null ? 'simple' : 'kerberos';
+  return (
+    (configuration.get('hadoop.security.authentication') ?? fallback).toLowerCase() === 'kerberos'
+  );
+}
+
+/**
+ * Returns a new token for one application, or null if the cluster has no Kerberos.
+ * `resourceManager` is its web URL.
+ *
+ * @throws LISPING_E_CONFIG if the configuration lacks the ResourceManager's principal.
+ */
+export async function getApplicationToken(
+  hdfs: HdfsOptions,
+  configuration: Configuration,
+  resourceManager: string,
+): Promise<string | null> {
+  if (!isKerberized(configuration, resourceManager)) return null;
+  const principal = configuration.get(PRINCIPAL);
+  if (principal === undefined) {
+    throw new LispingError('LISPING_E_CONFIG', `The cluster's configuration has no ${PRINCIPAL}`, {
+      hint: `Set HADOOP_CONF_DIR to the cluster's configuration, or pass --property ${PRINCIPAL}=PRINCIPAL.`,
+    });
+  }
+  const nameservice = stripDefaultRpcPort(defaultAuthority(configuration) ?? '');
+  return await getToken(hdfs, {
+    kind: 'HDFS_DELEGATION_TOKEN', // the default kind is valid only for WebHDFS
+    renewer: principal.replace('_HOST', new URL(resourceManager).hostname),
+    // Containers look the token up by this name. A single NameNode fills in its own address.
+    service: configuration.has(`dfs.ha.namenodes.${nameservice}`)
+      ? `ha-hdfs:${nameservice}`
+      : undefined,
+  });
+}
+
+/** The `credentials` of a submission: the token, and a key with which reducers sign their fetches. */
+export function credentialsOf(token: string): object {
+  const shuffleKey = randomBytes(8).toString('base64url');
+  return {
+    tokens: { entry: [{ key: 'hdfs', value: token }] },
+    secrets: { entry: [{ key: 'MapReduceShuffleToken', value: shuffleKey }] },
+  };
+}

@@ -1,0 +1,306 @@
+// Starts a Streaming job and follows it. The two routes, HTTP and the `hadoop` command, differ only here.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { escapeName, isLispingError, LispingError } from '@lisping/core';
+import type { OnProgress } from '@lisping/driver';
+import { cancelToken, hdfsFileSystem, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
+import { getApplicationToken } from './http/application-token.ts';
+import {
+  fetchCounters,
+  endedJob,
+  historyServerAt,
+  jobIdOf,
+  pollHistory,
+  type JobProgress,
+} from '../yarn/mapreduce-job.ts';
+import type { Application, NewApplication, ResourceManager } from '../yarn/resource-manager.ts';
+import type { Service } from '../yarn/rest.ts';
+import { waitForContainerExit } from '../yarn/running-container.ts';
+import {
+  killWithRetry,
+  waitUntilEnded,
+  killedError,
+  rejectedError,
+  retryWhileUnreachable,
+  type TrackedApplication,
+} from './http/poll.ts';
+import { commandInput, type CommandInput } from './cli/command-inputs.ts';
+import { submitThroughCommand } from './cli/hadoop-command.ts';
+import { submitApplication } from './http/submit-application.ts';
+import type { HadoopCounter } from './output/counters.ts';
+import type { CommandRoute, HttpRoute } from './route.ts';
+import { prepareSubmission, stagingDirectory } from './http/prepare.ts';
+import { checkMemory, checkQueue } from './preflight.ts';
+import type { StreamingInput, StreamingJob } from './streaming-job.ts';
+
+export interface RunningPass {
+  /** Resolves when the job succeeds; to null if its counters are unavailable. */
+  readonly counters: Promise<readonly HadoopCounter[] | null>;
+  /** Whether the job was submitted and is not known to have ended. */
+  mayRun(): boolean;
+  /** Kills the job, which makes `counters` reject. */
+  kill(): Promise<void>;
+}
+
+/** Progress callbacks of a pass. */
+interface PassEvents {
+  readonly onSubmitted: (application: string) => void;
+  readonly onAccepted: (application: string) => void;
+  readonly onProgress: OnProgress;
+}
+
+export interface Launcher {
+  /** The size of the largest container in MB, if it is known. */
+  readonly memoryMax: number;
+  /** Hadoop refuses an output directory that exists, so Lisping cannot claim it first. */
+  readonly createsOutput: boolean;
+  /** Hadoop's map task i reads line i of a manifest. */
+  readonly keepsTaskOrder: boolean;
+  readonly historyServer: Service;
+  readonly resourceManager: ResourceManager | null;
+  /** @throws LISPING_E_YARN if the cluster would refuse the queue or the size of the tasks. */
+  check(queue: string | null): Promise<void>;
+  /** Whether Hadoop can be made to read exactly the planned splits. If not, the pass needs a manifest. */
+  computesSplits(input: StreamingInput): Promise<boolean>;
+  /** Returns the function that submits the job. */
+  prepare(job: StreamingJob, events: PassEvents): Promise<() => RunningPass>;
+}
+
+interface Clients {
+  readonly hdfs: Hdfs;
+  /** The options of `hdfs`. */
+  readonly hdfsOptions: HdfsOptions;
+}
+
+export function createLauncher(route: HttpRoute | CommandRoute, clients: Clients): Launcher {
+  const historyServer = historyServerAt(route.cluster.historyServer, route.user);
+  return {
+    historyServer,
+    ...(route.via === 'http' ? httpLauncher(route, clients) : commandLauncher(route, clients)),
+  };
+}
+
+function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'historyServer'> {
+  const {
+    resourceManager,
+    configuration,
+    application: { memoryMax },
+  } = route;
+  let unused: NewApplication | null = route.application;
+  return {
+    memoryMax,
+    createsOutput: false,
+    keepsTaskOrder: true,
+    resourceManager,
+    async check(queue) {
+      checkQueue(queue, await resourceManager.queues());
+      checkMemory(configuration, memoryMax);
+    },
+    computesSplits: async () => true, // Lisping writes them for Hadoop
+    async prepare(job, events) {
+      const application =
+        unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
+      unused = null;
+      return () => runOverHttp(route, application, { ...clients, job, events });
+    },
+  };
+}
+
+function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 'historyServer'> {
+  const files = hdfsFileSystem(clients.hdfs);
+  return {
+    memoryMax: Number.POSITIVE_INFINITY,
+    createsOutput: true,
+    keepsTaskOrder: false,
+    resourceManager: null,
+    async check() {},
+    computesSplits: async (input) => (await commandInput(files, input)) !== null,
+    async prepare(job, events) {
+      const { manifest } = job.input;
+      const input =
+        manifest === null
+          ? await commandInput(files, job.input)
+          : { paths: [escapeName(manifest.path)], splitBytes: null };
+      if (input === null)
+        throw new LispingError(
+          'LISPING_E_INPUT_CHANGED',
+          'The input changed during the submission',
+        );
+      return () => runThroughCommand(route, input, { ...clients, job, events });
+    },
+  };
+}
+
+interface PassOptions extends Clients {
+  readonly job: StreamingJob;
+  readonly events: PassEvents;
+}
+
+const UNKNOWN = Object.freeze({ done: 0, total: 0 });
+
+function runThroughCommand(
+  { command, cluster, user }: CommandRoute,
+  input: CommandInput,
+  { job, hdfs, events }: PassOptions,
+): RunningPass {
+  let accepted: string | null = null;
+  const running = submitThroughCommand(command, {
+    job,
+    input,
+    fileSystem: cluster.fileSystem,
+    onSubmitted: events.onSubmitted,
+    onAccepted: (application) => {
+      accepted = application;
+      events.onAccepted(application);
+    },
+    onProgress(map, reduce) {
+      const [phase, percent] = map < 100 ? (['map', map] as const) : (['reduce', reduce] as const);
+      events.onProgress({ phase, tasks: UNKNOWN, bytes: UNKNOWN, fraction: percent / 100 });
+    },
+  });
+  const kill = async (): Promise<void> => {
+    await running.kill();
+    if (accepted !== null) await deleteUntilGone(hdfs, stagingDirectory(cluster, user, accepted));
+  };
+  return { ...running, kill };
+}
+
+function runOverHttp(
+  route: HttpRoute,
+  application: NewApplication,
+  options: PassOptions,
+): RunningPass {
+  const { job, hdfs, hdfsOptions, events } = options;
+  const { resourceManager, cluster, configuration, user } = route;
+  const staging = stagingDirectory(cluster, user, application.id);
+  const tracked: TrackedApplication = {
+    resourceManager,
+    application: application.id,
+    onProgress: (progress) => reportProgress(progress, events),
+  };
+  let isSubmitted = false;
+  let ended = false;
+  let killed = false;
+  let hasStarted = false;
+  const kill = async (): Promise<void> => {
+    killed = true;
+    if (isSubmitted) await killWithRetry(tracked, () => ended);
+  };
+  const follow = async (submission: object): Promise<Application> => {
+    isSubmitted = true; // from here on the job may be running, even if the request seems to fail
+    events.onSubmitted(application.id);
+    const first = await submitApplication(tracked, submission, {
+      isRecoverable: route.configuration.get('yarn.resourcemanager.recovery.enabled') === 'true',
+      isKilled: () => killed,
+      onReceived: async () => {
+        if (killed) await kill();
+      },
+    });
+    ended = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
+    hasStarted = !ended;
+    if (isLispingError(first)) throw first;
+    if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
+    events.onAccepted(application.id);
+    const last = await waitUntilEnded(tracked);
+    ended = true;
+    return last;
+  };
+  const run = async (token: string | null): Promise<readonly HadoopCounter[] | null> => {
+    const submission = await prepareSubmission({
+      job,
+      hdfs,
+      cluster,
+      user,
+      application,
+      token,
+    });
+    try {
+      ended = killed;
+      if (killed)
+        throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
+      const last = await follow(submission);
+      if (last.state === 'KILLED') {
+        await waitForMasterExit(resourceManager, application.id);
+        await deleteUntilGone(hdfs, staging);
+      }
+      return await outcomeOf(historyServerAt(cluster.historyServer, user), application.id, last);
+    } finally {
+      // The application master deletes the staging directory, unless it was killed or never
+      // started.
+      if (ended) await hdfs.delete(staging, { recursive: true }).catch(() => false);
+    }
+  };
+  const mayRun = (): boolean => isSubmitted && !ended;
+  const runWithToken = async (): Promise<readonly HadoopCounter[] | null> => {
+    const { url } = resourceManager.service;
+    const token = await getApplicationToken(hdfsOptions, configuration, url);
+    try {
+      return await run(token);
+    } finally {
+      // YARN cancels the token of an application that it has started, after aggregating the logs.
+      if (token !== null && !hasStarted && !mayRun()) await cancelToken(hdfsOptions, token);
+    }
+  };
+  return { counters: runWithToken(), mayRun, kill };
+}
+
+/** A master that is still running would recreate the staging directory to write its history. */
+async function waitForMasterExit(
+  resourceManager: ResourceManager,
+  application: string,
+): Promise<void> {
+  try {
+    const last = (await resourceManager.masters(application)).at(-1);
+    if (last !== undefined) await waitForContainerExit(last, resourceManager.service);
+  } catch (error) {
+    if (!isLispingError(error)) throw error; // best effort
+  }
+}
+
+/** A container counts as exited once its shell has, but the JVM's last writes can still arrive. */
+const QUIET_MS = 500;
+const DELETE_ATTEMPTS = 10;
+
+/** Deletes a directory repeatedly until it stops reappearing. */
+async function deleteUntilGone(hdfs: Hdfs, directory: string): Promise<void> {
+  for (let attempt = 0; attempt < DELETE_ATTEMPTS; attempt++) {
+    if (!(await hdfs.delete(directory, { recursive: true }).catch(() => false))) return;
+    await sleep(QUIET_MS);
+  }
+}
+
+function reportProgress({ maps, reduces }: JobProgress, { onProgress }: PassEvents): void {
+  const phase = maps.done < maps.total || reduces.total === 0 ? 'map' : 'reduce';
+  const { done, total } = phase === 'map' ? maps : reduces;
+  onProgress({
+    phase,
+    tasks: { done, total },
+    bytes: UNKNOWN,
+    fraction: total === 0 ? 1 : done / total,
+  });
+}
+
+async function outcomeOf(
+  historyServer: Service,
+  application: string,
+  { state, finalStatus, diagnostics }: Application,
+): Promise<readonly HadoopCounter[] | null> {
+  if (finalStatus === 'SUCCEEDED') return await countersFrom(historyServer, application);
+  const isKilled = state === 'KILLED' || finalStatus === 'KILLED';
+  if (isKilled) throw killedError(application, diagnostics);
+  const reason = diagnostics.trim() === '' ? '' : `: ${diagnostics.trim()}`;
+  throw new LispingError('LISPING_E_HADOOP_JOB', `${application} failed${reason}`);
+}
+
+/** The job has succeeded, so a history server failure only means that there are no counters. */
+async function countersFrom(
+  historyServer: Service,
+  application: string,
+): Promise<readonly HadoopCounter[] | null> {
+  try {
+    const source = endedJob(historyServer);
+    return await pollHistory(async () => await fetchCounters(source, jobIdOf(application)));
+  } catch (error) {
+    if (isLispingError(error)) return null;
+    throw error;
+  }
+}

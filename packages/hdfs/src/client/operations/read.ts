@@ -1,0 +1,96 @@
+// Reads a byte range. An HTTP body can end early without an error, so the file length from the
+// NameNode decides whether a read is complete. An interrupted read resumes at the same offset,
+// provided that the file has not changed.
+import { readChunks } from '../http/body.ts';
+import { readFailure, type Client, type Operation } from '../http/client.ts';
+import { fetchFrom, withDataNode } from '../http/data-node.ts';
+import type { HttpResponse } from '../http/exchange.ts';
+import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
+import type { FileVersion, OpenOptions } from '../hdfs.ts';
+import { statusOf } from './metadata.ts';
+import { isSameFile } from '../http/schemas.ts';
+import { createRetryPolicy, backOff } from '../http/retry.ts';
+
+export async function* readRange(
+  client: Client,
+  path: string,
+  { offset = 0, length, status }: OpenOptions,
+): AsyncGenerator<Buffer, void, undefined> {
+  const file = status ?? (await statusOf(client, path));
+  if (file.kind === 'directory') {
+    const hint = `Name a file instead. To list the directory, run \`lisping hdfs ls ${path}\`.`;
+    throw permanentFailure('LISPING_E_HDFS', `${path} is a directory`, hint);
+  }
+  const end = Math.min(file.length, offset + (length ?? file.length));
+  const policy = createRetryPolicy(client.retry);
+  let at = offset;
+  while (at < end) {
+    const response = await openAt(client, path, at, end - at);
+    try {
+      for await (const chunk of readChunks(response, client.retry.idleTimeoutMs)) {
+        if (at + chunk.length > end)
+          throw invalidResponse(response.from, 'more data than requested');
+        at += chunk.length;
+        policy.reset();
+        yield chunk;
+      }
+      if (at < end) throw truncatedError(path, at, end);
+    } catch (error) {
+      if (!(error instanceof HdfsFailure)) throw error;
+      const backoffMs = policy.nextBackoff(error);
+      if (backoffMs === null) throw error;
+      await backOff(error, backoffMs, client.onWait);
+      await assertUnchanged(client, file);
+    }
+  }
+  // If the file was replaced by a longer one, the bytes above are only a prefix of the new file.
+  await assertUnchanged(client, file);
+}
+
+async function openAt(
+  client: Client,
+  path: string,
+  at: number,
+  requested: number,
+): Promise<HttpResponse> {
+  const opening = (): Operation => ({
+    method: 'GET',
+    op: 'OPEN',
+    path,
+    parameters: { offset: at, length: requested },
+    idempotent: true,
+  });
+  return await withDataNode(client, opening, async (location, operation) => {
+    const response = await fetchFrom(client, location);
+    if (response.status !== 200) throw await readFailure(response, operation, client.retry);
+    return validateHeaders(response, requested);
+  });
+}
+
+/** Rejects a response that is not the requested data, such as a proxy's login page. */
+function validateHeaders(response: HttpResponse, requested: number): HttpResponse {
+  const type = response.headers['content-type'] ?? '';
+  const announced = response.headers['content-length'];
+  const isData = type.startsWith('application/octet-stream');
+  if (isData && (announced === undefined || Number(announced) <= requested)) return response;
+  response.body.destroy();
+  const what = isData
+    ? `expected ${requested} bytes, got ${announced}`
+    : `unexpected content type "${type}"`;
+  throw invalidResponse(response.from, what);
+}
+
+function truncatedError(path: string, at: number, end: number): HdfsFailure {
+  const message = `Reading ${path} ended early, at byte ${at} of ${end}`;
+  return new HdfsFailure('LISPING_E_HDFS_INTERRUPTED', message, { retryAction: 'retry' });
+}
+
+/** Prevents joining bytes from two versions of a file. */
+async function assertUnchanged(client: Client, before: FileVersion): Promise<void> {
+  const now = await statusOf(client, before.path);
+  if (isSameFile(before, now)) return;
+  throw permanentFailure(
+    'LISPING_E_HDFS_CHANGED',
+    `${before.path} changed while it was being read`,
+  );
+}

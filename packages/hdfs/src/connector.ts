@@ -1,0 +1,49 @@
+// Connects a run to the clusters that its URLs name, with the user's flags and environment.
+import type { Connect } from '@lisping/io';
+import { parseServer, urlOf } from './client/http/server.ts';
+import type { HdfsOptions } from './client/options.ts';
+import { createHdfsResolver, selectClient } from './client/resolve.ts';
+import { hdfsFileSystem } from './file-system.ts';
+import { principalAt } from './security/authenticate.ts';
+import { cancelToken, getToken } from './security/delegation-token.ts';
+
+interface ConnectorOptions {
+  /** One NameNode URL, or a comma-separated list for HA. Undefined to use the environment. */
+  readonly nameNode: string | undefined;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Receives a message for the user before each retry. */
+  readonly onWait: (message: string) => void;
+}
+
+/** Precedes the token of LISPING_HDFS_TOKEN in credentials. Lisping must not cancel that one. */
+const BORROWED = '=';
+
+/**
+ * Returns the function that connects one run to its clusters. Credentials are a delegation token.
+ *
+ * @example
+ * const files = new FileSystems(hdfsConnector({ nameNode, environment: process.env, onWait }));
+ */
+export function hdfsConnector({ nameNode, environment, onWait }: ConnectorOptions): Connect {
+  const resolve = createHdfsResolver({ nameNode, environment });
+  return async (origin, credentials) => {
+    const options = { ...resolve(`${origin}/`).options, onWait };
+    const token = credentials?.slice(credentials.startsWith(BORROWED) ? BORROWED.length : 0);
+    const connect = await selectClient(environment);
+    return {
+      ...hdfsFileSystem(connect({ ...options, ...(token !== undefined && { token }) })),
+      async delegate() {
+        if (options.token !== undefined) return BORROWED + options.token;
+        return hasKerberos(options) ? await getToken(options) : null;
+      },
+      async revoke(given) {
+        if (!given.startsWith(BORROWED)) await cancelToken(options, given);
+      },
+    };
+  };
+}
+
+/** Whether a NameNode has asked this session for Kerberos. */
+function hasKerberos({ nameNodes }: HdfsOptions): boolean {
+  return nameNodes.some((url) => principalAt(urlOf(parseServer(url), '/').href) !== null);
+}

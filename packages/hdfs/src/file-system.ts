@@ -1,0 +1,62 @@
+// HDFS as a `FileSystem`. A location is a URL, whose origin selects the cluster.
+import { errorCode } from '@lisping/core';
+import { inputChangedError, splitOrigin, type FileStatus, type FileSystem } from '@lisping/io';
+import { nullIfMissing } from './client/exists.ts';
+import type { FileStatus as HdfsStatus, FileVersion, Hdfs } from './client/hdfs.ts';
+import { normalizePath } from './client/hdfs-path.ts';
+import { hdfsCommitter } from './committer.ts';
+import { assertNoToken } from './conf/redact-url.ts';
+
+/** Presents a client as a file system. It ignores the origin of a location. */
+export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
+  const pathOf = (location: string): string => {
+    assertNoToken(location);
+    return normalizePath(splitOrigin(location)[1]);
+  };
+  const files: FileSystem = {
+    async status(location) {
+      const status = await nullIfMissing(hdfs.status(pathOf(location)));
+      return status && toStatus(status);
+    },
+
+    async list(location) {
+      const path = pathOf(location);
+      const entries = await nullIfMissing(hdfs.list(path));
+      if (entries === null || entries[0]?.path === path) return null; // a file lists itself
+      return entries.map((each) => ({
+        name: each.path.split('/').at(-1)!,
+        status: toStatus(each),
+      }));
+    },
+
+    async *read(file, { start: offset, length }) {
+      const path = pathOf(file.location);
+      try {
+        yield* hdfs.open(path, { offset, length, status: parseVersion(path, file.version) });
+      } catch (error) {
+        const isChanged = ['LISPING_E_HDFS_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(
+          errorCode(error),
+        );
+        throw isChanged ? inputChangedError(file, error) : error;
+      }
+    },
+
+    create: async (location, content) =>
+      void (await hdfs.create(pathOf(location), content, { overwrite: true })),
+    delete: async (location) => void (await hdfs.delete(pathOf(location), { recursive: true })),
+    committer: (location, overwrite) =>
+      hdfsCommitter({ hdfs, files, location, target: pathOf(location), overwrite }),
+    close: () => hdfs.close(),
+  };
+  return files;
+}
+
+function toStatus({ kind, length, blockSize, fileId, modificationTimeMs }: HdfsStatus): FileStatus {
+  const version = `${fileId} ${length} ${modificationTimeMs}`;
+  return { kind: kind === 'symlink' ? 'other' : kind, size: length, version, blockSize };
+}
+
+function parseVersion(path: string, version: string): FileVersion {
+  const [id = NaN, length = 0, modificationTimeMs = 0] = version.split(' ').map(Number);
+  return { path, kind: 'file', fileId: Number.isNaN(id) ? null : id, length, modificationTimeMs };
+}

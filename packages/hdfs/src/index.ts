@@ -1,0 +1,45 @@
+// The exports of @lisping/hdfs: the file system, the client below it, and what YARN's client shares
+// with that: the configuration and Kerberos.
+export { hdfsConnector } from './connector.ts';
+export { hdfsFileSystem } from './file-system.ts';
+
+export { exists, statusOrNull } from './client/exists.ts';
+export type { FileStatus, Hdfs } from './client/hdfs.ts';
+export { childOf, homeOf, normalizePath, parentOf, resolveInHome } from './client/hdfs-path.ts';
+export { authorityOf, parseServer } from './client/http/server.ts';
+export type { HdfsOptions, RetryConfig, TlsOptions } from './client/options.ts';
+export { removePath } from './client/remove.ts';
+export {
+  createHdfsResolver,
+  hdfsEnvironment,
+  selectClient,
+  unknownNameNode,
+} from './client/resolve.ts';
+export { temporaryPathIn } from './client/temporary-path.ts';
+export { download, type Transferred, upload } from './client/transfer.ts';
+export { webHdfs } from './client/webhdfs.ts';
+export { type Access, createWriteProbe, type WriteProbe } from './client/write-probe.ts';
+
+export {
+  defaultAuthority,
+  mayShareFileSystem,
+  mergeConfigurations,
+  nameNodeUrls,
+  replaceWildcardHost,
+  resourceManagerList,
+  resourceManagerUrls,
+  stripDefaultRpcPort,
+} from './conf/addresses.ts';
+export { parseCommaList } from './conf/comma-list.ts';
+export type { Configuration } from './conf/configuration.ts';
+export { localConfiguration, missingDirectoryNote } from './conf/local-configuration.ts';
+export { assertNoToken, redactUrl } from './conf/redact-url.ts';
+export {
+  principalAt,
+  sendAuthenticated,
+  sessionPrincipal,
+  withKerberosSession,
+} from './security/authenticate.ts';
+export { cancelToken, getToken } from './security/delegation-token.ts';
+export { isKerberosError } from './security/kerberos-error.ts';
+export { resolveUser } from './security/resolve-user.ts';

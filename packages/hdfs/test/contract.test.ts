@@ -1,0 +1,17 @@
+import { beforeAll, describe } from 'vitest';
+import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
+import { testCommitter, testFileSystem } from '../../io/test/support/contract.ts';
+import type { WithFileSystem } from '../../io/test/support/contract.ts';
+import { hdfsFileSystem, webHdfs } from '../src/index.ts';
+import { withFixture } from './support/fixture.ts';
+
+const withHdfs: WithFileSystem = async (use) =>
+  await withFixture(await hadoopCluster(), webHdfs, async ({ open, dir }) => {
+    await use(hdfsFileSystem(await open()), `hdfs://${dir}`);
+  });
+
+describe.skipIf(skipReason() !== null)('HDFS', () => {
+  beforeAll(async () => void (await hadoopCluster()), STARTING_MS);
+  describe('file system', () => testFileSystem(withHdfs));
+  describe('committer', () => testCommitter(withHdfs));
+});

@@ -1,0 +1,125 @@
+// Selects the file system of a location by its URL scheme, and connects to it on first use.
+import { assert, isUrl, parseJson, type ByteRange } from '@lisping/core';
+import type { Content, FileRef, FileSystem, RandomAccessFile } from './file-system.ts';
+import { localFileSystem } from './local/file-system.ts';
+import { MEMORY, MemoryFileSystem } from './memory.ts';
+
+/**
+ * Connects to the remote file system at an origin such as `hdfs://prod`. `credentials` is a result of
+ * its `delegate` on another machine.
+ *
+ * @throws `LISPING_E_USAGE` for an unsupported scheme.
+ */
+export type Connect = (origin: string, credentials: string | null) => Promise<FileSystem>;
+
+/** How to reach remote file systems, by URL scheme. It holds no secrets. */
+export type FileSystemSettings = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** Splits `hdfs://prod/a/b` into `hdfs://prod` and `/a/b`. A local path has the origin ''. */
+export function splitOrigin(location: string): [origin: string, path: string] {
+  if (!isUrl(location)) return ['', location];
+  const end = `${location}/`.indexOf('/', location.indexOf('://') + '://'.length);
+  return [location.slice(0, end), location.slice(end) || '/'];
+}
+
+/** All the file systems of one run, as one. */
+export class FileSystems implements Required<FileSystem> {
+  readonly memory: MemoryFileSystem = new MemoryFileSystem();
+  readonly #remote: Connect | FileSystem;
+  readonly #credentials: ReadonlyMap<string, string>;
+  readonly #connections = new Map<string, Promise<FileSystem>>();
+
+  /**
+   * @param remote - Opens the other file systems, or is one file system that stands for them all.
+   * @param credentials - A result of `delegate` on another machine.
+   */
+  constructor(remote: Connect | FileSystem, credentials: string | null = null) {
+    this.#remote = remote;
+    this.#credentials = new Map(credentials === null ? [] : entriesOf(credentials));
+  }
+
+  async status(location: string): ReturnType<FileSystem['status']> {
+    return await (await this.#of(location)).status(location);
+  }
+
+  async list(location: string): ReturnType<FileSystem['list']> {
+    return await (await this.#of(location)).list(location);
+  }
+
+  async *read(file: FileRef, range: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
+    yield* (await this.#of(file.location)).read(file, range);
+  }
+
+  /** Whether `open` works for a file. Any other must be copied to the local disk first. */
+  canOpen({ location }: FileRef): boolean {
+    return this.#withoutConnecting(location)?.open !== undefined;
+  }
+
+  readonly open = (file: FileRef, range: ByteRange): RandomAccessFile => {
+    const opened = this.#withoutConnecting(file.location)?.open?.(file, range);
+    assert(opened !== undefined, 'the file system has blocking reads');
+    return opened;
+  };
+
+  async create(location: string, content: Content): Promise<void> {
+    await (await this.#of(location)).create(location, content);
+  }
+
+  async delete(location: string): Promise<void> {
+    await (await this.#of(location)).delete(location);
+  }
+
+  async committer(
+    location: string,
+    overwrite: boolean | null,
+  ): ReturnType<FileSystem['committer']> {
+    return await (await this.#of(location)).committer(location, overwrite);
+  }
+
+  /** Covers the origins of `locations`. */
+  async delegate(locations: readonly string[] = []): Promise<string | null> {
+    const entries: [string, string][] = [];
+    for (const origin of new Set(locations.map((location) => splitOrigin(location)[0]))) {
+      const credentials = await (await this.#of(origin)).delegate?.();
+      if (typeof credentials === 'string') entries.push([origin, credentials]);
+    }
+    return entries.length === 0 ? null : JSON.stringify(entries);
+  }
+
+  async revoke(all: string): Promise<void> {
+    for (const [origin, credentials] of entriesOf(all))
+      await (await this.#of(origin)).revoke?.(credentials);
+  }
+
+  async close(): Promise<void> {
+    const closing = [...this.#connections.values()].map(async (connection) => {
+      await (await connection.catch(() => null))?.close?.();
+    });
+    await Promise.all(closing);
+  }
+
+  #withoutConnecting(location: string): FileSystem | null {
+    const [origin] = splitOrigin(location);
+    if (origin === '' || origin === MEMORY) return origin === '' ? localFileSystem : this.memory;
+    return typeof this.#remote === 'function' ? null : this.#remote;
+  }
+
+  async #of(location: string): Promise<FileSystem> {
+    const connect = this.#remote;
+    const known = this.#withoutConnecting(location);
+    if (known !== null || typeof connect !== 'function') return known!;
+    const [origin] = splitOrigin(location);
+    const connection =
+      this.#connections.get(origin) ?? connect(origin, this.#credentials.get(origin) ?? null);
+    this.#connections.set(origin, connection);
+    return await connection;
+  }
+}
+
+/** The credentials may come from another machine. Without them, the file system denies access. */
+function entriesOf(credentials: string): [origin: string, credentials: string][] {
+  const entries = parseJson(credentials);
+  return (Array.isArray(entries) ? (entries as unknown[]) : [])
+    .filter((entry) => Array.isArray(entry))
+    .map(([origin, secret]) => [String(origin), String(secret)]);
+}

@@ -1,0 +1,103 @@
+// Expands input paths and globs on any file system, with core's walk.
+import { resolve } from 'node:path';
+import {
+  inputWalk,
+  isLispingError,
+  isUrl,
+  LispingError,
+  patternWalk,
+  splitPathList,
+} from '@lisping/core';
+import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
+import { inputChangedError } from '../errors.ts';
+import type { FileRef, FileStatus, FileSystem } from '../file-system.ts';
+import { splitOrigin } from '../file-systems.ts';
+import { inParallel } from '../in-parallel.ts';
+
+type Listing = Pick<FileSystem, 'status' | 'list'>;
+
+const CONCURRENCY = 8;
+
+/**
+ * Resolves a path, a glob or a comma-separated list by Hadoop's rules. A list may mix local paths
+ * and URLs. The `path` of a remote file has no origin, as on Hadoop.
+ *
+ * @throws The errors of `inputWalk`. A missing remote input is `LISPING_E_HDFS_MISSING`.
+ */
+export async function findFiles(
+  files: Listing,
+  given: string,
+  options?: WalkOptions,
+): Promise<FileRef[]> {
+  const list = splitPathList(given);
+  const found: FileRef[][] = [];
+  // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
+  for (const location of list.some(isUrl) ? list : [given]) {
+    const [origin, pattern] = splitOrigin(location);
+    const known = new Map<string, FileStatus | null>();
+    const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
+    const matches = await runWalk(files, origin, walk, known).catch((error: unknown) => {
+      if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
+        throw error;
+      const { message, hint } = error;
+      throw new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, {
+        hint,
+        cause: error,
+      });
+    });
+    found.push(matches.map(({ path }) => fileAt(origin + path, known.get(path)!)));
+  }
+  return found.flat();
+}
+
+/** Expands a glob into locations, in Hadoop's order, including hidden files. */
+export async function findPaths(files: Listing, location: string): Promise<string[]> {
+  const [origin, pattern] = splitOrigin(location);
+  const paths = await runWalk(files, origin, patternWalk(pattern), new Map());
+  return paths.map((path) => origin + path);
+}
+
+/** Refers to the version of a file that `status` describes. */
+export function fileAt(location: string, { size, version, blockSize }: FileStatus): FileRef {
+  const [, path] = splitOrigin(location);
+  return { path, location, size, version, ...(blockSize !== undefined && { blockSize }) };
+}
+
+/** @throws `LISPING_E_INPUT_CHANGED` if one of the files was modified, replaced or deleted. */
+export async function assertUnchanged(files: Listing, all: readonly FileRef[]): Promise<void> {
+  await inParallel(CONCURRENCY, all, async (file) => {
+    if ((await files.status(file.location))?.version !== file.version)
+      throw inputChangedError(file);
+  });
+}
+
+async function runWalk<T>(
+  files: Listing,
+  origin: string,
+  walk: Generator<WalkRequest, T, WalkResponse>,
+  known: Map<string, FileStatus | null>,
+): Promise<T> {
+  const respond = async ({ kind, path, ignoreErrors }: WalkRequest): Promise<WalkResponse> => {
+    if (kind === 'entry') {
+      if (!known.has(path)) known.set(path, await files.status(origin + path));
+      return known.get(path) ?? null;
+    }
+    const entries = await files.list(origin + path);
+    if (entries === null && ignoreErrors === 'nothing')
+      throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
+    for (const { name, status } of entries ?? [])
+      if (status !== undefined) known.set(`${path === '/' ? '' : path}/${name}`, status);
+    return entries?.map(({ name }) => name) ?? [];
+  };
+  let step = walk.next(null);
+  while (step.done !== true) {
+    const request = step.value;
+    step = walk.next(
+      await respond(request).catch((error: unknown) => {
+        if (request.ignoreErrors === 'everything') return null;
+        throw error;
+      }),
+    );
+  }
+  return step.value;
+}

@@ -1,0 +1,102 @@
+// Streams one split through the job's input format. It reads past the end of the split only until
+// the last record is complete.
+import {
+  compressionOf,
+  HEADER_BYTES_MAX,
+  headerOf,
+  runParser,
+  type ByteRange,
+  type FormatContext,
+  type InputFile,
+  type InputFormat,
+  type MapInput,
+  type OnRecord,
+  type RecordParser,
+} from '@lisping/core';
+import { createDecompressingParser } from '../compression/decompress.ts';
+import { inputChangedError } from '../errors.ts';
+import type { FileRef, OpenFile } from '../file-system.ts';
+
+/** Small enough that its text stays in the cache, and out of V8's space for large objects. */
+const CHUNK_BYTES = 64 * 1024;
+const READ_AHEAD_BYTES = 64 * 1024; // for a last record that crosses the end of the split
+
+interface ReadSplitOptions {
+  readonly format: InputFormat<unknown>;
+  readonly open: OpenFile;
+  readonly file: FileRef;
+  readonly split: ByteRange;
+  /** Called before each read and at the end, with the number of the split's bytes mapped so far. */
+  readonly onRead?: (bytes: number) => void;
+}
+
+/** Opens the split, and passes it to `map`. */
+export function readSplit<T>(
+  { format, open, file, split, onRead }: ReadSplitOptions,
+  map: (input: MapInput) => T,
+): T {
+  const { start, length } = split;
+  const header = start > 0 ? readHeader(format, open, file) : undefined;
+  const input = open(file, split);
+  try {
+    if (input.size !== file.size) throw inputChangedError(file);
+    const buffer = new Uint8Array(
+      Math.min(CHUNK_BYTES, length + READ_AHEAD_BYTES, file.size - start),
+    );
+    let at = start;
+    const result = map({
+      start,
+      open: (record, context) => openParser(format, file, split, record, { ...context, header }),
+      next() {
+        onRead?.(Math.min(at - start, length));
+        if (at >= file.size) return null;
+        const got = input.read(buffer, at);
+        if (got === 0) throw inputChangedError(file);
+        at += got;
+        return buffer.subarray(0, got);
+      },
+    });
+    onRead?.(length);
+    return result;
+  } finally {
+    input.close();
+  }
+}
+
+/** Reads the file's header, if the job's input format needs one. */
+function readHeader(
+  format: InputFormat<unknown>,
+  open: OpenFile,
+  file: FileRef,
+): Uint8Array | undefined {
+  if (format.headerLength === undefined) return undefined;
+  const head = new Uint8Array(Math.min(file.size, HEADER_BYTES_MAX));
+  const input = open(file, { start: 0, length: head.length });
+  try {
+    for (let at = 0; at < head.length;) {
+      const got = input.read(head.subarray(at), at);
+      if (got === 0) throw inputChangedError(file);
+      at += got;
+    }
+  } finally {
+    input.close();
+  }
+  return runParser(file.path, () => headerOf(format, file.path, head));
+}
+
+/** Opens the job's parser, behind a decompressor if the file is compressed. */
+function openParser(
+  format: InputFormat<unknown>,
+  { path, size }: InputFile,
+  { start, length }: ByteRange,
+  record: OnRecord<unknown>,
+  context: FormatContext,
+): RecordParser {
+  const compression = compressionOf(path);
+  if (compression === null) {
+    return format.open({ file: path, fileSize: size, start, length }, record, context);
+  }
+  const unknown = Number.POSITIVE_INFINITY;
+  const whole = { file: path, fileSize: unknown, start: 0, length: unknown };
+  return createDecompressingParser(path, compression, format.open(whole, record, context));
+}

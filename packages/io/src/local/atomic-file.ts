@@ -1,0 +1,70 @@
+// A file that is written under a temporary name and renamed when complete. Writes are synchronous,
+// so a slow disk or pipe slows the simulation down instead of filling memory.
+import { closeSync, openSync, renameSync, rmSync, statSync, writeSync } from 'node:fs';
+import { errorCode } from '@lisping/core';
+import { withFileErrors } from '../errors.ts';
+
+export interface AtomicFile {
+  write(text: string): void;
+  finish(): void;
+}
+
+const BUFFER_CHARACTERS = 64 * 1024;
+
+/** Returns the path to write to. Pipes and devices are written directly. */
+function temporaryPath(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats === undefined || stats.isFile() ? `${path}.partial` : path;
+}
+
+/** Removes the temporary file of an interrupted run, if there is one. */
+export function discardTemporary(path: string): void {
+  try {
+    const temporary = temporaryPath(path);
+    if (temporary !== path) rmSync(temporary);
+  } catch {
+    // The file does not exist, is a directory, or is inaccessible.
+  }
+}
+
+/** Opens the file immediately. `what` names it in errors. @throws LISPING_E_FILE, LISPING_E_DISK_FULL */
+export function createAtomicFile(path: string, what: 'trace' | 'report'): AtomicFile {
+  const naming = <T>(action: () => T): T => withFileErrors(`the ${what} ${path}`, action);
+  const temporary = naming(() => temporaryPath(path));
+  const fd = naming(() => openSync(temporary, 'w'));
+  let waiting = '';
+  const flush = (): void => {
+    const bytes = Buffer.from(waiting);
+    waiting = '';
+    naming(() => writeAll(fd, bytes));
+  };
+  return {
+    write(text) {
+      waiting += text;
+      if (waiting.length > BUFFER_CHARACTERS) flush();
+    },
+    finish() {
+      flush();
+      naming(() => {
+        closeSync(fd);
+        if (temporary !== path) renameSync(temporary, path);
+      });
+    },
+  };
+}
+
+const RETRY_MS = 2;
+
+/** Retries on EAGAIN, which a non-blocking pipe returns when its reader is slow. */
+function writeAll(fd: number, bytes: Uint8Array): void {
+  const clock = new Int32Array(new SharedArrayBuffer(4));
+  let done = 0;
+  while (done < bytes.length) {
+    try {
+      done += writeSync(fd, bytes, done);
+    } catch (error) {
+      if (errorCode(error) !== 'EAGAIN') throw error;
+      Atomics.wait(clock, 0, 0, RETRY_MS);
+    }
+  }
+}

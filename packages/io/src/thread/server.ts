@@ -1,0 +1,94 @@
+// Serves a file system to a thread that blocks on its reads. The server needs a free event loop.
+import { toLispingError } from '@lisping/core';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { FileSystem } from '../file-system.ts';
+import { createRingMemory, ringWriter, type RingWriter } from './byte-ring.ts';
+import type { FileResponse, FileRequest, FileChannel, ToServer } from './messages.ts';
+
+/**
+ * Returns both ends of a channel. The port of an end must be in the transfer list if that goes to
+ * another thread.
+ */
+export function createFileChannel(): { client: FileChannel; server: FileChannel } {
+  const memory = createRingMemory();
+  const { port1, port2 } = new MessageChannel();
+  return { client: { port: port1, memory }, server: { port: port2, memory } };
+}
+
+/** Returns a function that cancels the current read and stops responding. */
+export function serveFiles(files: FileSystem, { port, memory }: FileChannel): () => void {
+  const server = new FileServer(files, port, ringWriter(memory));
+  port.on('message', (message: ToServer) => server.onMessage(message));
+  return () => server.close();
+}
+
+class FileServer {
+  readonly #files: FileSystem;
+  readonly #port: MessagePort;
+  readonly #ring: RingWriter;
+  /** The id of the latest request. Earlier requests must stop writing to the ring. */
+  #current = 0;
+  #resumeWriter: () => void = () => undefined;
+
+  constructor(files: FileSystem, port: MessagePort, ring: RingWriter) {
+    this.#files = files;
+    this.#port = port;
+    this.#ring = ring;
+  }
+
+  onMessage(message: ToServer): void {
+    if (message.kind === 'request') {
+      this.#current = message.id;
+      void this.#reply(message.id, message.request);
+    }
+    this.#resumeWriter();
+  }
+
+  close(): void {
+    this.#current = -1;
+    this.#port.close();
+    this.#resumeWriter();
+  }
+
+  async #reply(id: number, request: FileRequest): Promise<void> {
+    try {
+      this.#send(id, { kind: 'done', result: await this.#handle(id, request) });
+    } catch (error) {
+      this.#send(id, {
+        kind: 'failed',
+        error: toLispingError(error).toJSON(),
+      });
+    }
+  }
+
+  async #handle(id: number, request: FileRequest): Promise<unknown> {
+    if (request.kind === 'stop') return undefined;
+    if (request.kind === 'read') return await this.#read(id, request);
+    return await this.#files[request.kind](request.location);
+  }
+
+  async #read(id: number, request: FileRequest & { kind: 'read' }): Promise<void> {
+    this.#ring.reset();
+    this.#send(id, { kind: 'started' });
+    for await (const chunk of this.#files.read(request.file, request.range)) {
+      if (!(await this.#write(id, chunk))) return;
+    }
+  }
+
+  /** Writes a chunk, waiting for room as needed. Returns false if the request was superseded. */
+  async #write(id: number, chunk: Uint8Array): Promise<boolean> {
+    let rest = chunk;
+    while (this.#current === id) {
+      rest = rest.subarray(this.#ring.write(rest));
+      if (rest.length === 0) return true;
+      await new Promise<void>((resolve) => void (this.#resumeWriter = resolve));
+    }
+    return false;
+  }
+
+  #send(id: number, response: FileResponse): void {
+    if (this.#current !== id) return;
+    this.#port.postMessage({ id, ...response });
+    this.#ring.notify();
+  }
+}

@@ -1,0 +1,18 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe } from 'vitest';
+import { localFileSystem } from '../src/index.ts';
+import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
+import { testCommitter, testFileSystem, type WithFileSystem } from './support/contract.ts';
+
+const local: WithFileSystem = (use) => {
+  const root = mkdtempSync(join(tmpdir(), 'lisping-contract-'));
+  return use(localFileSystem, root).finally(() => rmSync(root, { recursive: true }));
+};
+const memory: WithFileSystem = (use) => use(new MemoryFileSystem(), `${MEMORY}/root`);
+
+describe.each(Object.entries({ local, memory }))('%s', (_name, withFileSystem) => {
+  describe('file system', () => testFileSystem(withFileSystem));
+  describe('committer', () => testCommitter(withFileSystem));
+});

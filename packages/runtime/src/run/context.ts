@@ -1,0 +1,46 @@
+// What `run()` provides to the engine that it uses: the local one, or that of a live cluster.
+import { join } from 'node:path';
+import { passName } from '@lisping/core';
+import type { Engine, PassPlan, ResolvedInputs } from '@lisping/driver';
+import type { FileSystems } from '@lisping/io';
+import type { RunObserver } from './observer.ts';
+
+export interface EngineContext {
+  /** The path of the job file, or null for job objects. */
+  readonly jobFile: string | null;
+  readonly fileSystems: FileSystems;
+  /** A local directory for temporary files. It exists once the first pass starts. */
+  readonly workspace: string;
+  /** Stands for `workspace` in errors. */
+  readonly displayPath: string;
+  /** The caller of `run()` iterates over the output pairs. */
+  readonly returnsPairs: boolean;
+  /** Aborts when the run has ended. The engine must then stop writing to the workspace. */
+  readonly signal: AbortSignal;
+  readonly onNotice: (message: string) => void;
+  /** Present if the run writes a report. */
+  readonly observer?: RunObserver | undefined;
+}
+
+/** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
+export interface ClusterSession {
+  /** The result creates the engine, once the input can be read. `passes` is their number. */
+  connect(context: EngineContext): Promise<(inputs: ResolvedInputs, passes: number) => Engine>;
+  /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */
+  release(): Promise<string>;
+  /** Cleans up after the run has failed with `error`, and returns the error to report. */
+  abandon(error: unknown): Promise<unknown>;
+}
+
+/** Returns the directory that an engine creates for the parts and the captured pairs of a pass. */
+export function passDirectory(
+  { workspace }: Pick<EngineContext, 'workspace'>,
+  index: number,
+): string {
+  return join(workspace, passName(index));
+}
+
+/** Whether the tasks of a pass must record their output pairs, in the files of `resultsPath`. */
+export function capturesResults({ returnsPairs }: EngineContext, plan: PassPlan): boolean {
+  return plan.hasFinal || (returnsPairs && plan.directory !== null);
+}

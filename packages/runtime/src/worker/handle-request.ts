@@ -1,0 +1,24 @@
+// Answers a request to a worker, on a worker thread or on the calling thread.
+import { programOf } from '@lisping/driver';
+import type { FileSystem } from '@lisping/io';
+import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
+import type { TaskHost } from '../task/task-host.ts';
+
+export async function handleRequest(
+  host: TaskHost,
+  files: FileSystem,
+  request: WorkerRequest,
+  onEvent: OnTaskEvent,
+): Promise<WorkerResponses[keyof WorkerResponses]> {
+  switch (request.kind) {
+    case 'outline':
+      return programOf(await host.jobs(), files).passes;
+    case 'plan-splits':
+      return await programOf(await host.jobs(), files).planSplits(request);
+    case 'task':
+      return await host.run(request.settings, request.request, onEvent);
+    case 'final':
+      await host.runFinal(request.index, request.results);
+      return undefined;
+  }
+}

@@ -1,0 +1,187 @@
+// Reads the input and the side files of a simulation. A replay id is untrusted, so the files that it
+// names must be local, and must have the recorded content.
+import { readFileSync } from 'node:fs';
+import { compressionOf, isUrl, LispingError, withInput, type PassOutline } from '@lisping/core';
+import { resolveInputs, type InputArgument, type Program } from '@lisping/driver';
+import {
+  decompressAll,
+  readAll,
+  withReadErrors,
+  type FileRef,
+  type FileSystems,
+} from '@lisping/io';
+import type { InputBytes, SimulationOptions } from '@lisping/sim';
+import { contentHash } from './files/content-hash.ts';
+import { isRegularFile } from './files/regular-file.ts';
+import type { SimRequest } from './messages.ts';
+import type { HashedFile, ReplayRecord } from './replay/record.ts';
+import { embedsInput, replayOf, type Replay } from './subject.ts';
+
+export interface SimInput extends InputBytes {
+  /** The input of the program that it belongs to. The only input of a job has the name ''. */
+  readonly name: string;
+  /** It is in no file: the caller or a replay id has supplied its content. */
+  readonly isEmbedded: boolean;
+  readonly blockSize?: number | undefined;
+}
+
+export interface LoadedInputs {
+  readonly inputs: readonly SimInput[];
+  /** The side files by name, with their paths as given. */
+  readonly sideFiles: Readonly<Record<string, HashedFile & { readonly file: FileRef }>>;
+}
+
+/**
+ * Cuts a pass out of its program. What it would get from earlier passes, it gets from the inputs that
+ * `inputName` and `SIDE_FILE_PREFIX` name.
+ */
+export function alone(pass: PassOutline): PassOutline {
+  const inputs = pass.inputs.map(({ origin, splitting }, index) => ({
+    splitting,
+    origin: origin && { input: inputName(pass.inputs.length > 1 ? index : undefined) },
+  }));
+  return { ...pass, inputs, sideFiles: {}, directory: '' };
+}
+
+/** `index` is undefined for the only input of a pass. */
+function inputName(index: number | undefined): string {
+  return String(index ?? '');
+}
+
+export const SIDE_FILE_PREFIX = 'file:';
+
+export async function loadInputs(
+  request: SimRequest,
+  { passes }: Program,
+  fileSystems: FileSystems,
+): Promise<LoadedInputs> {
+  const replay = replayOf(request.subject);
+  if (request.inputs.length > 0 && embedsInput(request.subject) && !replay?.anyway) {
+    const message = 'The replay id already contains its minimized input';
+    throw new LispingError('LISPING_E_USAGE', message, { hint: 'Omit --input.' });
+  }
+  for (const [name, path] of Object.entries(request.files ?? {})) {
+    if (replay === undefined || !isUrl(path) || Object.hasOwn(replay.files, name)) continue;
+    const message = `The replay id names the remote side file ${JSON.stringify(path)}`;
+    throw new LispingError('LISPING_E_REPLAY_INPUT', message, {
+      hint: `If it is your file, pass it with \`--file ${name}=URL\`.`,
+    });
+  }
+  const recorded = request.inputs.length === 0 ? replay?.record.inputs : undefined;
+  const isSideFile = (input: InputArgument): boolean =>
+    typeof input === 'object' && 'name' in input && input.name.startsWith(SIDE_FILE_PREFIX);
+  const given = {
+    ...request,
+    command: 'sim',
+    inputs: request.inputs.filter((input) => !isSideFile(input)),
+  };
+  const resolved = await resolveInputs(recorded === undefined ? passes : [], given, fileSystems);
+  const inputs = recorded?.map(recordedInput) ?? [];
+  for (const [name, files] of resolved.files) {
+    for (const file of files) {
+      const isEmbedded = fileSystems.memory.holds(file);
+      const bytes = await readAll(fileSystems, file);
+      const { path, blockSize } = file;
+      inputs.push({
+        ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)),
+        name,
+        isEmbedded,
+        blockSize,
+      });
+    }
+  }
+  // Without input nothing would be tested. A shrunk failure may have none left.
+  if (replay === undefined && inputs.length === 0 && resolved.files.size > 0) {
+    const paths = [...resolved.bound.values()].flat().filter((path) => typeof path === 'string');
+    throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
+      hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
+    });
+  }
+  for (const input of request.inputs.filter(isSideFile) as { name: string; source: InputBytes }[])
+    inputs.push({ ...input.source, name: input.name, isEmbedded: true });
+  const sideFiles: Record<string, HashedFile & { file: FileRef }> = {};
+  for (const [name, file] of Object.entries(resolved.sideFiles)) {
+    sideFiles[name] = {
+      path: request.files![name]!,
+      hash: contentHash(await readAll(fileSystems, file)),
+      file,
+    };
+    if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
+  }
+  return { inputs, sideFiles };
+}
+
+/** Reads a local file, and decompresses it. */
+export function readWhole(path: string): InputBytes {
+  return decompressed(
+    path,
+    withReadErrors(path, () => readFileSync(path)),
+  );
+}
+
+function decompressed(path: string, bytes: Uint8Array): InputBytes {
+  const compression = compressionOf(path);
+  if (compression === null) return { path, bytes };
+  return { path, bytes: decompressAll(path, compression, bytes), compressedSize: bytes.length };
+}
+
+function recordedInput({
+  path,
+  hash,
+  content,
+  name = '',
+}: ReplayRecord['inputs'][number]): SimInput {
+  if (content !== undefined)
+    return { path, name, isEmbedded: true, bytes: new Uint8Array(Buffer.from(content, 'base64')) };
+  if (!isRegularFile(path)) {
+    const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
+    throw new LispingError('LISPING_E_INPUT_MISSING', message, {
+      hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS, pass its URL.',
+    });
+  }
+  const input = readWhole(path);
+  if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
+  return { ...input, name, isEmbedded: false };
+}
+
+/** A replay reads a side file at its recorded path, unless the user names another. */
+function assertSameSideFile(
+  { record, files, anyway }: Replay,
+  name: string,
+  { path, hash }: HashedFile,
+): void {
+  if (record.files?.[name]?.hash === hash) return;
+  if (!Object.hasOwn(files, name)) throw recordedFileMismatch(path, `--file ${name}=PATH`);
+  if (!anyway) throw inputMismatch(`${path} differs from the side file that created the replay id`);
+}
+
+/**
+ * `--anyway` does not cover a path from an id, or the id could copy any local file into a failure
+ * or a test. The author of an id with the right hash already knows the file's content.
+ */
+function recordedFileMismatch(path: string, flag: string): LispingError {
+  const message = `The replay id names the file ${JSON.stringify(path)}, whose content differs from the recorded one`;
+  return new LispingError('LISPING_E_REPLAY_INPUT', message, {
+    hint: `Restore the file. To replay with other content, name the file yourself: \`${flag} --anyway\`.`,
+  });
+}
+
+export function inputMismatch(message: string): LispingError {
+  return new LispingError('LISPING_E_REPLAY_INPUT', message);
+}
+
+/** Returns the files of a simulated pass as the inputs with which it runs `alone`. */
+export function inputsAlone(
+  { job, files = {} }: Pick<SimulationOptions, 'job' | 'files'>,
+  inputs: readonly InputBytes[],
+): SimInput[] {
+  const sideFiles = Object.keys(job.links?.sideFiles ?? {}).map((name) => ({
+    path: name,
+    name: SIDE_FILE_PREFIX + name,
+    bytes: readFileSync(files[name]!),
+  }));
+  const read = inputs
+    .filter(({ input }) => withInput(job, input).source === null)
+    .map(({ input, ...file }) => ({ ...file, name: inputName(input) }));
+  return [...read, ...sideFiles].map((file) => ({ ...file, isEmbedded: true }));
+}
