@@ -141,7 +141,7 @@ test.each([
   ],
   [{ openOutput: () => ({ header: '', format: String }) }, undefined, 'has an `output`'],
   [csv({ columns: ['a'] }), csv({ header: true }), 'expects a header'],
-])('rejects a job that would misread the output before it (%#)', (output, input, message) => {
+])('rejects a job whose input does not fit the output before it (%#)', (output, input, message) => {
   const reader: AnyJob = job<unknown>({ ...(input && { input }), map() {} } as never);
   expect(() => pipeline([emitting([], output), reader])).toThrow(message);
 });

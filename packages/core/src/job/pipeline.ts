@@ -46,7 +46,7 @@ type Chain<Jobs extends readonly unknown[]> = {
  * `bytes()`, tabs, line breaks and backslashes in a key or value arrive unchanged.
  *
  * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, if any job but the first
- * has a `source` or an `encoding` other than UTF-8, or if a job would misread the `output` before it.
+ * has a `source` or an `encoding` other than UTF-8, or if its `input` does not fit the `output` before it.
  * @example
  * const count = job({
  *   map(line, emit) { for (const word of line.split(' ')) emit(word, 1); },
