@@ -11,9 +11,9 @@ export function commandOf(jobFile: string, options: RunOptions): string {
   const hidden = (name: string, values: RunOptions['env'] = {}): string[] =>
     Object.keys(values).map((key) => `--${name} ${shellQuote(key)}=…`);
   const { input: given = [] } = options;
-  const input: string[] =
+  const input =
     typeof given === 'string' || Array.isArray(given)
-      ? [given].flat()
+      ? [given as string | string[]].flat()
       : Object.entries(given).flatMap(([name, paths]) =>
           [paths].flat().map((path) => `${name}=${path}`),
         );
