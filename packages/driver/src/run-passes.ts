@@ -90,9 +90,10 @@ export async function runPasses(
       );
       return { plan, result, wallMilliseconds: Math.round(performance.now() - began) };
     };
-    const { result } = (finished[index] = await run().catch((error: unknown) => {
+    finished[index] = await run().catch((error: unknown) => {
       throw isLispingError(error) && 'pass' in pass ? error.with(pass) : error;
-    }));
+    });
+    const { result } = finished[index];
     if (result.parts === null)
       return { summary: summarize(program, request, finished), outputs: null };
     parts.push(result.parts);

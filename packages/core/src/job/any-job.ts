@@ -52,7 +52,7 @@ export interface AnyJob {
   readonly name: string;
   readonly map: MapFunction<unknown, unknown, unknown>;
   /** Present if the definition had no `map`: the error to throw unless `pipeline()` supplies one. */
-  readonly lacksMap?: Error | undefined;
+  readonly missingMap?: Error | undefined;
   readonly mapSetup: SetupFunction<MapContext> | null;
   readonly mapCleanup: CleanupFunction<MapContext> | null;
   readonly combine: AnyCombine;

@@ -1,7 +1,6 @@
 // A program is a graph of passes. Each pass is one job, which may read inputs of the run and the
 // output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
 import { assert } from '../errors/assert.ts';
-import { LispingError } from '../errors/lisping-error.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
 import { isOutputFormat } from './output-format.ts';
 
@@ -61,14 +60,8 @@ export function isPipeline(value: unknown): value is Pipeline {
 export function passesOf(program: unknown): readonly AnyJob[] | null {
   if (isPipeline(program)) return program.jobs;
   if (!isJob(program)) return null;
-  if (program.lacksMap) throw program.lacksMap;
+  if (program.missingMap) throw program.missingMap;
   return [program];
-}
-
-export function missingMapError(name: string): LispingError {
-  return new LispingError('LISPING_E_JOB_SHAPE', `Job "${name}" has no map() function`, {
-    hint: 'Add `map(record, emit) { ... }`. Only a later job of a pipeline may omit it.',
-  });
 }
 
 /** Returns the job as a map task of one of its inputs runs it. */

@@ -7,7 +7,7 @@ import { isFold } from '../fold/fold.ts';
 import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
-import { missingMapError } from './graph.ts';
+import { LispingError } from '../errors/lisping-error.ts';
 import type { CombineFunction } from './functions.ts';
 import { validateDefinition, type ValidDefinition } from './validate.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
@@ -102,16 +102,16 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
   const valid = validateDefinition(definition);
   const { name = 'job', sortValues = false } = valid;
   // It is created here, so that its stack leads to the definition.
-  const lacksMap = valid.map === undefined ? missingMapError(name) : undefined;
+  const missingMap = valid.map === undefined ? missingMapError(name) : undefined;
   const rejectRecord = (): never => {
     throw missingMapError(name);
   };
   // Without `map`, the pairs of the previous pass must keep their types through the shuffle.
-  const [ordered, unordered] = lacksMap ? [ORDERED_CODEC, ROW_CODEC] : [text(), json()];
+  const [ordered, unordered] = missingMap ? [ORDERED_CODEC, ROW_CODEC] : [text(), json()];
   return asJob({
     name,
     map: valid.map?.bind(definition) ?? rejectRecord,
-    lacksMap,
+    missingMap,
     mapSetup: valid.mapSetup?.bind(definition) ?? null,
     mapCleanup: valid.mapCleanup?.bind(definition) ?? null,
     combine: combineOf(valid, definition),
@@ -127,6 +127,12 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     source: valid.source ?? null,
     final: valid.final ?? null,
     sortValues,
+  });
+}
+
+function missingMapError(name: string): LispingError {
+  return new LispingError('LISPING_E_JOB_SHAPE', `Job "${name}" has no map() function`, {
+    hint: 'Add `map(record, emit) { ... }`. Only a later job of a pipeline may omit it.',
   });
 }
 

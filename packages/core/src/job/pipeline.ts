@@ -70,7 +70,7 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
     );
   }
   const passes = [...jobs];
-  if (passes[0]!.lacksMap) throw passes[0]!.lacksMap;
+  if (passes[0]!.missingMap) throw passes[0]!.missingMap;
   for (let pass = 1; pass < passes.length; pass++) {
     const [writer, reader] = [passes[pass - 1]!, passes[pass]!];
     assertCanFollow(writer, reader);
@@ -142,10 +142,10 @@ const PAIRS: OutputFormat = {
 function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {
   // Each record is a pair that `PAIRS` has written.
   const identity: AnyJob['map'] = (pair, emit) => emit((pair as Result)[0], (pair as Result)[1]);
-  const map = reader.lacksMap ? identity : reader.map;
+  const map = reader.missingMap ? identity : reader.map;
   return [
     asJob({ ...writer, output: PAIRS }),
-    asJob({ ...reader, readsRows: true, lacksMap: undefined, map }),
+    asJob({ ...reader, readsRows: true, missingMap: undefined, map }),
   ];
 }
 

@@ -93,7 +93,7 @@ export class HadoopEngine implements Engine {
     onPass(plan);
     const target =
       directory === null
-        ? this.#inWork(passName(index))
+        ? this.#reserveWorkPath(passName(index))
         : [output, directory].filter(Boolean).join('/');
     const start = await launcher.prepare(await this.#streamingJob(plan, target), {
       onSubmitted,
@@ -131,7 +131,8 @@ export class HadoopEngine implements Engine {
     };
   }
 
-  #inWork(name: string): string {
+  /** Returns a path in `work`, and notes that the directory must be removed. */
+  #reserveWorkPath(name: string): string {
     this.usesWork = true;
     return `${this.#options.work}/${name}`;
   }
@@ -234,7 +235,7 @@ export class HadoopEngine implements Engine {
       const standIns: string[] = [];
       const readable = files.map((file, at) => {
         if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
-        standIns.push(this.#inWork(`empty-${index}-${at}`));
+        standIns.push(this.#reserveWorkPath(`empty-${index}-${at}`));
         return { ...file, path: standIns.at(-1)! };
       });
       const direct = { ...input, files: readable, paths: standIns.length === 0 ? paths : null };
@@ -249,7 +250,7 @@ export class HadoopEngine implements Engine {
       split,
     }));
     const { bytes, offsets } = encodeManifest(lines);
-    const { path } = await hdfs.create(this.#inWork(`manifest-${index}`), bytes);
+    const { path } = await hdfs.create(this.#reserveWorkPath(`manifest-${index}`), bytes);
     return { ...input, manifest: { path, offsets } };
   }
 }
