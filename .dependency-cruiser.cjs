@@ -17,7 +17,8 @@ const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
 const formats = built('formats');
-const bundle = '^packages/bundle/dist/(index|environment|native-code|pending-work|source-map)\\.';
+const bundle =
+  '^packages/bundle/dist/(index|environment|load-passes|native-code|pending-work|source-map)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -73,6 +74,7 @@ module.exports = {
       npm('csv-parse'),
       npm('iconv-lite'),
     ),
+    only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     only('bundle', 'The bundler is independent of the engines.', core, builtin, npm('esbuild')),
     only(
       'io',

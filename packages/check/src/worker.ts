@@ -12,7 +12,7 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
   enterEnvironment(process, jobEnvironment(request.env, process.env));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   interceptSideEffects();
-  const loaded = await loadJob(request.job, request.running);
+  const loaded = await loadJob(request.job, request.running, request.parameters);
   const isolated = await loaded.isolate();
   const { jobs, locator } = isolated ?? loaded;
   const sharedState = isolated === null ? sharedStateWarnings(request.job, jobs) : [];

@@ -6,13 +6,15 @@ import type { FileRef } from '@lisping/io';
 
 /** Everything that determines the output of one pass, apart from its code. It is plain data. */
 export interface PassPlan extends Omit<PassOutline, 'reduces' | 'sideFiles'> {
+  /** The number of passes that have run before it. A loop runs the job `index` more than once. */
+  readonly step: number;
   /** The name of the pass in errors and progress. Absent if the program has no other pass. */
   readonly pass?: PassRef | undefined;
   /** The files of all inputs. An input that reads a `source` has one, which is empty. */
   readonly files: readonly (FileRef & { readonly input: number })[];
   /** Map task i reads split i. */
   readonly splits: readonly Split[];
-  /** The size of a split that the user asked for, or null if the block size decides. */
+  /** The size of a split, or null if the block size decides. */
   readonly splitBytes: number | null;
   /** With 0, the pass is map-only, and each map task writes a part. */
   readonly reduces: number;
@@ -64,6 +66,8 @@ export interface RunProgress {
 export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
 
 export interface Engine {
+  /** The number of tasks that run at once, if small tasks are cheap and the input is close by. */
+  readonly parallelism?: number | undefined;
   /**
    * Runs the tasks of a pass. The driver calls it for one pass at a time, and not again after a
    * failure. A part that it returns can be an input file or a side file of a later plan.

@@ -11,6 +11,7 @@ export {
   resolveInputs,
   validateInputs,
 } from './inputs.ts';
+export { stepsMax } from './position.ts';
 export { isSource, reducesOf } from './plan.ts';
 export {
   type Engine,
@@ -22,6 +23,7 @@ export {
   type TaskPart,
 } from './engine.ts';
 export {
+  nameOf,
   type PassOutput,
   type PassSummary,
   runPasses,

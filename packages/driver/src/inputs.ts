@@ -10,6 +10,7 @@ import {
   LispingError,
   sideFileError,
   sideFileSuffix,
+  withSite,
   type PassOutline,
 } from '@lisping/core';
 import {
@@ -72,9 +73,14 @@ export async function resolveInputs(
   const files = new Map<string, FileRef[]>();
   for (const [name, paths] of bound) {
     const found: FileRef[][] = [];
+    const readers = passes.flatMap(({ inputs }) =>
+      inputs.filter(({ origin }) => origin?.input === name),
+    );
+    const depth =
+      recursive === true || (readers.some(({ hasPartitions }) => hasPartitions) && 'partitions');
     for (const path of paths) {
       if (typeof path === 'string')
-        found.push(await findFiles(fileSystems, locate(path), { recursive }));
+        found.push(await findFiles(fileSystems, locate(path), { recursive: depth }));
       else found.push(['bytes' in path ? fileSystems.memory.add(path.path, path.bytes) : path]);
     }
     files.set(name, found.flat());
@@ -110,6 +116,8 @@ export function validateInputs(
 ): void {
   const names = inputNamesOf(passes);
   if (names.length === 0 && inputs.length > 0) {
+    if (passes[0]?.dataset)
+      throw usageError('Cannot use --input: the program has no read()', 'Remove `--input`.');
     const message = `Cannot use --input: job "${passes[0]?.name}" has a source`;
     throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
   }
@@ -129,7 +137,7 @@ async function bindInputs(
 ): Promise<Map<string, InputSource[]>> {
   validateInputs(passes, request);
   const names = inputNamesOf(passes);
-  const refuse = (problem: string): never => {
+  const refuse = (problem: string, input?: string): never => {
     if (names[0] === '')
       throw usageError(
         `${problem}. The job has one input, which has no name`,
@@ -138,28 +146,44 @@ async function bindInputs(
     const flags = names.map((name) => `--input ${name}=PATH`).join(' ');
     const directory = 'one directory that holds a file or directory with the name of each';
     const hint = `Pass \`${flags}\`${names.length > 1 ? `, or ${directory}` : ''}. Write a path that starts with NAME= as ./PATH.`;
-    throw usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
+    const error = usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
+    const [read] = passes.flatMap(
+      ({ inputs, dataset }) =>
+        dataset?.inputs.find(
+          (_, at) => input !== undefined && inputs[at]!.origin?.input === input,
+        ) ?? [],
+    );
+    throw read === undefined ? error : withSite(error, read.site);
   };
+  const entriesOf = (directory: string, name: string): Promise<string[]> =>
+    expand(`${directory}/{${escapeName(name)},${escapeName(name)}.*}`);
+  // A program that uses one table of a module accepts the same flags as one that uses them all.
+  const unused = passes[0]?.dataset?.declared.filter((name) => !names.includes(name)) ?? [];
+  const holdsUnused = async (path: InputSource): Promise<boolean> =>
+    typeof path === 'string' &&
+    (await Promise.all(unused.map((name) => entriesOf(path, name)))).flat().length > 0;
+
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
   for (const given of request.inputs) {
     const [name, path] = splitName(given, names[0] !== '');
-    const target = name ?? (names.length === 1 ? names[0] : undefined);
+    if (name !== undefined && unused.includes(name)) continue;
+    const target = name ?? (names.length > 1 || (await holdsUnused(path)) ? undefined : names[0]);
     if (target !== undefined) (bound.get(target) ?? refuse(`Unknown input "${target}"`)).push(path);
     else if (typeof path === 'string') directories.push(path);
     else refuse(`The input ${path.path} needs a name`);
   }
   for (const [name, paths] of bound) {
     for (const directory of paths.length === 0 ? directories : []) {
-      const [match, other] = await expand(
-        `${directory}/{${escapeName(name)},${escapeName(name)}.*}`,
-      );
-      if (other !== undefined) refuse(`Both ${match} and ${other} could be the input "${name}"`);
+      const [match, other] = await entriesOf(directory, name);
+      if (other !== undefined)
+        refuse(`Both ${match} and ${other} could be the input "${name}"`, name);
       if (match !== undefined) paths.push(escapeName(match));
     }
     if (paths.length === 0)
       refuse(
         `The input "${name}" is not bound${directories.map((each) => `, and ${each} has no ${name} or ${name}.*`).join('')}`,
+        name,
       );
   }
   return bound;

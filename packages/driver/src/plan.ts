@@ -5,8 +5,7 @@ import {
   compressionOf,
   formatCount,
   LispingError,
-  passName,
-  partName,
+  isUrl,
   planSplits,
   SOURCE_FILE,
   type ByteRange,
@@ -14,8 +13,9 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
-import type { PassPlan, TaskPart } from './engine.ts';
+import type { PassPlan } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
+import type { Position } from './position.ts';
 import type { Program } from './program.ts';
 
 /** What the user asked for. It is the same for all passes. */
@@ -33,21 +33,45 @@ export function isSource({ location }: FileRef): boolean {
   return location === SOURCE.location;
 }
 
+/** A dataset gets a part, or a reduce task, for each of these. */
+const PART_BYTES = 256 * 1024 * 1024;
+/** A task that reads less costs more to start than it saves. */
+const TASK_BYTES_MIN = 4 * 1024 * 1024;
+
 /**
  * Returns the number of reduce tasks of each pass, given the value of `--reduces`. With several
- * passes, the flag applies only to those that do not set `reduces`.
+ * passes, the flag applies only to those that do not set `reduces`. `sized` is the default for a dataset.
  *
- * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks.
+ * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks, or a dataset for none.
  */
-export function reducesOf(passes: readonly PassOutline[], wanted: number | undefined): number[] {
-  return passes.map(({ name, reduces, hasReduce }) => {
-    if (passes.length > 1 && reduces !== null) return reduces;
-    if (hasReduce) return wanted ?? reduces ?? 1;
+export function reducesOf(
+  passes: readonly PassOutline[],
+  wanted: number | undefined,
+  sized = 1,
+): number[] {
+  return passes.map(({ name, reduces, hasReduce, dataset }) => {
+    if ((passes.length > 1 || dataset) && reduces !== null) return reduces;
+    if (dataset && wanted === 0)
+      throw new LispingError(
+        'LISPING_E_USAGE',
+        `Cannot use --reduces 0: "${name}" needs a reduce task`,
+        { hint: 'Remove `--reduces`.' },
+      );
+    if (hasReduce) return wanted ?? reduces ?? (dataset ? sized : 1);
     if (wanted === undefined || wanted === 0) return 0;
     const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
     const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
     throw new LispingError('LISPING_E_USAGE', message, { hint });
   });
+}
+
+function bytesOf(files: Iterable<FileRef>): number {
+  return [...files].reduce((sum, { size }) => sum + size, 0);
+}
+
+/** The number of parts of a dataset's output. It is the same on every engine. */
+export function outputParts({ inputs, reduces }: PlanRequest): number {
+  return reduces ?? Math.max(1, Math.ceil(bytesOf([...inputs.files.values()].flat()) / PART_BYTES));
 }
 
 /** The splits of a pass must fit in memory. */
@@ -63,59 +87,76 @@ function assertFewEnoughSplits(files: readonly FileRef[], splitBytes: number | n
   throw new LispingError('LISPING_E_USAGE', message, { hint: 'Raise it, or remove it.' });
 }
 
-/** `outputs` has the parts of the passes that have run. */
+/** `parallelism` is that of the engine. */
 export async function planPass(
   program: Program,
-  outline: PassOutline,
+  position: Position,
   request: PlanRequest,
-  outputs: readonly (readonly TaskPart[])[],
+  parallelism = 1,
 ): Promise<PassPlan> {
-  const { inputs, splitBytes, parameters, environment } = request;
-  const { index, name } = outline;
-  // Every engine shows the same path, and splits the parts alike whatever its block size.
-  const outputOf = (pass: number): FileRef[] =>
-    outputs[pass]!.map(({ file: { location, size, version } }, task) => {
-      return { path: `${passName(pass)}/${partName(task)}`, location, size, version };
-    });
+  const { outline, step, pass } = position;
+  const { inputs, parameters, environment } = request;
+  const { index, dataset, directory } = outline;
   const filesOf = ({ origin }: InputOutline): readonly FileRef[] => {
     if (origin === null) return [SOURCE];
     return origin.input === undefined
-      ? outputOf(origin.pass)
+      ? position.filesOf(origin)!
       : (inputs.files.get(origin.input) ?? []);
   };
   const files = outline.inputs.flatMap((each, input) =>
     filesOf(each).map((file) => ({ ...file, input })),
   );
 
+  // Unless its map tasks write the output, a dataset's splits can be sized for the engine.
+  const bytes = bytesOf(files);
+  const isElastic = dataset !== undefined && (outline.hasReduce || directory === null);
+  const tasks = isElastic
+    ? Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)))
+    : 1;
+  const waves = Math.ceil(bytes / tasks / BLOCK_BYTES_DEFAULT);
+  const splitBytes = request.splitBytes ?? (tasks > 1 ? Math.ceil(bytes / tasks / waves) : null);
+  const scans = isElastic && parallelism > 1 && splitBytes !== null;
+  const howOf = ({ input, location }: (typeof files)[number]): InputOutline['splitting'] => {
+    const { splitting } = outline.inputs[input]!;
+    if (splitting !== 'scan') return splitting;
+    return scans && !isUrl(location) ? 'format' : 'none';
+  };
   assertFewEnoughSplits(
-    files.filter(({ input }) => outline.inputs[input]!.splitting !== 'none'),
+    files.filter((file) => howOf(file) !== 'none'),
     splitBytes,
   );
   const splitting: (boolean | readonly ByteRange[])[] = [];
   for (const file of files) {
-    const how = outline.inputs[file.input]!.splitting;
     const size = splitBytes ?? file.blockSize ?? BLOCK_BYTES_DEFAULT;
-    const asksFormat = how === 'format' && compressionOf(file.path) === null;
+    const asksFormat = howOf(file) === 'format' && compressionOf(file.path) === null;
     splitting.push(
       asksFormat
         ? await program.planSplits({ pass: index, file, splitBytes: size })
-        : how === 'bytes',
+        : howOf(file) === 'bytes',
     );
   }
+  const splits = planSplits(files, splitBytes, (file) => splitting[file]!);
+  // The rows of the output are then in the order of the input, whatever the size of a split.
+  if (dataset !== undefined && !isElastic)
+    splits.sort((a, b) => a.file - b.file || a.start - b.start);
 
   const sideFiles = { ...inputs.sideFiles };
-  for (const [sideName, pass] of Object.entries(outline.sideFiles)) {
-    const [part, other] = outputOf(pass);
-    assert(part !== undefined && other === undefined, 'a side file is the only part of its pass');
-    sideFiles[sideName] = part;
+  for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {
+    const parts = position.filesOf({ pass: earlier });
+    assert(parts === undefined || parts.length === 1, 'a side file is the only part of its pass');
+    if (parts !== undefined) sideFiles[sideName] = parts[0]!;
   }
+  const sized =
+    directory === null ? Math.max(tasks, Math.ceil(bytes / PART_BYTES)) : outputParts(request);
+  const reduces = reducesOf(program.passes, request.reduces, sized)[index]!;
   return {
     ...outline,
-    pass: program.passes.length > 1 ? { index, name } : undefined,
+    step,
+    pass,
     files,
-    splits: planSplits(files, splitBytes, (file) => splitting[file]!),
+    splits,
     splitBytes,
-    reduces: reducesOf(program.passes, request.reduces)[index]!,
+    reduces,
     parameters,
     environment,
     sideFiles,

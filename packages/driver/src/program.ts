@@ -5,7 +5,7 @@ import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 
 export interface Program {
   readonly passes: readonly PassOutline[];
-  /** Calls the `planSplits` of the format of one input. */
+  /** Calls the `planSplits` or `scanSplits` of the format of one input. */
   planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
 }
 
@@ -21,7 +21,11 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
     passes: jobs.map(outlineOf),
     planSplits({ pass, file, splitBytes }) {
       const { input } = withInput(jobs[pass]!, file.input);
-      return runReading(files, file, input!.planSplits!(file, splitBytes));
+      return runReading(
+        files,
+        file,
+        input!.planSplits?.(file, splitBytes) ?? input!.scanSplits!(file, splitBytes),
+      );
     },
   };
 }

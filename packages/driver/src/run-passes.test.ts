@@ -53,8 +53,8 @@ test('plans each pass on earlier output, and deletes that after its last reader'
     'right: 3 maps, 3 reduces',
     'delete top',
     'end: 3 maps, 3 reduces with pass-2/part-00000',
-    'delete right',
     'delete left',
+    'delete right',
   ]);
 });
 

@@ -1,6 +1,7 @@
 // The loop over the passes of a program. It gives each plan to an engine, deletes intermediate
 // output, and collects the counters and warnings.
 import {
+  createWarning,
   emptyOutputWarning,
   isLispingError,
   passWarnings,
@@ -9,10 +10,12 @@ import {
   unusedWarnings,
   type Counters,
   type PassOutline,
+  type PassRef,
   type Warning,
 } from '@lisping/core';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
-import { planPass, type PlanRequest } from './plan.ts';
+import { outputParts, planPass, type PlanRequest } from './plan.ts';
+import { Position } from './position.ts';
 import type { Program } from './program.ts';
 
 export interface RunRequest extends PlanRequest {
@@ -20,13 +23,13 @@ export interface RunRequest extends PlanRequest {
   readonly strict: boolean;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
+  /** Ends each loop after this many rounds. */
+  readonly roundsMax?: number;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
 }
 
 /** One pass of a finished run. */
-export interface PassSummary {
-  /** The name of its job. */
-  readonly name: string;
+export interface PassSummary extends PassRef {
   /** Counter totals over its tasks. */
   readonly counters: Counters;
   /** How long it took, including the planning. */
@@ -35,13 +38,13 @@ export interface PassSummary {
 
 /** What the results of `run()` and `submit()` have in common. */
 export interface RunSummary {
-  /** The job's name. For a pipeline, the names joined by ` + `. */
+  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
   readonly job: string;
   /** The number of input files. */
   readonly inputFiles: number;
-  /** The number of records that were read from the input. */
+  /** The number of records that were read from the input, each time that it was read. */
   readonly inputRecords: number;
-  /** The passes, in the order in which they ran. A single job is one pass. */
+  /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
   readonly passes: readonly PassSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
@@ -50,7 +53,7 @@ export interface RunSummary {
 }
 
 /** The parts of a pass that writes to the run's output. */
-export interface PassOutput extends Pick<PassOutline, 'index' | 'writesArchives'> {
+export interface PassOutput extends Pick<PassPlan, 'step' | 'writesArchives'> {
   readonly directory: string;
   readonly parts: readonly TaskPart[];
 }
@@ -59,6 +62,8 @@ interface FinishedPass {
   readonly plan: PassPlan;
   readonly result: PassResult;
   readonly wallMilliseconds: number;
+  /** The records that earlier passes have given it. */
+  readonly received: number;
 }
 
 /**
@@ -77,43 +82,42 @@ export async function runPasses(
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
   if (request.strict) rejectWarnings(request.warnings);
   const finished: FinishedPass[] = [];
-  const parts: (readonly TaskPart[])[] = [];
   const outputs: PassOutput[] = [];
-  for (const outline of program.passes) {
-    const { index, name, directory, writesArchives } = outline;
-    const pass = program.passes.length > 1 ? { pass: { index, name } } : {};
+  for (const position = new Position(program.passes); !position.isAtEnd;) {
+    const { outline, pass, step } = position;
+    const { name, directory, writesArchives, dataset } = outline;
+    if (dataset?.isSample && outputParts(request) === 1) {
+      position.skip();
+      continue;
+    }
     const began = performance.now();
     const run = async (): Promise<FinishedPass> => {
-      const plan = await planPass(program, outline, request, parts);
+      const plan = await planPass(program, position, request, engine.parallelism);
       const result = await engine.runPass(plan, (progress) =>
-        request.onProgress?.({ job: name, ...pass, ...progress }),
+        request.onProgress?.({ job: name, ...(pass && { pass }), ...progress }),
       );
-      return { plan, result, wallMilliseconds: Math.round(performance.now() - began) };
+      const received = plan.inputs.reduce(
+        (sum, { origin }) => sum + (origin?.pass === undefined ? 0 : position.recordsOf(origin)),
+        0,
+      );
+      return { plan, result, received, wallMilliseconds: Math.round(performance.now() - began) };
     };
-    finished[index] = await run().catch((error: unknown) => {
-      throw isLispingError(error) && 'pass' in pass ? error.with(pass) : error;
-    });
-    const { result } = finished[index];
+    const { result } = (finished[step] = await run().catch((error: unknown) => {
+      throw isLispingError(error) ? error.with({ pass }) : error;
+    }));
     if (result.parts === null)
       return { summary: summarize(program, request, finished), outputs: null };
-    parts.push(result.parts);
-    if (directory !== null) outputs.push({ index, directory, writesArchives, parts: result.parts });
-    const stillNeeded = program.passes.slice(index + 1).flatMap(passesReadBy);
-    for (const earlier of passesReadBy(outline))
-      if (!stillNeeded.includes(earlier)) await finished[earlier]!.result.discard?.();
+    if (directory !== null) outputs.push({ step, directory, writesArchives, parts: result.parts });
+    await position.advance(result, recordsOut(finished[step]), request.roundsMax);
   }
   const summary = summarize(program, request, finished);
   if (request.strict) rejectWarnings(summary.warnings);
   return { summary, outputs };
 }
 
-function passesReadBy({ inputs, sideFiles }: PassOutline): number[] {
-  return [
-    ...new Set([
-      ...inputs.flatMap(({ origin }) => origin?.pass ?? []),
-      ...Object.values(sideFiles),
-    ]),
-  ];
+/** Returns the name under which a run is reported. */
+export function nameOf(passes: readonly PassOutline[]): string {
+  return passes[0]?.dataset ? 'dataset' : passes.map(({ name }) => name).join(' + ');
 }
 
 function summarize(
@@ -135,27 +139,35 @@ function summarize(
   const passes = finished.map(({ plan, result, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
     addWarnings(plan, [...ofTasks, ...(result.warnings ?? [])]);
-    return { name: plan.name, counters, wallMilliseconds };
+    return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds };
   });
   // Only a complete run shows that a parameter or side file is unused.
   if (finished.every(({ result }) => result.parts !== null && result.isPartial !== true)) {
     const totals = sumCounters(finished.map(({ result }) => result.counters));
     warnings.push(
-      ...unusedWarnings('param', request.parameters, totals),
+      ...unusedWarnings(
+        'param',
+        request.parameters,
+        totals,
+        program.passes[0]?.dataset?.parameters,
+      ),
       ...unusedWarnings('file', request.inputs.sideFiles, totals),
     );
     const empty = finished.filter((each) => recordsOut(each) === 0);
     const isEmpty = finished.every((each) => each.plan.directory === null || empty.includes(each));
-    if (isEmpty) addWarnings(empty[0]!.plan, [emptyOutputWarning(empty[0]!.result.counters)]);
+    if (isEmpty && empty[0]!.plan.dataset) {
+      const hint = 'Check the --input paths, and the rows into and out of each pass.';
+      warnings.push(createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint));
+    } else if (isEmpty)
+      addWarnings(empty[0]!.plan, [emptyOutputWarning(empty[0]!.result.counters)]);
   }
-  const inputRecords = ({ plan, result }: FinishedPass): number => {
-    const earlier = plan.inputs.flatMap(({ origin }) => origin?.pass ?? []);
-    if (earlier.length === plan.inputs.length) return 0;
-    const all = result.counters['lisping.map_input_records'] ?? 0;
-    return earlier.reduce((rest, pass) => rest - recordsOut(finished[pass]!), all);
+  const inputRecords = ({ plan, result, received }: FinishedPass): number => {
+    const isRepeated =
+      plan.dataset?.isSample || plan.inputs.every(({ origin }) => origin?.pass !== undefined);
+    return isRepeated ? 0 : (result.counters['lisping.map_input_records'] ?? 0) - received;
   };
   return {
-    job: program.passes.map(({ name }) => name).join(' + '),
+    job: nameOf(program.passes),
     inputFiles: [...request.inputs.files.values()].flat().length,
     inputRecords: finished.reduce((sum, each) => sum + inputRecords(each), 0),
     passes,

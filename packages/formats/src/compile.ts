@@ -20,13 +20,34 @@ export function objectLiteral(entries: readonly (readonly [string, string])[]): 
  * Compiles an expression in the variable `values`. Returns null if Node runs with
  * `--disallow-code-generation-from-strings`.
  */
-export function compile<T>(expression: string): ((values: readonly string[]) => T) | null {
+export function compile<T, V = string>(expression: string): ((values: readonly V[]) => T) | null {
   try {
     // The caller states the type of its expression.
     // oxlint-disable-next-line typescript/no-implied-eval -- see the top of the file
-    return new Function('values', `return ${expression};`) as (values: readonly string[]) => T;
+    return new Function('values', `return ${expression};`) as (values: readonly V[]) => T;
   } catch (error) {
     if (error instanceof EvalError) return null;
     throw error;
   }
+}
+
+/** Bounds the generated code, which is quadratic in the columns if rows have every length. */
+const COMPILED_COLUMNS_MAX = 256;
+
+/** Returns a function that names the first fields of a row. */
+export function createToObject<T>(
+  names: readonly string[],
+): (fields: readonly T[]) => Record<string, T> {
+  if (names.length <= COMPILED_COLUMNS_MAX) {
+    const literal = objectLiteral(names.map((name, i) => [name, `values[${i}]`]));
+    const compiled = compile<Record<string, T>, T>(literal);
+    if (compiled !== null) return compiled;
+  }
+  // Copying a blank record is faster than adding properties, and is safe for `__proto__`.
+  const blank: Record<string, T> = Object.fromEntries(names.map((name) => [name, null as T]));
+  return (fields) => {
+    const record = { ...blank };
+    names.forEach((name, i) => (record[name] = fields[i]!));
+    return record;
+  };
 }

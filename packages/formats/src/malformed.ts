@@ -14,7 +14,7 @@ export interface MalformedOption {
 }
 
 /** A record that cannot be parsed. */
-interface MalformedRecord {
+export interface MalformedRecord {
   /** Says what is wrong, and where. */
   readonly message: string;
   readonly record: { readonly input: string; readonly offset: number; readonly text: string };
@@ -24,7 +24,7 @@ interface MalformedRecord {
 }
 
 /** Throws `LISPING_E_RECORD`, or returns if the record is to be skipped. */
-type OnMalformed = (malformed: MalformedRecord) => void;
+export type OnMalformed = (malformed: MalformedRecord) => void;
 
 /** @throws `LISPING_E_FORMAT` if the option is invalid. */
 export function skipsMalformed(format: string, { malformed = 'fail' }: MalformedOption): boolean {

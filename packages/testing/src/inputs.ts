@@ -40,7 +40,14 @@ export function alone(pass: PassOutline): PassOutline {
     splitting,
     origin: origin && { input: inputName(pass.inputs.length > 1 ? index : undefined) },
   }));
-  return { ...pass, inputs, sideFiles: {}, directory: '' };
+  return {
+    ...pass,
+    inputs,
+    sideFiles: {},
+    directory: '',
+    loops: [],
+    dataset: pass.dataset && { ...pass.dataset, isSample: false },
+  };
 }
 
 /** `index` is undefined for the only input of a pass. */

@@ -122,7 +122,7 @@ async function load(request: SimRequest): Promise<Loaded> {
 const WITHOUT_FILE = { jobHash: null, locator: null, workload: null, loadAnew: null };
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
-  const loaded = await loadJob(path, request.running);
+  const loaded = await loadJob(path, request.running, request.parameters);
   const { hash, reload } = loaded;
   // As in a real run, each task gets its own module-level variables.
   const isolated = await loaded.isolate();

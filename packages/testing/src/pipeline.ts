@@ -116,8 +116,8 @@ export async function simulatePipeline(
   );
 
   const runPass: Engine['runPass'] = async (plan) => {
-    const pass = plan.index;
-    const job = jobs[pass]!;
+    const pass = plan.step;
+    const job = jobs[plan.index]!;
     const hasSeveral = plan.inputs.length > 1;
     const inputs = plan.files
       .filter((file) => hasSeveral || !isSource(file))
@@ -153,7 +153,9 @@ export async function simulatePipeline(
         (shared.onSchedule?.(done, hasFailed) ?? true)
       );
     };
-    const simulated = withPool(pass, options, (pool) => simulate({ ...options, onSchedule }, pool));
+    const simulated = withPool(plan.index, options, (pool) =>
+      simulate({ ...options, onSchedule }, pool),
+    );
     const result = withProperties(simulated, tested.properties);
     properties.push(...tested.properties);
     sample ??= tested.sample;
@@ -183,7 +185,10 @@ export async function simulatePipeline(
     ...outcome,
     model: null,
     results,
-    total: sumResults(results, jobs),
+    total: sumResults(
+      results,
+      passOptions.map(({ job }) => job),
+    ),
     properties,
     sample,
     passOptions,

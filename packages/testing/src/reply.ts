@@ -1,6 +1,6 @@
 // Builds the header and the reply of a simulation.
 import type { ErrorReport, LispingError } from '@lisping/core';
-import { reducesOf } from '@lisping/driver';
+import { nameOf, reducesOf } from '@lisping/driver';
 import type { SimFaults } from './faults.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
@@ -15,7 +15,7 @@ export function titleOf(
   faults: SimFaults,
 ): SimHeader {
   return {
-    job: workload?.model.name ?? jobs.map((job) => job.name).join(' + '),
+    job: workload?.model.name ?? nameOf(program.passes),
     seed: request.seed,
     replicas: request.replicas,
     failRate: request.failRate,
@@ -45,14 +45,19 @@ export function replyOf(
     title: titleOf(request, loaded, faults),
     counters: summary.counters,
     passes: results.map(({ tasks, schedules }, pass) => ({
-      ...(summary.passes[pass] ?? { name: model!.workload, counters: {}, wallMilliseconds: 0 }),
+      ...(summary.passes[pass] ?? {
+        index: 0,
+        name: model!.workload,
+        counters: {},
+        wallMilliseconds: 0,
+      }),
       maps: tasks.map.total / Math.max(1, schedules),
       schedules,
     })),
     output: { records: output.records, sha256: output.sha256 },
     outputs: (request.withOutput ? outputs : null)?.map((each) => ({
       ...each,
-      parts: results[each.index]!.output.parts,
+      parts: results[each.step]!.output.parts,
     })),
     written: [request.trace, replayOf(request.subject)?.asTest].filter(
       (path) => path !== undefined,

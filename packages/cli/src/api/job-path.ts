@@ -1,6 +1,11 @@
 // Lets `run()` and `submit()` take a job file as a URL, such as `new URL('job.ts', import.meta.url)`.
 import { fileURLToPath } from 'node:url';
-import { LispingError } from '@lisping/core';
+import { LispingError, type Job, type Pipeline } from '@lisping/core';
+import type { Dataset, JobContext, Output } from '@lisping/dataset';
+
+/** What a job file can export. */
+export type Program =
+  Job | Pipeline | Dataset<unknown> | Output | ((context: JobContext) => Dataset<unknown> | Output);
 
 /** Converts a file URL to its path, and returns anything else unchanged. */
 export function toJobPath<T>(job: T | URL): T | string {

@@ -1,10 +1,12 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
-import { LispingError } from '@lisping/core';
+import { loadPasses } from '@lisping/bundle/load-passes';
+import { LispingError, type AnyJob } from '@lisping/core';
 import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from './file-systems.ts';
+import type { Program } from './job-path.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
 export type InMemoryFile = {
@@ -134,4 +136,14 @@ export async function untilStopped<Progress, Result>(
     watch.close();
     if (!(started instanceof Promise)) await started?.stop();
   }
+}
+
+/** Returns the passes of a program that has passed validation. */
+export function passesOf(
+  program: Program,
+  { parameters }: Pick<TestOptions<unknown>, 'parameters'>,
+): readonly AnyJob[] {
+  const passes = loadPasses(program, parameters);
+  if (passes !== null) return passes;
+  throw new LispingError('LISPING_E_NOT_A_JOB', 'The function did not return a dataset');
 }

@@ -4,11 +4,18 @@
 import { randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
 import { jobId, LispingError, type JobId } from '@lisping/core';
+import { tooLargeError } from '../manifest.ts';
 
+const PASSES_MAX = 9999;
 const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,3})of([1-9]\d{0,3}))?$/;
 
 /** Returns the ids of a run's passes: new ones, or those of the run that `attach` belongs to. */
 export function passIds(identity: unknown, passes: number, attach: string | undefined): JobId[] {
+  if (passes > PASSES_MAX)
+    throw tooLargeError(
+      `it may run more than ${PASSES_MAX} passes`,
+      'Lower the `times` or `maxIterations` of iterate().',
+    );
   const digest = sha256Of(JSON.stringify(identity)).slice(0, 10);
   if (attach === undefined) return idsOf(`${digest}-${randomBytes(4).toString('hex')}`, passes);
   const ids = parseJobId(attach);

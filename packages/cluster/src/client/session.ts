@@ -102,7 +102,7 @@ class Session implements ClusterSession {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
-        if (plan.index === 0) await this.#begin(transfer, plan, { code, inputs, passes });
+        if (plan.step === 0) await this.#begin(transfer, plan, { code, inputs, passes });
         return await this.#runPass(transfer, code, plan);
       },
     });
@@ -110,7 +110,7 @@ class Session implements ClusterSession {
 
   async release(): Promise<string> {
     await this.#close({ deletesOutput: true });
-    return this.#ids.at(-1)!;
+    return this.#submitted.at(-1)!;
   }
 
   async abandon(error: unknown): Promise<unknown> {
@@ -173,11 +173,11 @@ class Session implements ClusterSession {
     plan: PassPlan,
   ): Promise<PassResult> {
     const { connection, signal } = context;
-    const { index, name, reduces, parameters, splitBytes } = plan;
+    const { index, step, name, reduces, parameters, splitBytes } = plan;
     const { on, attach } = this.#options;
-    const job = this.#ids[index]!;
+    const job = this.#ids[step]!;
     // Later passes are submitted even when attaching. The primary runs each id only once.
-    const attaches = attach !== undefined && index === 0;
+    const attaches = attach !== undefined && step === 0;
     const manifest = encodeManifest(this.#manifestOf(context, plan));
     const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
     if (!attaches) await Promise.all([bundle, manifest].map((data) => uploadBytes(context, data)));
@@ -208,7 +208,7 @@ class Session implements ClusterSession {
       const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
       verifyParts(job, parts, connection.statuses.get(job)!);
       // Only the parts that become output leave the primary.
-      const [directory, withParts] = [passDirectory(context, index), plan.directory !== null];
+      const [directory, withParts] = [passDirectory(context, step), plan.directory !== null];
       await downloadOutput(context, { job, parts, withParts, directory });
       return {
         parts: parts.map(({ part }) => {
@@ -221,6 +221,11 @@ class Session implements ClusterSession {
           return { file, summary: part };
         }),
         counters,
+        // The rounds of a loop could fill the primary's disk.
+        ...(plan.pass?.round !== undefined && {
+          discard: () =>
+            connection.retry((abort) => connection.api.deleteOutput(job, abort), signal),
+        }),
       };
     } catch (error) {
       if (!isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING') throw error;

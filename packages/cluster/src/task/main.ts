@@ -75,7 +75,7 @@ async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
     const input = request.kind === 'map' ? request.file.input : 0;
-    return jobsOf(exported, { file, locator }).map((job) =>
+    return jobsOf(exported, { file, locator }, settings.parameters).map((job) =>
       instrument(withInput(job, input), pacer, trace),
     );
   };

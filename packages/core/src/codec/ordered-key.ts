@@ -12,7 +12,8 @@ import { dateAt, isDate } from './row.ts';
 import { decodeSortable, encodeSortable } from './sortable-number.ts';
 import { stringCodec } from './string-codec.ts';
 
-const END = '\x10';
+/** Ends an encoded value. */
+export const END = '\x10';
 /** Precedes a character up to itself, which is shifted by `SHIFT`. */
 const ESCAPE = '\x11';
 const SHIFT = 0x40;
@@ -53,8 +54,9 @@ export const ORDERED_CODEC: BuiltInCodec<unknown> = stringCodec(
   decodeOrdered,
 );
 
-function encodeValue(key: unknown): string {
-  if (typeof key === 'string') return `'${escape(key)}${END}`;
+/** Like `encodeOrdered`, but no result is a prefix of another. */
+export function encodeValue(key: unknown): string {
+  if (typeof key === 'string') return `'${UNUSUAL.test(key) ? escape(key) : key}${END}`;
   if (typeof key === 'number' && !Number.isNaN(key)) return `$${encodeNumber(key)}${END}`;
   if (key === null) return `!${END}`;
   if (typeof key === 'boolean') return `#${Number(key)}${END}`;
@@ -95,7 +97,14 @@ function complement(digits: string): string {
 }
 
 /* oxlint-disable no-control-regex */
+const UNUSUAL = /[\0-\x11\ud800-\udfff]/;
+
 function escape(text: string): string {
+  if (/\p{Surrogate}/u.test(text))
+    throw new InvalidValueError(
+      `${describeValue(text)} has a lone surrogate`,
+      'Call toWellFormed() on the string.',
+    );
   return text.replace(/[\0-\x11]/g, (char) => ESCAPE + shift(char, SHIFT));
 }
 

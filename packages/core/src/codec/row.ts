@@ -30,6 +30,15 @@ export function decodeRow(text: string): unknown {
 /** The codec for rows. Their encoded bytes have no useful order. */
 export const ROW_CODEC: BuiltInCodec<unknown> = stringCodec('row', encodeRow, decodeRow);
 
+/** A quick test that does not look inside an array or an object. */
+export function isRowLike(value: unknown): boolean {
+  if (typeof value !== 'object')
+    return value !== undefined && typeof value !== 'function' && typeof value !== 'symbol';
+  return (
+    value === null || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
+  );
+}
+
 /** Returns `value` itself if nothing in it needs a tag. */
 function tagged(value: unknown, depth: number): unknown {
   if (typeof value === 'string') return value.charCodeAt(0) === TILDE ? `~${value}` : value;
@@ -91,7 +100,7 @@ export function isDate(value: unknown): value is Date {
 function invalidRowError(value: unknown, depth: number): InvalidValueError {
   const what = Array.isArray(value) ? 'an array with holes or properties' : describeValue(value);
   return new InvalidValueError(
-    depth === DEPTH_MAX ? 'the object is circular' : `${what} cannot be passed to the next pass`,
+    depth === DEPTH_MAX ? 'the object is circular' : `${what} is not allowed in a row`,
     'Use strings, numbers, bigints, booleans, Dates and null, and arrays or plain objects of these.',
   );
 }

@@ -40,7 +40,7 @@ export const ERRORS = {
   LISPING_E_NOT_A_JOB: {
     exit: 2,
     title: 'The default export is not a job',
-    hint: 'End the file with `export default job({ map(record, emit) { ... } })`.',
+    hint: 'End the file with `export default job({ map(record, emit) { ... } })`, or export a dataset.',
   },
   LISPING_E_JOB_SHAPE: {
     exit: 2,
@@ -78,6 +78,36 @@ export const ERRORS = {
     exit: 1,
     title: 'source() or final() threw an error',
     hint: 'Fix the function at the reported location.',
+  },
+  LISPING_E_OPERATOR_THREW: {
+    exit: 1,
+    title: 'A function of a dataset threw an error',
+    hint: 'Handle this row in the function, or filter it out before.',
+  },
+  LISPING_E_ROW: {
+    exit: 1,
+    title: 'A dataset has an invalid row',
+    hint: 'A row is a string, number, bigint, boolean, Date or null, or an array or plain object of these.',
+  },
+  LISPING_E_ROW_MODIFIED: {
+    exit: 1,
+    title: 'A function of a dataset modified its row',
+    hint: 'Other operators may see the same row. Return a copy instead, as in `{ ...row, total }` or `row.list.toSorted()`.',
+  },
+  LISPING_E_IMPURE: {
+    exit: 1,
+    title: 'A function of a dataset gave two results for one row',
+    hint: 'Compute the result only from the row and parameters: not from the clock, Math.random() or a variable that changes. Use distinct(), aggregate() or flatMapGroups() for what spans rows.',
+  },
+  LISPING_E_JOIN_MEMORY: {
+    exit: 1,
+    title: 'One side of a join does not fit in memory',
+    hint: 'Swap the two datasets, remove `broadcast`, or raise --max-memory.',
+  },
+  LISPING_E_ITERATIONS: {
+    exit: 1,
+    title: 'A loop did not converge',
+    hint: 'Raise maxIterations, or check that `changes` becomes empty. Compare numbers with a tolerance.',
   },
   LISPING_E_ASYNC: {
     exit: 1,

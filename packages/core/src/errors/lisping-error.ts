@@ -29,11 +29,13 @@ export interface PassRef {
   readonly index: number;
   /** The name of its job. */
   readonly name: string;
+  /** In a loop, how often it has started, including this time. */
+  readonly round?: number;
 }
 
 /** Returns the number and name of a pass for users, such as `2: ranking`. */
-export function describePass({ index, name }: PassRef): string {
-  return `${index + 1}: ${name}`;
+export function describePass({ index, name, round }: PassRef): string {
+  return `${index + 1}: ${name}${round === undefined ? '' : ` (round ${round})`}`;
 }
 
 /** The optional parts of an error. `hint` overrides the code's default hint. */
@@ -148,6 +150,12 @@ export class LispingError extends Error {
  */
 export function isLispingError(error: unknown): error is LispingError {
   return typeof error === 'object' && error !== null && BRAND in error;
+}
+
+/** Makes the `where` of an error the place in the user's source at which the stack `site` was captured. */
+export function withSite(error: LispingError, site: string): LispingError {
+  error.stack = `${error.name}: ${error.message}${site.slice(site.indexOf('\n'))}`;
+  return error;
 }
 
 /** Truncates the text of a record, which can be gigabytes long. */

@@ -36,6 +36,10 @@ export const WARNINGS = {
     summary: 'Malformed records were skipped',
     hint: "Check that the count is plausible. Remove `malformed: 'skip'` to stop at the first one.",
   },
+  LISPING_W_MISSING_COLUMN: {
+    summary: 'A file lacks a column that allows null',
+    hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
+  },
   LISPING_W_MULTILINE_RECORD: {
     summary: 'A CSV record spans lines, so a stray quote may have merged rows',
     hint: 'If quotes are part of the data, set `quote: false`. If fields do contain line breaks, set `quotedNewlines: true`.',

@@ -85,6 +85,13 @@ export interface InputFormat<R> {
     splitBytes: number,
   ): Reading<ByteRange[]>;
   /**
+   * @internal For an unsplittable format: finds ranges that `open` can parse, by reading most of the
+   * file. The driver asks only if that is cheap, and if the splits cannot change the output.
+   */
+  scanSplits?(file: { readonly size: number }, splitBytes: number): Reading<ByteRange[]>;
+  /** @internal For a format with a schema: returns one that reads only these columns. */
+  select?(columns: readonly string[]): InputFormat<unknown>;
+  /**
    * For splittable files with a header: returns its length in bytes, or null if it does not end in
    * `head`, the first bytes of the file. Parsers receive it as `context.header`.
    */

@@ -18,7 +18,11 @@ const JOB: unique symbol = Symbol.for('lisping.job') as never; // cast to unique
 /** A job's combiner. */
 export type AnyCombine =
   | { readonly kind: 'none' }
-  | { readonly kind: 'fold'; readonly fold: FoldDefinition<unknown, unknown> }
+  | {
+      readonly kind: 'fold';
+      readonly fold: FoldDefinition<unknown, unknown>;
+      /** The fold keeps no value, and its accumulators hardly grow. */ readonly isBounded?: boolean;
+    }
   | { readonly kind: 'function'; readonly combine: CombineFunction<unknown, unknown> };
 
 /** One output pair, as passed to `final`. */
@@ -27,7 +31,47 @@ export type Result = readonly [key: unknown, value: unknown];
 /** Where a pass gets one of its inputs: from the run's input with this name, or from an earlier pass. */
 export type Origin =
   | { readonly input: string; readonly pass?: undefined }
-  | { readonly pass: number; readonly input?: undefined };
+  | {
+      readonly pass: number;
+      /** The `next` of a loop. From its second round on, that pass's previous output replaces `pass`. */
+      readonly carried?: number;
+      readonly input?: undefined;
+    };
+
+/** Repeats the passes from `first` to the one that holds it. */
+export interface PassLoop {
+  readonly first: number;
+  /** The pass whose output the next round receives. */
+  readonly next: number;
+  /** The loop ends once this pass has no output. Null runs all `rounds`. */
+  readonly changes: number | null;
+  readonly rounds: number;
+  /** The stack trace of its definition. */
+  readonly site: string;
+}
+
+/** An operator of a dataset, and the stack trace of its definition. */
+export interface OperatorRef {
+  readonly text: string;
+  readonly site: string;
+}
+
+/** A pass of a dataset program. Its output does not depend on how its work is divided. */
+interface DatasetPass {
+  /** The operators in the map tasks of each input. */
+  readonly inputs: readonly (readonly OperatorRef[])[];
+  readonly shuffle: OperatorRef | null;
+  /** The operators in the reduce tasks. */
+  readonly steps: readonly OperatorRef[];
+  /** The name of the output format, or null if the pass is intermediate. */
+  readonly format: string | null;
+  /** The pass is needed only if the output has several parts. */
+  readonly isSample: boolean;
+  /** The parameters that the program has read to describe its passes. */
+  readonly parameters: readonly string[];
+  /** The names of all inputs that the program has declared, including unused ones. */
+  readonly declared: readonly string[];
+}
 
 /** The place of a job in a graph of passes. */
 export interface PassLinks {
@@ -38,6 +82,9 @@ export interface PassLinks {
   readonly sideFiles: Readonly<Record<string, number>>;
   /** Where the parts go within the run's output: '' is the top. Null for an intermediate pass. */
   readonly directory: string | null;
+  /** The loops that end with this pass, innermost first. */
+  readonly loops?: readonly PassLoop[] | undefined;
+  readonly dataset?: DatasetPass | undefined;
 }
 
 /** The parts of a job that read and map one input. */
@@ -82,6 +129,13 @@ export interface AnyJob {
   readonly links?: PassLinks;
   /** Present if the pass has several inputs. A map task selects one with `withInput`. */
   readonly mappers?: readonly Mapper[] | undefined;
+  /** Present in a pass of a dataset program. */
+  readonly operators?: {
+    /** Converts a key to the form in which the user knows it. */
+    readonly showKey: (key: string) => string;
+    /** During `action`, a function that is impure or modifies its row is an error. */
+    readonly audit: <T>(action: () => T) => T;
+  };
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
   readonly instantiate?: () => AnyJob;
 }

@@ -47,6 +47,8 @@ export interface Context {
    * const names = JSON.parse(readFileSync(context.file('names'), 'utf8'));
    */
   file(name: string): string;
+  /** @internal The task's budget for data that it holds, if the host has one. */
+  readonly memoryBytes?: number | undefined;
 }
 
 /** The last argument of `map`. */

@@ -29,7 +29,7 @@ interface JobProperties<R, K> {
    * are printed as they are and other values as JSON. Use `json()` for lossless output, or
    * `csv()` for a table.
    */
-  readonly output?: Codec<unknown> | OutputFormat;
+  readonly output?: Codec<unknown> | OutputFormat<never>;
   /** Called once per map task before its first record, even if the split has none. */
   mapSetup?(context: MapContext): void;
 }

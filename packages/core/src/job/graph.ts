@@ -13,7 +13,7 @@ export interface Pipeline {
 }
 
 /** A pass, and its place in a graph. */
-export interface PassDefinition extends Partial<Pick<PassLinks, 'sideFiles' | 'directory'>> {
+export interface PassDefinition extends Partial<Omit<PassLinks, 'index' | 'origins'>> {
   readonly job: AnyJob;
   /** `mapper` parses and maps one input in place of `job`. */
   readonly inputs: readonly { readonly origin: Origin; readonly mapper?: Mapper }[];
@@ -29,7 +29,7 @@ export interface PassDefinition extends Partial<Pick<PassLinks, 'sideFiles' | 'd
  * ]);
  */
 export function graph(passes: readonly PassDefinition[]): Pipeline {
-  const jobs = passes.map(({ job, inputs, sideFiles = {}, directory = null }, index) => {
+  const jobs = passes.map(({ job, inputs, sideFiles = {}, directory = null, ...rest }, index) => {
     const origins = inputs.map(({ origin }) => origin);
     const read = [...origins.flatMap((origin) => origin.pass ?? []), ...Object.values(sideFiles)];
     assert(
@@ -37,7 +37,7 @@ export function graph(passes: readonly PassDefinition[]): Pipeline {
       'a pass reads only earlier, intermediate passes',
     );
     const mappers = inputs.map(({ mapper = job }) => mapperOf(mapper));
-    const links = { index, origins, sideFiles, directory };
+    const links = { ...rest, index, origins, sideFiles, directory };
     return asJob({ ...job, ...mappers[0], links, ...(inputs.length > 1 && { mappers }) });
   });
   return Object.freeze({ [PIPELINE]: true, jobs } as const);
@@ -52,14 +52,36 @@ export function isPipeline(value: unknown): value is Pipeline {
   return typeof value === 'object' && value !== null && PIPELINE in value;
 }
 
+/** The method with which a dataset compiles itself. */
+export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; // cast to unique
+
+/** What a dataset program, which is pure, gets from the code that loads it. */
+export interface ProgramHost {
+  readonly parametersRead: readonly string[];
+  /** Yields the lines of a local file. */
+  readonly readLines: (path: string) => Iterable<string>;
+  /** The budget of a task whose engine sets none. */
+  readonly memoryBytes: number;
+}
+
+/** Returns whether `value` is a job, a pipeline, a dataset or the output of one. */
+export function isProgram(value: unknown): boolean {
+  return (
+    isJob(value) ||
+    isPipeline(value) ||
+    (typeof value === 'object' && value !== null && PROGRAM in value)
+  );
+}
+
 /**
- * Returns the passes of a job or a pipeline, or null for anything else.
+ * Returns the passes of a value that `isProgram`.
  *
  * @throws `LISPING_E_JOB_SHAPE` if the first job has no `map`.
  */
-export function passesOf(program: unknown): readonly AnyJob[] | null {
+export function passesOf(program: unknown, host: ProgramHost): readonly AnyJob[] {
   if (isPipeline(program)) return program.jobs;
-  if (!isJob(program)) return null;
+  if (!isJob(program))
+    return (program as { [PROGRAM](host: ProgramHost): Pipeline })[PROGRAM](host).jobs;
   if (program.missingMap) throw program.missingMap;
   return [program];
 }
@@ -81,8 +103,10 @@ export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'n
 export interface InputOutline {
   /** Null reads the mapper's `source`. */
   readonly origin: Origin | null;
-  /** `format` means that the input format plans the splits. */
-  readonly splitting: 'none' | 'bytes' | 'format';
+  /** `format` and `scan` stand for the input format's `planSplits` and `scanSplits`. */
+  readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
+  /** Directories called `column=value` are read too. */
+  readonly hasPartitions?: boolean;
 }
 
 const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
@@ -94,7 +118,9 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
     if (source !== null) return { origin: null, splitting: 'none' };
-    return { origin, splitting: input?.splittable === false ? 'none' : splitting };
+    const whole = input?.scanSplits === undefined ? 'none' : 'scan';
+    const hasPartitions = links.dataset !== undefined || input?.select !== undefined;
+    return { origin, splitting: input?.splittable === false ? whole : splitting, hasPartitions };
   });
   return {
     ...links,

@@ -18,13 +18,17 @@ export interface PartFormatter {
  * @example
  * const format: OutputFormat = csv({ columns: ['word', 'count'], header: true });
  */
-export interface OutputFormat {
+export interface OutputFormat<R = unknown> {
+  /** Carries the type of the rows that a dataset can write with it. It does not exist at run time. */
+  readonly accepts?: (row: R) => void;
   /** Called once per part, and once by `job()` to report options that do not apply to output. */
   openOutput(): PartFormatter;
   /** @internal The name of a built-in format. */
   readonly builtIn?: string;
   /** @internal The delimiter of CSV. */
   readonly delimiter?: string;
+  /** @internal For a format with a schema: returns one that leaves out these columns. */
+  without?(columns: readonly string[]): OutputFormat;
   /** @internal Present if each part is an archive of files, which have this format. */
   readonly archived?: OutputFormat;
 }

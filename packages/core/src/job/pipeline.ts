@@ -112,7 +112,7 @@ function assertCanFollow(
   const hasHeader = output.openOutput().header !== '';
   const options = [
     ...(hasHeader ? ['header: true'] : []),
-    ...(delimiter === ',' ? [] : [`delimiter: ${JSON.stringify(delimiter)}`]),
+    ...((delimiter ?? ',') === ',' ? [] : [`delimiter: ${JSON.stringify(delimiter)}`]),
   ];
   const fitting = `${builtIn}(${options.length === 0 ? '' : `{ ${options.join(', ')} }`})`;
   const refuse = (problem: string): never => {

@@ -39,6 +39,7 @@ function commonContext(
   let draw: (() => number) | null = null; // created lazily, since most jobs never use it
   return {
     task,
+    memoryBytes: config.memoryBytes,
     counter(name, n = 1, surplus?: unknown) {
       rejectSurplus('counter(name, n)', surplus);
       if (counters.isClosed) throw failures.lateCall(kind, 'context.counter');
@@ -67,14 +68,25 @@ function commonContext(
     parameter(name, fallback, surplus?: unknown) {
       rejectSurplus('parameter(name, fallback)', surplus);
       markParameterRead(name);
-      const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
-      if (value !== undefined) return value;
-      const hint = `Pass it with \`--param ${name}=VALUE\`.`;
-      throw failures.record(
-        new LispingError('LISPING_E_PARAMETER', `Missing job parameter "${name}"`, { hint }),
-      );
+      try {
+        return readParameter(parameters, name, fallback);
+      } catch (error) {
+        throw failures.record(error as LispingError);
+      }
     },
   };
+}
+
+/** Implements `context.parameter`. */
+export function readParameter(
+  parameters: TaskConfig['parameters'],
+  name: string,
+  fallback?: string,
+): string {
+  const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
+  if (value !== undefined) return value;
+  const hint = `Pass it with \`--param ${name}=VALUE\`.`;
+  throw new LispingError('LISPING_E_PARAMETER', `Missing job parameter "${name}"`, { hint });
 }
 
 /** Leaves out the side files that are the output of earlier passes. */

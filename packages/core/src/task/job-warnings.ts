@@ -43,13 +43,20 @@ export function trackReads(
 }
 
 /** Returns one warning for all the `given` names that no task has read, or none. */
-export function unusedWarnings(flag: TrackedFlag, given: Named, counters: Counters): Warning[] {
+export function unusedWarnings(
+  flag: TrackedFlag,
+  given: Named,
+  counters: Counters,
+  alsoRead: readonly string[] = [],
+): Warning[] {
   const { prefix, code } = TRACKED[flag];
   let mask = 0n;
   for (const name of Object.keys(counters)) {
     if (name.startsWith(prefix)) mask |= BigInt(`0x${/[0-9a-f]+$/.exec(name)?.[0] ?? 0}`);
   }
-  const unused = trackedNames(given).filter((_, bit) => ((mask >> BigInt(bit)) & 1n) === 0n);
+  const unused = trackedNames(given).filter(
+    (name, bit) => ((mask >> BigInt(bit)) & 1n) === 0n && !alsoRead.includes(name),
+  );
   if (unused.length === 0) return [];
   const message = `The job never read ${unused.map((name) => `--${flag} ${name}`).join(', ')}`;
   return [{ ...createWarning(code, message), count: unused.length }];

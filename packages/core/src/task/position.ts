@@ -3,6 +3,7 @@ import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { decodeOrdered } from '../codec/ordered-key.ts';
 import { codecName } from '../codec/wire.ts';
 import { recordText } from '../errors/describe.ts';
+import { unescapeText } from '../codec/escape.ts';
 import type { AnyJob } from '../job/any-job.ts';
 import type { RecordRef } from '../errors/lisping-error.ts';
 
@@ -22,5 +23,6 @@ export function recordAt({ input, offset, text }: Position): RecordRef {
 /** Returns an encoded key as an error shows it. The user has not chosen the ordered encoding. */
 export function keyText(job: AnyJob, bytes: Uint8Array, start: number, end: number): string {
   const text = decodeUtf8(bytes, start, end);
+  if (job.operators) return job.operators.showKey(unescapeText(text));
   return codecName(job.key) === 'ordered' ? recordText(decodeOrdered(text)) : text;
 }

@@ -3,9 +3,14 @@
 /** Retains recent bytes. It never overwrites them, so the caller may keep the views that it gets. */
 export class ByteWindow {
   #buffer = Buffer.alloc(0);
-  #base = 0; // the file position of `#buffer[0]`
-  #start = 0; // `#base <= #start <= #end`
-  #end = 0;
+  #base: number; // the file position of `#buffer[0]`
+  #start: number; // `#base <= #start <= #end`
+  #end: number;
+
+  /** @param position - That of the first chunk. */
+  constructor(position = 0) {
+    this.#base = this.#start = this.#end = position;
+  }
 
   /** Appends a copy of the chunk. */
   add(chunk: Uint8Array): void {

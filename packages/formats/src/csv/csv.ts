@@ -8,9 +8,12 @@ import {
   type CheckedCsvOptions,
   type CsvDialect,
   type CsvOptions,
+  type CsvTableOptions,
 } from './options.ts';
 import type { CsvRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
+import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
+import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
 import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
 import { textFormat } from '../text/text-format.ts';
@@ -18,6 +21,9 @@ import { textFormat } from '../text/text-format.ts';
 /**
  * Reads CSV (RFC 4180). A record is an array of strings, or an object keyed by column name if
  * `header` or `columns` is set. Blank lines are skipped.
+ *
+ * With a `schema`, a record has those columns, with their types. A field that does not fit its column is
+ * malformed, and a file that lacks a column without `?` is an error. The same format writes such rows.
  *
  * Each file is read by a single map task. To split large files, set `quotedNewlines: false` or
  * `quote: false`.
@@ -33,10 +39,14 @@ import { textFormat } from '../text/text-format.ts';
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
  * @example
+ * read('sales', csv({ header: true, schema: { day: 'date', amount: 'number?' }, nulls: ['', 'NA'] }));
  * job({ input: csv({ header: true }), map(row, emit) { emit(row['route'] ?? '', 1); } });
  * job({ input: csv({ columns: ['route', 'stop'] }), map(row, emit) { emit(row.stop, 1); } });
  * job({ output: csv({ columns: ['line', 'length'], header: true }), map(line, emit) { emit(line, line.length); } });
  */
+export function csv<const S extends Schema>(
+  options: SchemaOptions<S> & CsvTableOptions & CsvDialect,
+): Table<S>;
 export function csv(options: {
   readonly columns: readonly string[];
   readonly header: true;
@@ -56,10 +66,21 @@ export function csv<const C extends string>(
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
-export function csv(
-  options: CsvOptions = {},
-): InputFormat<CsvRecord | Partial<Record<string, string>>> | OutputFormat {
+export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputFormat<never> {
   const checked = checkCsvOptions(options);
+  const { table } = checked;
+  if (table !== null) {
+    return tableOf(
+      'csv',
+      table.all,
+      (read) => csvInput({ ...checked, table: { ...table, read } }, options),
+      (written) => ({
+        builtIn: 'csv',
+        delimiter: checked.delimiter,
+        openOutput: () => openCsvOutput(options, written),
+      }),
+    );
+  }
   const output: OutputFormat = {
     builtIn: 'csv',
     delimiter: checked.delimiter,
@@ -67,9 +88,22 @@ export function csv(
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
-  const format = utf8Csv(checked);
-  const traits = { hasHeader: checked.header, ignoresFinalNewline: true };
-  return { ...textFormat(format, options, !format.splittable), ...traits, ...output };
+  return { ...csvInput(checked, options), ...output };
+}
+
+function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<unknown> {
+  const utf8 = utf8Csv(checked);
+  const format = {
+    ...textFormat(utf8, options, !utf8.splittable),
+    hasHeader: checked.header,
+    ignoresFinalNewline: true,
+  };
+  if (utf8.splittable || format.encoding !== undefined || !hasPairedQuotes(checked)) return format;
+  return {
+    ...format,
+    headerLength: (head) => csvHeaderLength(checked, head),
+    scanSplits: ({ size }, splitBytes) => scanSplits(checked, size, splitBytes),
+  };
 }
 
 /** Creates the input format for UTF-8, without the check for binary files. */
@@ -81,10 +115,11 @@ export function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
       open: (split, emit, context) => openCsvFile(checked, split, emit, context),
     };
   }
+  const hasPreamble = checked.header || checked.skipLines > 0;
   const format = lineFormat<CsvRecord>('csv', (file, emit, context) => {
     const reader = readCsvLines(checked, file, emit, context);
-    return checked.header ? afterHeader(reader, file, context) : reader;
+    return hasPreamble ? afterHeader(reader, file, context) : reader;
   });
-  if (!checked.header) return format;
+  if (!hasPreamble) return format;
   return { ...format, headerLength: (head) => csvHeaderLength(checked, head) };
 }

@@ -5,13 +5,23 @@ import { createTextLines } from '../lines/text-lines.ts';
 import { isRow } from './line-reader.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
-/** Returns the position after the first row, or null if its line does not end in `head`. */
+/**
+ * Returns the position after the skipped lines and the header, or null if they do not end in `head`.
+ */
 export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): number | null {
+  const { header, skipLines, quote, quotedNewlines } = options;
+  if (!header && skipLines === 0) return 0;
   const text = Buffer.from(head.buffer, head.byteOffset, head.length).toString('latin1');
-  const lines = /([^\r\n]*)[\r\n]/y;
+  const lines = /([^\r\n]*)(?:\r\n?|\n)/y;
   lines.lastIndex = text.startsWith('\xef\xbb\xbf') ? 3 : 0;
+  let [skipped, quotes] = [0, 0];
   for (let match = lines.exec(text); match !== null; match = lines.exec(text)) {
-    if (isRow(match[1]!, options)) return lines.lastIndex;
+    if (skipped++ < skipLines) {
+      if (!header && skipped === skipLines) return lines.lastIndex;
+      continue;
+    }
+    if (quotedNewlines && quote !== false) quotes += match[1]!.split(quote).length - 1;
+    if (quotes % 2 === 0 && isRow(match[1]!, options)) return lines.lastIndex;
   }
   return null;
 }

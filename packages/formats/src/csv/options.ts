@@ -1,6 +1,7 @@
 // The options of `csv()`, which are validated when the job is loaded.
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
+import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import type { TextOptions } from '../text/encodings.ts';
 
 /** The syntax of a CSV file. */
@@ -27,10 +28,20 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly trim?: boolean;
   /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */
   readonly comment?: string;
+  /** The number of lines to skip at the start of each file, above any header. [default: 0] */
+  readonly skipLines?: number;
+}
+
+/** The options of `csv()` that apply only with a schema. */
+export interface CsvTableOptions {
+  /** Finds columns by name, and starts every written part. Without it, they are found by position. */
+  readonly header?: boolean;
+  /** The fields that mean null in a `?` column. The first is also written. [default: `['']`] */
+  readonly nulls?: readonly string[];
 }
 
 /** The options of `csv()`. `header` and `columns` can be combined only for output. */
-export interface CsvOptions extends CsvDialect {
+export interface CsvOptions extends CsvDialect, Partial<SchemaOptions>, CsvTableOptions {
   /** Reads the column names from the first record of each file. [default: false] */
   readonly header?: boolean;
   /** The column names, for files without a header. */
@@ -54,6 +65,10 @@ export interface CheckedCsvOptions {
   readonly isScannable: boolean;
   readonly header: boolean;
   readonly columns: readonly string[] | null;
+  readonly skipLines: number;
+  readonly nulls: readonly string[];
+  /** The columns of the schema, and those among them that the job reads. */
+  readonly table: { readonly all: readonly Column[]; readonly read: readonly Column[] } | null;
 }
 
 const NAMES = [
@@ -62,6 +77,10 @@ const NAMES = [
   'quotedNewlines',
   'header',
   'columns',
+  'schema',
+  'nulls',
+  'optional',
+  'skipLines',
   'escape',
   'relaxQuotes',
   'relaxColumnCount',
@@ -122,8 +141,25 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'Give each column a unique name.',
     );
   }
+  const { skipLines = 0, nulls = [''] } = options;
+  if (!Number.isSafeInteger(skipLines) || skipLines < 0)
+    throw optionError(
+      'csv',
+      '"skipLines" must be an integer of at least 0',
+      'Use `skipLines: 1` to skip a title.',
+    );
+  const all = columnsOf('csv', options);
+  if (all !== null && columns !== null)
+    throw optionError('csv', '"schema" and "columns" cannot be combined', 'Remove `columns`.');
+  if (options.nulls !== undefined && (all === null || !isTexts(nulls))) {
+    const hint = "Write it as in `csv({ schema: { delay: 'int?' }, nulls: ['', 'NA'] })`.";
+    throw optionError('csv', '"nulls" must be one or more strings, and needs a "schema"', hint);
+  }
   return {
     ...flags,
+    skipLines,
+    nulls,
+    table: all && { all, read: all },
     delimiter,
     quote,
     escape,
@@ -134,6 +170,10 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     skipsMalformed: skipsMalformed('csv', options),
     isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),
   };
+}
+
+function isTexts(list: unknown): boolean {
+  return Array.isArray(list) && list.length > 0 && list.every((text) => typeof text === 'string');
 }
 
 /** Whether `text` is one ASCII character other than NUL or a line break. */

@@ -1,13 +1,16 @@
 // The output side of `csv()`. The fields of a row are those of the key, then those of the value.
-import { json, LispingError, type PartFormatter } from '@lisping/core';
+import { isDate, json, LispingError, type PartFormatter } from '@lisping/core';
 import { optionError } from '../options.ts';
+import type { Column } from '../schema/schema.ts';
+import { isRow, spread, valuesOf } from '../schema/write-row.ts';
 import type { CsvOptions } from './options.ts';
 
-const NAMES = ['columns', 'header', 'delimiter'];
+const NAMES = ['columns', 'header', 'delimiter', 'schema', 'nulls', 'optional'];
 
 /** @throws `LISPING_E_FORMAT` for an option that applies only to input. */
-export function openCsvOutput(options: CsvOptions): PartFormatter {
-  const { columns, header = false, delimiter = ',' } = options;
+export function openCsvOutput(options: CsvOptions, typed?: readonly Column[]): PartFormatter {
+  const { header = false, delimiter = ',', nulls: [nullText = ''] = [] } = options;
+  const columns = typed?.map(({ name }) => name) ?? options.columns;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || NAMES.includes(name)) continue;
     const hint = `Valid options for output: ${NAMES.join(', ')}.`;
@@ -28,6 +31,10 @@ export function openCsvOutput(options: CsvOptions): PartFormatter {
     quote: '"',
     format(key, value) {
       const items = value === undefined ? [key] : [key, value];
+      if (typed !== undefined) {
+        const values = valuesOf(items, typed);
+        return line(values.map((each) => (isDate(each) ? each.toISOString() : (each ?? nullText))));
+      }
       return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
     },
   };
@@ -56,15 +63,6 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
     throw rowError(`expected ${columns.length} fields, got ${count}`, hint());
   }
   return columns.map((name) => (named.has(name) ? named.get(name) : others.shift()));
-}
-
-/** Unlike `flat`, keeps the holes of an array, so that later fields stay in their columns. */
-function spread(item: unknown): unknown[] {
-  return Array.isArray(item) ? Array.from<unknown>(item) : [item];
-}
-
-function isRow(item: unknown): item is Record<string, unknown> {
-  return Object.prototype.toString.call(item) === '[object Object]';
 }
 
 function textOf(field: unknown): string {

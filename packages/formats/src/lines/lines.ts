@@ -1,5 +1,6 @@
 // The default input format, with one record per line.
-import { encodeUtf8, type InputFormat } from '@lisping/core';
+import { describeValue, encodeUtf8, InvalidValueError } from '@lisping/core';
+import type { InputFormat, OutputFormat, PartFormatter } from '@lisping/core';
 import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
@@ -23,14 +24,32 @@ export interface LinesOptions extends TextOptions {
  * Hadoop's `TextInputFormat`: LF, CR and CRLF end a line, and a byte order mark at the start of a
  * file is dropped. Invalid bytes become U+FFFD, with the warning `LISPING_W_ENCODING`.
  *
+ * As output, it writes each row, which must be a string without a line break, as one line.
+ *
  * @example
  * job({ input: lines(), map(line, emit) { emit(line, 1); } });
  */
-export function lines(options: LinesOptions = {}): InputFormat<string> {
+export function lines(options: LinesOptions = {}): InputFormat<string> & OutputFormat<string> {
   assertFormatOptions('lines', options, ['delimiter', 'encoding'], { separator: 'delimiter' });
   const { delimiter } = options;
-  if (delimiter === undefined) return textFormat(LINES, options);
-  return textFormat(delimitedLines(delimiter), options, true);
+  const input =
+    delimiter === undefined
+      ? textFormat(LINES, options)
+      : textFormat(delimitedLines(delimiter), options, true);
+  const openOutput = (): PartFormatter => {
+    if (Object.values(options).every((value) => value === undefined))
+      return { header: '', format: formatLine };
+    throw optionError('lines', 'its options apply only to input', 'Write with `lines()`.');
+  };
+  return { ...input, builtIn: 'lines', openOutput };
+}
+
+function formatLine(key: unknown, value: unknown): string {
+  if (typeof key === 'string' && value === undefined && !/[\r\n]/.test(key)) return `${key}\n`;
+  throw new InvalidValueError(
+    `${value === undefined ? describeValue(key) : 'a pair'} is not one line of text`,
+    'Write a string without a line break, or use jsonLines().',
+  );
 }
 
 function delimitedLines(delimiter: unknown): InputFormat<string> {

@@ -6,11 +6,11 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
+import { loadPasses } from '@lisping/bundle/load-passes';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
   isLispingError,
   isOutputFormat,
-  passesOf,
   LispingError,
   toLispingError,
   type AnyJob,
@@ -64,7 +64,7 @@ export function prepareChild(): void {
 /** Runs this task. `exported` is the default export of the job file. */
 export async function runChild(exported: unknown): Promise<void> {
   try {
-    const job = jobOf(exported, settings.pass);
+    const job = jobOf(exported, settings);
     jobName = job.name;
     phase = 'running';
     const heartbeat = startHeartbeat({
@@ -139,8 +139,8 @@ function run(
   });
 }
 
-function jobOf(exported: unknown, pass: number): AnyJob {
-  const job = passesOf(exported)?.[pass];
+function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
+  const job = loadPasses(exported, parameters)?.[pass];
   if (job !== undefined) return job;
   throw new LispingError('LISPING_E_NOT_A_JOB', 'The default export of the job file is not a job');
 }

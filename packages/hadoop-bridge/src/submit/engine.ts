@@ -11,7 +11,7 @@ import {
 import type { PortableBundle } from '@lisping/bundle';
 import { isSource } from '@lisping/driver';
 import type { Engine, OnProgress, PassPlan, PassResult } from '@lisping/driver';
-import type { Hdfs } from '@lisping/hdfs';
+import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { findFiles, inParallel, splitOrigin, type FileSystems } from '@lisping/io';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
@@ -89,11 +89,11 @@ export class HadoopEngine implements Engine {
   async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
     const { jobs, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
     const { onPass, onSubmitted, onAccepted, onNote } = this.#options;
-    const { index, directory, writesArchives } = plan;
+    const { index, step, directory, writesArchives } = plan;
     onPass(plan);
     const target =
       directory === null
-        ? this.#reserveWorkPath(passName(index))
+        ? this.#reserveWorkPath(passName(step))
         : [output, directory].filter(Boolean).join('/');
     const start = await launcher.prepare(await this.#streamingJob(plan, target), {
       onSubmitted,
@@ -127,7 +127,7 @@ export class HadoopEngine implements Engine {
       counters: jobCounters(counters ?? []),
       isPartial: counters === null,
       warnings: counters === null ? [createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE)] : [],
-      discard: () => removeQuietly(hdfs, `${work}/${passName(index)}`),
+      discard: () => removeQuietly(hdfs, `${work}/${passName(step)}`),
     };
   }
 
@@ -208,16 +208,18 @@ export class HadoopEngine implements Engine {
 
   /** Lets Hadoop read the input if one of its modes serves all of it, and else writes a manifest. */
   async #inputOf(plan: PassPlan): Promise<StreamingInput> {
-    const { jobs, launcher, hdfs, patterns, recursive, work } = this.#options;
-    const { index, splits, splitBytes } = plan;
+    const { jobs, launcher, hdfs, patterns } = this.#options;
+    const { index, step, splits, splitBytes } = plan;
     const mode = inputModeOf(jobs[index]!, hasCompressed(plan));
     const files = plan.files.map((file) => ({ ...file, path: splitOrigin(file.location)[1] }));
-    const paths = plan.inputs.flatMap(({ origin }) => {
-      if (origin === null) return [];
-      return origin.input === undefined
-        ? [escapeName(`${work}/${passName(origin.pass)}`)]
-        : patterns.get(origin.input)!;
+    const paths = plan.inputs.flatMap(({ origin }, number) => {
+      if (origin?.input !== undefined) return patterns.get(origin.input)!;
+      const part = files.find(({ input }) => input === number);
+      return origin === null || part === undefined ? [] : [escapeName(parentOf(part.path))];
     });
+    const recursive =
+      this.#options.recursive ||
+      plan.inputs.some(({ origin, hasPartitions }) => hasPartitions && origin?.input !== undefined);
     const input = {
       files,
       splits,
@@ -235,7 +237,7 @@ export class HadoopEngine implements Engine {
       const standIns: string[] = [];
       const readable = files.map((file, at) => {
         if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
-        standIns.push(this.#reserveWorkPath(`empty-${index}-${at}`));
+        standIns.push(this.#reserveWorkPath(`empty-${step}-${at}`));
         return { ...file, path: standIns.at(-1)! };
       });
       const direct = { ...input, files: readable, paths: standIns.length === 0 ? paths : null };
@@ -250,7 +252,7 @@ export class HadoopEngine implements Engine {
       split,
     }));
     const { bytes, offsets } = encodeManifest(lines);
-    const { path } = await hdfs.create(this.#reserveWorkPath(`manifest-${index}`), bytes);
+    const { path } = await hdfs.create(this.#reserveWorkPath(`manifest-${step}`), bytes);
     return { ...input, manifest: { path, offsets } };
   }
 }

@@ -29,7 +29,10 @@ export async function readHeaders(
     inputFormatOf(withInput(job, input));
   const plain = files.filter(
     (file) =>
-      file.size > 0 && compressionOf(file.path) === null && 'headerLength' in formatOf(file),
+      file.size > 0 &&
+      compressionOf(file.path) === null &&
+      formatOf(file).splittable &&
+      'headerLength' in formatOf(file),
   );
   const entries = await inParallel(CONCURRENCY, plain, async (file) => {
     const { path, size } = file;

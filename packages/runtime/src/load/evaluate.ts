@@ -1,9 +1,13 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
+import { loadPasses } from '@lisping/bundle/load-passes';
 import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
-import { errorMessage, isLispingError, passesOf, LispingError, type AnyJob } from '@lisping/core';
+import { errorMessage, isLispingError, LispingError, type AnyJob } from '@lisping/core';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 import type { SourceLocator } from './source-locator.ts';
+
+/** The values of `--param`, from which a job file that exports a function describes its passes. */
+export type JobParameters = Readonly<Record<string, string>>;
 
 interface ImportOptions {
   readonly file: string;
@@ -85,10 +89,14 @@ function missingExport(reason: string, running: Partial<RunningCopy>): string | 
   return `Module "${known?.[0] ?? url}" has no export named "${name}"`;
 }
 
-/** Returns the exported job, or the jobs of the exported pipeline. */
-export function jobsOf(exported: unknown, options: ImportOptions): readonly AnyJob[] {
+/** Returns the passes of a job file's default export. */
+export function jobsOf(
+  exported: unknown,
+  options: ImportOptions,
+  parameters: JobParameters,
+): readonly AnyJob[] {
   try {
-    const jobs = passesOf(exported);
+    const jobs = loadPasses(exported, parameters);
     if (jobs !== null) return jobs;
   } catch (error) {
     throw loadError(error, options);
@@ -98,6 +106,6 @@ export function jobsOf(exported: unknown, options: ImportOptions): readonly AnyJ
     'LISPING_E_NOT_A_JOB',
     exported === undefined
       ? `${path} has no default export`
-      : `The default export of ${path} is not a job or a pipeline`,
+      : `The default export of ${path} is not a job, a pipeline or a dataset`,
   );
 }

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
 import { withWriteErrors } from '@lisping/io';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
+import type { JobParameters } from './evaluate.ts';
 import { findJobFile } from './job-file.ts';
 
 /** A job file that `compileJobModule` has compiled, as plain data. */
@@ -15,6 +16,7 @@ export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap' | 'warnings
   /** The unchanged bundle. */
   readonly bundleUrl: string;
   readonly running: RunningCopy;
+  readonly parameters: JobParameters;
 }
 
 /**
@@ -26,6 +28,7 @@ export async function compileJobModule(
   path: string,
   running: RunningCopy,
   directory: string,
+  parameters: JobParameters,
 ): Promise<JobModule> {
   const [{ file, code, sourceMap, warnings }, lexer] = await Promise.all([
     bundleJob(findJobFile(path), running),
@@ -36,7 +39,15 @@ export async function compileJobModule(
     return pathToFileURL(join(directory, name)).href;
   };
   const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async ()'));
-  return { file, sourceMap, warnings, running, url, bundleUrl: write('bundle.mjs', code) };
+  return {
+    file,
+    sourceMap,
+    warnings,
+    running,
+    parameters,
+    url,
+    bundleUrl: write('bundle.mjs', code),
+  };
 }
 
 /** Returns a module whose default export evaluates `code`. Top-level `await` makes it invalid. */

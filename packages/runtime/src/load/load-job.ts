@@ -12,6 +12,7 @@ import {
   loadError,
   trackGlobals,
   unwrapTranspiled,
+  type JobParameters,
 } from './evaluate.ts';
 import { makeJobDirectory } from './job-directory.ts';
 import { findJobFile } from './job-file.ts';
@@ -41,21 +42,27 @@ export interface LoadedJob extends Pick<Bundle, 'warnings'> {
  * @throws `LISPING_E_NO_JOB`, `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_NOT_A_JOB`,
  * or an error from `job()`, with the source location if it is known.
  */
-export async function loadJob(path: string, running: RunningCopy): Promise<LoadedJob> {
+export async function loadJob(
+  path: string,
+  running: RunningCopy,
+  parameters: JobParameters = {},
+): Promise<LoadedJob> {
   const bundle = await bundleJob(findJobFile(path), running);
   const { file, hash, warnings } = bundle;
   const load = async (): Promise<Pick<LoadedJob, 'jobs' | 'locator'>> => {
     const { exported, locator } = await importBundle(bundle, running);
-    return { jobs: jobsOf(exported, { file, locator, running }), locator };
+    return { jobs: jobsOf(exported, { file, locator, running }, parameters), locator };
   };
   const reload = async (): Promise<readonly AnyJob[]> => (await load()).jobs;
-  const isolate = (): ReturnType<LoadedJob['isolate']> => importIsolated(bundle, running);
+  const isolate = (): ReturnType<LoadedJob['isolate']> =>
+    importIsolated(bundle, running, parameters);
   return { file, ...(await load()), hash, warnings, reload, isolate };
 }
 
 async function importIsolated(
   bundle: Bundle,
   running: RunningCopy,
+  parameters: JobParameters,
 ): ReturnType<LoadedJob['isolate']> {
   const code = await toSynchronousFactory(bundle.code);
   const imported = await importBundle({ ...bundle, code }, running).catch((error: unknown) => {
@@ -67,7 +74,7 @@ async function importIsolated(
   const options = { file: bundle.file, locator: imported.locator, running };
   const instances = (): readonly AnyJob[] => {
     try {
-      return jobsOf(unwrapTranspiled(evaluate()), options);
+      return jobsOf(unwrapTranspiled(evaluate()), options, parameters);
     } catch (error) {
       throw loadError(error, options);
     }
@@ -85,7 +92,7 @@ export interface JobFactory {
 
 /** Imports a compiled job file without evaluating it. Throws the errors of `loadJob`. */
 export async function importJobModule(module: JobModule): Promise<JobFactory> {
-  const { file, url, bundleUrl, running } = module;
+  const { file, url, bundleUrl, running, parameters } = module;
   const locator = createSourceLocator(module, url);
   const { default: evaluate } = (await import(url).catch(async (error: unknown) => {
     // Only the unchanged bundle has an invalid import at the position that the source map knows.
@@ -99,7 +106,7 @@ export async function importJobModule(module: JobModule): Promise<JobFactory> {
     async instantiate() {
       removeNewGlobals();
       const options = { file, locator, running };
-      return jobsOf(await evaluateJobFile(evaluate, options), options);
+      return jobsOf(await evaluateJobFile(evaluate, options), options, parameters);
     },
   };
 }

@@ -24,7 +24,7 @@ export interface EngineContext {
 
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
-  /** The result creates the engine, once the input can be read. `passes` is their number. */
+  /** The result creates the engine, once the input can be read. `passes` is the most that will run. */
   connect(context: EngineContext): Promise<(inputs: ResolvedInputs, passes: number) => Engine>;
   /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */
   release(): Promise<string>;
@@ -35,9 +35,9 @@ export interface ClusterSession {
 /** Returns the directory that an engine creates for the parts and the captured pairs of a pass. */
 export function passDirectory(
   { workspace }: Pick<EngineContext, 'workspace'>,
-  index: number,
+  step: number,
 ): string {
-  return join(workspace, passName(index));
+  return join(workspace, passName(step));
 }
 
 /** Whether the tasks of a pass must record their output pairs, in the files of `resultsPath`. */

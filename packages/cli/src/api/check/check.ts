@@ -1,6 +1,6 @@
 // The public `check()`, which checking.ts implements.
 import type { CheckProgress, CheckResult } from '@lisping/check';
-import type { Job, Pipeline } from '@lisping/core';
+import type { Program } from '../job-path.ts';
 import type { TestOptions } from '../test-options.ts';
 
 /** The options of `check()`. They have the defaults of `lisping check`. */
@@ -19,7 +19,7 @@ export type CheckOptions = TestOptions<CheckProgress>;
  * await check(wordCount, { input: { lines: ['a b', 'b'] }, seed: 'ci' });
  */
 export async function check(
-  job: Job | Pipeline | string | URL,
+  job: Program | string | URL,
   options: CheckOptions = {},
 ): Promise<CheckResult & { readonly wallMilliseconds: number }> {
   const began = performance.now();

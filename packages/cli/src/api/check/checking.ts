@@ -1,15 +1,15 @@
 // Implements `check()`, and through it `lisping check`.
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/check';
-import { passesOf, rejectWarnings, type Job, type Pipeline } from '@lisping/core';
+import { rejectWarnings } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
-import { toJobPath } from '../job-path.ts';
+import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { inputsOf, passesOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { TestOptions } from '../test-options.ts';
 
 export async function checkJob(
-  given: Job | Pipeline | string | URL,
+  given: Program | string | URL,
   options: TestOptions<CheckProgress>,
 ): Promise<CheckResult> {
   const job = toJobPath(given);
@@ -30,7 +30,7 @@ export async function checkJob(
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
-        ? checkJobs(passesOf(job)!, settings, { progress, fileSystems })
+        ? checkJobs(passesOf(job, options), settings, { progress, fileSystems })
         : checkInWorker(
             { ...settings, job, running: RUNNING_COPY },
             {

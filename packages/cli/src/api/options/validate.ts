@@ -2,7 +2,7 @@
 // each option against its schema, then the options that depend on each other.
 import { totalmem } from 'node:os';
 import { inspect } from 'node:util';
-import { assertKnownOptions, isJob, isPipeline, LispingError, shorten } from '@lisping/core';
+import { assertKnownOptions, isProgram, LispingError, shorten } from '@lisping/core';
 import type { RunOptions } from '@lisping/runtime';
 import * as v from 'valibot';
 import { usageError } from '../../flags/usage-error.ts';
@@ -103,10 +103,10 @@ function validateCall(
   options: Pick<RunOptions, 'env'>,
   schemas: Readonly<Record<string, Option>>,
 ): void {
-  if (typeof job !== 'string' && !isJob(job) && !isPipeline(job)) {
-    const message = `${owner}() expects a job, a pipeline or a path`;
+  if (typeof job !== 'string' && typeof job !== 'function' && !isProgram(job)) {
+    const message = `${owner}() expects a job, a pipeline, a dataset or a path`;
     throw new LispingError('LISPING_E_NOT_A_JOB', message, {
-      hint: 'Pass the result of job() or pipeline(), or the path of a job file, as the first argument.',
+      hint: 'Pass the result of job() or pipeline(), a dataset, or the path of a job file, as the first argument.',
     });
   }
   assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(schemas) });

@@ -67,7 +67,8 @@ export function simResult(
     checks: reply.checks,
     properties: reply.properties,
     sample: reply.sample,
-    passes: reply.passes.map(({ name, counters, wallMilliseconds }) => ({
+    passes: reply.passes.map(({ index, name, counters, wallMilliseconds }) => ({
+      index,
       name,
       counters,
       wallMilliseconds,

@@ -1,7 +1,7 @@
 // Implements `simulate()`: validates its arguments, and converts its progress and its result.
-import { passesOf, type Job, type Pipeline } from '@lisping/core';
+import { passesOf } from '../test-options.ts';
 import type { SimProgress, SimReply } from '@lisping/testing';
-import { toJobPath } from '../job-path.ts';
+import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
@@ -9,7 +9,7 @@ import { simulateSubject } from './simulate-subject.ts';
 
 /** Also returns the reply, from which a failure is rendered. */
 export async function simulateJob(
-  given: Job | Pipeline | string | URL | BuiltInJob,
+  given: Program | string | URL | BuiltInJob,
   options: SimulateOptions,
 ): Promise<{ result: SimulateResult; reply: SimReply }> {
   const began = performance.now();
@@ -21,17 +21,23 @@ export async function simulateJob(
     if (event.kind !== 'schedules') return;
     return report?.({ phase: 'schedules', fraction: event.done / schedules });
   };
-  const reply = await simulateSubject(isBuiltIn(given) ? { kind: 'built-in' } : subjectOf(job), {
-    ...options,
-    onProgress,
-  });
+  const reply = await simulateSubject(
+    isBuiltIn(given) ? { kind: 'built-in' } : subjectOf(job, options),
+    {
+      ...options,
+      onProgress,
+    },
+  );
   const wallMilliseconds = Math.round(performance.now() - began);
   return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
 }
 
-function subjectOf(job: Job | Pipeline | string): Parameters<typeof simulateSubject>[0] {
+function subjectOf(
+  job: Program | string,
+  options: SimulateOptions,
+): Parameters<typeof simulateSubject>[0] {
   if (typeof job === 'string') return { kind: 'job', path: job };
-  return { kind: 'objects', jobs: passesOf(job)! };
+  return { kind: 'objects', jobs: passesOf(job, options) };
 }
 
 function isBuiltIn(job: unknown): job is BuiltInJob {

@@ -1,5 +1,5 @@
 // The public `simulate()`, which simulate-job.ts implements.
-import type { Job, Pipeline } from '@lisping/core';
+import type { Program } from '../job-path.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 
 /**
@@ -15,7 +15,7 @@ import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
  * await simulate(wordCount, { input: { lines: ['a b', 'b'] }, faults: 'swarm', schedules: 100 });
  */
 export async function simulate(
-  job: Job | Pipeline | string | URL | BuiltInJob,
+  job: Program | string | URL | BuiltInJob,
   options: SimulateOptions = {},
 ): Promise<SimulateResult> {
   // Imported on demand, because every job file that imports `lisping` loads this module.

@@ -5,7 +5,7 @@ import { LispingError, outlineOf, type AnyJob } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
-import { loadJob } from '@lisping/runtime';
+import { loadJob, type SourceLocator } from '@lisping/runtime';
 import { parseServerUrls } from '../../flags/server-url.ts';
 import { usageError } from '../../flags/usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
@@ -42,16 +42,20 @@ interface PreparedJob {
   /** The resolved path of the job file. */
   readonly file: string;
   readonly jobs: readonly AnyJob[];
+  readonly locator: SourceLocator;
   readonly bundle: PortableBundle;
 }
 
 /**
- * Loads and bundles a job without contacting the cluster. `reduces` is the value of --reduces.
+ * Loads and bundles a job without contacting the cluster.
  *
  * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `loadJob`.
  */
-export async function prepareJob(path: string, reduces?: number): Promise<PreparedJob> {
-  const { file, jobs } = await loadJob(path, RUNNING_COPY);
+export async function prepareJob(
+  path: string,
+  { reduces, parameters }: Pick<SubmitOptions, 'reduces' | 'parameters'> = {},
+): Promise<PreparedJob> {
+  const { file, jobs, locator } = await loadJob(path, RUNNING_COPY, parameters);
   reducesOf(jobs.map(outlineOf), reduces); // throws if the flag does not fit the job
   const withFinal = jobs.find((job) => job.final !== null);
   if (withFinal !== undefined) {
@@ -62,7 +66,7 @@ export async function prepareJob(path: string, reduces?: number): Promise<Prepar
   }
   // The running copy is bundled with the command line. Hadoop's tasks need the separate modules.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
-  return { file, jobs, bundle };
+  return { file, jobs, locator, bundle };
 }
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;

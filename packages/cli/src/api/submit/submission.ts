@@ -60,7 +60,7 @@ export class JobSubmission {
   async #submit(watch: CallerWatch): Promise<SubmitResult> {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
-    const { file, jobs, bundle } = await prepareJob(this.#job, options.reduces);
+    const { file, jobs, locator, bundle } = await prepareJob(this.#job, options);
     watch.stopped.throwIfAborted();
     const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
@@ -88,7 +88,9 @@ export class JobSubmission {
     try {
       return await this.#submission.result;
     } catch (error) {
-      throw isLispingError(error) ? relocate(error, file) : error;
+      throw isLispingError(error)
+        ? relocate(error, file).with({ where: locator.find(error) })
+        : error;
     }
   }
 

@@ -33,9 +33,12 @@ export type WalkResponse = InputEntry | null | readonly string[];
 export type InputWalk = Walk<InputFile[]>;
 type Walk<T> = Generator<WalkRequest, T, WalkResponse>;
 
+/** Which subdirectories to read: all, none, or those called `column=value`. */
+type Depth = boolean | 'partitions';
+
 export interface WalkOptions {
-  /** Reads the subdirectories of an input directory, to any depth. [default: false] */
-  readonly recursive?: boolean | undefined;
+  /** [default: false] */
+  readonly recursive?: Depth | undefined;
 }
 
 /** `input` skips hidden names and rejects ambiguous ones. `any` matches as `hadoop fs` does. */
@@ -201,18 +204,18 @@ function* childrenMatching(
 function* filesOfMatches(
   pattern: string,
   matches: readonly string[],
-  recursive: boolean,
+  recursive: Depth,
 ): Walk<InputFile[]> {
   const isDeep = matchesAnyDepth(pattern);
   const files: InputFile[] = [];
   for (const match of matches) {
-    for (const file of yield* filesUnder(match, recursive || isDeep)) files.push(file);
+    for (const file of yield* filesUnder(match, isDeep || recursive)) files.push(file);
   }
   // With `**`, a file and its directories can all match. It is still read only once.
   return isDeep ? [...new Map(files.map((file) => [file.path, file])).values()] : files;
 }
 
-function* filesUnder(path: string, recursive: boolean): Walk<InputFile[]> {
+function* filesUnder(path: string, recursive: Depth): Walk<InputFile[]> {
   const entry = yield* entryAt(path);
   if (entry === null) throw notFoundError(path);
   if (entry.kind !== 'directory') return [inputFile(path, entry)];
@@ -220,9 +223,13 @@ function* filesUnder(path: string, recursive: boolean): Walk<InputFile[]> {
   for (const { path: child, entry: inner } of yield* descendants(path, [entry.id], recursive)) {
     if (inner === null) throw notFoundError(child);
     if (inner.kind !== 'directory') files.push(inputFile(child, inner));
-    else if (!recursive) throw nestedDirectoryError(path, child);
+    else if (!enters(recursive, child)) throw nestedDirectoryError(path, child);
   }
   return files;
+}
+
+function enters(recursive: Depth, directory: string): boolean {
+  return recursive === 'partitions' ? /[^/=]=[^/]*$/.test(directory) : recursive;
 }
 
 interface Descendant {
@@ -235,7 +242,7 @@ interface Descendant {
 function* descendants(
   directory: string,
   ancestors: readonly (string | undefined)[],
-  recursive: boolean,
+  recursive: Depth,
 ): Walk<Descendant[]> {
   const names = (yield* namesIn(directory)).filter((name) => !isHidden(name)).sort(compareNames);
   const found: Descendant[] = [];
@@ -243,9 +250,10 @@ function* descendants(
     const path = childOf(directory, name);
     const entry = yield* entryAt(path);
     found.push({ path, entry });
-    if (!recursive || entry?.kind !== 'directory') continue;
+    if (!enters(recursive, path) || entry?.kind !== 'directory') continue;
     if (entry.id !== undefined && ancestors.includes(entry.id)) throw cycleError(path);
-    for (const each of yield* descendants(path, [...ancestors, entry.id], true)) found.push(each);
+    for (const each of yield* descendants(path, [...ancestors, entry.id], recursive))
+      found.push(each);
   }
   return found;
 }

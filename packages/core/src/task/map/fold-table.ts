@@ -1,9 +1,9 @@
 // In-mapper combining: a table from key to fold accumulator. This is the inner loop of a word count.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { codecName } from '../../codec/wire.ts';
 import { builtInFoldName, type FoldDefinition } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';
+import { keyText } from '../position.ts';
 import { estimateBytes, cloneValue } from './clone-value.ts';
 import type { CollectorContext } from './collector.ts';
 import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
@@ -44,7 +44,7 @@ export function createFoldTable(
     codecName(job.value) === 'json';
   return isNumeric
     ? new NumberTable(name, fold, encoder, task)
-    : new AccumulatorTable(fold, encoder, task);
+    : new AccumulatorTable(job, fold, encoder, task);
 }
 
 /**
@@ -165,6 +165,8 @@ const NEW_KEY = -1;
 
 /** The table for any fold. Keys are numbered in order of first appearance. */
 class AccumulatorTable implements FoldTable {
+  readonly #job: AnyJob;
+  readonly #isBounded: boolean;
   readonly #fold: AnyFold;
   readonly #encoder: PairEncoder;
   readonly #task: TaskState;
@@ -180,7 +182,9 @@ class AccumulatorTable implements FoldTable {
   /** Estimated size of the accumulators. It assumes that the fold retains every value. */
   #valueBytes = 0;
 
-  constructor(fold: AnyFold, encoder: PairEncoder, task: TaskState) {
+  constructor(job: AnyJob, fold: AnyFold, encoder: PairEncoder, task: TaskState) {
+    this.#job = job;
+    this.#isBounded = job.combine.kind === 'fold' && job.combine.isBounded === true;
     this.#fold = fold;
     this.#encoder = encoder;
     this.#task = task;
@@ -191,7 +195,8 @@ class AccumulatorTable implements FoldTable {
     let known = NEW_KEY;
     if (!this.#hasTextKeys) known = isPrimitive(key) ? (this.#primitives.get(key) ?? known) : known;
     else if (typeof key === 'string' && this.#shortKey.setText(0, key)) known = this.#findShort();
-    this.#addTo(known === NEW_KEY ? this.#numberOf(key) : known, value);
+    if (this.#isBounded) this.#addBounded(key, known, value);
+    else this.#addTo(known === NEW_KEY ? this.#numberOf(key) : known, value);
   }
 
   addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void {
@@ -218,7 +223,7 @@ class AccumulatorTable implements FoldTable {
     this.#keys.drain((bytes, start, end, number) => {
       if (number === NEW_KEY) return; // the task has failed on this key
       position.offset = this.#offsets[number]!;
-      position.text = () => decodeUtf8(bytes, start, end);
+      position.text = () => keyText(this.#job, bytes, start, end);
       pairs.writeEncoded(bytes, start, end, this.#accumulators[number], this.#partitions[number]!);
     });
     Object.assign(position, { offset, text }); // the task may still be mapping
@@ -232,6 +237,18 @@ class AccumulatorTable implements FoldTable {
   #findShort(): number {
     const index = this.#keys.findInBatch(this.#shortKey, 0);
     return this.#keys.values[index]! | 0;
+  }
+
+  /** Neither copies nor measures the value. An accumulator is measured after its first one. */
+  #addBounded(key: unknown, known: number, value: unknown): void {
+    const { length } = this.#accumulators;
+    const number = known === NEW_KEY ? this.#numberOf(key) : known;
+    try {
+      this.#accumulators[number] = this.#fold.add(this.#accumulators[number], value);
+    } catch (cause) {
+      throw foldError(this.#task, cause);
+    }
+    if (number === length) this.#valueBytes += estimateBytes(this.#accumulators[number]);
   }
 
   #addTo(number: number, value: unknown): void {

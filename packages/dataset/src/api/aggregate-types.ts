@@ -1,0 +1,49 @@
+// The types of aggregates.
+import type { Key, Order, Scalar, TypeOf, Value } from './key-types.ts';
+
+/** One column of the result of `aggregate()`. */
+export interface Aggregator<R> {
+  /** Carries the type of the column. It does not exist at run time. */
+  readonly result?: R;
+}
+
+export type Aggregates = Record<string, Aggregator<unknown>>;
+export type KeyColumns<K> = [K] extends [Key] ? { key: K } : K;
+export type Unused<K> = { [N in keyof K]?: 'This name is already a column of the key' };
+export type Results<K, A> = {
+  [N in keyof K | keyof A]: N extends keyof K
+    ? K[N]
+    : A[N & keyof A] extends Aggregator<infer R>
+      ? R
+      : never;
+} & {};
+
+/**
+ * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
+ * SQL, nulls are ignored. No result depends on the order of the rows.
+ *
+ * @typeParam Empty - `null` if there may be no rows.
+ * @example
+ * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount'), best: a.first(3, desc('amount')) }));
+ */
+export interface Aggregators<T, Empty> {
+  /** The number of rows, or of those for which `where` is true. */
+  count(where?: (row: T) => boolean): Aggregator<number>;
+  /** The exact sum, rounded once. It is 0 if there are no values. NaN and infinities are errors. */
+  sum<V extends Value<T, number | null>>(value: V): Aggregator<number>;
+  /** The sum divided by the number of values, or null if there are none. */
+  mean<V extends Value<T, number | null>>(
+    value: V,
+  ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
+  /** The smallest value in the order of keys, or null if there are none. */
+  min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
+  /** The largest value in the order of keys, or null if there are none. */
+  max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
+  /** The first `n` rows in this order, with ties as in `sortBy`. */
+  first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
+  /**
+   * A fold of your own, such as a sketch. `A` must be a valid row. `add` and `merge` may modify their
+   * first argument. The order and grouping of rows must not matter, which `lisping check` tests.
+   */
+  fold<A>(fold: { start(): A; add(sum: A, row: T): A; merge(a: A, b: A): A }): Aggregator<A>;
+}

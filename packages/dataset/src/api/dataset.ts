@@ -1,0 +1,376 @@
+// The classes behind the types. They check their arguments, since a job file need not be type-checked.
+import { assertKnownOptions, encodeRow, isOutputFormat, PROGRAM } from '@lisping/core';
+import type { InputFormat, OutputFormat, Pipeline, ProgramHost } from '@lisping/core';
+import { jsonLines } from '@lisping/formats';
+import { aggregatorsOf, asCount, asFunction, type Aggregate } from '../operators/aggregators.ts';
+import {
+  aggregate,
+  distinct,
+  flatMapGroups,
+  groupingOf,
+  limit,
+  type Grouping,
+} from '../operators/groups.ts';
+import { broadcastJoin, shuffleJoin, type Join } from '../operators/joins.ts';
+import { orderingOf, type Ordering } from '../operators/keys.ts';
+import { nodeOf, type Node } from '../operators/node.ts';
+import { Operator, type RowFunction } from '../operators/operator.ts';
+import { filter, flatMap, map, select } from '../operators/steps.ts';
+import { compile } from '../plan/compile.ts';
+import type { Sink } from '../plan/sinks.ts';
+import type { Dataset, Output } from './types.ts';
+
+/** A module of tables declares inputs that a program may not use. They still help to bind `--input`. */
+const declared = new Set<string>();
+
+/**
+ * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
+ * once, also with other formats. Directories called `column=value` below the path are read too.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` unless the name consists of letters, digits, `_` and `-`.
+ * @example
+ * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
+ */
+export function read<R>(name: string, format: InputFormat<R>): Dataset<R> {
+  const operator = new Operator('read');
+  operator.expect(
+    typeof name === 'string' && /^[\w-]+$/.test(name),
+    "the name of an input, such as 'sales', and not its path",
+    name,
+  );
+  operator.expect(typeof format?.open === 'function', 'an input format, such as lines()', format);
+  declared.add(name);
+  return typed(nodeOf(operator, { kind: 'read', name, format }, name));
+}
+
+/**
+ * A few rows that the program gives itself. Every task evaluates them again.
+ *
+ * @throws `LISPING_E_ROW` for an invalid row.
+ * @example
+ * const rates = fromRows([{ currency: 'EUR', rate: 1.08 }, { currency: 'USD', rate: 1 }]);
+ */
+export function fromRows<T>(rows: Iterable<T>): Dataset<T> {
+  const operator = new Operator('fromRows');
+  operator.expect(
+    typeof rows === 'object' && rows !== null && Symbol.iterator in rows,
+    'an array',
+    rows,
+  );
+  const all = [...rows];
+  for (const row of all) operator.pass(row, encodeRow);
+  return typed(nodeOf(operator, { kind: 'rows', rows: all }));
+}
+
+/**
+ * Several results, each in the subdirectory with its name. They appear together or not at all.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` unless each name is letters, digits, `_` and `-`, and does not start with `_`.
+ * @example
+ * export default outputs({ totals, rejected: rejected.write(lines()) });
+ */
+export function outputs(results: Record<string, Dataset<unknown> | Output>): Output {
+  const operator = new Operator('outputs');
+  const entries = Object.entries(typeof results === 'object' ? (results ?? {}) : {});
+  operator.expect(
+    entries.length > 0 && !Array.isArray(results),
+    'an object with some datasets',
+    results,
+  );
+  return new Outputs(
+    entries.flatMap(([name, result]) => {
+      operator.expect(/^[a-z\d][\w-]*$/i.test(name), 'names of letters, digits, _ and -', name);
+      operator.expect(
+        result instanceof Rows || result instanceof Outputs,
+        `a dataset for "${name}"`,
+        result,
+      );
+      const { sinks } = result instanceof Rows ? result.asOutput() : (result as Outputs);
+      return sinks.map((sink) => ({
+        ...sink,
+        directory: [name, sink.directory].filter(Boolean).join('/'),
+      }));
+    }),
+  );
+}
+
+function typed<T>(node: Node): Dataset<T> {
+  return new Rows(node) as never; // the class is `Dataset` without its type parameters
+}
+
+class Outputs implements Output {
+  readonly kind = 'output';
+  readonly sinks: readonly Sink[];
+
+  constructor(sinks: readonly Sink[]) {
+    this.sinks = sinks;
+  }
+
+  [PROGRAM](host: ProgramHost): Pipeline {
+    return compile(this.sinks, host, [...declared]);
+  }
+}
+
+class Rows implements Record<keyof Dataset<unknown>, unknown> {
+  readonly #node: Node;
+
+  constructor(node: Node) {
+    this.#node = node;
+  }
+
+  static #nodeOf(operator: Operator, dataset: unknown, expected = 'a dataset'): Node {
+    operator.expect(dataset instanceof Rows, expected, dataset);
+    return (dataset as Rows).#node;
+  }
+
+  map(f: unknown): Rows {
+    return this.#step('map', map, f);
+  }
+
+  flatMap(f: unknown): Rows {
+    return this.#step('flatMap', flatMap, f);
+  }
+
+  filter(f: unknown): Rows {
+    return this.#step('filter', filter, f);
+  }
+
+  select(...columns: unknown[]): Rows {
+    const operator = new Operator('select');
+    return new Rows(select(operator, this.#node, asNames(operator, columns)));
+  }
+
+  union(other: unknown, ...surplus: unknown[]): Rows {
+    const operator = new Operator('union');
+    operator.expect(surplus.length === 0, 'only one argument', surplus[0]);
+    return new Rows(
+      nodeOf(operator, { kind: 'union', parents: [this.#node, Rows.#nodeOf(operator, other)] }),
+    );
+  }
+
+  distinct(...surplus: unknown[]): Rows {
+    const operator = new Operator('distinct');
+    operator.expect(surplus.length === 0, 'no argument, since it compares whole rows', surplus[0]);
+    return new Rows(distinct(operator, this.#node));
+  }
+
+  groupBy(...selectors: unknown[]): Grouped {
+    const operator = new Operator('groupBy');
+    return new Grouped(this.#node, groupingOf(operator, selectors), orderingOf(operator, []));
+  }
+
+  aggregate(f: unknown): Rows {
+    const operator = new Operator('aggregate');
+    return new Rows(aggregate(operator, this.#node, null, aggregatesOf(operator, f)));
+  }
+
+  join(...args: unknown[]): Rows {
+    return this.#join('join', 'inner', args);
+  }
+
+  leftJoin(...args: unknown[]): Rows {
+    return this.#join('leftJoin', 'left', args);
+  }
+
+  fullJoin(...args: unknown[]): Rows {
+    return this.#join('fullJoin', 'full', args);
+  }
+
+  semiJoin(...args: unknown[]): Rows {
+    return this.#join('semiJoin', 'semi', args);
+  }
+
+  antiJoin(...args: unknown[]): Rows {
+    return this.#join('antiJoin', 'anti', args);
+  }
+
+  crossJoin(small: unknown): Rows {
+    const operator = new Operator('crossJoin');
+    const other = Rows.#nodeOf(operator, small);
+    return new Rows(
+      broadcastJoin(operator, {
+        kind: 'inner',
+        left: this.#node,
+        other,
+        key: undefined,
+        otherKey: undefined,
+      }),
+    );
+  }
+
+  sortBy(...order: unknown[]): Rows {
+    const operator = new Operator('sortBy');
+    const ordering = orderingOf(operator, order);
+    return new Rows(
+      nodeOf(operator, { kind: 'sort', parent: this.#node, ordering }, ordering.text),
+    );
+  }
+
+  limit(n: unknown): Rows {
+    const operator = new Operator('limit');
+    const sorted = this.#node;
+    if (sorted.kind !== 'sort')
+      throw operator.error(
+        'LISPING_E_JOB_SHAPE',
+        'limit() must directly follow sortBy()',
+        'Rows have no order of their own, so say which are first.',
+      );
+    const { ordering } = sorted;
+    const parent = limit(operator, sorted.parent, ordering, asCount(operator, n));
+    return new Rows(
+      nodeOf(sorted.operator, { kind: 'sort', parent, ordering, isInOrder: true }, ordering.text),
+    );
+  }
+
+  iterate(
+    step: unknown,
+    stop: Partial<Record<'times' | 'maxIterations' | 'changes', unknown>> = {},
+  ): Rows {
+    const operator = new Operator('iterate');
+    const isFixed = stop.maxIterations === undefined && stop.changes === undefined;
+    const names = isFixed ? ['times'] : ['maxIterations', 'changes'];
+    assertKnownOptions('iterate', stop, { code: 'LISPING_E_JOB_SHAPE', names });
+    const rounds = asCount(operator, isFixed ? stop.times : stop.maxIterations);
+    operator.expect(isFixed || rounds > 0, 'a maxIterations of at least 1', rounds);
+    const describe = (f: unknown, ...args: Node[]): Node => {
+      const result = asFunction(
+        operator,
+        f,
+      )(...(args.map((node) => new Rows(node)) as [never, never]));
+      return Rows.#nodeOf(operator, result, 'functions that return a dataset');
+    };
+    const variable = nodeOf(operator, { kind: 'variable' });
+    const next = describe(step, variable);
+    const changes = isFixed ? null : describe(stop.changes, variable, next);
+    // The rows of a loop have no order, even if it has no round.
+    if (rounds === 0) return new Rows(nodeOf(operator, { kind: 'union', parents: [this.#node] }));
+    return new Rows(
+      nodeOf(operator, { kind: 'loop', variable, initial: this.#node, next, changes, rounds }),
+    );
+  }
+
+  write(format: unknown, options: { readonly partitionBy?: unknown } = {}): Outputs {
+    const operator = new Operator('write');
+    operator.expect(isOutputFormat(format), 'an output format, such as jsonLines()', format);
+    assertKnownOptions('write', options, { code: 'LISPING_E_JOB_SHAPE', names: ['partitionBy'] });
+    const { partitionBy: given = [] } = options;
+    operator.expect(Array.isArray(given), 'an array in partitionBy', given);
+    const partitionBy =
+      (given as unknown[]).length === 0 ? [] : asNames(operator, given as unknown[]);
+    const hidden = partitionBy.find((name) => /^[_.]|^$/.test(name));
+    operator.expect(
+      hidden === undefined,
+      'partition columns that do not start with _ or ., which readers skip',
+      hidden,
+    );
+    (format as OutputFormat).openOutput(); // throws if its options are not for output
+    return new Outputs([
+      { operator, node: this.#node, format: format as OutputFormat, partitionBy, directory: '' },
+    ]);
+  }
+
+  /** An error in the default format belongs to the last operator. */
+  asOutput(): Outputs {
+    const node = this.#node;
+    return new Outputs([
+      { operator: node.operator, node, format: jsonLines(), partitionBy: [], directory: '' },
+    ]);
+  }
+
+  [PROGRAM](host: ProgramHost): Pipeline {
+    return this.asOutput()[PROGRAM](host);
+  }
+
+  #step(
+    name: string,
+    create: (operator: Operator, parent: Node, f: RowFunction) => Node,
+    f: unknown,
+  ): Rows {
+    const operator = new Operator(name);
+    return new Rows(create(operator, this.#node, asFunction(operator, f)));
+  }
+
+  #join(name: string, kind: Join['kind'], [other, key, otherKey, options]: unknown[]): Rows {
+    const operator = new Operator(name);
+    const join = { kind, left: this.#node, other: Rows.#nodeOf(operator, other), key, otherKey };
+    operator.expect(
+      key !== undefined && otherKey !== undefined,
+      'a key for each of the two datasets',
+      undefined,
+    );
+    const [length, otherLength] = [key, otherKey].map((each) =>
+      Array.isArray(each) ? each.length : typeof each === 'string' ? -1 : null,
+    );
+    operator.expect(
+      (length ?? otherLength) === (otherLength ?? length),
+      'keys of the same shape',
+      otherKey,
+    );
+    assertKnownOptions(name, options, {
+      code: 'LISPING_E_JOB_SHAPE',
+      names: kind === 'full' ? [] : ['broadcast'],
+    });
+    const { broadcast = false } = (options ?? {}) as { broadcast?: unknown };
+    operator.expect(typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
+    return new Rows((broadcast ? broadcastJoin : shuffleJoin)(operator, join));
+  }
+}
+
+class Grouped {
+  readonly #parent: Node;
+  readonly #grouping: Grouping;
+  readonly #ordering: Ordering;
+
+  constructor(parent: Node, grouping: Grouping, ordering: Ordering) {
+    [this.#parent, this.#grouping, this.#ordering] = [parent, grouping, ordering];
+  }
+
+  aggregate(f: unknown): Rows {
+    const operator = new Operator('aggregate');
+    return new Rows(aggregate(operator, this.#parent, this.#grouping, aggregatesOf(operator, f)));
+  }
+
+  sortBy(...order: unknown[]): Grouped {
+    const operator = new Operator('sortBy');
+    return new Grouped(this.#parent, this.#grouping, orderingOf(operator, order));
+  }
+
+  flatMapGroups(f: unknown): Rows {
+    const operator = new Operator('flatMapGroups');
+    return new Rows(
+      flatMapGroups(
+        operator,
+        this.#parent,
+        this.#grouping,
+        this.#ordering,
+        asFunction(operator, f),
+      ),
+    );
+  }
+}
+
+function asNames(operator: Operator, names: readonly unknown[]): string[] {
+  const invalid = names.findIndex(
+    (name, at) => typeof name !== 'string' || names.indexOf(name) < at,
+  );
+  operator.expect(
+    names.length > 0 && invalid < 0,
+    'the names of different columns',
+    names[invalid],
+  );
+  return names as string[];
+}
+
+function aggregatesOf(operator: Operator, f: unknown): Record<string, Aggregate> {
+  const { a, isAggregate } = aggregatorsOf(operator);
+  const columns = asFunction(operator, f)(a as never, undefined as never);
+  const expected = 'a function such as `(a) => ({ n: a.count() })`';
+  operator.expect(
+    typeof columns === 'object' && columns !== null && !isAggregate(columns),
+    `${expected}, which returns an object`,
+    columns,
+  );
+  for (const [name, each] of Object.entries(columns as object))
+    operator.expect(isAggregate(each), `${expected}, with one aggregate in "${name}"`, each);
+  return columns as Record<string, Aggregate>;
+}

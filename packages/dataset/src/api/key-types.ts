@@ -1,0 +1,51 @@
+// The types of keys, and of the ways to get a key from a row.
+
+export type Scalar = string | number | bigint | boolean | Date | null;
+
+/**
+ * Keys compare by value: numbers numerically, strings by their UTF-8 bytes, arrays by element, and
+ * null first. Different types are never equal, so 1 is not 1n. NaN, an invalid Date and undefined
+ * are errors.
+ */
+export type Key = Scalar | readonly [] | readonly Key[];
+
+/** The names of the columns that hold a `V`. Only objects have columns: the pairs of a join do not. */
+export type Column<T, V = Key> = [T] extends [Scalar | readonly unknown[]]
+  ? never
+  : { [C in keyof T]-?: T[C] extends V ? C : never }[keyof T] & string;
+export type Value<T, V> = Column<T, V> | ((row: T) => V);
+export type JoinKey<T> = Value<T, Key> | readonly Column<T>[];
+/** What a function, a name or a list of names gives for a row. A list gives an array. */
+export type TypeOf<T, S> = S extends (row: T) => infer V
+  ? V
+  : S extends keyof T
+    ? T[S]
+    : { [I in keyof S]: T[S[I] & keyof T] };
+/** The other side of a join must give a key of the same shape as `K`. Any part may be null. */
+export type SameKey<U, K> = [K] extends [Scalar]
+  ? Column<U, Like<K>> | ((row: U) => Like<K>)
+  : Value<U, Like<K>> | SameColumns<U, K>;
+type SameColumns<U, K> = K extends readonly Key[]
+  ? { readonly [I in keyof K]: Column<U, Like<K[I]>> }
+  : never;
+type Like<K> =
+  null | (K extends readonly Key[] ? { readonly [I in keyof K]: Widen<K[I]> | null } : Widen<K>);
+type Widen<K> = K extends string
+  ? string
+  : K extends number
+    ? number
+    : K extends bigint
+      ? bigint
+      : K extends boolean
+        ? boolean
+        : K;
+
+/** The result of `desc()`. */
+export interface Descending<K = Key> {
+  /** The column or the value whose order is reversed. */
+  readonly descending: K;
+}
+/** A key in which any part may be reversed by `desc()`. */
+export type SortKey = Scalar | Descending | readonly SortKey[];
+/** Each part breaks the ties of those before it. */
+export type Order<T> = (Column<T> | Descending<Column<T>> | ((row: T) => SortKey))[];

@@ -1,0 +1,184 @@
+// The interface of datasets, after FlumeJava (Chambers et al., PLDI 2010) and Spark.
+import type { OutputFormat } from '@lisping/core';
+import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
+import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
+
+/**
+ * The argument of a job file that exports a function.
+ *
+ * @example
+ * export default ({ parameter }: JobContext) => ranked.limit(Number(parameter('top', '10')));
+ */
+export interface JobContext {
+  /**
+   * Returns the value passed as `--param NAME=VALUE`, or else `fallback`.
+   *
+   * @throws `LISPING_E_PARAMETER` if there is neither.
+   */
+  parameter(this: void, name: string, fallback?: string): string;
+}
+
+/** The last argument of the function of `map`, `flatMap`, `filter` and `flatMapGroups`. */
+export interface RowContext extends JobContext {
+  /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
+  counter(this: void, name: string, n?: number): void;
+  /** The row's file. It is valid only after a `read`, through `map`, `filter`, `flatMap` and `select`. */
+  readonly input: { readonly file: string };
+}
+
+/** The result of `write()` or `outputs()`, which a job file can export. */
+export interface Output {
+  /** Tells it from a dataset. */
+  readonly kind: 'output';
+}
+
+/** The options of a join. */
+export interface JoinOptions {
+  /** Every task loads `other` into memory, and the join needs no shuffle. [default: false] */
+  broadcast?: boolean;
+}
+
+/** When `iterate()` ends. */
+type Stop<R> =
+  | { times: number }
+  | {
+      maxIterations: number;
+      changes: (previous: Dataset<R>, next: Dataset<R>) => Dataset<unknown>;
+    };
+
+/**
+ * A lazy, unordered collection of rows. A job file that exports one writes it as JSON Lines.
+ *
+ * A row is a string, number, bigint, boolean, Date or null, or an array or plain object of these. A
+ * function may run more than once for a row, so it must be pure and must not modify the row. The
+ * output then does not depend on the engine, the workers, the memory or the splits.
+ *
+ * A function that throws fails the run with `LISPING_E_OPERATOR_THREW`. An invalid row or key fails it
+ * with `LISPING_E_ROW` or `LISPING_E_KEY`.
+ *
+ * @example
+ * export default read('log', lines())
+ *   .flatMap((line) => line.split(' '))
+ *   .groupBy((word) => word)
+ *   .aggregate((a) => ({ n: a.count() }))
+ *   .sortBy(desc('n'))
+ *   .limit(10);
+ */
+export interface Dataset<out T> {
+  /** Replaces each row. */
+  map<U>(f: (row: T, context: RowContext) => U): Dataset<U>;
+  /** Replaces each row by any number of rows. `f` returns an array, or is a generator. */
+  flatMap<U>(f: (row: T, context: RowContext) => Iterable<U> & object): Dataset<U>;
+  /** Keeps the rows that have a narrower type. */
+  filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
+  /** Keeps the rows for which `f` is true. */
+  filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
+  /** Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed. */
+  select<C extends Column<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
+  /** The rows of both, including duplicates. */
+  union<U>(other: Dataset<U>): Dataset<T | U>;
+  /** Removes duplicates. It compares by value, ignores the order of properties, and null equals null. */
+  distinct(): Dataset<T>;
+
+  /** Groups by a key, which may also be a flat object. Null is a key like any other. */
+  groupBy<const K extends Key | Record<string, Key>>(key: (row: T) => K): Groups<K, T>;
+  /** Groups by an object with these columns. */
+  groupBy<C extends Column<T>>(...columns: [C, ...C[]]): Groups<{ [N in C]: T[N & keyof T] }, T>;
+  /** Gives exactly one row, even if the dataset is empty. */
+  aggregate<A extends Aggregates>(f: (a: Aggregators<T, null>) => A): Dataset<Results<{}, A>>;
+
+  /**
+   * Gives `[row, otherRow]` for each pair with equal keys. A key is a column, a list of columns or a
+   * function. As in SQL, a key that is or contains null matches nothing.
+   *
+   * The rows of `other` that share a key must fit in memory, or the run fails with
+   * `LISPING_E_JOIN_MEMORY`. The rows of this dataset are streamed.
+   */
+  join<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K,
+    otherKey: SameKey<U, TypeOf<T, K>>,
+    options?: JoinOptions,
+  ): Dataset<[T, U]>;
+  /** Like `join`, and also gives `[row, null]` for a row without a match. */
+  leftJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K,
+    otherKey: SameKey<U, TypeOf<T, K>>,
+    options?: JoinOptions,
+  ): Dataset<[T, U | null]>;
+  /** Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match. */
+  fullJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K,
+    otherKey: SameKey<U, TypeOf<T, K>>,
+  ): Dataset<[T | null, U | null]>;
+  /** Keeps the rows that have a match, once each. */
+  semiJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K,
+    otherKey: SameKey<U, TypeOf<T, K>>,
+    options?: JoinOptions,
+  ): Dataset<T>;
+  /** Keeps the rows that have no match. */
+  antiJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K,
+    otherKey: SameKey<U, TypeOf<T, K>>,
+    options?: JoinOptions,
+  ): Dataset<T>;
+  /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */
+  crossJoin<U>(small: Dataset<U>): Dataset<[T, U]>;
+
+  /** Orders the rows across all parts of the output. Their encoded bytes break ties. */
+  sortBy<O extends Order<T>>(...order: O): Sorted<T>;
+
+  /**
+   * Applies `step` a fixed number of times, or until `changes` is empty. Both functions only describe a
+   * round, and are called once. What does not depend on `current` is computed once.
+   *
+   * Reaching `maxIterations` fails the run with `LISPING_E_ITERATIONS`.
+   *
+   * @example
+   * reached.iterate((current) => current.union(neighborsOf(current)).distinct(), {
+   *   maxIterations: 50,
+   *   changes: (previous, next) => next.antiJoin(previous, 'id', 'id'),
+   * });
+   */
+  iterate<R>(
+    this: Dataset<R>,
+    step: (current: Dataset<R>) => Dataset<NoInfer<R>>,
+    stop: Stop<R>,
+  ): Dataset<R>;
+
+  /**
+   * Chooses the format of the output. `partitionBy` writes Hive's `column=value/` directories, and leaves
+   * those columns out of the files. As in Hive, `/` is `%2F`, a date at UTC midnight is `2026-03-02`, and
+   * null or '' is `__HIVE_DEFAULT_PARTITION__`.
+   */
+  write<R>(
+    this: Dataset<R>,
+    format: OutputFormat<NoInfer<R>>,
+    options?: { partitionBy?: readonly (keyof R & string)[] },
+  ): Output;
+}
+
+/** `map`, `flatMap`, `filter` and `select` keep the order until it is written. Nothing else does. */
+export type Sorted<T> = Dataset<T> & {
+  /** Keeps the first `n` rows, which must fit in memory. */
+  limit(n: number): Sorted<T>;
+};
+
+/** The result of `groupBy()`. */
+export interface Groups<K, T> {
+  /** Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else `{ key, ...aggregates }`. */
+  aggregate<A extends Aggregates & Unused<KeyColumns<K>>>(
+    f: (a: Aggregators<T, never>) => A,
+  ): Dataset<Results<KeyColumns<K>, A>>;
+  /** Orders the rows within each group, for `flatMapGroups`. */
+  sortBy<O extends Order<T>>(...order: O): Groups<K, T>;
+  /** Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the encoded bytes. */
+  flatMapGroups<U>(
+    f: (key: K, rows: Iterable<T>, context: RowContext) => Iterable<U> & object,
+  ): Dataset<U>;
+}

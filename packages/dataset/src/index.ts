@@ -1,0 +1,14 @@
+// The exports of @lisping/dataset.
+export { fromRows, outputs, read } from './api/dataset.ts';
+export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
+export type { Descending, Key, SortKey } from './api/key-types.ts';
+export type {
+  Dataset,
+  Groups,
+  JobContext,
+  JoinOptions,
+  Output,
+  RowContext,
+  Sorted,
+} from './api/types.ts';
+export { desc } from './operators/keys.ts';

@@ -1,0 +1,138 @@
+// Gets keys from rows, and encodes them as text that sorts in their order (ADR 49).
+import {
+  decodeRow,
+  describeValue,
+  encodeOrdered,
+  encodeOrderedValue,
+  encodeRow,
+} from '@lisping/core';
+import { InvalidValueError, isPlainObject, ORDERED_END } from '@lisping/core';
+import type { Descending, Key } from '../api/key-types.ts';
+import type { Operator, RowFunction } from './operator.ts';
+
+/** Joins the fields of a shuffled value. It is in no encoded key or row. */
+export const SEPARATOR = '\x0e';
+
+export type Getter = (row: unknown) => unknown;
+
+/**
+ * Reverses a column or a value in `sortBy` or `first`. Nulls then come last.
+ *
+ * @example
+ * words.sortBy(desc('count'), 'word');
+ * words.sortBy((row) => desc(row.word.length));
+ */
+export function desc<const K extends Key>(key: K): Descending<K> {
+  return { descending: key };
+}
+
+function isDescending(value: unknown): value is Descending<unknown> {
+  return typeof value === 'object' && value !== null && 'descending' in value;
+}
+
+/** `selector` is the name of a column, or a function of the row. */
+export function getterOf(operator: Operator, selector: unknown): Getter {
+  if (typeof selector === 'function') return (row) => operator.call(selector as RowFunction, row);
+  operator.expect(typeof selector === 'string', 'the name of a column or a function', selector);
+  const name = selector as string;
+  return (row) => {
+    const value = (row as Record<string, unknown> | null)?.[name];
+    if (value !== undefined && typeof value !== 'function' && typeof row === 'object') return value;
+    const isObject = typeof row === 'object' && row !== null && isPlainObject(row);
+    const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object with ${Object.keys(row).join(', ') || 'no columns'}` : describeValue(row)}`;
+    throw operator.error(
+      'LISPING_E_ROW',
+      message,
+      'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
+    );
+  };
+}
+
+/** Describes columns and functions for `lisping explain`. */
+export function describeSelectors(selectors: readonly unknown[]): string {
+  const describe = (selector: unknown): string => {
+    if (isDescending(selector)) return `${describe(selector.descending)} desc`;
+    return typeof selector === 'string' ? selector : 'a function';
+  };
+  return selectors.flat().map(describe).join(', ');
+}
+
+export function encodeKey(operator: Operator, key: unknown): string {
+  try {
+    return encodeOrdered(key);
+  } catch (error) {
+    throw operator.invalid('key', error);
+  }
+}
+
+/** The order of a `sortBy`. */
+export interface Ordering {
+  readonly text: string;
+  /** No key is a prefix of another, so anything may follow one. */
+  readonly keyOf: (row: unknown) => string;
+}
+
+export function orderingOf(operator: Operator, order: readonly unknown[]): Ordering {
+  const parts = order.map((part): Getter => {
+    if (!isDescending(part)) return getterOf(operator, part);
+    operator.expect(
+      typeof part.descending === 'string',
+      'a column in desc(), or `(row) => desc(...)`',
+      part.descending,
+    );
+    const get = getterOf(operator, part.descending);
+    return (row) => ({ descending: get(row) });
+  });
+  const keyOf = (row: unknown): string => {
+    let key = '';
+    try {
+      for (const get of parts) key += encodeSortKey(get(row));
+    } catch (error) {
+      throw operator.invalid('key', error);
+    }
+    return key;
+  };
+  return { text: describeSelectors(order), keyOf };
+}
+
+function encodeSortKey(key: unknown): string {
+  if (Array.isArray(key)) return `(${Array.from(key, encodeSortKey).join('')}${ORDERED_END}`;
+  if (!isDescending(key)) return encodeOrderedValue(key);
+  if (isDescending(key.descending))
+    throw new InvalidValueError('desc() is nested', 'Remove both calls.');
+  // The characters of an encoded key are at least 0x10, and stay above SEPARATOR when reversed.
+  let reversed = ')';
+  for (const char of encodeSortKey(key.descending)) {
+    const point = char.codePointAt(0)!;
+    reversed +=
+      point < 0x80 ? String.fromCharCode(0x8f - point) : `\x0f${(0x1ff_ffff - point).toString(16)}`;
+  }
+  return reversed;
+}
+
+/** Puts a row behind its sort key, so that its bytes break ties. */
+export function sortable(key: string, row: unknown): string {
+  return key + SEPARATOR + encodeRow(row);
+}
+
+/** Returns the row at the end of a shuffled value. */
+export function rowOf(value: string): unknown {
+  return decodeRow(value.slice(value.lastIndexOf(SEPARATOR) + 1));
+}
+
+/** Compares as the shuffle does. `<` would compare UTF-16, in which emoji sort too early. */
+export function compareUtf8(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}
+
+/** FNV-1a with MurmurHash3's finalizer. */
+export function hashOf(text: string): number {
+  let hash = 0x811c_9dc5;
+  for (let at = 0; at < text.length; at++)
+    hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}

@@ -1,0 +1,212 @@
+// Plans the last pass of an output. The order of its rows must be the same on every engine.
+import {
+  encodeRow,
+  inDirectories,
+  isLispingError,
+  withSite,
+  type OutputFormat,
+} from '@lisping/core';
+import { partitionName } from '@lisping/formats';
+import { limit } from '../operators/groups.ts';
+import { getterOf, hashOf, rowOf, SEPARATOR, sortable } from '../operators/keys.ts';
+import { nodeOf, type Node, type Shuffle, type Step } from '../operators/node.ts';
+import { Operator } from '../operators/operator.ts';
+import { stepOf } from '../operators/steps.ts';
+import type { Block, Pass } from './pass.ts';
+import { inByteOrder, mapOnly, Planner, sorting } from './planner.ts';
+
+export interface Sink {
+  /** It is blamed for a row that the format rejects. */
+  readonly operator: Operator;
+  readonly node: Node;
+  readonly format: OutputFormat;
+  readonly partitionBy: readonly string[];
+  /** Relative to the output of the run. */
+  readonly directory: string;
+}
+
+type Sort = Node & { readonly kind: 'sort' };
+
+/** The number of keys from which a total sort chooses its ranges, as in TeraSort. */
+const SAMPLE_KEYS = 10_000;
+
+export function planSinks(sinks: readonly Sink[]): Block {
+  const orders = sinks.map(({ node }) => orderOf(node));
+  const planner = new Planner(sinks.map(({ node }, at) => orders[at]?.sort ?? node));
+  sinks.forEach((sink, at) => {
+    const { node, operator, format, partitionBy, directory } = sink;
+    if (node.variables.size > 0) {
+      const message = 'A dataset from inside iterate() is used after the loop';
+      throw [...node.variables][0]!.operator.error(
+        'LISPING_E_JOB_SHAPE',
+        message,
+        'Use only the dataset that iterate() returns.',
+      );
+    }
+    const order = orders[at]!;
+    const written = partitionBy.length > 0 ? partitioned(sink) : format;
+    const output = {
+      directory,
+      format: blaming(operator, written),
+      text: format.builtIn ?? 'custom',
+    };
+    if (partitionBy.length > 0)
+      planner.add(node, { ...planner.reducing(byDirectory(sink, order)), output });
+    else
+      planner.add(node, {
+        ...(order === null ? unsorted(planner, node) : sorted(planner, order)),
+        output,
+      });
+  });
+  return planner.program;
+}
+
+/** A sort, and the steps through which its order reaches an output. */
+interface Order {
+  readonly sort: Sort;
+  readonly steps: readonly Node<Step>[];
+}
+
+function orderOf(node: Node): Order | null {
+  if (node.kind === 'sort') return { sort: node, steps: [] };
+  if (node.kind !== 'step' || node.side !== undefined) return null;
+  const order = orderOf(node.parent);
+  return order && { ...order, steps: [...order.steps, node] };
+}
+
+function unsorted(planner: Planner, node: Node): Pass {
+  if (planner.isInReduce(node) && planner.isUsedOnce(node)) return planner.reducing(node);
+  const branches = planner.branches(node);
+  if (branches.every(({ source }) => source.kind === 'input')) return mapOnly(branches);
+  return { inputs: [branches], shuffle: inByteOrder('write', node), steps: [] };
+}
+
+function sorted(planner: Planner, { sort, steps }: Order): Pass {
+  const pass =
+    sort.isInOrder && planner.isUsedOnce(sort) ? planner.reducing(sort) : totalSort(planner, sort);
+  return { ...pass, steps: steps.map((step) => planner.fuse(step)) };
+}
+
+function totalSort(planner: Planner, { operator, parent, ordering }: Sort): Pass {
+  const pass = planner.reducing(sorting(operator, parent, ordering.keyOf, ordering.text));
+  // The keys with the smallest hashes are a sample that does not depend on the splits.
+  const sampling = new Operator('sample', operator.site);
+  const keys = stepOf(
+    new Operator('sort key', operator.site),
+    parent,
+    (push) => (row) => push(sortable(ordering.keyOf(row), row)),
+  );
+  const byHash = {
+    text: 'hash',
+    keyOf: (key: unknown) => (2 ** 32 + hashOf(String(key))).toString(16),
+  };
+  const shuffle = {
+    ...limit(sampling, keys, byHash, SAMPLE_KEYS),
+    text: `sample for sortBy ${ordering.text}`,
+  };
+  const step = { node: keys, isRepeated: true, side: null };
+  const branches = planner
+    .branches(parent)
+    .map(({ source, steps }) => ({ source, steps: [...steps, step] }));
+  return { ...pass, sample: planner.add(parent, { inputs: [branches], shuffle, steps: [] }) };
+}
+
+/** A row for the shuffle by directory: its place in the order, and the rows that it has become. */
+type Placed = [order: string, rows: unknown[]];
+
+/** Sends the rows of each directory to one reducer, which can then write one file at a time. */
+function byDirectory(sink: Sink, sortedBy: Order | null): Node<Shuffle> {
+  const { operator, node, partitionBy } = sink;
+  const directoryOf = directoryGetter(sink);
+  const shuffle: Shuffle = {
+    kind: 'shuffle',
+    inputs: [
+      {
+        node: sortedBy === null ? node : placed(sortedBy),
+        map(row, emit) {
+          const [order, rows] = sortedBy === null ? ['', [row]] : (row as Placed);
+          const directories = rows.map(directoryOf);
+          for (const directory of new Set(directories))
+            emit(
+              directory,
+              order + SEPARATOR + encodeRow(rows.filter((_, at) => directories[at] === directory)),
+            );
+        },
+      },
+    ],
+    sortsValues: true,
+    open: (push) => (_, values: Iterable<string>) => {
+      for (const value of values) for (const row of rowOf(value) as unknown[]) push(row);
+    },
+    showKey: (directory) => directory,
+  };
+  return nodeOf(new Operator('partitionBy', operator.site), shuffle, partitionBy.join(', '));
+}
+
+/** The steps may change a row's directory, so they run before the shuffle, and carry its place along. */
+function placed({ sort: { operator, parent, ordering }, steps }: Order): Node {
+  const first = stepOf(
+    new Operator('sort key', operator.site),
+    parent,
+    (push) => (row) => push([sortable(ordering.keyOf(row), row), [row]]),
+  );
+  return steps.reduce(
+    (node, step) =>
+      stepOf(step.operator, node, (push, task) => {
+        const results: unknown[] = [];
+        const take = step.open((row) => results.push(row), task);
+        return (given) => {
+          const [order, rows] = given as Placed;
+          for (const row of rows) take(row);
+          push([order, results.splice(0)]);
+        };
+      }),
+    first,
+  );
+}
+
+function directoryGetter({ operator, partitionBy }: Sink): (row: unknown) => string {
+  const getters = partitionBy.map((column) => getterOf(operator, column));
+  return (row) => {
+    try {
+      return getters.map((get, at) => partitionName(partitionBy[at]!, get(row))).join('/');
+    } catch (error) {
+      throw operator.invalid('value', error);
+    }
+  };
+}
+
+function partitioned(sink: Sink): OutputFormat {
+  const { format, partitionBy } = sink;
+  const rest = (row: unknown): unknown =>
+    Object.fromEntries(
+      Object.entries(row as object).filter(([name]) => !partitionBy.includes(name)),
+    );
+  const inner = wrapping(format.without?.(partitionBy) ?? format, (write, row) => write(rest(row)));
+  return inDirectories(inner, directoryGetter(sink));
+}
+
+function blaming(operator: Operator, format: OutputFormat): OutputFormat {
+  return wrapping(format, (write, row) => {
+    try {
+      return write(row);
+    } catch (error) {
+      const invalid = operator.invalid('row', error);
+      throw isLispingError(invalid) ? withSite(invalid, operator.site) : invalid;
+    }
+  });
+}
+
+function wrapping(
+  format: OutputFormat,
+  around: (write: (row: unknown) => string, row: unknown) => string,
+): OutputFormat {
+  return {
+    ...format,
+    openOutput() {
+      const part = format.openOutput();
+      const write = (row: unknown): string => part.format(row, undefined);
+      return { ...part, format: (row) => around(write, row) };
+    },
+  };
+}

@@ -1,0 +1,66 @@
+// What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
+import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
+import type { MalformedRecord } from '../malformed.ts';
+import { partitionsOf } from './partitions.ts';
+import type { Column } from './schema.ts';
+import { FROM_TEXT } from './text-values.ts';
+
+/**
+ * Returns the value that the directories of a file give to a column, or undefined if they give none.
+ *
+ * @throws `LISPING_E_RECORD` if it does not fit the column.
+ */
+export function partitionValue(column: Column, file: string): unknown {
+  const text = partitionsOf(file).get(column.name);
+  if (text === undefined || (text === null && column.isNullable)) return text;
+  const value = text === null ? undefined : FROM_TEXT[column.type](text);
+  if (value !== undefined) return value;
+  const { problem, hint } = describeMismatch(column, text);
+  throw new LispingError('LISPING_E_RECORD', `${problem} in the path ${file}`, { hint });
+}
+
+/**
+ * Reports a column that is neither in a file nor in its path. `found` are the file's columns.
+ *
+ * @throws `LISPING_E_RECORD` unless the column allows null.
+ */
+export function reportMissing(
+  { name, isNullable, isOptional }: Column,
+  file: string,
+  found: readonly string[],
+  context: FormatContext,
+): void {
+  const message = `${file} has no column "${name}"`;
+  const others = `Its columns are: ${shorten(found.map((each) => JSON.stringify(each)).join(', '), 400)}.`;
+  if (!isNullable) {
+    const hint = `${others} Correct the schema, or the format's options if these are not the columns.`;
+    throw new LispingError('LISPING_E_RECORD', message, { hint });
+  }
+  if (isOptional) return;
+  context.warn('LISPING_W_MISSING_COLUMN', () => ({
+    message: `${message}, so it is null in every row`,
+    hint: `${others} If that is expected, add \`optional: ['${name}']\` to the format.`,
+  }));
+}
+
+/** Describes a record with a field that does not fit its column. `field` is null for a null. */
+export function mismatchOf(
+  column: Column,
+  field: unknown,
+  record: MalformedRecord['record'],
+): MalformedRecord {
+  const { problem, hint } = describeMismatch(column, field);
+  return { message: `${problem} in ${record.input} at byte ${record.offset}`, record, hint };
+}
+
+function describeMismatch(
+  { name, type }: Column,
+  field: unknown,
+): { problem: string; hint: string } {
+  const shown = typeof field === 'string' ? JSON.stringify(field) : recordText(field);
+  const problem = `Column "${name}" must be ${type === 'int' ? 'an' : 'a'} ${type}, but is ${shorten(shown, 100)}`;
+  if (field === null) return { problem, hint: `To allow null, declare it as '${type}?'.` };
+  const form =
+    type === 'date' ? ' A date is written as in 2026-03-02 or 2026-03-02T08:30:00Z.' : '';
+  return { problem, hint: `Correct the input or the column's type.${form}` };
+}
