@@ -25,17 +25,20 @@ export interface MappedBundle {
   readonly displayPath: (source: string) => string | undefined;
 }
 
+const parsed = new WeakMap<MappedBundle, SourceMap>();
+
 /**
  * Finds the innermost stack frame of `error`, or of its causes, that is in the user's source.
  *
  * @returns A 1-based line and column, or undefined if no frame maps to the user's source.
  */
 export function findSourceLocation(error: unknown, bundle: MappedBundle): SourceRef | undefined {
-  let map: SourceMap | undefined;
   // Start with the root cause: it is the user's own error, which the engine has wrapped.
   for (const { stack = '' } of causesOf(error).reverse()) {
     for (const [line, column] of stackPositions(stack, bundle.url)) {
-      map ??= new SourceMap(JSON.parse(bundle.sourceMap) as SourceMapPayload); // esbuild wrote it
+      const map =
+        parsed.get(bundle) ?? new SourceMap(JSON.parse(bundle.sourceMap) as SourceMapPayload); // esbuild wrote it
+      parsed.set(bundle, map);
       // An unmapped position yields an empty object.
       const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);
       const { originalSource, originalLine = 0, originalColumn = 0 } = entry;

@@ -12,7 +12,7 @@ export {
   validateInputs,
 } from './inputs.ts';
 export { stepsMax } from './position.ts';
-export { isSource, reducesOf } from './plan.ts';
+export { isSource, outputParts, reducesOf } from './plan.ts';
 export {
   type Engine,
   type OnProgress,

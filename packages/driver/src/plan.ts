@@ -70,7 +70,7 @@ function bytesOf(files: Iterable<FileRef>): number {
 }
 
 /** The number of parts of a dataset's output. It is the same on every engine. */
-export function outputParts({ inputs, reduces }: PlanRequest): number {
+export function outputParts({ inputs, reduces }: Pick<PlanRequest, 'inputs' | 'reduces'>): number {
   return reduces ?? Math.max(1, Math.ceil(bytesOf([...inputs.files.values()].flat()) / PART_BYTES));
 }
 

@@ -2,6 +2,7 @@
 import { CancelCommand } from './cancel.ts';
 import { CheckCommand } from './check.ts';
 import { DoctorCommand } from './doctor.ts';
+import { ExplainCommand } from './explain.ts';
 import { CatCommand } from './hdfs/cat.ts';
 import { GetCommand } from './hdfs/get.ts';
 import { LsCommand } from './hdfs/ls.ts';
@@ -21,6 +22,7 @@ import { VersionCommand } from './version.ts';
 
 export const COMMANDS = {
   init: InitCommand,
+  explain: ExplainCommand,
   check: CheckCommand,
   sim: SimCommand,
   replay: ReplayCommand,

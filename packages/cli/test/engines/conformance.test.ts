@@ -8,7 +8,7 @@ import { startLiveCluster } from '../support/live-cluster.ts';
 import { INPUTS, PLANS } from './plans.ts';
 
 type Plan = keyof typeof PLANS;
-const BOTH = Object.keys(PLANS) as Plan[];
+const ALL = Object.keys(PLANS) as Plan[];
 
 const sandbox = createSandbox({ ...PLANS, ...INPUTS });
 afterAll(() => sandbox.remove());
@@ -53,11 +53,11 @@ interface Warning {
 
 const local = new Map<Plan, Awaited<ReturnType<typeof outcomeOf>>>();
 beforeAll(async () => {
-  for (const plan of BOTH) local.set(plan, await outcomeOf(plan, ['run', '--output']));
+  for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
 });
 
 test('the local engine gives the right answers', () => {
-  const [onePass, diamond] = BOTH.map((plan) => local.get(plan)!);
+  const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
     _SUCCESS: '',
     'half=1/part-00000': 'key,value\nann,oslo 99\nbob,bern 101\n',
@@ -79,23 +79,33 @@ test('the local engine gives the right answers', () => {
     { code: 'LISPING_W_MALFORMED_RECORD', count: 1, pass: { index: 0, name: 'join' } },
     { code: 'LISPING_W_UNUSED_PARAMETER', count: 1 },
   ]);
+  const part = (city: string, task: number): string =>
+    `day=1970-01-01/city=${city}%2F../part-0000${task}`;
+  expect(dataset!.files).toEqual({
+    _SUCCESS: '',
+    [part('bern', 0)]: 'user,total\ncy,100\n,104\n',
+    [part('lima', 0)]: 'user,total\ntom,102\n',
+    [part('oslo', 0)]: 'user,total\npam,101\n',
+    [part('rome', 0)]: 'user,total\nzoe,103\n',
+  });
 });
 
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
-test.each(BOTH)('%s in the simulator', async (plan) => {
+test.each(ALL)('%s in the simulator', async (plan) => {
   const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
   expect(await outcomeOf(plan, ['sim', ...faults, '--output'])).toEqual(local.get(plan));
 });
 
-test('both plans on a live cluster', async () => {
+test('all plans on a live cluster', async () => {
   const cluster = await startLiveCluster({ replicas: 2 });
   onTestFinished(() => cluster.stop());
-  for (const plan of BOTH)
+  for (const plan of ALL)
     expect(await outcomeOf(plan, ['run', ...cluster.flags, '--output'])).toEqual(local.get(plan));
 });
 
 describe.each([
   ['diamond.mjs', 'http', false],
+  ['dataset.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {
@@ -109,7 +119,7 @@ describe.each([
         HADOOP_HOME: cluster.command.split('/bin/')[0]!,
         ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
       };
-      const home = `engines-${process.pid}-${via}`;
+      const home = `engines-${process.pid}-${via}-${plan}`;
       const hdfs = async (...args: string[]): Promise<void> =>
         expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
       await hdfs('mkdir', home);
@@ -118,8 +128,8 @@ describe.each([
       const flags = ['submit', `--via=${via}`, `--output=${home}/out`, '--fetch'];
       expect(await outcomeOf(plan, flags, `${home}/in`, env)).toEqual(local.get(plan));
       // Neither the failed attempt nor an intermediate pass has left a file.
-      await hdfs('get', home, `copy-${via}-${secure}`);
-      expect(Object.keys(sandbox.readDirectory(`copy-${via}-${secure}`))).toEqual([
+      await hdfs('get', home, `copy-${home}`);
+      expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
         ...Object.keys(INPUTS).sort(),
         ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
       ]);

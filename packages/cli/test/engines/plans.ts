@@ -1,4 +1,4 @@
-// Hand-built graphs of passes, for what `job()` and `pipeline()` cannot express.
+// A dataset program, and hand-built graphs for what neither it nor `pipeline()` can express.
 import { createRequire } from 'node:module';
 
 const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
@@ -73,6 +73,25 @@ export default graph([
   { job: summing('all', () => 'all', 1), inputs: [{ origin: { pass: 0 } }], directory: null },
   { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, directory: 'shares' },
 ]);`,
+
+  // Each round moves the totals to the next user in the alphabet.
+  'dataset.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
+const schema = { user: 'string', amount: 'int' };
+const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema }));
+const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'string?' } }));
+read('refunds', lines());
+
+export default ({ parameter }) => parameter('throws', 'yes') && orders
+  .groupBy('user')
+  .aggregate((a) => ({ total: a.sum('amount') }))
+  .iterate(
+    (totals) => totals.join(users, 'user', 'id').map(([{ total }, { next, city }], { counter }) => {
+      counter('moves');
+      return { user: next, city: city + '/..', total, day: new Date(0) };
+    }),
+    { times: 2 },
+  )
+  .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
@@ -81,7 +100,9 @@ const orders = Object.keys(USERS).flatMap((user, n) => [`${user},${n}\n`, `${use
 export const INPUTS = {
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
   'in/users.jsonl': Object.entries(USERS)
-    .map(([id, city]) => `${JSON.stringify({ id, city })}\n`)
+    .map(
+      ([id, city], at, all) => `${JSON.stringify({ id, city, next: all[at + 1]?.[0] ?? null })}\n`,
+    )
     .join(''),
   // "a" is byte 97.
   'in/refunds.txt': `ann ${'.'.repeat(90)}\nzoe\nzoe\n`,

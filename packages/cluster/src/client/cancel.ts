@@ -32,15 +32,34 @@ export interface Cancellation {
  */
 export async function cancelJob(id: string, options: ConnectionOptions): Promise<Cancellation> {
   const passes = parseJobId(id);
-  // Start at the latest pass that the primary knows. Each try needs a client of its own, because a
-  // client that has found a job unknown can no longer cancel it.
-  for (let pass = passes.length - 1; pass >= 0; pass--) {
+  const latest = await withConnection(options, (connection) =>
+    latestKnown(connection, passes, options.signal),
+  );
+  // Each try needs a client of its own, because one that has found a job unknown cannot cancel it.
+  for (let pass = latest; pass >= 0; pass--) {
     const cancellation = await withConnection(options, (connection) =>
       cancelPasses(connection, passes.slice(pass), options.signal),
     );
     if (cancellation !== null) return cancellation;
   }
   throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
+}
+
+/** Returns the index of the last pass that the primary knows, or -1. */
+export async function latestKnown(
+  connection: Connection,
+  passes: readonly JobId[],
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  for (const [pass, job] of [...passes.entries()].reverse()) {
+    connection.driver.call('attach', job);
+    const status = await connection.waitFor(
+      (event) => (event.kind === 'job-status' && event.job === job ? event.status : undefined),
+      signal,
+    );
+    if (status !== 'unknown') return pass;
+  }
+  return -1;
 }
 
 /** Cancels the first of `passes` that has not succeeded. Returns null if `passes[0]` is unknown. */

@@ -1,6 +1,7 @@
 // Reads what the tasks of a job have printed, through the primary.
 import { LispingError, plural, type JobId, type Warning } from '@lisping/core';
 import type { AttemptLog, ClusterLogs } from '../transport/logs-api.ts';
+import { latestKnown } from './cancel.ts';
 import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
 import { parseJobId } from './job-ids.ts';
 
@@ -39,7 +40,7 @@ export async function readLogs(
         ? []
         : replica.attempts.map((log) => ({ ...log, replica: replica.address })),
     );
-    if (found.length === 0 && !(await isKnown(connection, jobs, options.signal)))
+    if (found.length === 0 && (await latestKnown(connection, jobs, options.signal)) < 0)
       throw new LispingError('LISPING_E_JOB_UNKNOWN', `The primary has no record of job ${id}`);
     found.sort(
       ({ attempt: a }, { attempt: b }) =>
@@ -57,22 +58,6 @@ export async function readLogs(
     }));
     return { attempts, warnings: replicas.flatMap(warningsOf) };
   });
-}
-
-async function isKnown(
-  connection: Connection,
-  passes: readonly JobId[],
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  for (const job of passes) {
-    connection.driver.call('attach', job);
-    const status = await connection.waitFor(
-      (event) => (event.kind === 'job-status' && event.job === job ? event.status : undefined),
-      signal,
-    );
-    if (status !== 'unknown') return true;
-  }
-  return false;
 }
 
 function warningsOf(replica: ClusterLogs[number]): Warning[] {

@@ -42,6 +42,9 @@ const RECONNECT_TIMEOUT_DEFAULT = 600;
 /** How long the end of a run waits for the primary. Its retention removes any output that is left. */
 const CLEANUP_TIMEOUT_MS = 5000;
 
+/** It is not the number of slots, since a client that attaches must make the same plan. */
+const PARALLELISM = 16;
+
 /** Failures of the client's own disk or connection, after which the job is still good. */
 const RESUMABLE: readonly ErrorCode[] = [
   'LISPING_E_CLUSTER_UNREACHABLE',
@@ -79,6 +82,8 @@ class Session implements ClusterSession {
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
+  /** A client that attaches needs the output of every pass. */
+  #hasDiscarded = false;
   /** Invalidates the credentials with which replicas read the remote input of the current pass. */
   #revoke: (() => Promise<void>) | null = null;
   /** Reads the last attempts of the current pass, if the run writes a report. */
@@ -98,6 +103,7 @@ class Session implements ClusterSession {
     const connection = (this.#connection = await Connection.open(options));
     const { code } = await bundle;
     return (inputs, passes) => ({
+      parallelism: PARALLELISM,
       runPass: async (plan, onProgress) => {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
@@ -135,7 +141,8 @@ class Session implements ClusterSession {
           : `Job ${job} was canceled. ${hint}`,
       );
     }
-    const isResumable = isLispingError(error) && RESUMABLE.includes(error.code);
+    const isResumable =
+      isLispingError(error) && RESUMABLE.includes(error.code) && !this.#hasDiscarded;
     await this.#close({ deletesOutput: !isResumable });
     if (!isResumable) return error;
     const attach = `To continue with this job, repeat the command with \`--attach ${job}\`.`;
@@ -223,8 +230,10 @@ class Session implements ClusterSession {
         counters,
         // The rounds of a loop could fill the primary's disk.
         ...(plan.pass?.round !== undefined && {
-          discard: () =>
-            connection.retry((abort) => connection.api.deleteOutput(job, abort), signal),
+          discard: () => {
+            this.#hasDiscarded = true;
+            return connection.retry((abort) => connection.api.deleteOutput(job, abort), signal);
+          },
         }),
       };
     } catch (error) {

@@ -33,9 +33,9 @@ export interface PassRef {
   readonly round?: number;
 }
 
-/** Returns the number and name of a pass for users, such as `2: ranking`. */
-export function describePass({ index, name, round }: PassRef): string {
-  return `${index + 1}: ${name}${round === undefined ? '' : ` (round ${round})`}`;
+/** Returns the number and name of a pass for users, such as `2: ranking` or `2 of 3: ranking`. */
+export function describePass({ index, name, round }: PassRef, total?: number): string {
+  return `${index + 1}${total === undefined ? '' : ` of ${total}`}: ${name}${round === undefined ? '' : ` (round ${round})`}`;
 }
 
 /** The optional parts of an error. `hint` overrides the code's default hint. */

@@ -54,6 +54,8 @@ export interface PassLoop {
 export interface OperatorRef {
   readonly text: string;
   readonly site: string;
+  /** The pass whose output it loads into memory. */
+  readonly side?: number | undefined;
 }
 
 /** A pass of a dataset program. Its output does not depend on how its work is divided. */

@@ -129,7 +129,7 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
     }
     return (row) => match(join, row, table.get(keyOf!(row)) ?? NO_ROWS, push);
   };
-  const detail = join.key === undefined ? '' : `on ${describeSelectors([join.key])}, broadcast`;
+  const detail = join.key === undefined ? '' : `on ${describeSelectors([join.key])} (broadcast)`;
   return nodeOf(operator, { kind: 'step', parent: join.left, side: join.other, open }, detail);
 }
 

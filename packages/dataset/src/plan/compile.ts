@@ -3,7 +3,7 @@ import { asJob, decodeRow, encodeRow, graph, shorten, stringCodec, text } from '
 import type { Context, InputFormat, MapContext, Mapper, OperatorRef, Origin } from '@lisping/core';
 import type { OutputFormat, PassDefinition, PassLoop, Pipeline, ProgramHost } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
-import { compareUtf8 } from '../operators/keys.ts';
+import { compareUtf8, hashOf } from '../operators/keys.ts';
 import type { Emit, Node, Task } from '../operators/node.ts';
 import { Operator, type Push } from '../operators/operator.ts';
 import type { Block, Branch, FusedStep, Loop, Pass } from './pass.ts';
@@ -70,7 +70,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
   const branches = pass.inputs.flatMap((ofInput, at) =>
     ofInput.map((branch) => ({ branch, map: shuffle?.inputs[at]!.map ?? write })),
   );
-  const blamed = (shuffle ?? nodesOf(branches[0]!.branch).at(-1))?.operator;
+  const blamed = (shuffle ?? operatorsOf(branches[0]!.branch).at(-1)?.node)?.operator;
   const inputs = branches.map(({ branch, map }) => ({
     origin: originOf(branch, indexOf),
     mapper: mapperOf(branch, map, blamed, compilation, ranges),
@@ -91,7 +91,12 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       throw shuffle!.operator.invalid('value', error);
     }
   };
-  const described = branches.map(({ branch }) => nodesOf(branch).map(refOf));
+  const refOf = ({ node, side }: { node: Node; side?: Pass | null | undefined }): OperatorRef => ({
+    text: node.text,
+    site: node.operator.site,
+    side: side ? indexOf(side) : undefined,
+  });
+  const described = branches.map(({ branch }) => operatorsOf(branch).map(refOf));
   const name = shuffle?.text ?? described[0]!.at(-1)?.text ?? 'copy';
   const job = asJob({
     ...inputs[0]!.mapper,
@@ -105,7 +110,10 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
         open(context, emit)(key as string, values as Iterable<never>)),
     reduceSetup: null,
     reduceCleanup: null,
-    partition: ranges ? (key, parts) => ranges.partOf(key as string, parts) : null,
+    // Hadoop's hash would send all keys with the same last character to one of 31 partitions.
+    partition:
+      shuffle &&
+      ((key, parts) => ranges?.partOf(key as string, parts) ?? hashOf(key as string) % parts),
     key: text(),
     value: shuffle?.fold ? stringCodec('row', encode, decodeRow) : text(),
     sortValues: shuffle?.sortsValues === true,
@@ -126,9 +134,9 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
     ),
     directory: output?.directory ?? null,
     dataset: {
-      inputs: described,
-      shuffle: shuffle && refOf(shuffle),
-      steps: steps.map(({ node }) => refOf(node)),
+      inputs: inputs.map((_, at) => described[at] ?? []),
+      shuffle: shuffle && refOf({ node: shuffle, side: sample }),
+      steps: steps.map(refOf),
       format: output?.text ?? null,
       isSample,
       parameters: host.parametersRead,
@@ -137,12 +145,8 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
   };
 }
 
-function nodesOf({ source, steps }: Branch): Node[] {
-  return [...(source.kind === 'input' ? [source.node] : []), ...steps.map(({ node }) => node)];
-}
-
-function refOf({ text: name, operator }: Node): OperatorRef {
-  return { text: name, site: operator.site };
+function operatorsOf({ source, steps }: Branch): { readonly node: Node }[] {
+  return [...(source.kind === 'input' ? [source] : []), ...steps];
 }
 
 function originOf({ source }: Branch, indexOf: Compilation['indexOf']): Origin {

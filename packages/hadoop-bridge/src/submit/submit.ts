@@ -10,6 +10,7 @@ import {
   outlineOf,
   WARNINGS,
   type AnyJob,
+  type PassRef,
   type Warning,
   type WarningCode,
 } from '@lisping/core';
@@ -100,7 +101,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
 /** A progress event of a submission. */
 export type SubmitEvent =
   | { readonly kind: 'route'; readonly via: Via; readonly reason: string }
-  | { readonly kind: 'pass'; readonly job: string; readonly index: number; readonly total: number }
+  | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
   /** The application is being sent to YARN, and may be running from now on. */
   | { readonly kind: 'submitted'; readonly application: string }
   | { readonly kind: 'accepted'; readonly application: string }
@@ -364,8 +365,8 @@ class Submitter {
       node: this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null,
       taskHdfs: taskHdfsOf(route, variables),
       stop,
-      onPass: ({ name, index }) =>
-        onEvent({ kind: 'pass', job: name, index, total: program.passes.length }),
+      onPass: ({ name, index, pass = { name, index } }) =>
+        onEvent({ kind: 'pass', pass, total: program.passes.length }),
       onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
       onAccepted: (application) => onEvent({ kind: 'accepted', application }),
       onNote: this.#onNote,

@@ -1,5 +1,5 @@
 // What an engine tells the report of a run about its attempts.
-import type { Counters, Split } from '@lisping/core';
+import type { Counters, Split, PassOutline } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
 import type { AttemptRequest, TaskResult } from '../task/messages.ts';
 
@@ -35,8 +35,8 @@ export interface AttemptEnded extends NodeEvent {
 export type AttemptEvent = AttemptStarted | AttemptEnded | (NodeEvent & { readonly kind: 'lost' });
 
 export interface RunObserver {
-  /** Called before each pass, with the number of passes. An exception fails the run. */
-  onPass(plan: PassPlan, passes: number): void;
+  /** Called before each pass, with all passes of the program. An exception fails the run. */
+  onPass(plan: PassPlan, passes: readonly PassOutline[]): void;
   onAttempt(event: AttemptEvent): void;
   /** Called if events of the current pass may be missing, with the reason. */
   onGap(reason: string): void;

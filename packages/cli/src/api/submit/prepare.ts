@@ -1,7 +1,7 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
 import type { PortableBundle } from '@lisping/bundle';
-import { LispingError, outlineOf, type AnyJob } from '@lisping/core';
+import { describePass, LispingError, outlineOf, type AnyJob } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
@@ -86,7 +86,7 @@ export function reportSubmitEvents({
         return onNotice?.(`Submitting via ${event.via}: ${event.reason}`);
       case 'pass':
         if (event.total === 1) return undefined;
-        return onNotice?.(`Pass ${event.index + 1} of ${event.total}: ${event.job}`);
+        return onNotice?.(`Pass ${describePass(event.pass, event.total)}`);
       case 'submitted':
         return undefined;
       case 'accepted':

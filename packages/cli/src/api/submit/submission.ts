@@ -80,7 +80,7 @@ export class JobSubmission {
       strict: options.strict ?? false,
       fetch: options.fetch ?? null,
       onEvent: (event) => {
-        if (event.kind === 'pass') this.hasMorePasses = event.index < event.total - 1;
+        if (event.kind === 'pass') this.hasMorePasses = event.pass.index < event.total - 1;
         if ('application' in event) this.application = event.application;
         report(event);
       },

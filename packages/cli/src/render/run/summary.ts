@@ -1,5 +1,5 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
-import { describePass, formatCount, plural, type Counters } from '@lisping/core';
+import { describePass, formatCount, plural, sumCounters, type Counters } from '@lisping/core';
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -8,7 +8,7 @@ import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 
-const MAX_PARTS_LISTED = 8;
+const MAX_LISTED = 8;
 
 type JobResult = RunResult | SubmitResult;
 
@@ -25,10 +25,19 @@ export function formatJobSummary(
     row('Input', inputTotals(result), output),
     row('Output', outputTotals(parts), output),
   ];
-  if (passes.length > 1) lines.push(...passes.map((pass, index) => passRow(pass, index, output)));
-  else if (shownCounters(counters).length > 0)
+  const indexes = new Set(passes.map(({ index }) => index));
+  if (passes.length > 1) {
+    for (const index of indexes)
+      lines.push(
+        passRow(
+          passes.filter((pass) => pass.index === index),
+          output,
+        ),
+      );
+  } else if (shownCounters(counters).length > 0)
     lines.push(row('Counters', shownCounters(counters), output));
-  if (isSubmit) lines.push(row('YARN', [...result.applications, `via ${result.via}`], output));
+  if (isSubmit)
+    lines.push(row('YARN', [...abridged(result.applications), `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
   if (!isSubmit) lines.push(...reportRows(result, output));
@@ -39,11 +48,11 @@ export function formatJobSummary(
   );
 }
 
-function passRow(
-  { name, counters, wallMilliseconds }: JobResult['passes'][number],
-  index: number,
-  output: Output,
-): string {
+/** The rounds of a pass in a loop are summed. */
+function passRow(rounds: JobResult['passes'], output: Output): string {
+  const { index, name, round } = rounds[0]!;
+  const counters = sumCounters(rounds.map((each) => each.counters));
+  const wallMilliseconds = rounds.reduce((sum, each) => sum + each.wallMilliseconds, 0);
   const read = counters['lisping.map_input_records'];
   const written =
     counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
@@ -52,12 +61,19 @@ function passRow(
     'Pass',
     [
       describePass({ index, name }),
+      ...(round === undefined ? [] : [plural(rounds.length, 'round')]),
       ...flow,
       formatDuration(wallMilliseconds),
       ...shownCounters(counters),
     ],
     output,
   );
+}
+
+function abridged(items: readonly string[]): readonly string[] {
+  return items.length <= MAX_LISTED
+    ? items
+    : [items[0]!, `${items.length - 2} more`, items.at(-1)!];
 }
 
 function shownCounters(counters: Counters): string[] {
@@ -77,7 +93,7 @@ export function reportRows(
 
 /** A part that was left in HDFS has no record count and no checksum. */
 function partLines(parts: JobResult['parts'], { style, width }: Output): string[] {
-  const lines = parts.slice(0, MAX_PARTS_LISTED).map(({ name, records, bytes, sha256 }) => {
+  const lines = parts.slice(0, MAX_LISTED).map(({ name, records, bytes, sha256 }) => {
     const count = records === null ? '' : plural(records, 'record');
     const line = `  ${name} ${count.padStart(18)}  ${formatBytes(bytes).padStart(9)}`;
     const checksum = `  ${sha256?.slice(0, 16)}`;

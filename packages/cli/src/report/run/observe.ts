@@ -1,6 +1,12 @@
 // Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
-import { isLispingError, plural, toLispingError, type LispingError } from '@lisping/core';
-import { isSource } from '@lisping/driver';
+import {
+  describePass,
+  isLispingError,
+  plural,
+  toLispingError,
+  type LispingError,
+} from '@lisping/core';
+import { isSource, nameOf } from '@lisping/driver';
 import { encodeRealRun, renderReport } from '@lisping/report';
 import type { RealRun, Report, ReportedProblem } from '@lisping/report';
 import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
@@ -11,7 +17,7 @@ import { lispingVersion } from '../../version.ts';
 import { reportedProblem, reportedWarning } from '../problem.ts';
 import { validateTraceFiles } from '../trace-files.ts';
 import { commandOf, withoutCredentials } from './command-line.ts';
-import { describePass, type PassLog } from './pass.ts';
+import { realRunOf, type PassLog } from './pass.ts';
 import { validateReportTarget } from './target.ts';
 
 type Finished = Omit<RunResult, 'output'>;
@@ -25,8 +31,8 @@ interface Recording {
   readonly options: RunOptions;
   readonly began: Date;
   readonly passes: PassLog[];
-  /** The number of jobs in the pipeline, of which the later ones may not have started. */
-  planned: number;
+  /** The name of the program. */
+  job: string;
 }
 
 /**
@@ -40,15 +46,16 @@ export async function withReport<Result extends Finished>(
 ): Promise<Result> {
   validateReportTarget(path, options);
   const passes: PassLog[] = [];
-  const recording: Recording = { jobFile, options, began: new Date(), passes, planned: 0 };
+  const recording: Recording = { jobFile, options, began: new Date(), passes, job: '' };
   const observer: RunObserver = {
-    onPass({ name: job, files: all }, planned) {
+    onPass({ name, pass, files: all }, program) {
       const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
       if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
-      recording.planned = planned;
-      passes.push({ job, files, start: performance.now(), events: [], notes: [], gaps: [] });
+      recording.job = nameOf(program);
+      const title = pass === undefined ? name : `Pass ${describePass(pass, program.length)}`;
+      passes.push({ title, files, start: performance.now(), events: [], notes: [], gaps: [] });
     },
     onAttempt: (event) => void passes.at(-1)?.events.push(event),
     onGap(reason) {
@@ -86,7 +93,7 @@ function write(path: string, recording: Recording, outcome: Finished | LispingEr
 }
 
 function reportOf(recording: Recording, outcome: Finished | LispingError): Report {
-  const { jobFile, options, began, passes, planned } = recording;
+  const { jobFile, options, began, passes, job } = recording;
   const now = performance.now();
   const [error, warnings] = isLispingError(outcome) ? [outcome, []] : [null, outcome.warnings];
   const failed = error?.code === 'LISPING_E_INTERRUPTED' ? 'interrupted' : 'failed';
@@ -94,8 +101,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const runs = passes.map((log, index): RealRun => {
     const next = passes[index + 1];
     const ending = next === undefined ? verdict : 'succeeded';
-    const title = planned === 1 ? log.job : `Pass ${index + 1} of ${planned}: ${log.job}`;
-    return { ...describePass(log, next?.start ?? now), title, ending };
+    return { ...realRunOf(log, next?.start ?? now), title: log.title, ending };
   });
   const lanes = Math.max(...runs.map(({ nodes }) => nodes.size));
   const files = passes[0]?.files ?? [];
@@ -103,7 +109,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const gaps = new Set(passes.flatMap((log) => log.gaps.map(({ reason }) => reason)));
   return {
     version: lispingVersion(),
-    job: passes.map(({ job }) => job).join(' + '),
+    job,
     verdict,
     command: jobFile === null ? '' : commandOf(jobFile, options),
     facts: [

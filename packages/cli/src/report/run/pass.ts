@@ -8,7 +8,7 @@ import { withoutCredentials } from './command-line.ts';
 
 /** What has been observed of a pass. Times are readings of `performance.now()`. */
 export interface PassLog {
-  readonly job: string;
+  readonly title: string;
   readonly files: readonly FileRef[];
   readonly start: number;
   readonly events: AttemptEvent[];
@@ -18,7 +18,7 @@ export interface PassLog {
 }
 
 /** Describes a pass that ended at `end`. */
-export function describePass(log: PassLog, end: number): Omit<RealRun, 'title' | 'ending'> {
+export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'ending'> {
   const events = log.events.toSorted((a, b) => a.at - b.at);
   const origin = Math.min(log.start, events[0]?.at ?? Infinity);
   const timeOf = (at: number): number => Math.round(1000 * (at - origin));

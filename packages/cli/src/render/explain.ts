@@ -1,0 +1,151 @@
+// Formats the passes of a program as a graph, for `lisping explain`.
+import { describePass, plural, type PassLoop, type SourceRef, type Warning } from '@lisping/core';
+import { warningLines } from './diagnostics/warnings.ts';
+import { escapeControls } from './terminal/escape.ts';
+import { header, row, wrapItems } from './terminal/layout.ts';
+import { formatBytes } from './terminal/numbers.ts';
+import type { Output } from './terminal/output.ts';
+
+interface Operator {
+  readonly text: string;
+  readonly where?: SourceRef | undefined;
+  /** The pass whose output it loads into memory. */
+  readonly side?: number | undefined;
+}
+
+/** Passes are referred to by their index, which starts at 0. */
+export interface ExplainedPass {
+  readonly index: number;
+  readonly name: string;
+  /** Where each input comes from, as in `Origin`, and the operators of its map tasks. */
+  readonly inputs: readonly {
+    readonly input?: string | undefined;
+    readonly pass?: number | undefined;
+    readonly carried?: number;
+    readonly operators: readonly Operator[];
+  }[];
+  /** The passes whose output every task can read whole. */
+  readonly sideInputs: readonly number[];
+  /** The operators of the reduce tasks. The first names the shuffle's key. Empty without a shuffle. */
+  readonly reduce: readonly Operator[];
+  /** The pass runs only if the output has several parts. */
+  readonly isSample: boolean;
+  /** Null for an intermediate pass. `parts` is null if it depends on the input. */
+  readonly output: {
+    readonly directory: string;
+    readonly format: string | null;
+    readonly parts: number | null;
+  } | null;
+}
+
+/** The object that `--json` prints. */
+export interface Explanation {
+  readonly job: string;
+  /** Empty without `--input`. */
+  readonly inputs: readonly {
+    readonly name: string;
+    readonly files: number;
+    readonly bytes: number;
+  }[];
+  readonly passes: readonly ExplainedPass[];
+  readonly loops: readonly (Omit<PassLoop, 'site'> & {
+    readonly last: number;
+    readonly where: SourceRef | undefined;
+  })[];
+  readonly warnings: readonly Warning[];
+}
+
+export function formatExplanation(
+  { job, inputs, passes, loops, warnings }: Explanation,
+  output: Output,
+): string {
+  const place = (where: SourceRef | undefined): string =>
+    where === undefined ? '' : output.style('dim', `  ${escapeControls(where.file)}:${where.line}`);
+  const lines = passes.flatMap((pass) => {
+    const {
+      index,
+      inputs: [first],
+      reduce,
+    } = pass;
+    const around = loops.filter((loop) => loop.first <= index && index <= loop.last).reverse();
+    const headings = around.flatMap(({ first: start, changes, rounds, where }, depth) => {
+      const until =
+        changes === null
+          ? plural(rounds, 'time')
+          : `until pass ${changes + 1} has no rows, at most ${plural(rounds, 'time')}`;
+      return start === index ? [`${'┃ '.repeat(depth)}┏ Repeat ${until}${place(where)}`] : [];
+    });
+    const margin = '┃ '.repeat(around.length);
+    const title =
+      output.style('bold', `Pass ${describePass(pass)}`) +
+      place((reduce[0] ?? first!.operators.at(-1))?.where);
+    const body = edgesOf(pass, passes).map(([edge, items]) =>
+      `  ${edge} ${wrapItems(items.map(escapeControls), ' → ', 6, output.width - margin.length)}`.replaceAll(
+        '\n      ',
+        '\n  │   → ',
+      ),
+    );
+    const ends = loops.some(({ last }) => last === index)
+      ? [`${'┃ '.repeat(around.filter(({ last }) => last > index).length)}┗`, '']
+      : [margin];
+    return [
+      ...headings,
+      ...[title, ...body]
+        .join('\n')
+        .split('\n')
+        .map((line) => margin + line),
+      ...ends,
+    ];
+  });
+  for (const { name, files, bytes } of inputs)
+    lines.push(
+      row(
+        'Input',
+        [...(name === '' ? [] : [name]), plural(files, 'file'), formatBytes(bytes)],
+        output,
+      ),
+    );
+  if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
+  const count = passes.length === 1 ? '1 pass' : `${passes.length} passes`;
+  return `${header('lisping explain', [job, count], output)}${lines
+    .map((line) => line.trimEnd())
+    .join('\n')
+    .trimEnd()}\n`;
+}
+
+/** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */
+function edgesOf(
+  { index, inputs, reduce, isSample, output }: ExplainedPass,
+  passes: readonly ExplainedPass[],
+): [edge: string, items: string[]][] {
+  const describe = ({ text, side }: Operator): string =>
+    side === undefined ? text : `${text} with pass ${side + 1}`;
+  const edges = inputs
+    .map(({ input, pass, carried, operators }): [string, string[]] => {
+      const later = carried === undefined ? '' : `, then pass ${carried + 1} of the previous round`;
+      const source =
+        pass === undefined ? (input === '' ? ['input'] : []) : [`pass ${pass + 1}${later}`];
+      return ['├─ ', [...source, ...operators.map(describe)]];
+    })
+    .filter(([, items]) => items.length > 0);
+  if (reduce.length > 0) edges.push(['╞═ ', ['shuffle', ...reduce.map(describe)]]);
+  const readers = passes.filter(
+    (other) =>
+      other.sideInputs.includes(index) ||
+      other.inputs.some(({ pass, carried }) => pass === index || carried === index),
+  );
+  const target =
+    output === null
+      ? [
+          readers.length === 0
+            ? 'the test of the loop'
+            : `pass ${readers.map((other) => other.index + 1).join(', ')}`,
+          isSample && 'only if the output has several parts',
+        ]
+      : [
+          `output${output.directory && `/${output.directory}`}`,
+          output.format,
+          output.parts && plural(output.parts, 'part'),
+        ];
+  return [...edges, ['└─▶', [target.filter(Boolean).join(', ')]]];
+}

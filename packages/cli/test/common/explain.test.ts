@@ -1,0 +1,44 @@
+// `lisping explain`, and the names that it shares with the summary of a run.
+import { afterAll, expect, test } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+
+const sandbox = createSandbox({
+  'double.ts': `import { fromRows, lines, read } from 'lisping';
+console.log('loading');
+const doubled = read('numbers', lines()).map(Number).iterate(
+  (numbers) => numbers.crossJoin(fromRows([2])).map(([n, factor]) => n * factor),
+  { times: 3 },
+);
+export default doubled.sortBy((n) => n);`,
+  'numbers.txt': '2\n1\n',
+});
+afterAll(() => sandbox.remove());
+
+test('--json has the passes, their edges and the places of their operators', async () => {
+  const result = await sandbox.lisping('explain', 'double.ts', '--input=numbers.txt', '--json');
+  const crossJoin = { text: 'crossJoin', side: 1, where: { file: 'double.ts', line: 4 } };
+  expect(parseJson(result)).toMatchObject({
+    inputs: [{ name: 'numbers', files: 1, bytes: 4 }],
+    passes: [
+      { inputs: [{ input: 'numbers' }], reduce: [], output: null },
+      { name: 'broadcast' },
+      { inputs: [{ pass: 0, carried: 2, operators: [crossJoin, { text: 'map' }] }] },
+      { isSample: true },
+      { reduce: [{ text: 'sortBy a function' }], output: { format: 'jsonLines', parts: 1 } },
+    ],
+    loops: [{ first: 2, last: 2, rounds: 3, where: { line: 3 } }],
+  });
+});
+
+test('the summary of a run has one row for all rounds of a pass', async () => {
+  const explained = await sandbox.lisping('explain', 'double.ts');
+  expect(explained.stdout).toContain('┏ Repeat 3 times  double.ts:3\n┃ Pass 3: map  double.ts:4\n');
+  const { stdout } = await sandbox.lisping(
+    'run',
+    'double.ts',
+    '--input=numbers.txt',
+    '--output=out',
+  );
+  expect(stdout).toMatch(/Pass {2}3: map \| 3 rounds \| 6 → 6 records .*\n +Pass {2}5: sortBy/);
+  expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
+});
