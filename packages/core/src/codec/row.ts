@@ -18,7 +18,7 @@ const TILDE = 0x7e;
  * @throws `LISPING_E_VALUE` for anything else.
  */
 export function encodeRow(row: unknown): string {
-  return JSON.stringify(tagged(row, 0));
+  return encodeValue(row, 0);
 }
 
 /** The inverse of `encodeRow`. Properties keep their order. */
@@ -39,38 +39,62 @@ export function isRowLike(value: unknown): boolean {
   );
 }
 
-/** Returns `value` itself if nothing in it needs a tag. */
-function tagged(value: unknown, depth: number): unknown {
-  if (typeof value === 'string') return value.charCodeAt(0) === TILDE ? `~${value}` : value;
+/** Writes what `JSON.stringify` would write for the tagged value, but faster. */
+function encodeValue(value: unknown, depth: number): string {
+  if (typeof value === 'string') return quoted(value.charCodeAt(0) === TILDE ? `~${value}` : value);
   if (typeof value === 'number') {
-    if (Object.is(value, -0)) return '~z-0';
-    return Number.isFinite(value) ? value : `~z${value}`;
+    if (Object.is(value, -0)) return '"~z-0"';
+    return Number.isFinite(value) ? String(value) : `"~z${value}"`;
   }
-  if (typeof value === 'boolean' || value === null) return value;
-  if (typeof value === 'bigint') return `~n${value}`;
+  if (typeof value === 'boolean' || value === null) return String(value);
+  if (typeof value === 'bigint') return `"~n${value}"`;
   if (typeof value !== 'object' || depth === DEPTH_MAX) throw invalidRowError(value, depth);
-  if (isDate(value)) return `~m${value.getTime()}`;
-  if (value instanceof Uint8Array)
-    return `~b${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
-  const isArray = Array.isArray(value);
-  if (!(isArray ? isPlainArray(value) : isPlainObject(value))) throw invalidRowError(value, depth);
-  const members = value as Record<string, unknown>; // an array's indexes are its keys
-  let copy = members;
-  for (const name of Object.keys(members)) {
-    const member = members[name];
-    const converted = tagged(member, depth + 1);
-    if (converted === member) continue;
-    if (copy === members) copy = (isArray ? value.slice() : { ...value }) as typeof members;
-    copy[name] = converted;
+  let text = '';
+  if (Array.isArray(value) && isPlainArray(value)) {
+    for (const item of value) text += (text === '' ? '' : ',') + encodeValue(item, depth + 1);
+    return `[${text}]`;
   }
-  return copy;
+  // As in `structuredClone`, symbols are not properties.
+  if (Object.getPrototypeOf(value) !== Object.prototype) {
+    if (isDate(value)) return `"~m${value.getTime()}"`;
+    if (value instanceof Uint8Array)
+      return `"~b${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}"`;
+    if (!isPlainObject(value)) throw invalidRowError(value, depth);
+  }
+  for (const name in value)
+    text += (text === '' ? '' : ',') + labelOf(name) + encodeValue(value[name as never], depth + 1);
+  return `{${text}}`;
+}
+
+// oxlint-disable-next-line no-control-regex
+const ESCAPED = /["\\\0-\x1f\ud800-\udfff]/;
+
+function quoted(text: string): string {
+  return ESCAPED.test(text) ? JSON.stringify(text) : `"${text}"`;
+}
+
+/** The text before the value of each property name so far. */
+const labels = new Map<string, string>();
+const LABELS_MAX = 1024;
+
+function labelOf(name: string): string {
+  let label = labels.get(name);
+  if (label === undefined) {
+    if (labels.size === LABELS_MAX) labels.clear();
+    labels.set(name, (label = `${quoted(name)}:`));
+  }
+  return label;
 }
 
 /** Changes a parsed value in place. */
 function untagged(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(untagged);
   if (typeof value === 'object' && value !== null) {
-    const members = value as Record<string, unknown>; // an array's indexes are its keys
-    for (const name of Object.keys(members)) members[name] = untagged(members[name]);
+    const members = value as Record<string, unknown>;
+    for (const name in members) {
+      const member = members[name];
+      if (typeof member !== 'number') members[name] = untagged(member);
+    }
   }
   if (typeof value !== 'string' || value.charCodeAt(0) !== TILDE) return value;
   const text = value.slice(2);

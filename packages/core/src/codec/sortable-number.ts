@@ -22,8 +22,12 @@ export function encodeSortable(value: unknown): string {
   return value < 0 ? hex(~high) + hex(~low) : hex(high ^ SIGN) + hex(low);
 }
 
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
 function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, '0');
+  return (
+    HEX[word >>> 24]! + HEX[(word >>> 16) & 255]! + HEX[(word >>> 8) & 255]! + HEX[word & 255]!
+  );
 }
 
 export function decodeSortable(encoded: string): number {

@@ -43,8 +43,9 @@ function notFiniteError(value: unknown): InvalidValueError {
 
 function growLow(total: ExactTotal, value: number): void {
   growExpansion(total.low, value);
-  const largest = total.low.at(-1);
-  if (largest !== undefined && Math.abs(largest) >= HIGH) {
+  const { length } = total.low;
+  const largest = length === 0 ? 0 : total.low[length - 1]!;
+  if (Math.abs(largest) >= HIGH) {
     total.low.pop();
     growExpansion(total.high, largest / SCALE);
   }
@@ -56,14 +57,15 @@ function growExpansion(parts: number[], value: number): void {
   let kept = 0;
   for (let i = 0; i < parts.length; i++) {
     const part = parts[i]!;
-    const [larger, smaller] = Math.abs(rest) < Math.abs(part) ? [part, rest] : [rest, part];
-    const rounded = larger + smaller;
-    const error = smaller - (rounded - larger);
+    // Knuth's TwoSum: `rounded + error` is exactly `rest + part`.
+    const rounded = rest + part;
+    const added = rounded - rest;
+    const error = rest - (rounded - added) + (part - added);
     if (error !== 0) parts[kept++] = error;
     rest = rounded;
   }
-  parts.length = kept;
-  if (rest !== 0) parts.push(rest);
+  if (rest !== 0) parts[kept++] = rest;
+  while (parts.length > kept) parts.pop(); // much faster than setting the length
 }
 
 /** Rounds the total to the nearest double, ties to even. */

@@ -46,6 +46,7 @@ const usesOnlyKeys = ({ kind }: Join): boolean => kind === 'semi' || kind === 'a
 
 export function shuffleJoin(operator: Operator, join: Join): Node {
   const { kind } = join;
+  const keepsLeft = kind !== 'inner' && kind !== 'semi';
   const inputOf = (
     node: Node,
     selector: unknown,
@@ -70,7 +71,7 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
   const shuffle: Shuffle = {
     kind: 'shuffle',
     inputs: [
-      inputOf(join.left, join.key, LEFT, kind !== 'inner' && kind !== 'semi'),
+      inputOf(join.left, join.key, LEFT, keepsLeft),
       inputOf(join.other, join.otherKey, OTHER, kind === 'full'),
     ],
     sortsValues: true,
@@ -80,6 +81,8 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
         const matches: unknown[] = [];
         let [bytes, isMatched] = [0, false];
         for (const value of values) {
+          // The rest of the values are rows of the left side, and none has a match.
+          if (matches.length === 0 && !keepsLeft && value.startsWith(LEFT)) return;
           const row = value.length === 1 ? null : decodeRow(value.slice(1));
           if (value.startsWith(LEFT)) {
             isMatched = true;
