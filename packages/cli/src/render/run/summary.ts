@@ -93,9 +93,11 @@ export function reportRows(
 
 /** A part that was left in HDFS has no record count and no checksum. */
 function partLines(parts: JobResult['parts'], { style, width }: Output): string[] {
-  const lines = parts.slice(0, MAX_LISTED).map(({ name, records, bytes, sha256 }) => {
+  const listed = parts.slice(0, MAX_LISTED);
+  const nameWidth = Math.max(...listed.map(({ name }) => name.length));
+  const lines = listed.map(({ name, records, bytes, sha256 }) => {
     const count = records === null ? '' : plural(records, 'record');
-    const line = `  ${name} ${count.padStart(18)}  ${formatBytes(bytes).padStart(9)}`;
+    const line = `  ${escapeControls(name).padEnd(nameWidth)} ${count.padStart(18)}  ${formatBytes(bytes).padStart(9)}`;
     const checksum = `  ${sha256?.slice(0, 16)}`;
     const isShown = sha256 !== null && line.length + checksum.length <= width;
     return isShown ? line + style('dim', checksum) : line;
