@@ -74,8 +74,14 @@ export class ScheduleFactory {
   constructor(options: ScheduleFactoryOptions) {
     this.options = options;
     const { jobName, splitBytes, reduces } = options;
+    // The wire codec restricts an id, whereas a name may be any text.
+    const id =
+      jobName
+        .replaceAll(/[^\w-]+/g, '-')
+        .replace(/^[_-]+/, '')
+        .slice(0, 90) || 'job';
     this.spec = {
-      job: jobId(jobName),
+      job: jobId(id),
       name: jobName,
       // The workload has the input, the code and its parameters, so nothing resolves these.
       input: 'input',
@@ -86,7 +92,7 @@ export class ScheduleFactory {
       pass: 0,
       parameters: {},
     };
-    this.secondSpec = { ...this.spec, job: jobId(`${jobName}-again`), output: 'output-again' };
+    this.secondSpec = { ...this.spec, job: jobId(`${id}-again`), output: 'output-again' };
   }
 
   /** The number of map tasks. */
