@@ -1,4 +1,4 @@
-// Checks a job or a pipeline on the calling thread. The driver plans each pass. In place of running it,
+// Checks a job, a pipeline or a dataset on the calling thread. The driver plans each pass. In place of running it,
 // this samples its input and tests each property on the sample.
 import { setImmediate } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
@@ -14,11 +14,13 @@ import type { Engine, InputArgument, PassPlan } from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { withJobDirectory } from '@lisping/runtime';
 import type { Subject, SubjectOptions } from './harness.ts';
-import { PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
+import { siteOf } from './properties/dataset.ts';
+import { propertiesOf, ROOT_CAUSES } from './properties/index.ts';
 import { blockedBy } from './properties/invariance.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
-import type { CheckResult, PropertyName, PropertyResult, Skew } from './result.ts';
+import type { InputRecord } from './records.ts';
+import type { CheckedPass, CheckResult, PropertyName, PropertyResult, Skew } from './result.ts';
 import { bytesOf } from './sample/read.ts';
 import { samplePass, selectsAll, type Sample } from './sample/sample.ts';
 import { measureSkew } from './skew.ts';
@@ -48,8 +50,11 @@ interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' |
   readonly fileSystems?: FileSystems;
 }
 
+/** Unless the whole input is tested, a loop ends after this many rounds. */
+const ROUNDS_MAX = 3;
+
 /**
- * Checks the passes of a pipeline, or a single job. It yields to the event loop between properties.
+ * Checks the passes of a program. It yields to the event loop between properties.
  *
  * @throws `LISPING_E_USAGE` if there is no input or it has no records, the errors of reading it,
  * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
@@ -59,7 +64,11 @@ export function checkJobs(
   settings: CheckSettings,
   host: CheckHost = {},
 ): Promise<CheckResult> {
-  return withJobDirectory((directory) => checkIn(directory, jobs, settings, host));
+  return withJobDirectory((directory) => checkIn(directory, jobs, settings, host)).catch(
+    (error: unknown) => {
+      throw isLispingError(error) ? error.with({ where: host.locate?.(error) }) : error;
+    },
+  );
 }
 
 async function checkIn(
@@ -82,43 +91,65 @@ async function checkIn(
   const inputBytes = [...inputs.files.values()].flat().reduce((sum, { size }) => sum + size, 0);
   const properties: PropertyResult[] = [];
   const skew: (Skew | null)[] = [];
-  let size: CheckResult['sample'] | undefined;
-  let isWhole = true;
+  const passes = new Map<number, CheckedPass>();
+  /** The largest selection from each input of the program. */
+  const selections = new Map<string | undefined, readonly InputRecord[]>();
+  /** The passes whose output is not that of a real run. */
+  const partial = new Set<number | undefined>();
+  const roundsMax = settings.sample === 'all' ? Infinity : ROUNDS_MAX;
+  let size: Pick<CheckResult['sample'], 'isWhole' | 'rounds'> = { isWhole: true };
   let failure: LispingError | undefined;
 
   const runPass: Engine['runPass'] = async (plan) => {
-    const { index: pass, reduces } = plan;
+    const { index: pass, reduces, dataset, loops = [] } = plan;
     const job = jobs[pass]!;
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate, env };
-    const sample = located(locate, () =>
-      samplePass(
-        { ...options, sample: settings.sample, open: fileSystems.open },
-        plan.files,
-        isWhole,
-      ),
+    const upstream = (job.links?.origins ?? [])
+      .flatMap((origin) => (origin.input === undefined ? [origin.pass, origin.carried] : []))
+      .concat(Object.values(job.links?.sideFiles ?? {}));
+    const sample = samplePass(
+      { ...options, sample: settings.sample, open: fileSystems.open },
+      plan.files,
+      !upstream.some((each) => partial.has(each)),
     );
     const { records } = sample.selected;
-    if (records.length === 0) throw noRecordsError(job);
-    size ??= { records: records.length, bytes: bytesOf(records), inputBytes, isWhole: true };
+    if (records.length === 0 && !dataset) throw noRecordsError(job);
+    for (const [at, { origin }] of plan.inputs.entries()) {
+      const own = records.filter(({ input = 0 }) => input === at);
+      const largest = selections.get(origin?.input) ?? [];
+      if (origin?.pass === undefined && own.length > largest.length)
+        selections.set(origin?.input, own);
+    }
+    if (!sample.isWhole) partial.add(pass);
+    const cutShort = loops.filter(
+      ({ rounds }) => Math.min(rounds - 1, plan.pass!.round!) >= roundsMax,
+    );
+    for (const { next } of cutShort) partial.add(next);
+    if (cutShort.length > 0) size = { isWhole: false, rounds: roundsMax };
     if (!selectsAll(sample)) size = { ...size, isWhole: false };
-    isWhole = sample.isWhole;
 
-    const tested = await testPass(sample);
+    const { error, parts, counters } = sample.outcome;
+    const isFirst = !passes.get(pass)?.recordsIn;
+    if (isFirst) passes.set(pass, describePass(plan, sample));
+    // The sample of a total sort has the same functions and rows as the sort.
+    const isDue =
+      records.length > 0 && !dataset?.isSample && (isFirst || settings.sample === 'all');
+    const tested = isDue || error !== null ? await testPass(sample) : [];
     const failed = tested.find(({ status }) => status === 'failed');
     failure ??= failed && propertyError(failed).with({ pass: plan.pass });
     properties.push(...tested);
-    const { error, parts, counters } = sample.outcome;
     // The selection favors some keys, so only the scanned records show how heavy each one is.
-    if (error === null) skew.push(measureSkew(sample.scanned));
-    const isEmpty = error === null && parts.every(({ length }) => length === 0);
+    if (error === null && isFirst) skew.push(measureSkew(sample.scanned));
+    // The later passes of a dataset may have other inputs.
+    const isEmpty = error === null && !dataset && parts.every(({ length }) => length === 0);
     return {
       parts:
         error !== null || isEmpty
           ? null
           : parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })),
       counters,
-      isPartial: !isWhole,
+      isPartial: partial.size > 0,
       warnings: [
         ...(isEmpty ? [noOutputWarning(sample, plan, jobs)] : []),
         ...propertyWarnings(tested),
@@ -132,6 +163,7 @@ async function checkIn(
     splitBytes: null,
     parameters,
     strict: false,
+    roundsMax,
     warnings,
   };
   const { summary } = await runPasses(
@@ -139,16 +171,31 @@ async function checkIn(
     { ...request, environment: jobEnvironment(env, {}) },
     { runPass },
   );
+  const selected = [...selections.values()].flat();
+  if (selected.length === 0) throw noRecordsError({ ...jobs[0]!, name: summary.job });
   return {
     job: summary.job,
+    ...(jobs[0]!.operators && { isDataset: true }),
     seed,
     verdict: failure === undefined ? 'passed' : 'failed',
-    sample: size!,
+    sample: { records: selected.length, bytes: bytesOf(selected), inputBytes, ...size },
+    passes: [...passes.values()],
     properties,
     skew: skew.filter((each) => each !== null),
     warnings: summary.warnings,
     ...(failure && { error: failure.toJSON() }),
   };
+}
+
+function describePass(
+  { index, name, reduces, dataset }: PassPlan,
+  { scanned, outcome }: Sample,
+): CheckedPass {
+  const operator = dataset?.shuffle ?? dataset?.inputs[0]?.at(-1);
+  const where = operator && siteOf(scanned, operator);
+  const recordsOut = outcome.counters[`lisping.${reduces === 0 ? 'map' : 'reduce'}_output_records`];
+  const counts = { recordsIn: scanned.records.length, recordsOut: recordsOut ?? 0 };
+  return { index, name, ...(where && { where }), ...counts };
 }
 
 async function testPass(sample: Sample): Promise<PropertyResult[]> {
@@ -167,7 +214,7 @@ async function testPass(sample: Sample): Promise<PropertyResult[]> {
   else await test('runs', () => runs(sample));
   if (outcome.error !== null) return results;
   const untested = untestedOn(selected);
-  for (const [name, property] of PROPERTIES) {
+  for (const [name, property] of propertiesOf(selected.job)) {
     await test(name, () => {
       const cause = results.find(
         (each) => each.status === 'failed' && ROOT_CAUSES[name]?.includes(each.name),
@@ -199,22 +246,16 @@ function untestedOn({ job, records, run }: Subject): Partial<Record<PropertyName
   const pairs = counters['lisping.map_output_records'];
   if (pairs === 0) {
     return Object.fromEntries(
-      NEED_PAIRS.map((name) => [name, 'Not tested: map() emitted nothing']),
+      NEED_PAIRS.map((name) => [
+        name,
+        `Not tested: ${job.operators ? 'no row reached it' : 'map() emitted nothing'}`,
+      ]),
     );
   }
   // A cleanup function emits more values when there are more splits.
   if (pairs !== counters['lisping.reduce_input_groups'] || job.mapCleanup !== null) return {};
   const message = 'Not tested: no key in the sample has more than one value';
   return { 'value-order': message, combiner: message };
-}
-
-/** Adds the place in the job's source to an error from its `source` or input format. */
-function located<T>(locate: SubjectOptions['locate'], action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    throw isLispingError(error) ? error.with({ where: locate(error) }) : error;
-  }
 }
 
 function noRecordsError({ source, name }: AnyJob): LispingError {

@@ -8,6 +8,7 @@ import {
   isOutputFormat,
   recordText,
   segmentSource,
+  SOURCE_FILE,
   sumCounters,
   withInput,
   type AnyJob,
@@ -246,8 +247,13 @@ function runTasks(
   const parts: Uint8Array[] = [];
   const counters: Counters[] = [];
   const segments: (readonly Segment[])[] = [];
-  for (const [task, records] of plan.splits.flatMap(byFile).entries()) {
-    const { file, input } = records[0]!;
+  const tasks = plan.splits.flatMap(byFile).map((records) => ({ ...records[0]!, records }));
+  // A source has a task even without records, whose cleanup may emit.
+  for (const [input, { source, mapCleanup }] of subject.job.mappers?.entries() ?? []) {
+    if (source !== null && mapCleanup !== null && tasks.every((task) => task.input !== input))
+      tasks.push({ file: SOURCE_FILE, offset: 0, value: null, input, records: [] });
+  }
+  for (const [task, { file, input, records }] of tasks.entries()) {
     const mapTask = createMapTask({ ...shared, job: jobOfTask(input), task, file });
     mapTask.start();
     tracker.where = () => mapTask.where();

@@ -13,9 +13,8 @@ export type {
 
 // Testing single properties, for `lisping sim`.
 export type { Subject } from './harness.ts';
-export { PROPERTIES } from './properties/index.ts';
-export { retry } from './properties/retry.ts';
-export { state } from './properties/state.ts';
+export { hasCustomFold, showEncodedRow } from './properties/dataset.ts';
+export { propertiesOf } from './properties/index.ts';
 export { samplePass, selectsAll, type Sample, type SampleOptions } from './sample/sample.ts';
 export { sharedStateWarnings } from './shared-state.ts';
 export { propertyError, propertyWarnings } from './verdict.ts';

@@ -1,5 +1,5 @@
 // The parsed input records on which properties are tested.
-import { recordText } from '@lisping/core';
+import { isDate, recordText } from '@lisping/core';
 import type { Counterexample } from './result.ts';
 
 /** A record as `map` receives it, and its position for `context.input`. */
@@ -26,6 +26,7 @@ export function describeRecords(records: readonly InputRecord[]): Counterexample
 export function snapshot(value: unknown, depth = 0): unknown {
   if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
+  if (isDate(value)) return new Date(value.getTime());
   if (Array.isArray(value)) return value.map((item) => snapshot(item, depth + 1));
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== null && prototype !== Object.prototype) return value;

@@ -1,9 +1,10 @@
 // The result of checking a job. It is plain data, because it crosses threads and is the `--json`.
-import type { ErrorCode, ErrorReport, SourceRef, Warning } from '@lisping/core';
+import type { ErrorCode, ErrorReport, PassRef, SourceRef, Warning } from '@lisping/core';
 
 /** A property that a correct job has. */
 export type PropertyName =
   | 'runs'
+  | 'purity'
   | 'value-order'
   | 'splits'
   | 'combiner'
@@ -75,10 +76,22 @@ export interface Skew {
   } | null;
 }
 
+/** A pass that a check has run. In a loop, the numbers are those of its first round with records. */
+export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
+  /** In a dataset program, the place of the operator that it is named after. */
+  readonly where?: SourceRef;
+  /** The number of records that it ran on. If it is 0, the pass was not tested. */
+  readonly recordsIn: number;
+  /** The number of records that it wrote. */
+  readonly recordsOut: number;
+}
+
 /** The outcome of `lisping check`. */
 export interface CheckResult {
-  /** The job's name. For a pipeline, the names joined by ` + `. */
+  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
   readonly job: string;
+  /** Present if the program is a dataset. */
+  readonly isDataset?: true;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
   /** `failed` if any property failed. */
@@ -90,10 +103,14 @@ export interface CheckResult {
     readonly inputBytes: number;
     /** Whether every pass was tested on its whole input. */
     readonly isWhole: boolean;
+    /** Present if a loop was ended early: the number of its rounds that ran. */
+    readonly rounds?: number;
   };
-  /** One result for each property of each pass. */
+  /** The passes that have run. */
+  readonly passes: readonly CheckedPass[];
+  /** One result for each property of each pass that was tested. */
   readonly properties: readonly PropertyResult[];
-  /** One for each pass that shuffles pairs. */
+  /** One for each pass that shuffles pairs. In a dataset, only for those that hold groups of rows. */
   readonly skew: readonly Skew[];
   /** The warnings of the job, and one for each property whose status is `warning`. */
   readonly warnings: readonly Warning[];

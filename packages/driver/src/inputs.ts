@@ -191,7 +191,7 @@ async function bindInputs(
 
 function splitName(given: InputArgument, hasNames: boolean): [string | undefined, InputSource] {
   if (typeof given !== 'string')
-    return 'source' in given ? [given.name, given.source] : [undefined, given];
+    return 'source' in given ? [given.name || undefined, given.source] : [undefined, given];
   const [, name, path = given] = (hasNames && /^([\w-]+)=(.+)$/s.exec(given)) || [];
   return [name, path];
 }

@@ -1,6 +1,8 @@
 // The properties that `lisping check` tests on each pass.
+import type { AnyJob } from '@lisping/core';
 import type { PropertyName } from '../result.ts';
 import { combiner, combinerTypes } from './combiner.ts';
+import { DATASET_PROPERTIES } from './dataset.ts';
 import { environment } from './environment.ts';
 import { fold } from './fold.ts';
 import { groupMemory } from './group-memory.ts';
@@ -22,8 +24,14 @@ export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>>
   'value-order': ['partition', 'retry', 'state'],
 };
 
+type Properties = readonly (readonly [PropertyName, Property])[];
+
 /** In the order in which they are tested. The job runs without an error on `subject.records`. */
-export const PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
+export function propertiesOf({ operators }: AnyJob): Properties {
+  return operators ? DATASET_PROPERTIES : JOB_PROPERTIES;
+}
+
+const JOB_PROPERTIES: Properties = [
   // Tasks depend on nothing but their input.
   ['partition', partition],
   ['retry', retry],

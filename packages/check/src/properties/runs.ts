@@ -1,9 +1,9 @@
 // The job runs on its own input without an error. The other properties depend on this one.
 import type { ErrorCode, LispingError } from '@lisping/core';
-import type { Subject } from '../harness.ts';
+import type { Pair, Subject } from '../harness.ts';
 import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
-import type { Sample } from '../sample/sample.ts';
+import { isFromReduce, type Sample } from '../sample/sample.ts';
 import { shrink } from '../shrink.ts';
 
 /** Errors that violate a more specific property. */
@@ -14,19 +14,27 @@ const PROPERTY_OF_ERROR: Partial<Record<ErrorCode, PropertyName>> = {
 };
 
 /** @throws The job's error if the command is at fault, as with a missing parameter. */
-export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyResult {
+export function runs({
+  scanned,
+  outcome,
+  rejected,
+  isWhole,
+  isInputWhole,
+}: Sample): PropertyResult {
   const base = { name: 'runs', pass: scanned.pass } as const;
   const error = outcome.error ?? rejected;
   if (error === null) {
-    const message = `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
+    const message = scanned.job.operators
+      ? 'The passes run without an error'
+      : `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
     return { ...base, status: 'passed', message };
   }
   if (error.exit !== 1) throw error;
   const { code, message, hint, where } = error;
   const records = describeRecords(causeOf(error, scanned));
   // The input of a later pass is then not what a real run would give it: its totals are too low.
-  const isLaterOnSample = !isWhole && scanned.pass > 0;
-  const mayBeIncomplete = isLaterOnSample || (!isWhole && code === 'LISPING_E_REDUCE_THREW');
+  const isLaterOnSample = !isInputWhole || (!isWhole && scanned.pass > 0 && !scanned.job.operators);
+  const mayBeIncomplete = isLaterOnSample || (!isWhole && isFromReduce(error));
   const status = outcome.error === null || isLaterOnSample ? 'warning' : 'failed';
   const untested =
     status === 'warning' && outcome.error !== null ? ' The check stopped at this error.' : '';
@@ -48,14 +56,17 @@ export function runs({ scanned, outcome, rejected, isWhole }: Sample): PropertyR
 function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] {
   const { record: at, code, message } = error;
   if (at === undefined) return [];
-  const record = subject.records.find(
+  const found = subject.records.filter(
     ({ file, offset }) => file === at.input && offset === at.offset,
   );
-  const key = Buffer.from(at.text).toString('latin1');
+  const { operators } = subject.job;
+  const bytes = Buffer.from(at.text).toString('latin1');
+  const hasKey = ({ key, keyBytes }: Pair): boolean =>
+    operators && subject.reduces > 0
+      ? operators.showKey(String(key)) === at.text
+      : keyBytes === bytes;
   const suspects =
-    record === undefined
-      ? subject.records.filter((each) => subject.pairsOf(each).some((p) => p.keyBytes === key))
-      : [record];
+    found.length > 0 ? found : subject.records.filter((each) => subject.pairsOf(each).some(hasKey));
   // Each candidate would wait for the timeout.
   if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, RECORDS_SHOWN_MAX);
   const shrunk = (records: readonly InputRecord[]): readonly InputRecord[] | undefined =>

@@ -30,6 +30,8 @@ export interface Sample {
   readonly scanned: Subject;
   /** Whether the scanned records are all that the pass would get in a real run. */
   readonly isWhole: boolean;
+  /** False if it reads the output of a pass that ran on part of its input. */
+  readonly isInputWhole: boolean;
   /** The run on the scanned records. Unless they are whole, it skips the `rejected` keys. */
   readonly outcome: Pick<Outcome, 'parts' | 'counters' | 'error'>;
   /** The first error of `reduce` on a key that may only lack some of its records. */
@@ -59,7 +61,7 @@ export function samplePass(
   const isWhole = isInputWhole && !scan.hasGaps;
   const failed = (error: LispingError): Sample => {
     const outcome = { parts: [], counters: {}, error };
-    return { scanned, isWhole, outcome, rejected: null, selected: scanned };
+    return { scanned, isWhole, isInputWhole, outcome, rejected: null, selected: scanned };
   };
   if (scan.survey.error !== null) return failed(scan.survey.error);
 
@@ -75,6 +77,7 @@ export function samplePass(
   return {
     scanned,
     isWhole,
+    isInputWhole,
     outcome: { parts: outcome.parts, counters, error: null },
     rejected,
     selected: selected ?? scanned,
@@ -110,9 +113,16 @@ function runScanned(
   isWhole: boolean,
 ): { outcome: Outcome; rejected: LispingError | null } {
   const outcome = subject.run({ splits: [subject.records] });
-  if (isWhole || outcome.error?.code !== 'LISPING_E_REDUCE_THREW')
-    return { outcome, rejected: null };
+  if (isWhole || !isFromReduce(outcome.error)) return { outcome, rejected: null };
   return { outcome: runLeniently(subject).outcome, rejected: outcome.error };
+}
+
+/** Whether the user's code threw on the values of a key. */
+export function isFromReduce(error: LispingError | null): boolean {
+  if (error?.code === 'LISPING_E_REDUCE_THREW') return true;
+  return (
+    error?.code === 'LISPING_E_OPERATOR_THREW' && /^reduce-\d+$/.test(error.record?.input ?? '')
+  );
 }
 
 /** Runs the pass, and skips the keys for which `reduce` throws. */

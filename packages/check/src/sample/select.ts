@@ -93,7 +93,7 @@ export function select(
   };
   // Keys that occur in several files or several records may be rare, so they come first.
   fill(
-    ranked.filter((group) => group[0]!.file !== group.at(-1)!.file),
+    ranked.filter((group) => byFile([group[0]!, group.at(-1)!]).length > 1),
     count / 3,
   );
   fill(

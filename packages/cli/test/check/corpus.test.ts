@@ -55,6 +55,10 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
   ['median-in-memory', 'group-memory', 'warning', LOG],
   ['error-log', 'side-effects', 'failed', { ...LOG, parameters: { log: sandbox.file('log') } }],
   ['push-metrics', 'side-effects', 'failed', LOG],
+  ['dataset-row-numbers', 'purity', 'failed', ORDERS],
+  ['dataset-truncated-date', 'purity', 'failed', ORDERS],
+  ['dataset-running-maximum', 'state', 'failed', ORDERS],
+  ['dataset-first-order', 'fold', 'failed', ORDERS],
 ];
 
 /** A right job gets no warnings other than those listed. */
@@ -72,6 +76,7 @@ const RIGHT: [job: string, Options, warnings?: Property['name'][]][] = [
   ['strict-parser', LOG],
   ['folded-words', REVIEWS],
   ['timed', { ...EVENTS, env: { REGION: 'eu' } }],
+  ['dataset-shop', { ...SHOP, reduces: 2 }],
 ];
 
 const example = (...names: string[]): string => here('../../../../examples', ...names);
@@ -82,11 +87,16 @@ test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
     ...options,
     seed,
   });
-  const found = properties.find((property) => property.name === name);
+  const found = properties.find((property) => property.name === name && property.status === status);
   expect(found?.status, JSON.stringify(properties, null, 2)).toBe(status);
   if (status === 'failed') {
     expect(verdict).toBe('failed');
     expect(found?.counterexample?.records.length).toBeGreaterThan(0);
+  }
+  if (job.startsWith('dataset')) {
+    // It names the operator, and shows a Date without the tag of its encoding.
+    expect(`${found?.where?.file} ${found?.message}`).toContain(`${job}.ts`);
+    expect(JSON.stringify(found)).not.toContain('~m');
   }
   for (const { counterexample } of properties) {
     expect(counterexample?.records.length ?? 0).toBeLessThanOrEqual(5);

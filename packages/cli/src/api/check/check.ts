@@ -7,8 +7,9 @@ import type { TestOptions } from '../test-options.ts';
 export type CheckOptions = TestOptions<CheckProgress>;
 
 /**
- * Tests the properties of a job or a pipeline on a sample of its input as `lisping check` does, and
- * resolves to what `--json` reports. A job that fails resolves too, with its `verdict` and `error`.
+ * Tests the properties of a job, a pipeline or a dataset on a sample of its input as `lisping
+ * check` does, and resolves to what `--json` reports. A job that fails resolves too, with its
+ * `verdict` and `error`.
  *
  * @param job - The path or URL of a job file, which runs on a worker thread and gets the command's
  * verdict. Or a job object, which runs on the calling thread: its tasks share their state.

@@ -9,18 +9,25 @@ import type { Output } from '../terminal/output.ts';
 
 const KEY_WIDTH = 28;
 const BAR_WIDTH = 16;
+const HOT_KEY_ROWS = 100;
+const HOT_KEY_SHARE = 0.1;
 
 export function skewLines(
   skew: CheckResult['skew'][number],
   isWhole: boolean,
+  isDataset: boolean,
   output: Output,
 ): string[] {
   const { pairs, keys, combined, partitions } = skew;
+  const unit = isDataset ? 'row' : 'pair';
+  // A dataset has many passes, so only those with a hot key are shown.
+  if (isDataset && skew.heaviest[0]!.pairs < Math.max(HOT_KEY_ROWS, pairs * HOT_KEY_SHARE))
+    return [];
   const source = isWhole
     ? 'in the whole input'
     : `in a sample of ${plural(skew.records, 'record')}`;
   const lines = [
-    row('Skew', `${plural(pairs, 'pair')} with ${plural(keys, 'key')} ${source}`, output),
+    row('Skew', `${plural(pairs, unit)} with ${plural(keys, 'key')} ${source}`, output),
     ...heaviestLines(skew, output),
   ];
   if (partitions !== null) {
@@ -29,11 +36,12 @@ export function skewLines(
     lines.push(
       row(
         'Partitions',
-        `With ${plural(count, 'reduce')}, the largest gets ${plural(largest, 'pair')}, ${ratio}`,
+        `With ${plural(count, 'reduce')}, the largest gets ${plural(largest, unit)}, ${ratio}`,
         output,
       ),
     );
   }
+  if (isDataset) return lines;
   const saving =
     combined === null
       ? 'None: every pair is shuffled'

@@ -12,6 +12,7 @@ function summarize(...properties: PropertyResult[]): string {
     seed: 's',
     verdict: 'failed',
     sample: { records: 9, bytes: 90, inputBytes: 90, isWhole: true },
+    passes: [{ index: 0, name: 'job', recordsIn: 9, recordsOut: 9 }],
     properties,
     skew: [],
     warnings: [],
@@ -97,7 +98,7 @@ test.each([
   [false, /PASSED +On a sample only.*--sample all.\n +Rerun +again\n$/],
 ])('says whether a pass is on a sample: whole input %s', (isWhole, expected) => {
   const sample = { records: 9, bytes: 90, inputBytes: 900, isWhole };
-  const empty = { job: 'job', seed: 's', properties: [], skew: [], warnings: [] };
+  const empty = { job: 'job', seed: 's', passes: [], properties: [], skew: [], warnings: [] };
   const run = { wallMilliseconds: 1, rerunCommand: 'again' };
   expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, TERMINAL)).toMatch(
     expected,

@@ -1,7 +1,7 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import { plural } from '@lisping/core';
+import { describePass, formatCount, plural } from '@lisping/core';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';
@@ -9,6 +9,8 @@ import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../terminal
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { skewLines } from './skew.ts';
+
+type CheckedPass = CheckResult['passes'][number];
 
 /** The header is printed first, so the seed is known even if the run crashes. */
 export function formatCheckHeader(job: string, seed: string, output: Output): string {
@@ -30,26 +32,26 @@ export function formatCheckSummary(
   },
   output: Output,
 ): string {
-  const { properties, warnings, sample, skew } = result;
+  const { properties, warnings, sample, skew, isDataset = false } = result;
   const shown = distinctFindings(result);
-  const passes = [...new Set(properties.map(({ pass }) => pass))].map((pass) => {
-    const lines = properties
-      .filter((property) => property.pass === pass)
-      .map((property) => propertyLine(property, shown.includes(property), output));
-    const title = hasSeveralPasses(result)
-      ? [`  ${output.style('bold', passTitle(result, pass))}`]
-      : [];
-    const measured = skew.filter((entry) => entry.pass === pass);
-    return sections([
-      [...title, ...lines],
-      ...measured.map((entry) => skewLines(entry, sample.isWhole, output)),
-    ]);
+  const linesOf = (some: readonly PropertyResult[]): string[] =>
+    some.map((property) => propertyLine(property, shown.includes(property), output));
+  const passes = result.passes.map((pass) => {
+    const title = `  ${output.style('bold', passTitle(pass))}`;
+    const skewed = skew
+      .filter((entry) => entry.pass === pass.index)
+      .flatMap((entry) => skewLines(entry, sample.isWhole, isDataset, output));
+    if (isDataset) return [title + rowCounts(pass, output), ...skewed].join('\n');
+    const lines = linesOf(properties.filter((property) => property.pass === pass.index));
+    return sections([hasSeveralPasses(result) ? [title, ...lines] : lines, skewed]);
   });
-  const size = sample.isWhole
-    ? 'the whole input'
-    : `${formatBytes(sample.bytes)} of ${formatBytes(sample.inputBytes)}`;
+  const size = sample.isWhole ? ['the whole input'] : [];
+  // Parsed records can be larger than their files.
+  if (!sample.isWhole && sample.bytes < sample.inputBytes)
+    size.push(`${formatBytes(sample.bytes)} of ${formatBytes(sample.inputBytes)}`);
+  if (sample.rounds !== undefined) size.push(`the first ${sample.rounds} rounds of a loop`);
   const totals = [
-    row('Sample', [plural(sample.records, 'record'), size], output),
+    row('Sample', [plural(sample.records, 'record'), ...size], output),
     row(
       'Properties',
       statusCounts(
@@ -58,6 +60,7 @@ export function formatCheckSummary(
       ),
       output,
     ),
+    ...untestedRows(result, output),
     row('Duration', formatDuration(wallMilliseconds), output),
   ];
   // The failures come last, where the reader looks first.
@@ -65,7 +68,7 @@ export function formatCheckSummary(
     shown.filter((property) => property.status === status),
   );
   return `${sections([
-    ...passes.map((text) => [text]),
+    ...(isDataset ? [passes, linesOf(worstByName(properties))] : passes.map((text) => [text])),
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
@@ -74,6 +77,35 @@ export function formatCheckSummary(
       ...testRows(result, rerunCommand, asTest, output),
     ],
   ])}\n`;
+}
+
+/** A dataset has many passes, so each property gets one line, with its worst result. */
+function worstByName(properties: readonly PropertyResult[]): PropertyResult[] {
+  const rank = ({ status }: PropertyResult): number =>
+    ['failed', 'warning', 'passed', 'skipped'].indexOf(status);
+  const ranked = properties.toSorted((a, b) => rank(a) - rank(b));
+  return [...new Set(properties.map(({ name }) => name))].map((name) =>
+    ranked.find((property) => property.name === name)!,
+  );
+}
+
+function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Output): string {
+  const place = where === undefined ? '' : `${escapeLine(where.file)}:${where.line}  `;
+  return style('dim', `  ${place}${plural(recordsIn, 'row')} in, ${formatCount(recordsOut)} out`);
+}
+
+/** Names the passes of a dataset in which some functions may not have run. */
+function untestedRows({ isDataset, passes, verdict }: CheckResult, output: Output): string[] {
+  if (!isDataset || verdict !== 'passed') return [];
+  return passes
+    .filter(({ recordsIn, recordsOut }) => recordsIn === 0 || recordsOut === 0)
+    .map((pass) => {
+      const [label, problem] =
+        pass.recordsIn === 0
+          ? ['Not tested', 'received no rows']
+          : ['Note', 'gave no rows, so its last operators may not have run'];
+      return row(label, `Pass ${pass.index + 1} (${escapeLine(pass.name)}) ${problem}`, output);
+    });
 }
 
 function verdictRows(
@@ -115,10 +147,10 @@ function formatFinding(property: PropertyResult, result: CheckResult, output: Ou
 }
 
 /** One bug often violates several properties that have the same fix. Only the first is shown. */
-function distinctFindings({ properties }: CheckResult): PropertyResult[] {
+function distinctFindings({ isDataset, properties }: CheckResult): PropertyResult[] {
   const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');
-  const causeOf = ({ pass, status, hint, message }: PropertyResult): string =>
-    `${pass} ${status} ${hint ?? message}`;
+  const causeOf = ({ pass, where, status, hint, message }: PropertyResult): string =>
+    `${isDataset && where ? JSON.stringify(where) : pass} ${status} ${hint ?? message}`;
   return findings.filter(
     (finding) => findings.find((other) => causeOf(other) === causeOf(finding)) === finding,
   );
@@ -145,6 +177,6 @@ function hasSeveralPasses({ properties }: CheckResult): boolean {
   return properties.some(({ pass }) => pass > 0);
 }
 
-function passTitle({ job }: CheckResult, pass: number): string {
-  return escapeLine(`Pass ${pass + 1}: ${job.split(' + ')[pass] ?? ''}`);
+function passTitle(pass: CheckedPass): string {
+  return escapeLine(`Pass ${describePass(pass)}`);
 }
