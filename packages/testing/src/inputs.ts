@@ -40,14 +40,8 @@ export function alone(pass: PassOutline): PassOutline {
     splitting,
     origin: origin && { input: inputName(pass.inputs.length > 1 ? index : undefined) },
   }));
-  return {
-    ...pass,
-    inputs,
-    sideFiles: {},
-    directory: '',
-    loops: [],
-    dataset: pass.dataset && { ...pass.dataset, isSample: false },
-  };
+  // Its splits are then in the order in which the shrinker plans them.
+  return { ...pass, inputs, sideFiles: {}, directory: '', loops: [], dataset: undefined };
 }
 
 /** `index` is undefined for the only input of a pass. */
@@ -182,7 +176,9 @@ export function inputsAlone(
   { job, files = {} }: Pick<SimulationOptions, 'job' | 'files'>,
   inputs: readonly InputBytes[],
 ): SimInput[] {
-  const sideFiles = Object.keys(job.links?.sideFiles ?? {}).map((name) => ({
+  // A pass that was skipped has no file.
+  const names = Object.keys(job.links?.sideFiles ?? {}).filter((name) => name in files);
+  const sideFiles = names.map((name) => ({
     path: name,
     name: SIDE_FILE_PREFIX + name,
     bytes: readFileSync(files[name]!),

@@ -1,7 +1,8 @@
 // Tests the properties that `lisping sim` shares with `lisping check`: those that say that a job has
 // one output, however a cluster divides the work. Schedules then compare outputs byte for byte.
 import {
-  PROPERTIES,
+  hasCustomFold,
+  propertiesOf,
   samplePass,
   selectsAll,
   propertyError,
@@ -57,7 +58,9 @@ export function testProperties(
   options: Pick<PropertyOptions, 'pass' | 'sample' | 'locate'>,
   onProgress: (progress: SimProgress) => void = () => {},
 ): TestedPass {
-  const shared = PROPERTIES.filter(([name]) => SHARED.has(name));
+  const { job } = simulation;
+  if (job.operators && !hasCustomFold(job)) return { properties: [] };
+  const shared = propertiesOf(job).filter(([name]) => SHARED.has(name));
   onProgress({ kind: 'properties', done: 0, total: shared.length });
   const sample: Sample = sampleInput(simulation, {
     ...options,

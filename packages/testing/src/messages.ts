@@ -93,6 +93,7 @@ export type WorkerProgress =
 /** Describes the run before it starts. */
 export interface SimHeader {
   readonly job: string;
+  readonly isDataset?: true;
   readonly seed: string;
   readonly replicas: number;
   readonly failRate: number;
@@ -104,7 +105,9 @@ export interface SimHeader {
 /** The result of a simulation, in a form that can cross threads. */
 export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'resolved'> {
   readonly title: SimHeader;
-  readonly passes: readonly (PassSummary & { readonly maps: number; readonly schedules: number })[];
+  /** In the order in which they ran. A loop repeats its passes. */
+  readonly passes: readonly (PassSummary &
+    Readonly<Record<'maps' | 'reduces' | 'schedules', number>>)[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */

@@ -1,6 +1,6 @@
-// Detects nondeterministic jobs in two ways: by testing the properties `retry` and `state`, and by
+// Detects nondeterministic jobs in two ways: by testing the properties `purity`, `retry` and `state`, and by
 // rerunning a whole schedule and comparing the traces.
-import { retry, state, propertyError, type Subject, type PropertyResult } from '@lisping/check';
+import { propertiesOf, propertyError, type Subject, type PropertyResult } from '@lisping/check';
 import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import { checkDeterminism, describeDivergence, type SimulationResult } from '@lisping/sim';
 import { failedProperty, sampleInput } from './job-properties.ts';
@@ -33,35 +33,43 @@ export async function findNondeterminism(
 ): Promise<Nondeterminism | null> {
   const found = await findFailedProperty(run, loaded, onRerun, sample);
   if (found !== null || !shouldRerun) return found;
-  const divergence = await findDivergence(run, loaded, onRerun);
+  const divergence = await findDivergence(run, onRerun);
   if (divergence === null || sample === 'all') return divergence;
   // The cause may be in a record outside the sample.
   return (await findFailedProperty(run, loaded, onRerun, 'all')) ?? divergence;
 }
 
-/** Reports the first job that lacks the property `retry` or `state` on its sample. */
+const TESTED: ReadonlySet<string> = new Set(['purity', 'retry', 'state']);
+
+/** Reports the first pass that lacks one of these properties on its sample. */
 async function findFailedProperty(
-  { passOptions, results }: PipelineResult,
+  { passOptions, results, summary }: PipelineResult,
   { loadAnew }: LoadedSimulation,
   onRerun: OnRerun,
   sample: SimRequest['sample'],
 ): Promise<Nondeterminism | null> {
   if (loadAnew === null) return null;
   const { jobs, locator } = await loadAnew();
-  for (const [pass, options] of passOptions.entries()) {
-    if (isStuck(results[pass])) continue; // A rerun would only time out again.
-    onRerun(pass, passOptions.length);
+  const tested = new Set<number>();
+  for (const [step, options] of passOptions.entries()) {
+    const { index: pass, name, round } = summary.passes[step]!;
+    // A rerun would only time out again. Of a loop, one round is a sample.
+    if (isStuck(results[step]) || (tested.has(pass) && sample !== 'all')) continue;
+    onRerun(step, passOptions.length);
     const subject = subjectOf(
       { ...options, job: jobs[pass] ?? options.job },
       { pass, sample, locate: (error) => locator?.find(error) },
     );
     if (subject === null || subject.records.length === 0) continue;
-    const failed = failedProperty([retry(subject), state(subject)]);
+    tested.add(pass);
+    const failed = failedProperty(
+      propertiesOf(subject.job).flatMap(([each, test]) => (TESTED.has(each) ? test(subject) : [])),
+    );
     if (failed !== undefined)
       return {
         ...asFailure(
           propertyError(failed).with(
-            jobs.length > 1 ? { pass: { index: pass, name: options.job.name } } : {},
+            jobs.length > 1 ? { pass: { index: pass, name, ...(round && { round }) } } : {},
           ),
           [],
         ),
@@ -84,7 +92,6 @@ function subjectOf(...args: Parameters<typeof sampleInput>): Subject | null {
 /** Reruns the reported schedule, and reports where the two executions diverge. */
 async function findDivergence(
   { passOptions, results }: PipelineResult,
-  { jobs }: LoadedSimulation,
   onRerun: OnRerun,
 ): Promise<Nondeterminism | null> {
   const result = results.at(-1);
@@ -97,7 +104,7 @@ async function findDivergence(
   if (divergence === null) return null;
   const { first, inUserCode } = divergence;
   const task = first?.event.event === 'executed' ? nameOf(first.event.attempt) : 'a task';
-  const name = jobs[results.length - 1]?.name ?? '';
+  const { name } = last.job;
   const error = inUserCode
     ? new LispingError(
         'LISPING_E_NONDETERMINISTIC',

@@ -8,6 +8,7 @@ import type { FileRef } from '@lisping/io';
 import {
   simulate,
   simulateModel,
+  type Check,
   type InputBytes,
   type ModelSummary,
   type ModelWorkload,
@@ -40,10 +41,10 @@ export interface SharedOptions extends Omit<
   /** [default: one thread] */
   readonly withPool?: WithPool;
   /** Tests the job's own properties on the input of a pass. [default: none] */
-  readonly propertiesOf?: (options: SimulationOptions, pass: number) => TestedPass;
+  readonly propertiesOf?: (options: SimulationOptions, pass: number, round?: number) => TestedPass;
 }
 
-/** Returns the trace listener for a pass (counted from 0), or `null` to skip tracing. */
+/** Returns the trace listener for a pass (counted from 0 as they run), or `null` to skip tracing. */
 export type TraceOfPass = (pass: number) => SimulationOptions['trace'] | null;
 
 export type FaultsOfPass = (pass: number) => SimulationOptions['faults'];
@@ -147,7 +148,8 @@ export async function simulatePipeline(
     let tested: TestedPass = { properties: [] };
     // The first schedule shows that the job runs. The others are pointless if a property fails.
     const onSchedule = (done: number, hasFailed: boolean): boolean => {
-      if (done === 1 && !hasFailed && propertiesOf) tested = propertiesOf(options, pass);
+      if (done === 1 && !hasFailed && propertiesOf)
+        tested = propertiesOf(options, plan.index, plan.pass?.round);
       return (
         failedProperty(tested.properties) === undefined &&
         (shared.onSchedule?.(done, hasFailed) ?? true)
@@ -250,13 +252,25 @@ function sumResults(
     failedJobs: sum(results, (result) => result.failedJobs),
     tasks: { map: sumTasks(results, 'map'), reduce: sumTasks(results, 'reduce') },
     traceHash: hashOfHashes(results.map((result) => result.traceHash)),
-    checks: results.flatMap((result, pass) =>
-      result.checks.map((check) => ({
-        ...check,
-        title: `${jobs[pass]?.name ?? ''}: ${check.title}`,
-      })),
-    ),
+    checks: jobs[0]!.operators
+      ? mergeChecks(results)
+      : results.flatMap((result, pass) =>
+          result.checks.map((check) => ({
+            ...check,
+            title: `${jobs[pass]?.name ?? ''}: ${check.title}`,
+          })),
+        ),
   };
+}
+
+/** A dataset has many passes, so each check is listed once, with its worst result. */
+function mergeChecks(results: readonly SimulationResult[]): Check[] {
+  const merged = new Map<string, Check>();
+  for (const check of results.flatMap(({ checks }) => checks)) {
+    const known = merged.get(check.name);
+    if (known === undefined || known.skipped === true || !check.ok) merged.set(check.name, check);
+  }
+  return [...merged.values()];
 }
 
 function sumTasks(

@@ -1,8 +1,10 @@
 // Builds the header and the reply of a simulation.
+import { createHash } from 'node:crypto';
 import type { ErrorReport, LispingError } from '@lisping/core';
 import { nameOf, reducesOf } from '@lisping/driver';
+import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
-import type { LoadedSimulation } from './load.ts';
+import type { LoadedProgram, LoadedSimulation } from './load.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
 import type { PipelineResult } from './pipeline.ts';
 import { encodeReplayId } from './replay/id.ts';
@@ -16,6 +18,7 @@ export function titleOf(
 ): SimHeader {
   return {
     job: workload?.model.name ?? nameOf(program.passes),
+    ...(program.passes[0]?.dataset && { isDataset: true }),
     seed: request.seed,
     replicas: request.replicas,
     failRate: request.failRate,
@@ -36,7 +39,7 @@ export function replyOf(
   request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  { results, total, model, properties, sample, summary, outputs }: PipelineResult,
+  { results, total, model, properties, sample, summary, outputs, passOptions }: PipelineResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { output, error, resolved: _, ...figures } = total;
   const named = error === undefined ? null : located(error, loaded);
@@ -52,9 +55,10 @@ export function replyOf(
         wallMilliseconds: 0,
       }),
       maps: tasks.map.total / Math.max(1, schedules),
+      reduces: passOptions[pass]?.reduces ?? 0,
       schedules,
     })),
-    output: { records: output.records, sha256: output.sha256 },
+    output: summarize(outputs?.map(({ step }) => results[step]!.output) ?? [output]),
     outputs: (request.withOutput ? outputs : null)?.map((each) => ({
       ...each,
       parts: results[each.step]!.output.parts,
@@ -74,6 +78,14 @@ export function replyOf(
   };
 }
 
+function summarize(outputs: readonly SimulationResult['output'][]): SimReply['output'] {
+  const records = outputs.reduce((sum, output) => sum + output.records, 0);
+  if (outputs.length === 1) return { records, sha256: outputs[0]!.sha256 };
+  const hash = createHash('sha256');
+  for (const { bytes } of outputs.flatMap(({ parts }) => parts)) hash.update(bytes);
+  return { records, sha256: hash.digest('hex') };
+}
+
 /** Labels the record of an error in a shrunk input, whose offsets do not match the file. */
 function reportOf(error: LispingError, { inputs, subject }: SimRequest): ErrorReport {
   const report = error.toJSON();
@@ -82,6 +94,6 @@ function reportOf(error: LispingError, { inputs, subject }: SimRequest): ErrorRe
   return { ...report, record: { ...report.record, input } };
 }
 
-export function located(error: LispingError, { locator }: LoadedSimulation): LispingError {
+export function located(error: LispingError, { locator }: LoadedProgram): LispingError {
   return error.with({ where: locator?.find(error) });
 }

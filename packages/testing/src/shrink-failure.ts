@@ -1,7 +1,7 @@
 // Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
 // property, it builds the schedule that runs the counterexample.
-import type { Counterexample } from '@lisping/check';
-import { BLOCK_BYTES_DEFAULT, isLispingError } from '@lisping/core';
+import { showEncodedRow, type Counterexample } from '@lisping/check';
+import { BLOCK_BYTES_DEFAULT, isLispingError, withInput } from '@lisping/core';
 import {
   type InputBytes,
   NO_KNOBS,
@@ -178,8 +178,7 @@ function recordOf(
   options: SimulationOptions,
 ): ReplayRecord {
   const { links } = options.job;
-  const readsOwnInput =
-    links === undefined || (links.index === 0 && links.origins[0]?.input === '');
+  const readsOwnInput = links === undefined || (links.index === 0 && links.dataset === undefined);
   return {
     ...record,
     inputs:
@@ -211,10 +210,12 @@ function inputOf(
   { passOptions }: PipelineResult,
 ): NonNullable<ShrunkReply['input']> {
   const shown: { path: string; text: string }[] = [];
-  for (const { path, bytes } of inputs) {
+  for (const { path, bytes, input } of inputs) {
+    const { readsRows } = withInput(passOptions.at(-1)!.job, input);
     const text = Buffer.from(bytes).toString('utf8');
     for (const line of text.replace(/\n$/, '').split('\n')) {
-      if (shown.length < LINES_SHOWN && text !== '') shown.push({ path, text: line });
+      if (shown.length < LINES_SHOWN && text !== '')
+        shown.push({ path, text: readsRows ? showEncodedRow(line) : line });
     }
   }
   return {

@@ -22,6 +22,9 @@ import { located, replyOf, titleOf } from './reply.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { replayOf } from './subject.ts';
 
+/** The properties of a loop are tested on this many rounds, unless on the whole input. */
+const ROUNDS_TESTED = 3;
+
 export interface WorkerTask extends SimRequest {
   /** One port for each helper thread that the worker may ask for. */
   readonly ports: readonly MessagePort[];
@@ -42,7 +45,10 @@ export async function simulateLoaded(
   progress: (progress: WorkerProgress) => void,
   thread: Thread,
 ): Promise<SimReply> {
-  const loaded = await withInputs(request, program, thread.fileSystems);
+  const rethrow = (error: unknown): never => {
+    throw isLispingError(error) ? located(error, program) : error;
+  };
+  const loaded = await withInputs(request, program, thread.fileSystems).catch(rethrow);
   thread.onExit((code) => located(processExitError(code), loaded));
   const faults = faultsOf(request, loaded);
   progress({ kind: 'started', title: titleOf(request, loaded, faults) });
@@ -59,7 +65,7 @@ export async function simulateLoaded(
       return reply;
     });
   } catch (error) {
-    throw isLispingError(error) ? located(error, loaded) : error;
+    return rethrow(error);
   }
 }
 
@@ -99,8 +105,10 @@ async function runSimulation(
     onSchedule,
     onTasks,
     ...(loaded.isBuiltIn !== true && {
-      propertiesOf: (options, pass) =>
-        testProperties(options, { pass, sample, locate }, onProperty),
+      propertiesOf: (options, pass, round = 1) =>
+        round > ROUNDS_TESTED && sample !== 'all'
+          ? { properties: [] }
+          : testProperties(options, { pass, sample, locate }, onProperty),
     }),
   };
   const makespans = makespansOf(request);

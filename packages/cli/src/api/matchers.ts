@@ -11,15 +11,15 @@ import { simulateJob } from './simulate/simulate-job.ts';
 declare module 'vitest' {
   interface Matchers {
     /**
-     * Asserts that `simulate()` passes for a job file, a job or a pipeline. Without `faults` or
-     * `failRate`, it runs 20 schedules of the swarm on 5 replicas.
+     * Asserts that `simulate()` passes for a job file, a job, a pipeline or a dataset. Without
+     * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas.
      *
      * @example
      * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
      */
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
     /**
-     * Asserts that `check()` passes for a job file, a job or a pipeline.
+     * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset.
      *
      * @example
      * await expect('word-count.ts').toPassCheck({ input: 'books' });

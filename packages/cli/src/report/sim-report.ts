@@ -2,7 +2,7 @@
 import { DEFAULT_TIMING } from '@lisping/core';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
-import { programOf, type Recording, type SimReply } from '@lisping/testing';
+import { describeStep, programOf, type Recording, type SimReply } from '@lisping/testing';
 import { simError } from '../api/simulate/result.ts';
 import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
 import { statusOf } from '../render/sim/checks.ts';
@@ -58,10 +58,8 @@ function reportedFailure(
   const program = programOf(subject);
   if (failure.where === undefined && program.kind === 'job') facts.push(['Job', program.path]);
   // A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards.
-  if (title.passes.length > 1 && divergence === undefined) {
-    const job = title.passes[passes.length - 1]?.job;
-    facts.push(['Pass', `${passes.length} of ${title.passes.length}: ${job}`]);
-  }
+  if (title.passes.length > 1 && divergence === undefined)
+    facts.push(['Pass', describeStep(reply, passes.length - 1)]);
   return {
     ...problem,
     facts: [...facts, ...(problem.facts ?? [])],

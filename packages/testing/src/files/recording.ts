@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { passWarnings, plural } from '@lisping/core';
+import { describePass, passWarnings, plural } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
@@ -71,16 +71,21 @@ export class RunCollector {
   finish(reply: SimReply, run: PipelineResult): Recording {
     const { request } = this;
     const { results, passOptions } = run;
-    const runs = results.map((result, pass): ReportRun => ({
-      role: 'original',
-      title: this.titleOf(reply, pass),
-      command: null,
-      facts: null,
-      slots: SLOTS,
-      events: this.passes[pass] ?? [],
-      timeline: result.resolved.timeline,
-      ...totalsOf(result),
-    }));
+    // Of a loop, the page shows only the last round.
+    const isLast = (step: number): boolean =>
+      reply.passes.findLastIndex(({ index }) => index === reply.passes[step]!.index) === step;
+    const runs = results
+      .map((result, pass): ReportRun => ({
+        role: 'original',
+        title: this.titleOf(reply, pass),
+        command: null,
+        facts: null,
+        slots: SLOTS,
+        events: this.passes[pass] ?? [],
+        timeline: result.resolved.timeline,
+        ...totalsOf(result),
+      }))
+      .filter((_, step) => isLast(step));
     if (this.minimal !== null) runs.push(this.minimal);
     // An embedded input is shrunk, so its line numbers are not those of the user's file.
     const isEmbedded = embedsInput(request.subject);
@@ -100,10 +105,15 @@ export class RunCollector {
     return replayCommand(printableReplayId(id, ID_CHARACTERS_MAX), this.request);
   }
 
-  private titleOf({ title: { passes } }: SimReply, pass: number): string {
-    if (passes.length > 1) return `Pass ${pass + 1} of ${passes.length}: ${passes[pass]?.job}`;
+  private titleOf(reply: SimReply, step: number): string {
+    if (reply.title.passes.length > 1) return `Pass ${describeStep(reply, step)}`;
     return this.minimal === null ? 'Schedule' : 'Original schedule';
   }
+}
+
+/** Describes a pass that has run, as in `2 of 5: join on id (round 3)`. */
+export function describeStep({ title, passes }: SimReply, step: number): string {
+  return describePass(passes[step]!).replace(':', ` of ${title.passes.length}:`);
 }
 
 function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 'partitions'> {

@@ -29,7 +29,7 @@ await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
       const claims = new Claims(task.claims);
       const run = runnerFor(task, loaded);
       for (let schedule = claims.claim(); schedule !== null; schedule = claims.claim()) {
-        const reply: HelperReply = { pass: task.pass, schedule, summary: run(schedule) };
+        const reply: HelperReply = { id: task.id, schedule, summary: run(schedule) };
         port.postMessage(reply);
       }
     }

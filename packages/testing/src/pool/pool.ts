@@ -14,7 +14,10 @@ const WINDOW_PER_THREAD = 64;
 
 /** One pass for a helper to work on. */
 export interface HelperTask {
+  /** The index of the job. */
   readonly pass: number;
+  /** Unique, whereas a loop repeats `pass`. */
+  readonly id: number;
   readonly claims: Int32Array;
   /** Whether the swarm generates the faults and knobs. */
   readonly isSwarm: boolean;
@@ -24,7 +27,7 @@ export interface HelperTask {
 }
 
 export interface HelperReply {
-  readonly pass: number;
+  readonly id: number;
   readonly schedule: number;
   readonly summary: ScheduleSummary | null;
 }
@@ -49,7 +52,9 @@ interface Helpers {
 /** Returns a function that runs a pass, and enlists as many helpers as its remaining work pays for. */
 export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
   if (ports.length === 0) return withoutPool;
+  let count = 0;
   return (pass, options, simulate) => {
+    const id = count++;
     const claims = Claims.create(options.schedules);
     const remainingMs = estimator(options.schedules);
     const summaries = new Map<number, ScheduleSummary | null>();
@@ -64,6 +69,7 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
       for (const port of ports.slice(enlisted.length, wanted)) {
         port.postMessage({
           pass,
+          id,
           jobHash,
           claims: claims.shared,
           isSwarm: typeof options.faults === 'function',
@@ -78,7 +84,7 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
       enlist(schedule, makespan);
       for (;;) {
         for (const reply of enlisted.flatMap(receiveAll)) {
-          if (reply.pass === pass && reply.schedule >= schedule)
+          if (reply.id === id && reply.schedule >= schedule)
             summaries.set(reply.schedule, reply.summary);
         }
         const summary = summaries.get(schedule) ?? null;

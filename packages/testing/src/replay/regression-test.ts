@@ -1,7 +1,7 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { LispingError } from '@lisping/core';
-import { reducesOf } from '@lisping/driver';
+import { nameOf, reducesOf } from '@lisping/driver';
 import type { InputBytes, SimulationResult } from '@lisping/sim';
 import { isRegularFile } from '../files/regular-file.ts';
 import { inputsAlone, readWhole } from '../inputs.ts';
@@ -27,17 +27,17 @@ export function regressionTest(
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
   const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
+  const pass = only && loaded.jobs.indexOf(only.job);
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
-  const jobs = only === undefined ? loaded.jobs : [only.job];
   const reduces = only?.reduces ?? request.reduces ?? undefined;
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
     program.kind === 'job' &&
     reducesOf(loaded.program.passes, undefined)
-      .slice(only ? passOptions.length - 1 : 0, only ? passOptions.length : undefined)
+      .filter((_, index) => index === (pass ?? index))
       .every((own) => own === reduces);
-  const name = jobs.map((job) => job.name).join(' + ');
+  const name = only?.job.name ?? nameOf(loaded.program.passes);
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
     matcher: 'toSurviveFaults',
@@ -48,7 +48,7 @@ export function regressionTest(
     files: request.files ?? {},
     env: request.env,
     options: {
-      pass: only === undefined ? request.pass : passOptions.length - 1,
+      pass: pass ?? request.pass,
       parameters: request.parameters,
       reduces: isOwnReduces ? undefined : reduces,
       splitBytes: loaded.splitBytes ?? undefined,

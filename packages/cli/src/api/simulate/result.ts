@@ -67,12 +67,7 @@ export function simResult(
     checks: reply.checks,
     properties: reply.properties,
     sample: reply.sample,
-    passes: reply.passes.map(({ index, name, counters, wallMilliseconds }) => ({
-      index,
-      name,
-      counters,
-      wallMilliseconds,
-    })),
+    passes: reply.passes.map(({ maps: _, reduces: __, schedules: ___, ...pass }) => pass),
     counters: reply.counters,
     warnings: reply.warnings,
     output: reply.output,

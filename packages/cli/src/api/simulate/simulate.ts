@@ -3,8 +3,8 @@ import type { Program } from '../job-path.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 
 /**
- * Tests a job or a pipeline on a simulated cluster as `lisping sim` does, and resolves to what
- * `--json` reports. A job that fails the test resolves too, with its `verdict` and `error`.
+ * Tests a job, a pipeline or a dataset on a simulated cluster as `lisping sim` does, and resolves
+ * to what `--json` reports. A job that fails the test resolves too, with its `verdict` and `error`.
  *
  * @param job - The path or URL of a job file, which runs on a worker thread and gets the command's
  * verdict. Or a job object, which runs on the calling thread: its tasks share their state.

@@ -7,7 +7,14 @@ import { formatSimSummary, type SummaryOptions } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
-const PASS = { index: 0, name: 'word-count', counters: {}, wallMilliseconds: 500, schedules: 1 };
+const PASS = {
+  index: 0,
+  name: 'word-count',
+  counters: {},
+  wallMilliseconds: 500,
+  reduces: 16,
+  schedules: 1,
+};
 const PASSED: SimReply = {
   title: {
     job: 'word-count',

@@ -69,10 +69,16 @@ function dataflowLines({ title, passes, model }: SimReply, { style, width }: Out
     const [map, reduce] = [formatCount(model.tasks.maps), formatCount(model.tasks.reduces)];
     return [line({ jobs: formatCount(model.jobs.total), map, reduce })];
   }
-  return passes.map(({ maps }, index) => {
-    const reduces = title.passes[index]?.reduces ?? 0;
-    const [map, reduce] = [formatCount(maps), formatCount(reduces)];
-    return reduces === 0
+  // A loop shows its last round.
+  return [...new Map(passes.map((pass) => [pass.index, pass])).values()].map((pass) => {
+    const { index, name, round } = pass;
+    const [map, reduce] = [formatCount(pass.maps), formatCount(pass.reduces)];
+    if (title.isDataset) {
+      const counts = [plural(pass.maps, 'map'), plural(pass.reduces, 'reduce')];
+      if (round !== undefined) counts.push(plural(round, 'round'));
+      return `  ${escapeLine(`Pass ${index + 1}: ${name}`)}  ${style('dim', counts.join(', '))}`;
+    }
+    return pass.reduces === 0
       ? line({ splits: map, map, output: map })
       : line({ splits: map, map, shuffle: `${map}×${reduce}`, reduce, output: reduce });
   });

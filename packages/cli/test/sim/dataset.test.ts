@@ -1,0 +1,102 @@
+// Dataset programs in `lisping sim`, `lisping replay`, `simulate()` and `check()`.
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type * as Lisping from 'lisping';
+import type * as Testing from 'lisping/testing';
+import { afterAll, expect, test } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+
+// Worker threads need the built package, whereas vitest would resolve an import to the sources.
+const require = createRequire(import.meta.url);
+const { check, lines, read, simulate } = require('lisping') as typeof Lisping;
+const { matchers } = require('lisping/testing') as typeof Testing;
+expect.extend(matchers);
+
+const sandbox = createSandbox({
+  'a.txt': '1\n2\n3\n',
+  'b.txt': '2\n3\n',
+  'throws.ts': `import { lines, read } from 'lisping';
+const times = (name: string) => read(name, lines()).map((line) => new Date(Number(line))).distinct();
+export default times('a').join(times('b'), (a) => a, (b) => b).crossJoin(times('b'))
+  .map(([[a]]) => (a.getTime() === 3 ? a.nothing() : a)).sortBy((time) => time);`,
+  'endless.ts': `import { lines, read } from 'lisping';
+export default read('a', lines())
+  .iterate((rows) => rows.distinct(), { maxIterations: 4, changes: (rows) => rows });`,
+});
+afterAll(() => sandbox.remove());
+
+const corpus = (name: string): string => join(import.meta.dirname, '../check', name);
+const INPUTS = ['--input', 'a=a.txt', '--input', 'b=b.txt'];
+
+test.each(['1', '2'])('sim writes the bytes of run, with %s reduces', async (reduces) => {
+  const job = [corpus('right/dataset-shop.ts'), '--input', corpus('testdata/shop')];
+  const args = [...job, '--reduces', reduces, '--split-bytes', '400'];
+  const faults = ['--replicas=3', '--fail-rate=0.3', '--seed=s', `--report=${reduces}.html`];
+  await sandbox.lisping('run', ...args, `--output=run-${reduces}`);
+  const { stdout } = await sandbox.lisping('sim', ...args, ...faults, `--output=sim-${reduces}`);
+  expect(sandbox.readDirectory(`sim-${reduces}`)).toEqual(sandbox.readDirectory(`run-${reduces}`));
+  expect(stdout.match(/Pass \d+: distinct .*/g)).toEqual([expect.stringContaining('4 rounds')]);
+  expect(stdout.match(/Output equals/g)).toHaveLength(1);
+});
+
+test('a failure in a later pass is minimized to rows, and replays', async () => {
+  const failed = await sandbox.lisping('sim', 'throws.ts', ...INPUTS, '--replicas=3', '--json');
+  const { shrunk } = parseJson(failed) as unknown as Lisping.SimulateResult;
+  const time = '"1970-01-01T00:00:00.003Z"';
+  expect(shrunk?.input?.shown.map(({ text }) => text)).toEqual([time, time]);
+  const replayed = await sandbox.lisping('replay', shrunk!.replay, 'throws.ts', '--as-test=t.ts');
+  expect(replayed.stdout).toMatch(/map\(\) threw[^]*throws\.ts:4:/);
+  expect(readFileSync(sandbox.file('t.ts'), 'utf8')).toContain("'file:lisping-pass-");
+});
+
+test.each([
+  ['sim', 'throws.ts', 'LISPING_E_USAGE', 2],
+  ['check', 'throws.ts', 'LISPING_E_USAGE', 2],
+  ['sim', 'endless.ts', 'LISPING_E_ITERATIONS', 3],
+  ['check', 'endless.ts', 'LISPING_E_ITERATIONS', 3],
+])('%s %s gives %s with its line', async (command, file, code, line) => {
+  const result = await sandbox.lisping(command, file, '--input=a=a.txt', '--sample=all', '--json');
+  expect(parseJson(result)['error']).toMatchObject({ code, where: { file, line } });
+});
+
+const input = { words: { lines: ['a', 'b', 'b'] }, other: { lines: ['b'] } };
+const joined = ({ parameter }: Lisping.JobContext) =>
+  read('words', lines())
+    .filter((line) => line !== parameter('skip'))
+    .semiJoin(read('other', lines()), String, String)
+    .distinct();
+
+test('a function of a context survives faults, on named inputs in memory', async () => {
+  const options = { input, parameters: { skip: 'a' }, seed: 's' };
+  const knobs = { roundTripsMessages: true } as const; // the name of a pass is no valid job id
+  expect(await simulate(joined, { ...options, replicas: 2, faults: [], knobs })).toMatchObject({
+    verdict: 'passed',
+    output: { records: 1 },
+  });
+  await expect(joined).toSurviveFaults({ ...options, schedules: 3 });
+});
+
+test('check() goes on after an empty pass, and tells which passes got no rows', async () => {
+  const counted = (context: Lisping.JobContext) =>
+    joined(context)
+      .aggregate((a) => ({ n: a.count() }))
+      .sortBy('n');
+  const { passes } = await check(counted, { input, parameters: { skip: 'b' } });
+  expect(passes.map(({ recordsIn, recordsOut }) => `${recordsIn} ${recordsOut}`)).toEqual([
+    '4 0',
+    '0 0',
+    '0 1',
+    '1 1',
+  ]);
+});
+
+test('the matchers reject a dataset in memory that modifies a row', async () => {
+  const sorted = read('words', lines())
+    .map((line) => line.split(' '))
+    .map((words) => words.sort());
+  const options = { input: { lines: ['b a'] }, seed: 's' };
+  await expect(sorted).not.toPassCheck(options);
+  await expect(sorted).not.toSurviveFaults({ ...options, schedules: 1 });
+});
