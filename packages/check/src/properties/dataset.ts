@@ -78,8 +78,8 @@ export const DATASET_PROPERTIES: readonly (readonly [PropertyName, Property])[] 
 ];
 
 /** The built-in aggregates are known to obey the laws, and all but `first` are bounded. */
-export function hasCustomFold({ combine }: Subject['job']): boolean {
-  return combine.kind === 'fold' && combine.isBounded !== true;
+export function hasCustomFold({ combine, name }: Subject['job']): boolean {
+  return name.startsWith('aggregate') && combine.kind === 'fold' && combine.isBounded !== true;
 }
 
 /** Returns the place of an operator in the user's program. */
