@@ -50,7 +50,7 @@ describe.each([
     const warnings = result.warnings.filter(({ code }) => code !== 'LISPING_W_TIME_ZONE');
     expect(parseJson(printed)).toEqual({
       ...result,
-      ...('passes' in result && {
+      ...('counters' in result && {
         passes: result.passes.map((pass) => ({ ...pass, wallMilliseconds: expect.any(Number) })),
       }),
       verdict: 'passed',

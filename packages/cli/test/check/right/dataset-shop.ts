@@ -21,7 +21,7 @@ const items = orders
       merge: (left, right) => [...left, ...right],
     }),
   }))
-  .map(({ key, items: list }) => ({ name: key, items: list.toSorted() }))
+  .map(({ key, items: list }) => ({ name: key, items: list.toSorted((x, y) => (x < y ? -1 : 1)) }))
   .sortBy('name');
 
 const halved = customers
