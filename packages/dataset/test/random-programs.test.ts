@@ -1,0 +1,320 @@
+// Compares random programs on random rows with a reference implementation, and with themselves on
+// another engine. LISPING_DATASET_RUNS sets the number of cases of the long test.
+import { crc32 } from 'node:zlib';
+import { csv, jsonLines } from '@lisping/formats';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { desc, fromRows, outputs, read } from '../src/index.ts';
+import type { Aggregators, Dataset, Key, RowContext, SortKey } from '../src/index.ts';
+import { encode, Model, NotConvergedError, TooManyRowsError } from './support/model.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+type Scalar = Exclude<Key, readonly unknown[]>;
+/** Every dataset has these rows, so that any operator can follow any other. */
+type Row = { k: Scalar; s: Scalar; n: number | null; hash: number };
+type Rows = Dataset<Row>;
+
+const hashOf = (value: unknown): number => crc32(encode(value));
+/** Turns any result into a row that depends on all of it. */
+const rowFrom = (result: unknown, from?: Partial<Row> | null): Row => {
+  const { k = null, s = null, n = null } = from ?? {};
+  return { k, s, n, hash: hashOf(result) };
+};
+const fromPair = (pair: (Row | null)[]): Row => rowFrom(pair, { ...pair[0], ...pair[1] });
+
+type KeyFunction = (row: Row) => Key;
+const KEYS: KeyFunction[] = [(r) => r.k, (r) => r.n, (r) => [r.s, [r.k]], (r) => r.hash % 2];
+const ORDERS: ('k' | 's' | 'n' | { descending: 'k' | 's' | 'n' } | ((r: Row) => SortKey))[][] = [
+  ['k'],
+  ['s', desc('n')],
+  [desc('s'), 'n'],
+  [desc('k')],
+  [(r) => desc([r.s, r.k].slice(r.hash % 3)), 'n'],
+  [(r) => [desc(r.k), r.s]],
+  [],
+];
+const allAggregates = (a: Aggregators<Row, null>) => ({
+  count: a.count(),
+  odd: a.count((row) => row.hash % 2 === 1),
+  n: a.sum('n'),
+  mean: a.mean((row) => row.n),
+  s: a.min('s'),
+  max: a.max('k'),
+  least: a.min('n'),
+  first: a.first(2, desc('s')),
+  fold: a.fold({
+    start: () => ({ sum: 0n }),
+    add: (total, row) => Object.assign(total, { sum: total.sum + BigInt(hashOf(row)) }),
+    merge: (left, right) => ({ sum: left.sum + right.sum }),
+  }),
+});
+
+interface Operands {
+  readonly rows: Rows;
+  readonly other: Rows;
+  /** Chooses among the variants of an operator. */
+  readonly pick: <T>(options: readonly T[]) => T;
+  /** Counts a call, and returns the result. */
+  readonly counted: <T>(context: RowContext, result: T) => T;
+  readonly body: (current: Rows) => Rows;
+}
+
+function joining(method: 'join' | 'leftJoin' | 'fullJoin' | 'semiJoin' | 'antiJoin') {
+  return ({ rows, other, pick }: Operands): Rows => {
+    const key = pick(['k', 'k', ['k', 's'], ...KEYS]) as KeyFunction;
+    const otherKey = key.length === 1 && pick([false, false, true]) ? KEYS[0]! : key;
+    const options = method === 'fullJoin' ? {} : { broadcast: pick([false, true]) };
+    if (method === 'semiJoin' || method === 'antiJoin')
+      return rows[method](other, key, otherKey, options);
+    return rows[method as 'leftJoin'](other, key, otherKey, options).map(fromPair);
+  };
+}
+
+const OPERATORS = {
+  map: ({ rows, counted }) => rows.map((row, c) => counted(c, rowFrom(row, { ...row, k: row.s }))),
+  reorder: ({ rows }) =>
+    rows.map(({ k, s, n, hash }) => (hash % 2 ? { k, s, n, hash: 0 } : { s, k, n, hash: 0 })),
+  filter: ({ rows, counted }) => rows.filter((row, c) => counted(c, hashOf(row) % 4 > 0)),
+  flatMap: ({ rows, counted }) =>
+    rows.flatMap(function* (row, c) {
+      yield* counted(c, [row, rowFrom(row, { ...row, s: row.k })].slice(hashOf(row) % 3));
+    }),
+  select: ({ rows }) => rows.select('hash', 'n', 'k', 's'),
+  union: ({ rows, other }) => rows.union(other),
+  distinct: ({ rows }) => rows.distinct(),
+  sortBy: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)),
+  limit: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)).limit(pick([3, 1, 0, 10])),
+  aggregate: ({ rows }) => rows.aggregate(allAggregates).map((row) => rowFrom(row, row)),
+  byColumns: ({ rows }) =>
+    rows.groupBy('s', 'k').aggregate((a) => ({ n: a.sum('n'), hash: a.count() })),
+  byFunction: ({ rows, pick, counted }) =>
+    rows
+      .groupBy(pick(KEYS))
+      .aggregate(allAggregates)
+      .map((row, c) => counted(c, rowFrom(row, { ...row, k: row.max }))),
+  byObject: ({ rows }) =>
+    rows
+      .groupBy(({ k, s, hash }) => (hash % 2 ? { k, s } : { s, k }))
+      .aggregate((a) => ({ n: a.mean('n'), hash: a.max('hash') })),
+  flatMapGroups: ({ rows, pick, counted }) =>
+    rows
+      .groupBy(pick<(row: Row) => Key | Record<string, Key>>([...KEYS, ({ k }) => ({ k })]))
+      .sortBy(...pick(ORDERS))
+      .flatMapGroups((key, group, c) => {
+        const [head] = pick([false, true]) ? [group[Symbol.iterator]().next().value as Row] : [];
+        const all = head ? [head] : [...group];
+        return counted(c, all).map((row, at) => rowFrom([key, at, row], row));
+      }),
+  join: joining('join'),
+  leftJoin: joining('leftJoin'),
+  fullJoin: joining('fullJoin'),
+  semiJoin: joining('semiJoin'),
+  antiJoin: joining('antiJoin'),
+  crossJoin: ({ rows, other, pick }) => {
+    const total = other.aggregate((a) => ({ n: a.sum('n'), hash: a.count() }));
+    return rows.crossJoin(pick([other, total as Rows])).map(fromPair);
+  },
+  repeat: ({ rows, body, pick }) => rows.iterate(body, { times: pick([2, 1, 0, 3]) }),
+  converge: ({ rows, body, pick }) =>
+    rows.iterate(body, {
+      maxIterations: 3,
+      changes: pick<(previous: Rows, next: Rows) => Rows>([
+        (previous, next) =>
+          next.antiJoin(
+            previous,
+            (r) => encode(r.k),
+            (r) => encode(r.k),
+          ),
+        (previous, next) => previous.antiJoin(next, 'hash', 'hash').semiJoin(rows, 'hash', 'hash'),
+      ]),
+    }),
+} satisfies Record<string, (operands: Operands) => Rows>;
+
+/** `from` and `other` count back from the latest dataset. Only a loop has a body. */
+interface Step {
+  readonly operator: keyof typeof OPERATORS;
+  readonly from: number;
+  readonly other: number;
+  readonly variant: number;
+  readonly body: readonly Step[];
+}
+
+const back = (datasets: readonly Rows[], n: number): Rows =>
+  datasets.at(-1 - (n % datasets.length))!;
+
+/** Returns the given datasets, and then the result of each step. */
+function apply(steps: readonly Step[], given: readonly Rows[], path = 'step'): Rows[] {
+  const datasets = [...given];
+  for (const [at, { operator, from, other, variant, body }] of steps.entries()) {
+    const name = `${path}-${at}`;
+    const rows = OPERATORS[operator]({
+      rows: back(datasets, from),
+      other: back(datasets, other),
+      pick: (options) => options[hashOf([variant, options.length]) % options.length]!,
+      counted: (context, result) => (context.counter(name), result),
+      body: (current) => apply(body, [...datasets, current], name).at(-1)!,
+    });
+    datasets.push(rows);
+  }
+  return datasets;
+}
+
+const latest = fc.oneof({ arbitrary: fc.constant(0), weight: 2 }, fc.nat(6));
+function stepsOf(depth: number): fc.Arbitrary<Step[]> {
+  const isLoop = (name: string): boolean => name === 'repeat' || name === 'converge';
+  const names = Object.keys(OPERATORS) as Step['operator'][];
+  const step = (loops: boolean) =>
+    fc.record({
+      operator: fc.constantFrom(...names.filter((name) => isLoop(name) === loops)),
+      from: latest,
+      other: fc.nat(6),
+      variant: fc.nat(99),
+      body: loops ? stepsOf(depth + 1) : fc.constant([]),
+    });
+  const any = fc.oneof({ arbitrary: step(false), weight: 6 }, ...(depth < 2 ? [step(true)] : []));
+  return fc.array(any, { maxLength: depth === 0 ? 7 : 3 });
+}
+
+// Most values come from short lists, so that keys are often equal.
+const often = <T>(values: readonly T[], others: fc.Arbitrary<T>): fc.Arbitrary<T | null> =>
+  fc.oneof(fc.constant(values[0]!), fc.constantFrom(...values), fc.option(others, { freq: 2 }));
+const unit = fc.constantFrom(...Array.from('a~ \t\n\r"\\,/%\0\x0e\x10\x11\x7fé\u2028\uffff😀'));
+const VALUES = {
+  string: often(['a', '', 'a\t', '~n1', '\uffff', '😀'], fc.string({ unit, maxLength: 3 })),
+  number: often(
+    [1, 0, -0, -1, 0.1, 2 ** 53 - 1, 1e200, -1e200],
+    fc.double({ min: -1e20, max: 1e20, noNaN: true }),
+  ),
+  bigint: often([1n, 0n, -9n, -10n, 2n ** 64n], fc.bigInt()),
+  date: often([new Date(1), new Date(0), new Date(-86_400_000)], fc.date({ noInvalidDate: true })),
+  boolean: often([true], fc.boolean()),
+};
+const tableOf = (k: fc.Arbitrary<Scalar>): fc.Arbitrary<Row[]> =>
+  fc.array(
+    fc.record(
+      { k, s: VALUES.string, n: VALUES.number, hash: fc.nat(3) },
+      { noNullPrototype: true },
+    ),
+    { maxLength: 16, size: 'max' },
+  );
+const engines = fc.record({
+  splitBytes: fc.option(fc.integer({ min: 60, max: 600 }), { freq: 3 }),
+  memoryBytes: fc.constantFrom(100_000, 3000, 1),
+  parallelism: fc.integer({ min: 1, max: 3 }),
+});
+const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
+  fc.record({
+    type: fc.constant(type),
+    inCsv: tableOf(VALUES[type]),
+    inJson: tableOf(VALUES[type]),
+    inProgram: tableOf(fc.oneof<fc.Arbitrary<Scalar>[]>(VALUES[type], ...Object.values(VALUES))),
+  }),
+);
+const cases = fc.record({
+  steps: stepsOf(0),
+  sinks: fc.array(fc.record({ from: latest, isPartitioned: fc.nat(3).map((n) => n === 3) }), {
+    minLength: 1,
+    maxLength: 3,
+  }),
+  tables: fc.oneof(...tables),
+  reduces: fc.constantFrom(undefined, 2, 3),
+  engines: fc.tuple(engines, engines),
+});
+type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
+
+function jsonField(value: Scalar): string {
+  if (Object.is(value, -0)) return '-0';
+  return typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+}
+
+function csvField(value: Scalar): string {
+  if (typeof value === 'string') return `"${value.replaceAll('"', '""')}"`;
+  return jsonField(value);
+}
+
+/** The lines of each directory. Only those of a sorted dataset keep their order. */
+function linesOf(files: [path: string, text: string][], isSorted: (path: string) => boolean) {
+  const lines: Record<string, string[]> = {};
+  for (const [path, text] of files.filter(([, each]) => each !== ''))
+    (lines[path.replace(/part-\d+$/, '')] ??= []).push(...text.split('\n').slice(0, -1));
+  for (const [path, list] of Object.entries(lines)) if (!isSorted(path)) list.sort();
+  return lines;
+}
+
+function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) {
+  const counters: Record<string, number> = {};
+  const context = { counter: (name: string) => void (counters[name] = (counters[name] ?? 0) + 1) };
+  const sources = [inProgram, inJson, inCsv].map((rows) => new Model(context, () => rows));
+  const datasets = apply(steps, sources as never); // a model has the methods of a dataset
+  const results = sinks.map(({ from }) => back(datasets, from) as unknown as Model);
+  const files = results.flatMap((result, at) =>
+    (result.rows() as Row[]).map((row): [string, string] => {
+      const { hash, ...rest } = row;
+      if (sinks[at]!.isPartitioned) return [`${at}/hash=${hash}/`, `${encode(rest)}\n`];
+      return [`${at}/`, `${encode(row)}\n`];
+    }),
+  );
+  const isSorted = (path: string): boolean => results[Number(path[0])]!.isSorted;
+  return { lines: linesOf(files, isSorted), isSorted, counters };
+}
+
+async function runDataset({ steps, sinks, tables: given, reduces, engines: both }: Case) {
+  const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
+  const datasets = apply(steps, [
+    fromRows(given.inProgram),
+    read('json', jsonLines({ schema })),
+    read('csv', csv({ schema, header: true, nulls: ['null'] })),
+  ]);
+  const format = {
+    openOutput: () => ({ header: '', format: (row: unknown) => `${encode(row)}\n` }),
+  };
+  const written = sinks.map(({ from, isPartitioned }) =>
+    back(datasets, from).write(format, { partitionBy: isPartitioned ? ['hash'] : [] }),
+  );
+  const program = outputs(Object.fromEntries(written.entries()));
+  const records = given.inCsv.map((row) => `${Object.values(row).map(csvField).join()}\n`);
+  const objects = given.inJson.map(
+    (row) =>
+      `{${Object.entries(row)
+        .map(([name, value]) => `"${name}":${jsonField(value)}`)
+        .join()}}\n`,
+  );
+  const inputs = {
+    csv: [`k,s,n,hash\n${records.join('')}`],
+    json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
+  };
+  const runs = [];
+  for (const engine of both) runs.push(await runInMemory(program, inputs, { ...engine, reduces }));
+  return runs;
+}
+
+async function check(given: Case): Promise<void> {
+  let expected: ReturnType<typeof runModel>;
+  try {
+    expected = runModel(given);
+  } catch (error) {
+    fc.pre(!(error instanceof TooManyRowsError));
+    if (!(error instanceof NotConvergedError)) throw error;
+    return await expect(runDataset(given)).rejects.toMatchObject({ code: 'LISPING_E_ITERATIONS' });
+  }
+  const [bytes, otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
+    const files = Object.entries(parts);
+    expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);
+    const counters = Object.entries(summary.counters).filter(([name]) => name.startsWith('step'));
+    expect(Object.fromEntries(counters)).toEqual(expected.counters);
+    expect(summary.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT')).toEqual([]);
+    // The splits divide the output of a pass without a shuffle.
+    const isMapOnly = ([path]: [string, string]): boolean => mapOnly.includes(path[0]!);
+    return [files.filter((file) => !isMapOnly(file)), linesOf(files.filter(isMapOnly), () => true)];
+  });
+  expect(otherBytes).toEqual(bytes);
+}
+
+const property = fc.asyncProperty(fc.noBias(cases), check);
+
+test('a program gives the rows and counters of the model, and the same bytes on any engine', () =>
+  fc.assert(property, { numRuns: 50 }));
+
+test('many more programs do so too', { tags: ['long'], timeout: 0 }, () =>
+  fc.assert(property, { numRuns: Number(process.env['LISPING_DATASET_RUNS'] ?? 500) }),
+);

@@ -1,0 +1,217 @@
+// A reference implementation of datasets on arrays. It shares no code with the real one.
+
+type Selector = string | readonly string[] | { descending: string } | ((row: never) => unknown);
+type Context = { counter(name: string): void };
+type RowFunction<R> = (row: unknown, context: Context) => R;
+type Aggregate = (rows: unknown[]) => unknown;
+type Aggregates = (a: typeof AGGREGATORS) => Record<string, Aggregate>;
+
+/** The text whose bytes break ties. Rows of different types have different texts. */
+export function encode(row: unknown): string {
+  return JSON.stringify(row, function (this: Record<string, unknown>, name) {
+    const value = this[name];
+    if (value instanceof Date) return `~m${value.getTime()}`;
+    if (typeof value === 'bigint') return `~n${value}`;
+    if (typeof value === 'string' && value.startsWith('~')) return `~${value}`;
+    return Object.is(value, -0) ? '~z-0' : value;
+  });
+}
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  value?.constructor === Object;
+
+function get(selector: Selector, row: unknown): unknown {
+  if (typeof selector === 'function') return selector(row as never);
+  if (typeof selector === 'string') return (row as Record<string, unknown>)[selector];
+  if ('descending' in selector) return { descending: get(selector.descending, row) };
+  return selector.map((name) => get(name, row));
+}
+
+const pick = (names: readonly string[], row: unknown): object =>
+  Object.fromEntries(names.map((name) => [name, get(name, row)]));
+
+const TYPES = [undefined, Boolean, Number, BigInt, Date, String, Array, Object] as unknown[];
+
+function compare(a: unknown, b: unknown): number {
+  const types = TYPES.indexOf(a?.constructor) - TYPES.indexOf(b?.constructor);
+  if (types !== 0) return types;
+  if (typeof a === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b as string));
+  if (isObject(a)) return compare(get('descending', b), a['descending']);
+  if (!Array.isArray(a) || !Array.isArray(b)) return Number(a! > b!) - Number(a! < b!);
+  const orders = a.slice(0, b.length).map((item, at) => compare(item, b[at]));
+  return orders.find((order) => order !== 0) ?? a.length - b.length;
+}
+
+function sorted(rows: unknown[], order: Selector[]): unknown[] {
+  const keyed = rows.map((row) => ({
+    row,
+    key: [...order.map((by) => get(by, row)), encode(row)],
+  }));
+  return keyed.sort((a, b) => compare(a.key, b.key)).map(({ row }) => row);
+}
+
+/** Replaces -0 by 0, and optionally sorts the properties. */
+function normal(value: unknown, sorts = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => normal(item, sorts));
+  if (!isObject(value)) return value === 0 ? 0 : value;
+  const names = sorts ? Object.keys(value).sort() : Object.keys(value);
+  return Object.fromEntries(names.map((name) => [name, normal(value[name], sorts)]));
+}
+
+function grouped(rows: unknown[], keyOf: (row: unknown) => unknown): unknown[][] {
+  const groups = new Map<string, unknown[]>();
+  for (const row of rows) {
+    const key = encode(normal(keyOf(row), true));
+    groups.set(key, [...(groups.get(key) ?? []), row]);
+  }
+  return [...groups.values()];
+}
+
+/** Every double is a multiple of 2^-1074, and parsing a decimal rounds once. */
+function exactSum(values: unknown[]): number {
+  const scaled = (value: number, bits: bigint): bigint =>
+    Number.isInteger(value) ? BigInt(value) << bits : scaled(value * 2, bits - 1n);
+  const total = values.reduce((sum: bigint, value) => sum + scaled(Number(value), 1074n), 0n);
+  return Number(`${total * 5n ** 1074n}e-1074`);
+}
+
+const ofValues =
+  (f: Aggregate) =>
+  (selector: Selector): Aggregate =>
+  (rows) =>
+    f(rows.map((row) => normal(get(selector, row))).filter((value) => value !== null));
+
+const AGGREGATORS = {
+  count: (where?: (row: unknown) => boolean) => (rows: unknown[]) =>
+    rows.filter((row) => where?.(row) ?? true).length,
+  sum: ofValues(exactSum),
+  mean: ofValues((values) => (values.length === 0 ? null : exactSum(values) / values.length)),
+  min: ofValues((values) => values.sort(compare)[0] ?? null),
+  max: ofValues((values) => values.sort(compare).at(-1) ?? null),
+  first:
+    (n: number, ...order: Selector[]) =>
+    (rows: unknown[]) =>
+      sorted(rows, order).slice(0, n),
+  fold:
+    (fold: { start(): unknown; add(sum: unknown, row: unknown): unknown }) => (rows: unknown[]) =>
+      rows.reduce((sum, row) => fold.add(sum, row), fold.start()),
+};
+
+const resultsOf = (f: Aggregates, rows: unknown[]): object =>
+  Object.fromEntries(Object.entries(f(AGGREGATORS)).map(([name, each]) => [name, each(rows)]));
+
+function matches(row: unknown, others: unknown[], key: Selector, otherKey: Selector): unknown[] {
+  const value = get(key, row);
+  if ([value].flat(9).includes(null)) return [];
+  return others.filter((other) => compare(value, get(otherKey, other)) === 0);
+}
+
+export class TooManyRowsError extends Error {}
+export class NotConvergedError extends Error {}
+
+/** A dataset. It computes its rows when they are needed, and again only if a loop has changed them. */
+export class Model {
+  /** Whether the order of the rows must reach the output. */
+  isSorted = false;
+  readonly #context: Context;
+  readonly #compute: () => unknown[];
+  readonly #dependents: Model[] = [];
+  #rows: unknown[] | undefined;
+
+  constructor(context: Context, compute: () => unknown[]) {
+    [this.#context, this.#compute] = [context, compute];
+  }
+
+  rows(): unknown[] {
+    if ((this.#rows ??= this.#compute()).length > 300) throw new TooManyRowsError();
+    return this.#rows;
+  }
+
+  map = (f: RowFunction<unknown>) => this.flatMap((row, context) => [f(row, context)]);
+  filter = (f: RowFunction<boolean>) => this.flatMap((row, c) => (f(row, c) ? [row] : []));
+  select = (...names: string[]) => this.map((row) => pick(names, row));
+  flatMap = (f: RowFunction<Iterable<unknown>>) =>
+    this.#ordered(this.isSorted, (rows) => rows.flatMap((row) => [...f(row, this.#context)]));
+  sortBy = (...order: Selector[]) => this.#ordered(true, (rows) => sorted(rows, order));
+  limit = (n: number) => this.#ordered(true, (rows) => rows.slice(0, n));
+  union = (other: Model) => this.#derive([other], (rows) => [...rows, ...other.rows()]);
+  aggregate = (f: Aggregates) => this.#derive([], (rows) => [resultsOf(f, rows)]);
+  distinct = () =>
+    this.#derive([], (rows) => grouped(sorted(rows, []), (row) => row).map(([row]) => row));
+
+  join = this.#joining((row, found) => found.map((other) => [row, other]));
+  leftJoin = this.#joining((row, found) => (found[0] ? found : [null]).map((each) => [row, each]));
+  semiJoin = this.#joining((row, found) => (found[0] ? [row] : []));
+  antiJoin = this.#joining((row, found) => (found[0] ? [] : [row]));
+  crossJoin = (other: Model) => this.join(other, [], []);
+  fullJoin = (other: Model, key: Selector, otherKey: Selector): Model =>
+    this.leftJoin(other, key, otherKey).union(
+      other.antiJoin(this, otherKey, key).map((row) => [null, row]),
+    );
+
+  groupBy(...by: Selector[]) {
+    const keyOf = (row: unknown): unknown =>
+      normal(typeof by[0] === 'function' ? get(by[0], row) : pick(by as string[], row));
+    const groups = (order: Selector[]) => ({
+      sortBy: (...within: Selector[]) => groups(within),
+      aggregate: (f: Aggregates) =>
+        this.#derive([], (rows) =>
+          grouped(rows, keyOf).map((group) => {
+            const [key] = sorted(group.map(keyOf), []);
+            return { ...(isObject(key) ? key : { key }), ...resultsOf(f, group) };
+          }),
+        ),
+      flatMapGroups: (f: (key: unknown, rows: unknown[], context: Context) => unknown[]) =>
+        this.#derive([], (rows) =>
+          grouped(sorted(rows, order), keyOf).flatMap((group) => [
+            ...f(keyOf(group[0]), group, this.#context),
+          ]),
+        ),
+    });
+    return groups([]);
+  }
+
+  iterate(
+    step: (current: Model) => Model,
+    stop: { times?: number; maxIterations?: number; changes?: (a: Model, b: Model) => Model },
+  ): Model {
+    let carried: unknown[] = [];
+    const current = new Model(this.#context, () => carried);
+    const next = step(current);
+    const changes = stop.changes?.(current, next);
+    return this.#derive(changes ? [next, changes] : [next], (rows) => {
+      for (let round = 0; round < (stop.times ?? stop.maxIterations!); round++) {
+        carried = rows;
+        current.#invalidate();
+        rows = next.rows();
+        if (changes?.rows().length === 0) return rows;
+      }
+      if (changes) throw new NotConvergedError();
+      return rows;
+    });
+  }
+
+  #invalidate(): void {
+    if (this.#rows === undefined) return;
+    this.#rows = undefined;
+    for (const dependent of this.#dependents) dependent.#invalidate();
+  }
+
+  #derive(others: Model[], f: (rows: unknown[]) => unknown[]): Model {
+    const derived = new Model(this.#context, () => f(this.rows()));
+    for (const parent of [this, ...others]) parent.#dependents.push(derived);
+    return derived;
+  }
+
+  #ordered(isSorted: boolean, f: (rows: unknown[]) => unknown[]): Model {
+    return Object.assign(this.#derive([], f), { isSorted });
+  }
+
+  #joining(f: (row: unknown, found: unknown[]) => unknown[]) {
+    return (other: Model, key: Selector, otherKey: Selector): Model =>
+      this.#derive([other], (rows) => {
+        const others = other.rows();
+        return rows.flatMap((row) => f(row, matches(row, others, key, otherKey)));
+      });
+  }
+}

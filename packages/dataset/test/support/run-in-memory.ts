@@ -1,0 +1,113 @@
+// Runs a program through the driver and the task runner, with all files in memory.
+import { crc32 } from 'node:zlib';
+import { passesOf, runBoundedMapTask, runBoundedReduceTask } from '@lisping/core';
+import { sumCounters, withInput, type MapInput } from '@lisping/core';
+import { commitOutputs, programOf, resolveInputs, runPasses } from '@lisping/driver';
+import type { PassPlan, PassResult } from '@lisping/driver';
+import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
+import { FileSystems, readSplit, type FileRef } from '@lisping/io';
+
+/** The choices of an engine, on which no output may depend. */
+export interface EngineOptions {
+  readonly splitBytes?: number | null;
+  /** A task spills beyond this. Joins have no limit. */
+  readonly memoryBytes?: number;
+  /** Also the number of reduces of an intermediate pass, which only large inputs would raise. */
+  readonly parallelism?: number;
+}
+
+class Bytes {
+  all = Buffer.alloc(0);
+  readonly append = (chunk: Uint8Array): void => void (this.all = Buffer.concat([this.all, chunk]));
+  readonly read = (buffer: Uint8Array, position: number): number =>
+    this.all.copy(buffer, 0, Math.min(position, this.all.length));
+}
+
+/** `inputs` has the text of each file of each input. The result has the text of each part, by path. */
+export async function runInMemory(
+  exported: unknown,
+  inputs: Readonly<Record<string, readonly string[]>> = {},
+  options: EngineOptions & { readonly reduces?: number | undefined } = {},
+) {
+  const { splitBytes = null, memoryBytes = 2 ** 20, parallelism = 1 } = options;
+  const files = new FileSystems(() => Promise.reject(new Error('No file is remote')));
+  const texts = new Map<string, string>();
+  const store = ({ all }: Bytes): FileRef => {
+    const file = files.memory.add('', all);
+    texts.set(file.location, all.toString());
+    return file;
+  };
+  const readLines = (location: string): string[] => texts.get(location)!.split('\n').slice(0, -1);
+  const jobs = passesOf(exported, { parametersRead: [], readLines, memoryBytes: Infinity });
+  /** The directories whose parts were written by map tasks. */
+  const mapOnly: string[] = [];
+
+  const runPass = async (plan: PassPlan): Promise<PassResult> => {
+    const job = jobs[plan.index]!;
+    const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
+    if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);
+    const sides = Object.entries(plan.sideFiles).map(([name, file]) => [name, file.location]);
+    const common = { attempt: 0, reduces, parameters: {}, files: Object.fromEntries(sides) };
+    const config = { ...common, ...NATIVE_TEXT };
+    const maps = plan.splits.map((split, task) => {
+      const [file, data] = [plan.files[split.file]!, new Bytes()];
+      const mapper = withInput(job, file.input);
+      const host = { memoryBytes, crc32, write: data.append };
+      const map = (input: MapInput | null) =>
+        runBoundedMapTask({ ...config, job: mapper, task, file: file.path }, input, host);
+      const source = { format: inputFormatOf(mapper), open: files.open, file, split };
+      return { ...(mapper.source === null ? readSplit(source, map) : map(null)), data };
+    });
+    const reducers = Array.from({ length: reduces }, (_, task) => {
+      const segments = maps.map((map) => ({ ...map.segments[task]!, read: map.data.read }));
+      const data = new Bytes();
+      const host = { memoryBytes, crc32, write: data.append, scratch: new Bytes() };
+      return { ...runBoundedReduceTask({ ...config, job, task }, segments, host), data };
+    });
+    const parts = (reduces === 0 ? maps : reducers).map(({ data, records }) => ({
+      file: store(data),
+      summary: { records, sha256: '' },
+    }));
+    return {
+      parts,
+      counters: sumCounters([...maps, ...reducers].map(({ counters }) => counters)),
+      async discard() {
+        for (const { file } of parts) await files.delete(file.location);
+        for (const { file } of parts) texts.delete(file.location);
+      },
+    };
+  };
+
+  const program = programOf(jobs, files);
+  const isRead = (name: string): boolean =>
+    program.passes.some((pass) => pass.inputs.some(({ origin }) => origin?.input === name));
+  const given = Object.entries(inputs).flatMap(([name, contents]) =>
+    contents.map((text, at) => ({ name, source: { path: name + at, bytes: Buffer.from(text) } })),
+  );
+  const bound = { command: 'run', inputs: given.filter(({ name }) => isRead(name)) };
+  const request = {
+    inputs: await resolveInputs(program.passes, bound, files),
+    reduces: options.reduces,
+    splitBytes,
+    parameters: {},
+    environment: { passed: { TZ: 'UTC' }, unpassed: [] },
+    strict: false,
+    warnings: [],
+  };
+  const { summary, outputs } = await runPasses(program, request, { parallelism, runPass });
+  const committed: [string, string][] = [];
+  await commitOutputs(outputs!, {
+    files,
+    committer: {
+      async commitTask(written) {
+        for (const { name, content } of written) {
+          const data = new Bytes();
+          for await (const chunk of content()) data.append(chunk);
+          committed.push([name, data.all.toString()]);
+        }
+      },
+    },
+  });
+  committed.sort(([a], [b]) => (a < b ? -1 : 1));
+  return { parts: Object.fromEntries(committed), mapOnly, summary };
+}
