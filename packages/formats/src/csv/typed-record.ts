@@ -40,7 +40,7 @@ export function createToTypedRecord(
       const value = isNull ? constant : parse(text);
       if (value === undefined || (value === null && !column.isNullable)) {
         const record = { input, offset, text: fields.join(delimiter) };
-        const mismatch = mismatchOf(column, text ?? null, record);
+        const mismatch = mismatchOf(column, text, record);
         const asNull = `If ${JSON.stringify(text)} means null, declare the column as '${column.type}?'${nulls.includes(text ?? '') ? '' : ', and list that text in `nulls`'}.`;
         onMalformed({ ...mismatch, ...(!isNull && { hint: `${mismatch.hint} ${asNull}` }) });
         return undefined;

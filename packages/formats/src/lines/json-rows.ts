@@ -26,8 +26,8 @@ const FROM_JSON: Readonly<Record<Column['type'], FromJson>> = {
 export interface JsonRowReader {
   /** Returns undefined for a line that is skipped as malformed. */
   read(value: unknown, exact: unknown, text: string, offset: number): unknown;
-  /** Reports the columns that no line had, if the split starts the file. */
-  end(): void;
+  /** Reports the columns that no object has had. */
+  reportMissing(): void;
 }
 
 /** A line without one of the properties has a null there, unless the file's path gives a value. */
@@ -51,7 +51,7 @@ export function createJsonRowReader(
           hint: 'With a schema, each line must be an object.',
         });
       }
-      if (offset === 0) firstNames = Object.keys(object);
+      firstNames ??= Object.keys(object);
       let invalid: [Column, unknown] | undefined;
       const values = columns.map((column, at) => {
         const { name, type, isNullable } = column;
@@ -65,18 +65,23 @@ export function createJsonRowReader(
               ? null
               : (constants[at] ?? null);
         if (value === undefined || (value === null && !isNullable))
-          invalid ??= [column, isPresent ? exact[name] : null];
+          invalid ??= [column, isPresent ? asWritten(field, exact[name]) : undefined];
         return value;
       });
       return invalid
         ? onMalformed(mismatchOf(...invalid, { input, offset, text }))
         : toObject(values);
     },
-    end() {
+    reportMissing() {
       for (const column of columns.filter((_, at) => !isFound[at]))
         if (firstNames !== undefined) reportMissing(column, input, firstNames, context);
     },
   };
+}
+
+/** Returns a field as an error shows it: a large integer with all its digits. */
+function asWritten(field: unknown, exact: unknown): unknown {
+  return typeof field === 'number' && typeof exact === 'string' ? BigInt(exact) : field;
 }
 
 /** Without columns, a line is the key, or `[key, value]` if there is a value. */

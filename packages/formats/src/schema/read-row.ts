@@ -1,5 +1,5 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
-import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
+import { LispingError, shorten, type FormatContext } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
@@ -43,7 +43,7 @@ export function reportMissing(
   }));
 }
 
-/** Describes a record with a field that does not fit its column. `field` is null for a null. */
+/** Describes a record with a field that does not fit its column. `field` is undefined if it is missing. */
 export function mismatchOf(
   column: Column,
   field: unknown,
@@ -57,9 +57,10 @@ function describeMismatch(
   { name, type }: Column,
   field: unknown,
 ): { problem: string; hint: string } {
-  const shown = typeof field === 'string' ? JSON.stringify(field) : recordText(field);
+  const shown = typeof field === 'bigint' ? String(field) : (JSON.stringify(field) ?? 'missing');
   const problem = `Column "${name}" must be ${type === 'int' ? 'an' : 'a'} ${type}, but is ${shorten(shown, 100)}`;
-  if (field === null) return { problem, hint: `To allow null, declare it as '${type}?'.` };
+  if (field === null || field === undefined)
+    return { problem, hint: `To allow null, declare it as '${type}?'.` };
   const form =
     type === 'date' ? ' A date is written as in 2026-03-02 or 2026-03-02T08:30:00Z.' : '';
   return { problem, hint: `Correct the input or the column's type.${form}` };

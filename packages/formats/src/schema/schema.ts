@@ -1,5 +1,5 @@
 // Schemas: the names and types of a table's columns, for any format.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
 import { optionError } from '../options.ts';
 
 /** The types of columns, and the values that a job gets for them. */
@@ -90,7 +90,8 @@ export function tableOf(
       const column = from.find((each) => each.name === name);
       if (column !== undefined) return column;
       const hint = `The columns are: ${from.map((each) => each.name).join(', ')}.`;
-      throw optionError(format, `the schema has no column "${name}"`, hint);
+      const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
+      throw new LispingError('LISPING_E_FORMAT', message, { hint });
     });
     return { ...reader(selected), select: (fewer) => select(selected, fewer) };
   };

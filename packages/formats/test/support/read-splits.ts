@@ -19,22 +19,27 @@ export interface SplitRead<R> {
   readonly warnings: string[];
 }
 
-/** Reads every split of a file, in file order. */
+/** Reads every split of a file, in file order. `scans` lets a format scan the file for its splits. */
 export function readSplits<R>(
   format: InputFormat<R>,
   bytes: Uint8Array,
   splitBytes: number,
   chunkBytes: number,
+  { path = 'f', scans = false } = {},
 ): SplitRead<R>[] {
-  const files = [{ path: 'f', size: bytes.length }];
-  const splits = planSplits(files, splitBytes, () => format.splittable).sort(
-    (a, b) => a.start - b.start,
-  );
-  return splits.map((split) => readSplit(format, bytes, split, chunkBytes));
+  const file = { path, size: bytes.length };
+  const scan = scans ? format.scanSplits?.(file, splitBytes) : undefined;
+  let step = scan?.next();
+  while (step?.done === false)
+    step = scan!.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
+  const splitting = step?.done ? step.value : format.splittable;
+  const splits = planSplits([file], splitBytes, () => splitting).sort((a, b) => a.start - b.start);
+  return splits.map((split) => readSplit(format, path, bytes, split, chunkBytes));
 }
 
 function readSplit<R>(
   format: InputFormat<R>,
+  file: string,
   bytes: Uint8Array,
   split: Split,
   chunkBytes: number,
@@ -44,13 +49,13 @@ function readSplit<R>(
   const warnings: string[] = [];
   const context: FormatContext = {
     decode: decodeUtf8,
-    header: split.start > 0 ? headerOf(format, 'f', bytes) : undefined,
+    header: split.start > 0 ? headerOf(format, file, bytes) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {
       counters[counter] = (counters[counter] ?? 0) + n;
     },
   };
-  const open = { file: 'f', fileSize: bytes.length, start: split.start, length: split.length };
+  const open = { file, fileSize: bytes.length, start: split.start, length: split.length };
   const parser = format.open(open, (record, offset) => records.push([record, offset]), context);
   // Cover both array types, since Buffer#slice does not copy.
   const buffer = chunkBytes % 2 === 0 ? new Uint8Array(chunkBytes) : Buffer.alloc(chunkBytes);

@@ -1,0 +1,210 @@
+// Tests typed rows: reading and writing them, and splitting a CSV file by its quotes.
+import type { InputFormat, OutputFormat } from '@lisping/core';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { csv, jsonLines, partitionName, type Schema } from '../src/index.ts';
+import { allRecords, readSplits } from './support/read-splits.ts';
+
+function read(format: InputFormat<unknown>, text: string, path = 'f') {
+  const [whole] = readSplits(format, Buffer.from(text), 1e6, 7, { path });
+  return { ...whole!, rows: whole!.records.map(([row]) => row) };
+}
+
+function write(format: OutputFormat<never>, pairs: readonly (readonly unknown[])[]): string {
+  const part = format.openOutput();
+  return part.header + pairs.map(([key, value]) => part.format(key, value)).join('');
+}
+
+const at = (time: string): Date => new Date(`2026-03-02T${time}Z`);
+
+// prettier-ignore
+describe.each<[Schema[string], valid: Record<string, unknown>, invalid: string[]]>([
+  ['int', { '-7': -7, '+007': 7, '-0': 0, '9007199254740991': 2 ** 53 - 1 }, ['', ' ', '1.0', '1e3', '0x1', '9007199254740992']],
+  ['number', { '0.3': 0.3, '-.5e1': -5, '5.': 5, '0.1234567890123456789': 0.123_456_789_012_345_68 }, ['', '.', '1.2.3', ' 1', 'NaN', 'Infinity', '1e999']],
+  ['bigint', { '-18446744073709551617': -(2n ** 64n) - 1n }, ['', '1n', '1.0']],
+  ['boolean', { TRUE: true, false: false }, ['', '1', 'yes']],
+  ['date', { '2026-03-02': at('00:00'), '2026-03-02 08:30': at('08:30'), '2026-03-02T08:30:01.5-0130': at('10:00:01.500') }, ['', '2026-02-30', '2026-3-2', '03/02/2026', '2026-03-02T25:00']],
+  ['string', { '': '', ' NA': ' NA' }, []],
+  ['int?', { '': null, '1': 1 }, ['NA', ' ']],
+])('a CSV column of type %s', (type, valid, invalid) => {
+  const format = csv({ header: true, schema: { v: type } });
+
+  test('accepts its values, and no other field', () => {
+    for (const [field, v] of Object.entries(valid))
+      expect(read(format, `id,v\n1,${field}\n`).rows).toEqual([{ v }]);
+    for (const field of invalid)
+      expect(() => read(format, `id,v\n1,${field}\n`)).toThrow(
+        `${type.replace('?', '')}, but is "${field}" in f at byte 5`,
+      );
+  });
+});
+
+const schema = { id: 'int', day: 'date?' } as const;
+const [table, objects] = [csv({ schema, header: true }), jsonLines({ schema })];
+const [ONE, DATED] = [[{ id: 1, day: null }], [{ id: 1, day: at('00:00') }]];
+const MISSING = 'LISPING_W_MISSING_COLUMN: f has no column "day", so it is null in every row';
+
+// prettier-ignore
+test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?: string; warnings?: string[] }?]>([
+  ['columns by name', table, 'x,day,x,id\n,2026-03-02,,1\n', DATED],
+  ['columns by position', csv({ schema }), '1,2026-03-02\n', DATED],
+  ['nulls, only in a ? column', csv({ schema: { a: 'string', b: 'string?', c: 'string?' }, nulls: ['-', 'NA'] }), 'NA,NA,\n', [{ a: 'NA', b: null, c: '' }]],
+  ['only the selected columns', table.select!(['id']), 'id,day\n1,never\n', [{ id: 1 }]],
+  ['skipLines', csv({ schema, header: true, skipLines: 2 }), '"title\r\n\r\nid,day\r\n1,\r\n', ONE],
+  ['skipLines without a schema', csv({ skipLines: 1 }), 'title\na,b\n', [['a', 'b']]],
+  ['a missing ? column', table, 'id\n1\n', ONE, { warnings: [MISSING] }],
+  ['a missing ? property', objects, '{"id":1}\n', ONE, { warnings: [MISSING] }],
+  ['a missing ? property after a blank line', objects, '\n{"id":1}\n', ONE, { warnings: [MISSING] }],
+  ['a property that only some lines have', objects, '{"id":1}\n{"day":null,"id":1}\n', [...ONE, ...ONE]],
+  ['an optional column', csv({ schema, header: true, optional: ['day'] }), 'id\n1\n', ONE],
+  ['an optional property', jsonLines({ schema, optional: ['day'] }), '{"id":1}\n', ONE],
+  ['a column from the path', table, 'id\n1\n', DATED, { path: 't/day=2026-03-02/f' }],
+  ['a column from the path, without a header', csv({ schema }), '2026-03-02\n', DATED, { path: 'id=1/f' }],
+  ['a property from the path', objects, '{}\n', ONE, { path: 'id=1/day=__HIVE_DEFAULT_PARTITION__/f' }],
+  ['a column of the file before that of the path', table, 'id,day\n1,\n', ONE, { path: 'day=2026-03-02/f' }],
+  ['a column called __proto__', jsonLines({ schema: { ['__proto__']: 'int' } }), '{"__proto__":1}\n', [{ ['__proto__']: 1 }]],
+])('reads %s', (_, format, text, rows, { path, warnings = [] } = {}) => {
+  const result = read(format, text, path);
+  expect([result.rows, result.warnings]).toEqual([rows, warnings]);
+});
+
+const [skippingTable, skippingObjects] = [
+  csv({ schema, header: true, malformed: 'skip' }),
+  jsonLines({ schema, malformed: 'skip' }),
+];
+
+// prettier-ignore
+test.each<[InputFormat<unknown>, text: string, message: string, path?: string]>([
+  [skippingTable, 'ID,day\n', 'f has no column "id"'],
+  [skippingObjects, '{"ID":1}\n', 'f has no column "id"'],
+  [skippingObjects, 'title\n{"ID":1}\n', 'f has no column "id"'],
+  [skippingTable, 'day\n', 'Column "id" must be an int, but is "x" in the path id=x/f', 'id=x/f'],
+  [table, 'id,id\n', 'Duplicate column "id" in f at byte 0'],
+  [objects, '{"id":1}\n{"id":"1"}\n', 'Column "id" must be an int, but is "1" in f at byte 9'],
+  [objects, '{"id":9007199254740993}\n', 'Column "id" must be an int, but is 9007199254740993 in f at byte 0'],
+  [objects, '{"id":null}\n', 'Column "id" must be an int, but is null in f at byte 0'],
+  [objects, '{"ID":1}\n', 'Column "id" must be an int, but is missing in f at byte 0'],
+  [objects, '{"id":1,"day":0}\n', 'Column "day" must be a date, but is 0 in f at byte 0'],
+  [objects, '[1]\n', 'Expected a JSON object in f at byte 0'],
+])('rejects case %#', (format, text, message, path) => {
+  const expected = expect.objectContaining({ code: 'LISPING_E_RECORD', message });
+  expect(() => read(format, text, path)).toThrow(expected);
+});
+
+test.each([
+  [skippingTable, 'id,day\n,\n1,\n2,never\n'],
+  [skippingObjects, '{}\n{"id":1}\n{"id":2,"day":"never"}\n'],
+])("malformed: 'skip' counts the rows that do not fit (%#)", (format, text) => {
+  const counters = { 'lisping.malformed_records': 2 };
+  expect(read(format, text)).toMatchObject({ rows: ONE, counters });
+});
+
+test.each([
+  [{ schema: { id: 'integer' } }, 'column "id" has an unknown type'],
+  [{ schema, optional: ['id'] }, '"optional" must list columns that allow null'],
+  [{ nulls: ['NA'] }, 'needs a "schema"'],
+  [{ skipLines: -1 }, '"skipLines" must be an integer'],
+])('rejects the options %j', (options, message) => {
+  expect(() => csv(options as never)).toThrow(message);
+});
+
+describe('output', () => {
+  test.each([
+    [
+      csv({ schema, header: true, nulls: ['NA', ''] }),
+      'id,day\n1,NA\n2,2026-03-02T00:00:00.000Z\n',
+    ],
+    [objects, '{"id":1,"day":null}\n{"id":2,"day":"2026-03-02T00:00:00.000Z"}\n'],
+  ])("has the schema's columns, from a row or from a job's pair (%#)", (format, text) => {
+    expect(write(format, [[{ other: 0, day: null, id: 1 }], [2, at('00:00')]])).toBe(text);
+  });
+
+  test.each([
+    [[{ id: 0.5, day: null }], 'column "id" has the type int, but its value is 0.5'],
+    [[{ id: null, day: null }], 'column "id" has the type int, but its value is null'],
+    [[{ id: 1 }], 'column "day" has the type date, but its value is undefined'],
+    [[1, [null, 2]], 'the schema has no column for 2'],
+  ])('rejects %j', (pair, message) => {
+    for (const format of [table, objects]) expect(() => write(format, [pair])).toThrow(message);
+  });
+
+  const text = fc.string({ unit: fc.constantFrom(...Array.from('a~.%=/\\",;\t\r\n\0 \ufeffé😀')) });
+  const values = {
+    string: text,
+    int: fc.maxSafeInteger(),
+    number: fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => n + 0),
+    bigint: fc.bigInt(),
+    boolean: fc.boolean(),
+    date: fc.date({ noInvalidDate: true }),
+  };
+
+  const types = Object.entries(values) as [keyof typeof values, fc.Arbitrary<unknown>][];
+
+  test.each(types)('of type %s is read back', (type, arbitrary) => {
+    const columns = { a: type, 'b,': `${type}?` } as const;
+    const formats = [
+      csv({ schema: columns, nulls: ['NA'] }),
+      csv({ schema: columns, nulls: ['NA'], header: true, delimiter: ';' }),
+      jsonLines({ schema: columns }),
+    ];
+    const row = fc.record({ a: arbitrary, 'b,': fc.option(arbitrary) });
+    const property = fc.property(fc.array(row, { minLength: 1 }), (rows) => {
+      const pairs = rows.map((each) => [{ ...each }]);
+      for (const format of formats) expect(read(format, write(format, pairs)).rows).toEqual(rows);
+    });
+    fc.assert(property);
+  });
+
+  test.each(types)('of type %s is read back from a directory', (type, arbitrary) => {
+    const format = jsonLines({ schema: { '../a': `${type}?` } });
+    const property = fc.property(fc.option(arbitrary), (value) => {
+      const name = partitionName('../a', value);
+      expect(name).toMatch(/^\.\.%2Fa=[^/\\\p{Cc}]+$/u);
+      expect(read(format, '{}', `${name}/f`).rows).toEqual([
+        { '../a': value === '' ? null : value },
+      ]);
+    });
+    fc.assert(property);
+  });
+});
+
+test('the splits of a CSV file give the records of one reader, or else an error as it does', () => {
+  const quoted = fc.string({ unit: fc.constantFrom('a', '""', ',', '\n', '\r\n', 'é') });
+  const field = fc.oneof(
+    { arbitrary: quoted.map((content) => `"${content}"`), weight: 20 },
+    { arbitrary: fc.constantFrom('', 'a', 'é', '\ufeff'), weight: 20 },
+    fc.constantFrom('"', 'a"b', '"a"b'),
+  );
+  const line = fc.tuple(field, field, fc.constantFrom('\n', '\r\n', '\r', '\n\n'));
+  const files = fc.record({
+    start: fc.constantFrom('', '\ufeff', '\n'),
+    lines: fc.array(line).map((all) => all.map(([a, b, end]) => `${a},${b}${end}`)),
+    cut: fc.nat(1),
+  });
+  const dialects = fc.record({
+    header: fc.boolean(),
+    skipLines: fc.nat(2),
+    quotedNewlines: fc.boolean(),
+  });
+  const sizes = fc.integer({ min: 1, max: 40 });
+  let scanned = 0;
+  const property = fc.property(files, dialects, sizes, sizes, (file, dialect, size, chunk) => {
+    const text = file.start + file.lines.join('');
+    const [format, bytes] = [
+      csv(dialect as never),
+      Buffer.from(text.slice(0, text.length - file.cut)),
+    ];
+    const outcome = (splitBytes: number): unknown => {
+      try {
+        const splits = readSplits(format, bytes, splitBytes, chunk, { scans: true });
+        if (!format.splittable && splits.length > 2) scanned++;
+        return allRecords(splits);
+      } catch (error) {
+        return (error as { code: unknown }).code;
+      }
+    };
+    expect(outcome(size)).toEqual(outcome(1e6));
+  });
+  fc.assert(property, { numRuns: 1500 });
+  expect(scanned).toBeGreaterThan(50);
+});
