@@ -171,7 +171,10 @@ function stepsOf(depth: number): fc.Arbitrary<Step[]> {
       variant: fc.nat(99),
       body: loops ? stepsOf(depth + 1) : fc.constant([]),
     });
-  const any = fc.oneof({ arbitrary: step(false), weight: 6 }, ...(depth < 2 ? [step(true)] : []));
+  const any = fc.oneof(
+    { arbitrary: step(false), weight: depth === 0 ? 6 : 3 },
+    ...(depth < 2 ? [step(true)] : []),
+  );
   return fc.array(any, { maxLength: depth === 0 ? 7 : 3 });
 }
 

@@ -58,6 +58,36 @@ test('plans each pass on earlier output, and deletes that after its last reader'
   ]);
 });
 
+test('a loop reads the previous round, and deletes those before it', async () => {
+  const loop = graph([
+    { job: named('initial'), inputs: [{ origin: { input: '' } }] },
+    { job: named('invariant'), inputs: [{ origin: { input: '' } }] },
+    {
+      job: named('round'),
+      inputs: [{ origin: { pass: 0, carried: 2 } }, { origin: { pass: 1 } }],
+      loops: [{ first: 2, next: 2, changes: null, rounds: 3, site: '' }],
+    },
+    { job: named('end'), inputs: [{ origin: { pass: 2 } }], directory: '' },
+  ]);
+  const events: string[] = [];
+  await run(loop, ({ step, files }) => {
+    const directories = new Set(files.map(({ path }) => path.split('/')[0]));
+    events.push(`pass-${step + 1} reads ${[...directories].join(', ')}`);
+    return { discard: async () => void events.push(`delete pass-${step + 1}`) };
+  });
+  expect(events.slice(2)).toEqual([
+    'pass-3 reads pass-1, pass-2',
+    'pass-4 reads pass-3, pass-2',
+    'delete pass-3',
+    'pass-5 reads pass-4, pass-2',
+    'delete pass-1',
+    'delete pass-2',
+    'delete pass-4',
+    'pass-6 reads pass-5',
+    'delete pass-5',
+  ]);
+});
+
 test('names the pass of an error and of a warning', async () => {
   const failing = run(DIAMOND, ({ index }) => {
     if (index === 2) throw new LispingError('LISPING_E_VALUE', 'No');

@@ -1,14 +1,14 @@
 // Runs a program through the driver and the task runner, with all files in memory.
 import { crc32 } from 'node:zlib';
 import { passesOf, runBoundedMapTask, runBoundedReduceTask } from '@lisping/core';
-import { sumCounters, withInput, type MapInput } from '@lisping/core';
-import { commitOutputs, programOf, resolveInputs, runPasses } from '@lisping/driver';
+import { sumCounters, withInput, type ByteRange, type MapInput } from '@lisping/core';
+import { commitOutputs, programOf, runPasses } from '@lisping/driver';
 import type { PassPlan, PassResult } from '@lisping/driver';
 import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
-import { FileSystems, readSplit, type FileRef } from '@lisping/io';
+import { readSplit, type FileRef } from '@lisping/io';
 
 /** The choices of an engine, on which no output may depend. */
-export interface EngineOptions {
+interface EngineOptions {
   readonly splitBytes?: number | null;
   /** A task spills beyond this. Joins have no limit. */
   readonly memoryBytes?: number;
@@ -17,7 +17,12 @@ export interface EngineOptions {
 }
 
 class Bytes {
-  all = Buffer.alloc(0);
+  all: Buffer;
+
+  constructor(text = '') {
+    this.all = Buffer.from(text);
+  }
+
   readonly append = (chunk: Uint8Array): void => void (this.all = Buffer.concat([this.all, chunk]));
   readonly read = (buffer: Uint8Array, position: number): number =>
     this.all.copy(buffer, 0, Math.min(position, this.all.length));
@@ -30,14 +35,25 @@ export async function runInMemory(
   options: EngineOptions & { readonly reduces?: number | undefined } = {},
 ) {
   const { splitBytes = null, memoryBytes = 2 ** 20, parallelism = 1 } = options;
-  const files = new FileSystems(() => Promise.reject(new Error('No file is remote')));
-  const texts = new Map<string, string>();
-  const store = ({ all }: Bytes): FileRef => {
-    const file = files.memory.add('', all);
-    texts.set(file.location, all.toString());
-    return file;
+  const stored = new Map<string, Bytes>();
+  let created = 0;
+  const store = (data: Bytes): FileRef => {
+    const location = `file-${created++}`;
+    stored.set(location, data);
+    return { path: location, location, size: data.all.length, version: '' };
   };
-  const readLines = (location: string): string[] => texts.get(location)!.split('\n').slice(0, -1);
+  const open = ({ location, size }: FileRef) => ({
+    size,
+    read: stored.get(location)!.read,
+    close() {},
+  });
+  const files = {
+    async *read({ location }: FileRef, { start, length }: ByteRange) {
+      yield stored.get(location)!.all.subarray(start, start + length);
+    },
+  };
+  const readLines = (location: string) =>
+    String(stored.get(location)!.all).split('\n').slice(0, -1);
   const jobs = passesOf(exported, { parametersRead: [], readLines, memoryBytes: Infinity });
   /** The directories whose parts were written by map tasks. */
   const mapOnly: string[] = [];
@@ -55,7 +71,7 @@ export async function runInMemory(
       const host = { memoryBytes, crc32, write: data.append };
       const map = (input: MapInput | null) =>
         runBoundedMapTask({ ...config, job: mapper, task, file: file.path }, input, host);
-      const source = { format: inputFormatOf(mapper), open: files.open, file, split };
+      const source = { format: inputFormatOf(mapper), open, file, split };
       return { ...(mapper.source === null ? readSplit(source, map) : map(null)), data };
     });
     const reducers = Array.from({ length: reduces }, (_, task) => {
@@ -71,22 +87,15 @@ export async function runInMemory(
     return {
       parts,
       counters: sumCounters([...maps, ...reducers].map(({ counters }) => counters)),
-      async discard() {
-        for (const { file } of parts) await files.delete(file.location);
-        for (const { file } of parts) texts.delete(file.location);
-      },
+      discard: async () => parts.forEach(({ file }) => stored.delete(file.location)),
     };
   };
 
-  const program = programOf(jobs, files);
-  const isRead = (name: string): boolean =>
-    program.passes.some((pass) => pass.inputs.some(({ origin }) => origin?.input === name));
-  const given = Object.entries(inputs).flatMap(([name, contents]) =>
-    contents.map((text, at) => ({ name, source: { path: name + at, bytes: Buffer.from(text) } })),
+  const given = Object.entries(inputs).map(
+    ([name, texts]) => [name, texts.map((text) => store(new Bytes(text)))] as const,
   );
-  const bound = { command: 'run', inputs: given.filter(({ name }) => isRead(name)) };
   const request = {
-    inputs: await resolveInputs(program.passes, bound, files),
+    inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
     reduces: options.reduces,
     splitBytes,
     parameters: {},
@@ -94,7 +103,10 @@ export async function runInMemory(
     strict: false,
     warnings: [],
   };
-  const { summary, outputs } = await runPasses(program, request, { parallelism, runPass });
+  const { summary, outputs } = await runPasses(programOf(jobs, files), request, {
+    parallelism,
+    runPass,
+  });
   const committed: [string, string][] = [];
   await commitOutputs(outputs!, {
     files,

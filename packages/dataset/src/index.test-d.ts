@@ -1,0 +1,40 @@
+// Type tests: the type of a row flows from its schema through the operators.
+import { csv, lines } from '@lisping/formats';
+import { expectTypeOf } from 'vitest';
+import { desc, read, type Dataset } from './index.ts';
+
+declare function rowOf<T>(dataset: Dataset<T>): T;
+
+const trips = read('trips', csv({ schema: { stop: 'int', at: 'date', delay: 'number?' } }));
+const stops = read('stops', csv({ schema: { id: 'int', name: 'string' } }));
+type Trip = { stop: number; at: Date; delay: number | null };
+type Stop = { id: number; name: string };
+
+expectTypeOf(rowOf(trips.select('delay'))).toEqualTypeOf<{ delay: number | null }>();
+expectTypeOf(rowOf(trips.leftJoin(stops, 'stop', 'id'))).toEqualTypeOf<[Trip, Stop | null]>();
+expectTypeOf(rowOf(trips.sortBy(desc('delay'), 'at').limit(3))).toEqualTypeOf<Trip>();
+
+// A group has a row, but the whole dataset may have none.
+const byStop = trips.groupBy('stop').aggregate((a) => ({ last: a.max('at') }));
+const overall = trips.aggregate((a) => ({ last: a.max('at') }));
+expectTypeOf(rowOf(byStop)).toEqualTypeOf<{ stop: number; last: Date }>();
+expectTypeOf(rowOf(overall)).toEqualTypeOf<{ last: Date | null }>();
+
+// @ts-expect-error An int never equals a string.
+trips.join(stops, 'stop', 'name');
+// @ts-expect-error One key has two parts.
+trips.join(stops, ['stop', 'delay'], ['id']);
+// @ts-expect-error A misspelled column.
+trips.sortBy(desc('dealy'));
+// @ts-expect-error Dates have no sum.
+trips.aggregate((a) => ({ total: a.sum('at') }));
+// @ts-expect-error The key already has this column.
+trips.groupBy('stop').aggregate((a) => ({ stop: a.count() }));
+// @ts-expect-error Only sorted rows have a first few.
+trips.limit(3);
+// @ts-expect-error The next round would get other rows.
+trips.iterate((current) => current.select('stop'), { times: 2 });
+// @ts-expect-error A delay may be null.
+trips.write(csv({ schema: { delay: 'number' } }));
+// @ts-expect-error A line is a string.
+trips.write(lines());

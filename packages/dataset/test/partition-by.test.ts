@@ -1,0 +1,39 @@
+// Tests the directories that `partitionBy` writes.
+import { csv, jsonLines } from '@lisping/formats';
+import { expect, test } from 'vitest';
+import { desc, fromRows } from '../src/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const partitioned = (p: unknown) =>
+  runInMemory(fromRows([{ p, n: 1 }]).write(jsonLines(), { partitionBy: ['p'] }));
+
+test.each([
+  ['..', 'p=..'],
+  ['/../../a b', 'p=%2F..%2F..%2Fa b'],
+  ['..\\a\0\n%2F', 'p=..%5Ca%00%0A%252F'],
+  ['', 'p=__HIVE_DEFAULT_PARTITION__'],
+  [null, 'p=__HIVE_DEFAULT_PARTITION__'],
+  ['__HIVE_DEFAULT_PARTITION__', 'p=%5F_HIVE_DEFAULT_PARTITION__'],
+  [new Date('2026-03-02T00:00Z'), 'p=2026-03-02'],
+  [new Date('2026-03-02T00:00+01:00'), 'p=2026-03-01T23%3A00%3A00.000Z'],
+])('the value %j goes to %s', async (value, directory) => {
+  expect((await partitioned(value)).parts).toEqual({ [`${directory}/part-00000`]: '{"n":1}\n' });
+});
+
+test.each([
+  ['é'.repeat(127), 'is too long'],
+  ['/'.repeat(85), 'is too long'],
+  ['\ud800', 'cannot name a directory'],
+  [['..'], 'cannot name a directory'],
+  [Number.NaN, 'cannot name a directory'],
+])('rejects a value that no directory can hold (%#)', async (value, message) => {
+  await expect(partitioned(value)).rejects.toThrow(message);
+});
+
+test('each of many directories gets a header, and its rows in the sorted order', async () => {
+  const format = csv({ header: true, schema: { a: 'int', n: 'int', b: 'int' } });
+  const rows = Array.from({ length: 2000 }, (_, n) => ({ a: n % 125, b: n % 8, n }));
+  const sorted = fromRows(rows).sortBy(desc('n'));
+  const { parts } = await runInMemory(sorted.write(format, { partitionBy: ['b', 'a'] }));
+  expect([Object.keys(parts).length, parts['b=1/a=9/part-00000']]).toEqual([1000, 'n\n1009\n9\n']);
+});
