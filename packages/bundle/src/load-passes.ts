@@ -3,7 +3,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { getHeapStatistics } from 'node:v8';
-import { isProgram, passesOf, readParameter, type AnyJob } from '@lisping/core';
+import { isProgram, passesOf, readParameter, type AnyJob, type Context } from '@lisping/core';
 
 const CHUNK_BYTES = 64 * 1024;
 
@@ -16,8 +16,11 @@ export function loadPasses(
   parameters: Readonly<Record<string, string>> = {},
 ): readonly AnyJob[] | null {
   const parametersRead: string[] = [];
+  let task: Context | undefined;
   const parameter = (name: string, fallback?: string): string => {
-    parametersRead.push(name);
+    // A function of a row may call this too. Its task then reports the parameter as used.
+    if (task === undefined) parametersRead.push(name);
+    else task.parameter(name, '');
     return readParameter(parameters, name, fallback);
   };
   const program =
@@ -27,6 +30,7 @@ export function loadPasses(
   if (!isProgram(program)) return null;
   return passesOf(program, {
     parametersRead,
+    onTask: (context) => void (task = context),
     readLines,
     get memoryBytes() {
       return getHeapStatistics().heap_size_limit / 3;

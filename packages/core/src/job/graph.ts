@@ -2,6 +2,7 @@
 // output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
 import { assert } from '../errors/assert.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
+import type { Context } from './context.ts';
 import { isOutputFormat } from './output-format.ts';
 
 const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
@@ -57,7 +58,10 @@ export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; //
 
 /** What a dataset program, which is pure, gets from the code that loads it. */
 export interface ProgramHost {
+  /** The parameters that the program has read while it described its passes. */
   readonly parametersRead: readonly string[];
+  /** Called when a task starts, whose functions may read more of them. */
+  readonly onTask?: (context: Context) => void;
   /** Yields the lines of a local file. */
   readonly readLines: (path: string) => Iterable<string>;
   /** The budget of a task whose engine sets none. */

@@ -218,6 +218,7 @@ function chain(
   compilation: Compilation,
   hasFile = false,
 ): Push {
+  compilation.host.onTask?.(context);
   return steps.reduceRight(
     (push, { node, ...step }) =>
       node.open(push, taskOf(context, compilation, { ...step, operator: node.operator, hasFile })),
