@@ -38,5 +38,5 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
 });
 
 test.each([[NaN], [undefined], [{}], [new Date(NaN)], [[1, undefined]]])('rejects %o', (value) => {
-  expect(() => encodeOrdered(value)).toThrow('has no place in the order of keys');
+  expect(() => encodeOrdered(value)).toThrow('is not allowed in a key');
 });

@@ -73,7 +73,7 @@ export function encodeValue(key: unknown): string {
   const time = isDate(key) ? key.getTime() : Number.NaN;
   if (!Number.isNaN(time)) return `&${encodeNumber(time)}${END}`;
   throw new InvalidValueError(
-    `${isDate(key) ? 'an invalid Date' : describeValue(key)} has no place in the order of keys`,
+    `${isDate(key) ? 'an invalid Date' : describeValue(key)} is not allowed in a key`,
     'Use a string, number, bigint, boolean, Date or null, or an array of these.',
   );
 }

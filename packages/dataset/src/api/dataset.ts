@@ -1,5 +1,11 @@
 // The classes behind the types. They check their arguments, since a job file need not be type-checked.
-import { assertKnownOptions, encodeRow, isOutputFormat, PROGRAM } from '@lisping/core';
+import {
+  assertKnownOptions,
+  encodeRow,
+  isOutputFormat,
+  isPlainObject,
+  PROGRAM,
+} from '@lisping/core';
 import type { InputFormat, OutputFormat, Pipeline, ProgramHost } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
 import { aggregatorsOf, asCount, asFunction, type Aggregate } from '../operators/aggregators.ts';
@@ -366,7 +372,10 @@ function aggregatesOf(operator: Operator, f: unknown): Record<string, Aggregate>
   const columns = asFunction(operator, f)(a as never, undefined as never);
   const expected = 'a function such as `(a) => ({ n: a.count() })`';
   operator.expect(
-    typeof columns === 'object' && columns !== null && !isAggregate(columns),
+    typeof columns === 'object' &&
+      columns !== null &&
+      isPlainObject(columns) &&
+      !isAggregate(columns),
     `${expected}, which returns an object`,
     columns,
   );

@@ -171,9 +171,9 @@ function custom(
     );
   };
   return {
-    start: () => checked(operator.callOnce(() => start!(), null)),
+    start: () => checked(operator.callOnce(() => start!())),
     add: (total, row) => checked(operator.callOnce(() => add!(total, row), row)),
-    merge: (left, right) => checked(operator.callOnce(() => merge!(left, right), null)),
+    merge: (left, right) => checked(operator.callOnce(() => merge!(left, right))),
     result: (total) => total,
     isBounded: false,
   };

@@ -1,5 +1,5 @@
 // The operators that bring the rows of a key together.
-import { decodeOrdered, decodeRow, encodeRow, isPlainObject } from '@lisping/core';
+import { decodeOrdered, decodeRow, encodeRow, isPlainObject, recordText } from '@lisping/core';
 import { first, type Aggregate } from './aggregators.ts';
 import {
   compareUtf8,
@@ -12,7 +12,7 @@ import {
   type Ordering,
 } from './keys.ts';
 import { nodeOf, type Node, type Shuffle } from './node.ts';
-import { show, type Operator, type Push, type RowFunction } from './operator.ts';
+import type { Operator, Push, RowFunction } from './operator.ts';
 import { rowBuilder } from './steps.ts';
 
 /**
@@ -134,7 +134,7 @@ function folded(
       for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
       finish(() => grouping.decode(key, String(merged![length])), resultsOf(merged!), push);
     },
-    showKey: (key) => show(grouping.decode(key)),
+    showKey: (key) => recordText(grouping.decode(key)),
   };
   return nodeOf(operator, shuffle, grouping.text);
 }
@@ -244,7 +244,7 @@ export function flatMapGroups(
         const group = { key, rows: [...rows] };
         operator.each((_, each) => call(key, group.rows.values(), each), group, context, push);
       },
-    showKey: (key) => show(grouping.decode(key)),
+    showKey: (key) => recordText(grouping.decode(key)),
   };
   return nodeOf(
     operator,

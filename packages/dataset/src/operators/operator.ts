@@ -76,8 +76,8 @@ export class Operator {
     throw this.error('LISPING_E_IMPURE', message);
   }
 
-  /** Calls a function of the user's that may change something other than the row. */
-  callOnce(f: RowFunction, row: unknown, context?: RowContext): unknown {
+  /** Calls a function of the user's that may change something other than the row, if it has one. */
+  callOnce(f: RowFunction, row?: unknown, context?: RowContext): unknown {
     const before = isAudited && [snapshotOf(row), show(row)];
     let result: unknown;
     try {
@@ -90,11 +90,7 @@ export class Operator {
       result !== null &&
       typeof (result as PromiseLike<unknown>).then === 'function'
     )
-      throw this.error(
-        'LISPING_E_ASYNC',
-        `The function of ${this.name}() returned a Promise`,
-        'The functions of a dataset must be synchronous. Remove `async`.',
-      );
+      throw this.#asyncError('a Promise');
     if (before && before[0] !== snapshotOf(row))
       throw this.error(
         'LISPING_E_ROW_MODIFIED',
@@ -133,13 +129,20 @@ export class Operator {
 
   threw(cause: unknown, row: unknown): unknown {
     if (isLispingError(cause) && !(cause instanceof InvalidValueError)) return cause;
-    const message = `${this.name}() threw ${describeThrown(cause)}, on ${show(row)}`;
+    const onRow = row === undefined ? '' : `, on ${show(row)}`;
+    const message = `${this.name}() threw ${describeThrown(cause)}${onRow}`;
     return this.error('LISPING_E_OPERATOR_THREW', message, undefined, cause);
+  }
+
+  #asyncError(result: string): LispingError {
+    const hint = 'The functions of a dataset must be synchronous. Remove `async`.';
+    return this.error('LISPING_E_ASYNC', `The function of ${this.name}() returned ${result}`, hint);
   }
 
   #iterable(result: unknown): Iterable<unknown> {
     if (typeof result === 'object' && result !== null && Symbol.iterator in result)
       return result as Iterable<unknown>;
+    if (Symbol.asyncIterator in Object(result)) throw this.#asyncError('an async generator');
     const message = `The function of ${this.name}() returned ${describeValue(result)}`;
     throw this.error(
       'LISPING_E_ROW',

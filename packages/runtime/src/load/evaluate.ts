@@ -102,6 +102,11 @@ export function jobsOf(
     throw loadError(error, options);
   }
   const path = displayPath(options.file);
+  const isAsync = Object.prototype.toString.call(exported) === '[object AsyncFunction]';
+  if (isAsync)
+    throw new LispingError('LISPING_E_NOT_A_JOB', `${path} exports an async function`, {
+      hint: 'The function must return a dataset at once. Remove `async`.',
+    });
   throw new LispingError(
     'LISPING_E_NOT_A_JOB',
     exported === undefined

@@ -1,0 +1,119 @@
+// Dataset programs with `lisping run` and `run()`: their errors, inputs, parameters and results.
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type * as Lisping from 'lisping';
+import { afterAll, expect, test } from 'vitest';
+import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
+
+// Worker threads need the built package, whereas vitest would resolve an import to the sources.
+const { csv, job, read, run } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+
+const sandbox = createSandbox({
+  'shop/sales.csv': 'id,n\n1,5\n',
+  'shop/items/id=1/part-0': 'n\n7\n',
+  'other.csv': 'id,n\n1,6\n',
+  'twice/sales.csv': '',
+  'twice/sales.tsv': '',
+  'id=2/a.csv': 'n\n8\n',
+});
+afterAll(() => sandbox.remove());
+
+let programs = 0;
+
+/** Writes a job file that exports `exported` on line 6. */
+function program(exported: string): string {
+  const name = `program-${programs++}.ts`;
+  const source = `import { csv, jsonLines, read } from 'lisping';
+const format = csv({ header: true, schema: { id: 'int', n: 'int' } });
+const sales = read('sales', format);
+const items = read('items', format);
+const large = sales.flatMap(() => Array.from({ length: 40 }, () => ({ id: 1, text: 'x'.repeat(1e6) })));
+export default ${exported};`;
+  writeFileSync(sandbox.file(name), source);
+  return name;
+}
+
+const BOTH = 'sales.union(items)';
+const NAMES = "The program's inputs are: sales, items";
+
+// prettier-ignore
+test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
+  ['sales.map((row) => row.a.b)', 'OPERATOR_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+  ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'OPERATOR_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
+  ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
+  ['sales.flatMap(async function* () {})', 'ASYNC', 'The function of flatMap() returned an async generator'],
+  ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
+  ['async () => sales', 'NOT_A_JOB', 'exports an async function', { line: null }],
+  ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
+  ['sales.sortBy("m")', 'ROW', 'sortBy() needs the column "m", but the row is an object with id, n'],
+  ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],
+  ['sales.join(items, () => NaN, "id")', 'KEY', 'Invalid key in join(): NaN is not allowed in a key'],
+  ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],
+  ['items.join(large, "id", "id")', 'JOIN_MEMORY', 'join() cannot hold the rows of its second dataset that have the key 1'],
+  ['sales.iterate((rows) => rows, { maxIterations: 2, changes: (rows) => rows })', 'ITERATIONS', 'iterate() has not converged after 2 rounds: the last one had 1 change'],
+  [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],
+  [BOTH, 'USAGE', `Unknown input "sale". ${NAMES}`, { input: 'sale=other.csv', line: null }],
+  [BOTH, 'USAGE', `Both twice/sales.csv and twice/sales.tsv could be the input "sales". ${NAMES}`, { input: 'twice', line: 3 }],
+])('%s fails with %s: %s', async (exported, code, message, { input = 'shop', line = 6 } = {}) => {
+  const file = program(exported);
+  const before = sandbox.listFiles();
+  const flags = ['--input', input, '--output', 'out', '--workers', '1', '--max-memory', '32'];
+  expect(parseJson(await sandbox.lisping('run', file, ...flags, '--json'))['error']).toMatchObject({
+    code: `LISPING_E_${code}`,
+    message: expect.stringContaining(message),
+    ...(line !== null && { where: { file, line } }),
+  });
+  expect(sandbox.listFiles()).toEqual(before);
+});
+
+// prettier-ignore
+test.each([
+  ['a directory binds each input', BOTH, '--input shop', [5, 7]],
+  ['a name overrides the directory', BOTH, '--input shop --input sales=other.csv', [6, 7]],
+  ['a name may be repeated', 'sales', '--input sales=other.csv --input sales=shop/sales.csv', [6, 5]],
+  ['a path binds the only input', 'items', '--input other.csv', [6]],
+  ['./ makes a path of a name', 'items', '--input ./id=2', [8]],
+  ['a directory may hold unused inputs', 'items', '--input shop', [7]],
+  ['an unused input may be bound', 'sales', '--input sales=other.csv --input items=nowhere', [6]],
+  ['a function gets the parameters', '((c) => sales.map(() => ({ n: +c.parameter("a") })).union(c.parameter("b") ? items : sales))', '--input shop --param a=2 --param b=yes', [2, 7]],
+])('%s', async (_, exported, flags, expected) => {
+  const args = [...flags.split(' '), '--output', '-', '--strict'];
+  const { stdout, stderr } = await sandbox.lisping('run', program(exported), ...args);
+  expect(stdout.match(/(?<="n":)\d+/g)?.map(Number), stderr).toEqual(expected);
+});
+
+test('writes more partitions than it can have open files', () => {
+  const rows = 'sales.flatMap(() => Array.from({ length: 600 }, (_, n) => ({ p: n % 300, n })))';
+  const file = program(`${rows}.write(jsonLines(), { partitionBy: ['p'] })`);
+  const command = [process.execPath, BIN, 'run', file, '--input', 'shop', '--output', 'many'];
+  const limited = ['-c', 'ulimit -n 128 && exec "$@" --workers 1', 'sh', ...command];
+  execFileSync('sh', limited, { cwd: sandbox.path, stdio: 'pipe' });
+  const files = sandbox.readDirectory('many');
+  expect(Object.keys(files).filter((name) => name.startsWith('p='))).toHaveLength(300);
+  expect(files['p=7/part-00000']).toBe('{"n":307}\n{"n":7}\n');
+});
+
+const table = csv({ header: true, schema: { id: 'bigint', n: 'int' } });
+
+test('run() yields rows with their types, from a file or from a function', async () => {
+  const dated = ({ parameter }: Lisping.JobContext) =>
+    read('items', table).map(({ id, n }) => [id, new Date(n), parameter('p')]);
+  const file = program(`(c) => items.map((r) => [BigInt(r.id), new Date(r.n), c.parameter('p')])`);
+  const options = { input: { items: sandbox.file('shop/items') }, parameters: { p: '~m1' } };
+  for (const results of [await run(dated, options), await run(sandbox.file(file), options)]) {
+    const rows: unknown[] = [];
+    for await (const row of results) rows.push(row);
+    expect(rows).toEqual([[1n, new Date(7), '~m1']]);
+  }
+});
+
+test('a job() reads and writes with a schema, including the columns of directories', async () => {
+  const doubling = job({
+    input: table,
+    output: table,
+    map: ({ id, n }, emit: Lisping.Emit<bigint, number>) => emit(id, 2 * n),
+  });
+  await run(doubling, { input: sandbox.file('shop/items'), output: sandbox.file('doubled') });
+  expect(sandbox.readDirectory('doubled')['part-00000']).toBe('id,n\n1,14\n');
+});
