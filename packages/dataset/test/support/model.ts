@@ -54,7 +54,7 @@ function sorted(rows: unknown[], order: Selector[]): unknown[] {
 function normal(value: unknown, sorts = false): unknown {
   if (Array.isArray(value)) return value.map((item) => normal(item, sorts));
   if (!isObject(value)) return value === 0 ? 0 : value;
-  const names = sorts ? Object.keys(value).sort() : Object.keys(value);
+  const names = Object.keys(value).sort((a, b) => (sorts ? compare(a, b) : 0));
   return Object.fromEntries(names.map((name) => [name, normal(value[name], sorts)]));
 }
 

@@ -62,7 +62,9 @@ export async function runInMemory(
     const job = jobs[plan.index]!;
     const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
     if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);
-    const sides = Object.entries(plan.sideFiles).map(([name, file]) => [name, file.location]);
+    const sides = Object.entries(plan.sideFiles).map(
+      ([name, file]) => [name, file.location] as const,
+    );
     const common = { attempt: 0, reduces, parameters: {}, files: Object.fromEntries(sides) };
     const config = { ...common, ...NATIVE_TEXT };
     const maps = plan.splits.map((split, task) => {
