@@ -117,7 +117,7 @@ const OPERATORS = {
   repeat: ({ rows, body, pick }) => rows.iterate(body, { times: pick([2, 1, 0, 3]) }),
   converge: ({ rows, body, pick }) =>
     rows.iterate(body, {
-      maxIterations: 3,
+      maxIterations: pick([3, 2, 1]),
       changes: pick<(previous: Rows, next: Rows) => Rows>([
         (previous, next) =>
           next.antiJoin(
@@ -201,8 +201,8 @@ const tableOf = (k: fc.Arbitrary<Scalar>): fc.Arbitrary<Row[]> =>
     { maxLength: 16, size: 'max' },
   );
 const engines = fc.record({
-  splitBytes: fc.option(fc.integer({ min: 60, max: 600 }), { freq: 3 }),
-  memoryBytes: fc.constantFrom(100_000, 3000, 1),
+  splitBytes: fc.option(fc.integer({ min: 100, max: 900 }), { freq: 3 }),
+  memoryBytes: fc.constantFrom(100_000, 3000, 1500, 1),
   parallelism: fc.integer({ min: 1, max: 3 }),
 });
 const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
@@ -221,7 +221,7 @@ const cases = fc.record({
   }),
   tables: fc.oneof(...tables),
   reduces: fc.constantFrom(undefined, 2, 3),
-  engines: fc.tuple(engines, engines),
+  engine: engines,
 });
 type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
 
@@ -261,7 +261,7 @@ function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) 
   return { lines: linesOf(files, isSorted), isSorted, counters };
 }
 
-async function runDataset({ steps, sinks, tables: given, reduces, engines: both }: Case) {
+async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const datasets = apply(steps, [
     fromRows(given.inProgram),
@@ -287,7 +287,8 @@ async function runDataset({ steps, sinks, tables: given, reduces, engines: both 
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };
   const runs = [];
-  for (const engine of both) runs.push(await runInMemory(program, inputs, { ...engine, reduces }));
+  for (const each of [{}, engine])
+    runs.push(await runInMemory(program, inputs, { ...each, reduces }));
   return runs;
 }
 
@@ -298,7 +299,8 @@ async function check(given: Case): Promise<void> {
   } catch (error) {
     fc.pre(!(error instanceof TooManyRowsError));
     if (!(error instanceof NotConvergedError)) throw error;
-    return await expect(runDataset(given)).rejects.toMatchObject({ code: 'LISPING_E_ITERATIONS' });
+    await expect(runDataset(given)).rejects.toMatchObject({ code: 'LISPING_E_ITERATIONS' });
+    return;
   }
   const [bytes, otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
     const files = Object.entries(parts);

@@ -34,7 +34,7 @@ export async function runInMemory(
   inputs: Readonly<Record<string, readonly string[]>> = {},
   options: EngineOptions & { readonly reduces?: number | undefined } = {},
 ) {
-  const { splitBytes = null, memoryBytes = 2 ** 20, parallelism = 1 } = options;
+  const { splitBytes = null, memoryBytes = 100_000, parallelism = 1 } = options;
   const stored = new Map<string, Bytes>();
   let created = 0;
   const store = (data: Bytes): FileRef => {
