@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   emptyOutputWarning,
+  errorAt,
   isLispingError,
   LispingError,
   type AnyJob,
@@ -14,7 +15,6 @@ import type { Engine, InputArgument, PassPlan } from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { withJobDirectory } from '@lisping/runtime';
 import type { Subject, SubjectOptions } from './harness.ts';
-import { siteOf } from './properties/dataset.ts';
 import { propertiesOf, ROOT_CAUSES } from './properties/index.ts';
 import { blockedBy } from './properties/invariance.ts';
 import { runs } from './properties/runs.ts';
@@ -192,7 +192,7 @@ function describePass(
   { scanned, outcome }: Sample,
 ): CheckedPass {
   const operator = dataset?.shuffle ?? dataset?.inputs[0]?.at(-1);
-  const where = operator && siteOf(scanned, operator);
+  const where = operator && scanned.locate(errorAt(operator.site));
   const recordsOut = outcome.counters[`lisping.${reduces === 0 ? 'map' : 'reduce'}_output_records`];
   const counts = { recordsIn: scanned.records.length, recordsOut: recordsOut ?? 0 };
   return { index, name, ...(where && { where }), ...counts };

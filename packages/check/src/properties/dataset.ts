@@ -1,6 +1,6 @@
 // The properties of a pass of a dataset program. Its operators do not depend on splits or the order of
 // values, so only the user's functions are tested.
-import { decodeRow, recordText, type OperatorRef, type SourceRef } from '@lisping/core';
+import { decodeRow, errorAt, recordText } from '@lisping/core';
 import { shrinkable } from '../difference.ts';
 import type { Subject } from '../harness.ts';
 import { withConditions } from '../instrument/conditions.ts';
@@ -51,7 +51,8 @@ const FOLD_HINT =
 const customFold = (subject: Subject): Finding => {
   if (!hasCustomFold(subject.job)) return skipped('No aggregate is an a.fold()');
   const finding = inRows(fold, FOLD_HINT)(subject);
-  const where = finding.counterexample && siteOf(subject, subject.job.links!.dataset!.shuffle!);
+  const where =
+    finding.counterexample && subject.locate(errorAt(subject.job.links!.dataset!.shuffle!.site));
   return { ...(where && { where }), ...finding };
 };
 
@@ -62,7 +63,7 @@ const stateless = (subject: Subject): Finding => {
   const suspects = [...inputs.flat(), ...(shuffle ? [shuffle] : []), ...steps]
     .filter(({ text }) => !/^(read|fromRows|select|distinct|broadcast|write|sort key)\b/.test(text))
     .map((operator) => {
-      const where = siteOf(subject, operator);
+      const where = subject.locate(errorAt(operator.site));
       return operator.text + (where ? ` (${where.file}:${where.line})` : '');
     });
   return { ...finding, message: `${finding.message}, in ${[...new Set(suspects)].join(' or ')}` };
@@ -80,14 +81,6 @@ export const DATASET_PROPERTIES: readonly (readonly [PropertyName, Property])[] 
 /** The built-in aggregates are known to obey the laws, and all but `first` are bounded. */
 export function hasCustomFold({ combine, name }: Subject['job']): boolean {
   return name.startsWith('aggregate') && combine.kind === 'fold' && combine.isBounded !== true;
-}
-
-/** Returns the place of an operator in the user's program. */
-export function siteOf(
-  { locate }: Pick<Subject, 'locate'>,
-  { site }: OperatorRef,
-): SourceRef | undefined {
-  return locate(Object.assign(new Error(), { stack: site }));
 }
 
 /** Restates the finding of a job's property: it decodes intermediate rows, and replaces the hint. */

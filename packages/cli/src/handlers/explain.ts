@@ -1,7 +1,20 @@
 // Implements `lisping explain`: loads a program, and describes its passes as plain data.
 import { Console } from 'node:console';
-import { isLispingError, outlineOf, type AnyJob, type OperatorRef } from '@lisping/core';
-import { nameOf, outputParts, reducesOf, resolveInputs } from '@lisping/driver';
+import {
+  errorAt,
+  isLispingError,
+  outlineOf,
+  type AnyJob,
+  type OperatorRef,
+  type PassOutline,
+} from '@lisping/core';
+import {
+  nameOf,
+  outputParts,
+  reducesOf,
+  resolveInputs,
+  type ResolvedInputs,
+} from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import { loadJob, type SourceLocator } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
@@ -26,15 +39,7 @@ export async function explainJob(
   globalThis.console = new Console(io.jobOutput, process.stderr); // the job file loads on this thread
   const { jobs, locator, warnings } = await loadJob(path, RUNNING_COPY, options.parameters);
   const passes = jobs.map(outlineOf);
-  const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
-  const request = { ...options, command: 'explain', inputs: options.input };
-  const resolve = () =>
-    resolveInputs(passes, request, fileSystems).finally(() => fileSystems.close());
-  const inputs = await (options.input.length === 0
-    ? null
-    : inSession(options, resolve).catch((error: unknown) => {
-        throw isLispingError(error) ? error.with({ where: locator.find(error) }) : error;
-      }));
+  const inputs = options.input.length === 0 ? null : await findInputs(passes, options, locator, io);
   // Without --input or --reduces, the number of parts of a dataset is not known.
   const parts = options.reduces ?? (inputs && outputParts({ inputs, reduces: undefined }));
   const reduces = reducesOf(passes, options.reduces, parts ?? -1);
@@ -47,11 +52,28 @@ export async function explainJob(
     })),
     passes: jobs.map((job, index) => explainPass(job, index, reduces[index]!, locator)),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
-      loops.map(({ site, ...loop }) => ({ ...loop, last, where: locate(locator, site) })),
+      loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
     ),
     warnings,
   };
   return success(explanation, formatExplanation(explanation, io.stdout));
+}
+
+async function findInputs(
+  passes: readonly PassOutline[],
+  options: ExplainOptions,
+  locator: SourceLocator,
+  io: CommandIO,
+): Promise<ResolvedInputs> {
+  const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
+  const request = { ...options, command: 'explain', inputs: options.input };
+  try {
+    return await inSession(options, () => resolveInputs(passes, request, fileSystems));
+  } catch (error) {
+    throw isLispingError(error) ? error.with({ where: locator.find(error) }) : error;
+  } finally {
+    await fileSystems.close();
+  }
 }
 
 function explainPass(
@@ -63,7 +85,7 @@ function explainPass(
   const { name, inputs, directory, dataset, sideFiles } = outlineOf(job, index);
   const located = ({ site, ...operator }: OperatorRef) => ({
     ...operator,
-    where: locate(locator, site),
+    where: locator.find(errorAt(site)),
   });
   const mapping = [{ text: 'map' }, ...(job.combine.kind === 'none' ? [] : [{ text: 'combine' }])];
   const reducing = dataset && dataset.shuffle && [dataset.shuffle, ...dataset.steps].map(located);
@@ -82,8 +104,4 @@ function explainPass(
         ? null
         : { directory, format: dataset?.format ?? null, parts: reduces > 0 ? reduces : null },
   };
-}
-
-function locate(locator: SourceLocator, stack: string): ReturnType<SourceLocator['find']> {
-  return locator.find(Object.assign(new Error(), { stack }));
 }

@@ -1,8 +1,8 @@
 // Reads what the tasks of a job have printed, through the primary.
-import { LispingError, plural, type JobId, type Warning } from '@lisping/core';
+import { LispingError, plural, type Warning } from '@lisping/core';
 import type { AttemptLog, ClusterLogs } from '../transport/logs-api.ts';
 import { latestKnown } from './cancel.ts';
-import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
+import { withConnection, type ConnectionOptions } from './connection.ts';
 import { parseJobId } from './job-ids.ts';
 
 export interface JobLogs {

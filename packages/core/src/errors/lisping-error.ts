@@ -158,6 +158,11 @@ export function withSite(error: LispingError, site: string): LispingError {
   return error;
 }
 
+/** Returns an error whose stack is `site`, for a locator to find. */
+export function errorAt(site: string): Error {
+  return Object.assign(new Error(), { stack: site });
+}
+
 /** Truncates the text of a record, which can be gigabytes long. */
 function truncateRecord(record: RecordRef): RecordRef {
   if (record.text.length <= TEXT_LENGTH_MAX) return record;

@@ -113,7 +113,7 @@ export class RunCollector {
 
 /** Describes a pass that has run, as in `2 of 5: join on id (round 3)`. */
 export function describeStep({ title, passes }: SimReply, step: number): string {
-  return describePass(passes[step]!).replace(':', ` of ${title.passes.length}:`);
+  return describePass(passes[step]!, title.passes.length);
 }
 
 function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 'partitions'> {
