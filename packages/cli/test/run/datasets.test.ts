@@ -59,7 +59,9 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   const file = program(exported);
   const before = sandbox.listFiles();
   const flags = ['--input', input, '--output', 'out', '--workers', '1', '--max-memory', '32'];
-  expect(parseJson(await sandbox.lisping('run', file, ...flags, '--json'))['error']).toMatchObject({
+  const { error } = parseJson(await sandbox.lisping('run', file, ...flags, '--json'));
+  expect(error).not.toMatchObject({ message: expect.stringContaining('failed 4 times') });
+  expect(error).toMatchObject({
     code: `LISPING_E_${code}`,
     message: expect.stringContaining(message),
     ...(line !== null && { where: { file, line } }),

@@ -1,6 +1,13 @@
 // Joins. The repartition join and the broadcast join are those of Blanas et al., "A Comparison of
 // Join Algorithms for Log Processing in MapReduce" (SIGMOD 2010).
-import { decodeOrdered, decodeRow, encodeRow, estimateBytes, formatCount } from '@lisping/core';
+import {
+  decodeOrdered,
+  decodeRow,
+  encodeRow,
+  estimateBytes,
+  formatCount,
+  recordText,
+} from '@lisping/core';
 import { describeSelectors, encodeKey, getterOf, hashOf } from './keys.ts';
 import { nodeOf, type Node, type Shuffle, type Step } from './node.ts';
 import { show, type Operator, type Push } from './operator.ts';
@@ -66,8 +73,6 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
       },
     };
   };
-  const showKey = (key: string): string =>
-    key.startsWith(UNMATCHED) ? 'null' : show(decodeOrdered(key));
   const shuffle: Shuffle = {
     kind: 'shuffle',
     inputs: [
@@ -91,7 +96,7 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
           else if (matches.length === 0 || !usesOnlyKeys(join)) {
             matches.push(row);
             if (matches.length === 1 || (bytes += estimateBytes(row)) <= memoryBytes) continue;
-            const message = `${operator.name}() cannot hold the rows of its second dataset that have the key ${showKey(key)}: ${tooMany(matches.length, memoryBytes)}`;
+            const message = `${operator.name}() cannot hold the rows of its second dataset that have the key ${show(decodeOrdered(key))}: ${tooMany(matches.length, memoryBytes)}`;
             const hint =
               'Swap the two datasets, since only the second is held in memory. Or filter out this key, or raise --max-memory.';
             throw operator.error('LISPING_E_JOIN_MEMORY', message, hint);
@@ -99,7 +104,7 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
         }
         if (kind === 'full' && !isMatched) for (const other of matches) push([null, other]);
       },
-    showKey,
+    showKey: (key) => recordText(key.startsWith(UNMATCHED) ? null : decodeOrdered(key)),
   };
   return nodeOf(operator, shuffle, `on ${describeSelectors([join.key])}`);
 }

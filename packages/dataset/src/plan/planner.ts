@@ -1,8 +1,9 @@
 // Turns nodes into passes: one pass per shuffle, with the steps around it fused into its map and its
 // reduce, as in FlumeJava.
+import { recordText } from '@lisping/core';
 import { rowOf, sortable } from '../operators/keys.ts';
 import { nodeOf, parentsOf, type Node, type Shuffle, type Step } from '../operators/node.ts';
-import { Operator, show } from '../operators/operator.ts';
+import { Operator } from '../operators/operator.ts';
 import type { Block, Branch, FusedStep, Loop, Pass } from './pass.ts';
 
 export class Planner {
@@ -159,7 +160,7 @@ export function sorting(
       const row = rowOf(key);
       for (const _ of copies) push(row);
     },
-    showKey: (key) => show(rowOf(key)),
+    showKey: (key) => recordText(rowOf(key)),
   };
   return nodeOf(operator, shuffle, detail);
 }
