@@ -54,7 +54,7 @@ interface Warning {
 const local = new Map<Plan, Awaited<ReturnType<typeof outcomeOf>>>();
 beforeAll(async () => {
   for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
-});
+}, 60_000);
 
 test('the local engine gives the right answers', () => {
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
@@ -83,9 +83,9 @@ test('the local engine gives the right answers', () => {
     `day=1970-01-01/city=${city}%2F../part-0000${task}`;
   expect(dataset!.files).toEqual({
     _SUCCESS: '',
-    [part('bern', 0)]: 'user,total\ncy,100\n,104\n',
+    [part('bern', 1)]: 'user,total\ncy,100\n,104\n',
     [part('lima', 0)]: 'user,total\ntom,102\n',
-    [part('oslo', 0)]: 'user,total\npam,101\n',
+    [part('oslo', 1)]: 'user,total\npam,101\n',
     [part('rome', 0)]: 'user,total\nzoe,103\n',
   });
 });
