@@ -11,7 +11,7 @@ export {
   resolveInputs,
   validateInputs,
 } from './inputs.ts';
-export { stepsMax } from './position.ts';
+export { stepsMax } from './pass-cursor.ts';
 export { isSource, outputParts, reducesOf } from './plan.ts';
 export {
   type Engine,

@@ -1,9 +1,10 @@
 // Binds the paths that the user gave to the inputs of a program, and resolves them to files.
 import { accessSync, constants } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import {
   checkSideFileName,
   compareStrings,
+  createWarning,
   errorCode,
   escapeName,
   isUrl,
@@ -12,6 +13,7 @@ import {
   sideFileSuffix,
   withSite,
   type PassOutline,
+  type Warning,
 } from '@lisping/core';
 import {
   fileAt,
@@ -55,6 +57,7 @@ export interface ResolvedInputs {
   /** The files of each input. The only input of a job has the name ''. */
   readonly files: ReadonlyMap<string, readonly FileRef[]>;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
+  readonly warnings?: readonly Warning[];
 }
 
 /**
@@ -94,7 +97,28 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : resolve(path),
     );
-  return { bound, files, sideFiles };
+  return { bound, files, sideFiles, warnings: mixedInputWarnings(files, request) };
+}
+
+/** With one input, `--input DIR` binds all of the directory, even if one file has the input's name. */
+function mixedInputWarnings(
+  files: ResolvedInputs['files'],
+  { inputs: [given, other] }: InputRequest,
+): Warning[] {
+  const [[name, found] = ['', []], second] = files;
+  if (name === '' || second || other || typeof given !== 'string' || splitName(given, true)[0])
+    return [];
+  const named = found.filter(({ path }) => basename(path).startsWith(name));
+  const stranger = found.find((file) => !named.includes(file));
+  if (
+    named.length !== 1 ||
+    stranger === undefined ||
+    basename(named[0]!.path).split('.')[0] !== name
+  )
+    return [];
+  const message = `The input "${name}" includes ${stranger.path}, and not only ${named[0]!.path}`;
+  const hint = `Pass \`--input ${name}=${named[0]!.path}\` for that file, or \`--input ${name}=${given}\` for all.`;
+  return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
 }
 
 /** Returns the input files, and then the side files. */

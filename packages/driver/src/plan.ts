@@ -15,7 +15,7 @@ import {
 import type { FileRef } from '@lisping/io';
 import type { PassPlan } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
-import type { Position } from './position.ts';
+import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 
 /** What the user asked for. It is the same for all passes. */
@@ -90,17 +90,17 @@ function assertFewEnoughSplits(files: readonly FileRef[], splitBytes: number | n
 /** `parallelism` is that of the engine. */
 export async function planPass(
   program: Program,
-  position: Position,
+  cursor: PassCursor,
   request: PlanRequest,
   parallelism = 1,
 ): Promise<PassPlan> {
-  const { outline, step, pass } = position;
+  const { outline, step, pass } = cursor;
   const { inputs, parameters, environment } = request;
   const { index, dataset, directory } = outline;
   const filesOf = ({ origin }: InputOutline): readonly FileRef[] => {
     if (origin === null) return [SOURCE];
     return origin.input === undefined
-      ? position.filesOf(origin)!
+      ? cursor.filesOf(origin)!
       : (inputs.files.get(origin.input) ?? []);
   };
   const files = outline.inputs.flatMap((each, input) =>
@@ -142,7 +142,7 @@ export async function planPass(
 
   const sideFiles = { ...inputs.sideFiles };
   for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {
-    const parts = position.filesOf({ pass: earlier });
+    const parts = cursor.filesOf({ pass: earlier });
     assert(parts === undefined || parts.length === 1, 'a side file is the only part of its pass');
     if (parts !== undefined) sideFiles[sideName] = parts[0]!;
   }

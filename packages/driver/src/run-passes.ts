@@ -15,7 +15,7 @@ import {
 } from '@lisping/core';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { outputParts, planPass, type PlanRequest } from './plan.ts';
-import { Position } from './position.ts';
+import { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 
 export interface RunRequest extends PlanRequest {
@@ -80,24 +80,24 @@ export async function runPasses(
   request: RunRequest,
   engine: Engine,
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
-  if (request.strict) rejectWarnings(request.warnings);
+  if (request.strict) rejectWarnings([...request.warnings, ...(request.inputs.warnings ?? [])]);
   const finished: FinishedPass[] = [];
   const outputs: PassOutput[] = [];
-  for (const position = new Position(program.passes); !position.isAtEnd;) {
-    const { outline, pass, step } = position;
+  for (const cursor = new PassCursor(program.passes); !cursor.isAtEnd;) {
+    const { outline, pass, step } = cursor;
     const { name, directory, writesArchives, dataset } = outline;
     if (dataset?.isSample && outputParts(request) === 1) {
-      position.skip();
+      cursor.skip();
       continue;
     }
     const began = performance.now();
     const run = async (): Promise<FinishedPass> => {
-      const plan = await planPass(program, position, request, engine.parallelism);
+      const plan = await planPass(program, cursor, request, engine.parallelism);
       const result = await engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: name, ...(pass && { pass }), ...progress }),
       );
       const received = plan.inputs.reduce(
-        (sum, { origin }) => sum + (origin?.pass === undefined ? 0 : position.recordsOf(origin)),
+        (sum, { origin }) => sum + (origin?.pass === undefined ? 0 : cursor.recordsOf(origin)),
         0,
       );
       return { plan, result, received, wallMilliseconds: Math.round(performance.now() - began) };
@@ -108,7 +108,7 @@ export async function runPasses(
     if (result.parts === null)
       return { summary: summarize(program, request, finished), outputs: null };
     if (directory !== null) outputs.push({ step, directory, writesArchives, parts: result.parts });
-    await position.advance(result, recordsOut(finished[step]), request.roundsMax);
+    await cursor.advance(result, recordsOut(finished[step]), request.roundsMax);
   }
   const summary = summarize(program, request, finished);
   if (request.strict) rejectWarnings(summary.warnings);
@@ -125,7 +125,7 @@ function summarize(
   request: RunRequest,
   finished: readonly FinishedPass[],
 ): RunSummary {
-  const warnings = [...request.warnings];
+  const warnings = [...request.warnings, ...(request.inputs.warnings ?? [])];
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
     for (const warning of found) {
       // Every pass loads the same job file, and would repeat what its top level does.
@@ -138,6 +138,13 @@ function summarize(
   };
   const passes = finished.map(({ plan, result, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
+    if (plan.dataset?.ignoresSort && (plan.pass?.round ?? 1) === 1)
+      addWarnings(plan, [
+        createWarning(
+          'LISPING_W_SORT_IGNORED',
+          `A sortBy() has no effect on the groups of "${plan.name}"`,
+        ),
+      ]);
     addWarnings(plan, [...ofTasks, ...(result.warnings ?? [])]);
     return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds };
   });

@@ -42,7 +42,7 @@ describe.each<[Schema[string], valid: Record<string, unknown>, invalid: string[]
 const schema = { id: 'int', day: 'date?' } as const;
 const [table, objects] = [csv({ schema, header: true }), jsonLines({ schema })];
 const [ONE, DATED] = [[{ id: 1, day: null }], [{ id: 1, day: at('00:00') }]];
-const MISSING = 'LISPING_W_MISSING_COLUMN: f has no column "day", so it is null in every row';
+const MISSING = 'LISPING_W_MISSING_COLUMN: f has no column "day", so it is null there';
 
 // prettier-ignore
 test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?: string; warnings?: string[] }?]>([
@@ -77,6 +77,7 @@ const [skippingTable, skippingObjects] = [
 test.each<[InputFormat<unknown>, text: string, message: string, path?: string]>([
   [skippingTable, 'ID,day\n', 'f has no column "id"'],
   [skippingObjects, '{"ID":1}\n', 'f has no column "id"'],
+  [skippingObjects, `{"a":"${'.'.repeat(2 ** 20)}"}\n{"id":1}\n`, 'The first MiB of f has no column "id"'],
   [skippingObjects, 'title\n{"ID":1}\n', 'f has no column "id"'],
   [skippingTable, 'day\n', 'Column "id" must be an int, but is "x" in the path id=x/f', 'id=x/f'],
   [table, 'id,id\n', 'Duplicate column "id" in f at byte 0'],

@@ -61,7 +61,7 @@ const stateless = (subject: Subject): Finding => {
   if (finding.counterexample === undefined) return finding;
   const { inputs, shuffle, steps } = subject.job.links!.dataset!;
   const suspects = [...inputs.flat(), ...(shuffle ? [shuffle] : []), ...steps]
-    .filter(({ text }) => !/^(read|fromRows|select|distinct|broadcast|write|sort key)\b/.test(text))
+    .filter(({ text }) => !/^(read|fromRows|select|distinct|collect|write|sort key)\b/.test(text))
     .map((operator) => {
       const where = subject.locate(errorAt(operator.site));
       return operator.text + (where ? ` (${where.file}:${where.line})` : '');

@@ -139,7 +139,7 @@ function edgesOf(
       ? [
           readers.length === 0
             ? 'the test of the loop'
-            : `pass ${readers.map((other) => other.index + 1).join(', ')}`,
+            : `${readers.length > 1 ? 'passes' : 'pass'} ${readers.map((other) => other.index + 1).join(', ')}`,
           isSample && 'only if the output has several parts',
         ]
       : [

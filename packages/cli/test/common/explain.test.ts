@@ -21,7 +21,7 @@ test('--json has the passes, their edges and the places of their operators', asy
     inputs: [{ name: 'numbers', files: 1, bytes: 4 }],
     passes: [
       { inputs: [{ input: 'numbers' }], reduce: [], output: null },
-      { name: 'broadcast' },
+      { name: 'collect for broadcast' },
       { inputs: [{ pass: 0, carried: 2, operators: [crossJoin, { text: 'map' }] }] },
       { isSample: true },
       { reduce: [{ text: 'sortBy a function' }], output: { format: 'jsonLines', parts: 1 } },

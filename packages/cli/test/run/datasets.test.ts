@@ -15,6 +15,8 @@ const sandbox = createSandbox({
   'other.csv': 'id,n\n1,6\n',
   'twice/sales.csv': '',
   'twice/sales.tsv': '',
+  'mixed/sales.csv': 'id,n\n1,1\n',
+  'mixed/returns.csv': 'id,n\n1,2\n',
   'id=2/a.csv': 'n\n8\n',
 });
 afterAll(() => sandbox.remove());
@@ -52,6 +54,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],
   ['items.join(large, "id", "id")', 'JOIN_MEMORY', 'join() cannot hold the rows of its second dataset that have the key 1'],
   ['sales.iterate((rows) => rows, { maxIterations: 2, changes: (rows) => rows })', 'ITERATIONS', 'iterate() has not converged after 2 rounds: the last one had 1 change'],
+  ['sales.join(items, "id", "id", "left")', 'JOB_SHAPE', 'since leftJoin() and others are methods'],
   [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],
   [BOTH, 'USAGE', `Unknown input "sale". ${NAMES}`, { input: 'sale=other.csv', line: null }],
   [BOTH, 'USAGE', `Both twice/sales.csv and twice/sales.tsv could be the input "sales". ${NAMES}`, { input: 'twice', line: 3 }],
@@ -83,6 +86,25 @@ test.each([
   const args = [...flags.split(' '), '--output', '-', '--strict'];
   const { stdout, stderr } = await sandbox.lisping('run', program(exported), ...args);
   expect(stdout.match(/(?<="n":)\d+/g)?.map(Number), stderr).toEqual(expected);
+});
+
+// prettier-ignore
+test.each([
+  ['sales.sortBy("n").groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', ['SORT_IGNORED']],
+  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'shop', ['SORT_IGNORED']],
+  ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', []],
+  ['sales.sortBy("n").groupBy("id").aggregate((a) => ({ top: a.first(1, "n") }))', 'shop', []],
+  ['sales', 'mixed', ['MIXED_INPUT']],
+  ['sales', 'sales=mixed', []],
+])('%s on %s warns of %j', async (exported, input, codes) => {
+  const flags = ['--input', input, '--output', 'warned', '--overwrite', '--json'];
+  expect(parseJson(await sandbox.lisping('run', program(exported), ...flags))['warnings']).toMatchObject(codes.map((code) => ({ code: `LISPING_W_${code}` })));
+});
+
+test('refuses to print partitions, whose directories would be lost', async () => {
+  const file = program("sales.write(jsonLines(), { partitionBy: ['id'] })");
+  const result = await sandbox.lisping('run', file, '--input', 'shop', '--output', '-');
+  expect(result).toMatchObject({ code: 2, stdout: '' });
 });
 
 test('writes more partitions than it can have open files', () => {

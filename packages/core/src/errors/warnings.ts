@@ -36,6 +36,10 @@ export const WARNINGS = {
     summary: 'Malformed records were skipped',
     hint: "Check that the count is plausible. Remove `malformed: 'skip'` to stop at the first one.",
   },
+  LISPING_W_MIXED_INPUT: {
+    summary: 'A directory has a file with the name of the input, but its other files were read too',
+    hint: 'Bind the input by name, with `--input NAME=PATH`.',
+  },
   LISPING_W_MISSING_COLUMN: {
     summary: 'A file lacks a column that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
@@ -67,6 +71,10 @@ export const WARNINGS = {
   LISPING_W_SHARED_STATE: {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
+  },
+  LISPING_W_SORT_IGNORED: {
+    summary: 'A sortBy() does not order the rows of a group',
+    hint: 'Write `groupBy(...).sortBy(...).flatMapGroups(...)`. In aggregate(), pass the order to `a.first(n, ...)`; a fold gets its rows in any order.',
   },
   LISPING_W_SURPLUS_FIELDS: {
     summary: 'CSV fields beyond the last column were dropped',

@@ -24,7 +24,7 @@ import { Operator, type RowFunction } from '../operators/operator.ts';
 import { filter, flatMap, map, select } from '../operators/steps.ts';
 import { compile } from '../plan/compile.ts';
 import type { Sink } from '../plan/sinks.ts';
-import type { Dataset, Output } from './types.ts';
+import type { Dataset as TypedDataset, Output } from './types.ts';
 
 /** A module of tables declares inputs that a program may not use. They still help to bind `--input`. */
 const declared = new Set<string>();
@@ -37,7 +37,7 @@ const declared = new Set<string>();
  * @example
  * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
  */
-export function read<R>(name: string, format: InputFormat<R>): Dataset<R> {
+export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
   const operator = new Operator('read');
   operator.expect(
     typeof name === 'string' && /^[\w-]+$/.test(name),
@@ -56,7 +56,7 @@ export function read<R>(name: string, format: InputFormat<R>): Dataset<R> {
  * @example
  * const rates = fromRows([{ currency: 'EUR', rate: 1.08 }, { currency: 'USD', rate: 1 }]);
  */
-export function fromRows<T>(rows: Iterable<T>): Dataset<T> {
+export function fromRows<T>(rows: Iterable<T>): TypedDataset<T> {
   const operator = new Operator('fromRows');
   operator.expect(
     typeof rows === 'object' && rows !== null && Symbol.iterator in rows,
@@ -75,7 +75,7 @@ export function fromRows<T>(rows: Iterable<T>): Dataset<T> {
  * @example
  * export default outputs({ totals, rejected: rejected.write(lines()) });
  */
-export function outputs(results: Record<string, Dataset<unknown> | Output>): Output {
+export function outputs(results: Record<string, TypedDataset<unknown> | Output>): Output {
   const operator = new Operator('outputs');
   const entries = Object.entries(typeof results === 'object' ? (results ?? {}) : {});
   operator.expect(
@@ -87,11 +87,11 @@ export function outputs(results: Record<string, Dataset<unknown> | Output>): Out
     entries.flatMap(([name, result]) => {
       operator.expect(/^[a-z\d][\w-]*$/i.test(name), 'names of letters, digits, _ and -', name);
       operator.expect(
-        result instanceof Rows || result instanceof Outputs,
+        result instanceof Dataset || result instanceof Outputs,
         `a dataset for "${name}"`,
         result,
       );
-      const { sinks } = result instanceof Rows ? result.asOutput() : (result as Outputs);
+      const { sinks } = result instanceof Dataset ? result.asOutput() : (result as Outputs);
       return sinks.map((sink) => ({
         ...sink,
         directory: [name, sink.directory].filter(Boolean).join('/'),
@@ -100,8 +100,8 @@ export function outputs(results: Record<string, Dataset<unknown> | Output>): Out
   );
 }
 
-function typed<T>(node: Node): Dataset<T> {
-  return new Rows(node) as never; // the class is `Dataset` without its type parameters
+function typed<T>(node: Node): TypedDataset<T> {
+  return new Dataset(node) as never; // the class is the interface without its type parameters
 }
 
 class Outputs implements Output {
@@ -117,7 +117,7 @@ class Outputs implements Output {
   }
 }
 
-class Rows implements Record<keyof Dataset<unknown>, unknown> {
+class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   readonly #node: Node;
 
   constructor(node: Node) {
@@ -125,39 +125,39 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
   }
 
   static #nodeOf(operator: Operator, dataset: unknown, expected = 'a dataset'): Node {
-    operator.expect(dataset instanceof Rows, expected, dataset);
-    return (dataset as Rows).#node;
+    operator.expect(dataset instanceof Dataset, expected, dataset);
+    return (dataset as Dataset).#node;
   }
 
-  map(f: unknown): Rows {
+  map(f: unknown): Dataset {
     return this.#step('map', map, f);
   }
 
-  flatMap(f: unknown): Rows {
+  flatMap(f: unknown): Dataset {
     return this.#step('flatMap', flatMap, f);
   }
 
-  filter(f: unknown): Rows {
+  filter(f: unknown): Dataset {
     return this.#step('filter', filter, f);
   }
 
-  select(...columns: unknown[]): Rows {
+  select(...columns: unknown[]): Dataset {
     const operator = new Operator('select');
-    return new Rows(select(operator, this.#node, asNames(operator, columns)));
+    return new Dataset(select(operator, this.#node, asNames(operator, columns)));
   }
 
-  union(other: unknown, ...surplus: unknown[]): Rows {
+  union(other: unknown, ...surplus: unknown[]): Dataset {
     const operator = new Operator('union');
     operator.expect(surplus.length === 0, 'only one argument', surplus[0]);
-    return new Rows(
-      nodeOf(operator, { kind: 'union', parents: [this.#node, Rows.#nodeOf(operator, other)] }),
+    return new Dataset(
+      nodeOf(operator, { kind: 'union', parents: [this.#node, Dataset.#nodeOf(operator, other)] }),
     );
   }
 
-  distinct(...surplus: unknown[]): Rows {
+  distinct(...surplus: unknown[]): Dataset {
     const operator = new Operator('distinct');
     operator.expect(surplus.length === 0, 'no argument, since it compares whole rows', surplus[0]);
-    return new Rows(distinct(operator, this.#node));
+    return new Dataset(distinct(operator, this.#node));
   }
 
   groupBy(...selectors: unknown[]): Grouped {
@@ -165,35 +165,35 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
     return new Grouped(this.#node, groupingOf(operator, selectors), orderingOf(operator, []));
   }
 
-  aggregate(f: unknown): Rows {
+  aggregate(f: unknown): Dataset {
     const operator = new Operator('aggregate');
-    return new Rows(aggregate(operator, this.#node, null, aggregatesOf(operator, f)));
+    return new Dataset(aggregate(operator, this.#node, null, aggregatesOf(operator, f)));
   }
 
-  join(...args: unknown[]): Rows {
+  join(...args: unknown[]): Dataset {
     return this.#join('join', 'inner', args);
   }
 
-  leftJoin(...args: unknown[]): Rows {
+  leftJoin(...args: unknown[]): Dataset {
     return this.#join('leftJoin', 'left', args);
   }
 
-  fullJoin(...args: unknown[]): Rows {
+  fullJoin(...args: unknown[]): Dataset {
     return this.#join('fullJoin', 'full', args);
   }
 
-  semiJoin(...args: unknown[]): Rows {
+  semiJoin(...args: unknown[]): Dataset {
     return this.#join('semiJoin', 'semi', args);
   }
 
-  antiJoin(...args: unknown[]): Rows {
+  antiJoin(...args: unknown[]): Dataset {
     return this.#join('antiJoin', 'anti', args);
   }
 
-  crossJoin(small: unknown): Rows {
+  crossJoin(small: unknown): Dataset {
     const operator = new Operator('crossJoin');
-    const other = Rows.#nodeOf(operator, small);
-    return new Rows(
+    const other = Dataset.#nodeOf(operator, small);
+    return new Dataset(
       broadcastJoin(operator, {
         kind: 'inner',
         left: this.#node,
@@ -204,15 +204,15 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
     );
   }
 
-  sortBy(...order: unknown[]): Rows {
+  sortBy(...order: unknown[]): Dataset {
     const operator = new Operator('sortBy');
     const ordering = orderingOf(operator, order);
-    return new Rows(
+    return new Dataset(
       nodeOf(operator, { kind: 'sort', parent: this.#node, ordering }, ordering.text),
     );
   }
 
-  limit(n: unknown): Rows {
+  limit(n: unknown): Dataset {
     const operator = new Operator('limit');
     const sorted = this.#node;
     if (sorted.kind !== 'sort')
@@ -223,7 +223,7 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
       );
     const { ordering } = sorted;
     const parent = limit(operator, sorted.parent, ordering, asCount(operator, n));
-    return new Rows(
+    return new Dataset(
       nodeOf(sorted.operator, { kind: 'sort', parent, ordering, isInOrder: true }, ordering.text),
     );
   }
@@ -231,7 +231,7 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
   iterate(
     step: unknown,
     stop: Partial<Record<'times' | 'maxIterations' | 'changes', unknown>> = {},
-  ): Rows {
+  ): Dataset {
     const operator = new Operator('iterate');
     const isFixed = stop.maxIterations === undefined && stop.changes === undefined;
     const names = isFixed ? ['times'] : ['maxIterations', 'changes'];
@@ -242,15 +242,16 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
       const result = asFunction(
         operator,
         f,
-      )(...(args.map((node) => new Rows(node)) as [never, never]));
-      return Rows.#nodeOf(operator, result, 'functions that return a dataset');
+      )(...(args.map((node) => new Dataset(node)) as [never, never]));
+      return Dataset.#nodeOf(operator, result, 'functions that return a dataset');
     };
     const variable = nodeOf(operator, { kind: 'variable' });
     const next = describe(step, variable);
     const changes = isFixed ? null : describe(stop.changes, variable, next);
     // The rows of a loop have no order, even if it has no round.
-    if (rounds === 0) return new Rows(nodeOf(operator, { kind: 'union', parents: [this.#node] }));
-    return new Rows(
+    if (rounds === 0)
+      return new Dataset(nodeOf(operator, { kind: 'union', parents: [this.#node] }));
+    return new Dataset(
       nodeOf(operator, { kind: 'loop', variable, initial: this.#node, next, changes, rounds }),
     );
   }
@@ -291,14 +292,14 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
     name: string,
     create: (operator: Operator, parent: Node, f: RowFunction) => Node,
     f: unknown,
-  ): Rows {
+  ): Dataset {
     const operator = new Operator(name);
-    return new Rows(create(operator, this.#node, asFunction(operator, f)));
+    return new Dataset(create(operator, this.#node, asFunction(operator, f)));
   }
 
-  #join(name: string, kind: Join['kind'], [other, key, otherKey, options]: unknown[]): Rows {
+  #join(name: string, kind: Join['kind'], [other, key, otherKey, options]: unknown[]): Dataset {
     const operator = new Operator(name);
-    const join = { kind, left: this.#node, other: Rows.#nodeOf(operator, other), key, otherKey };
+    const join = { kind, left: this.#node, other: Dataset.#nodeOf(operator, other), key, otherKey };
     operator.expect(
       key !== undefined && otherKey !== undefined,
       'a key for each of the two datasets',
@@ -312,13 +313,18 @@ class Rows implements Record<keyof Dataset<unknown>, unknown> {
       'keys of the same shape',
       otherKey,
     );
+    operator.expect(
+      typeof options !== 'string' && !('how' in Object(options)),
+      'no type of join, since leftJoin() and others are methods',
+      options,
+    );
     assertKnownOptions(name, options, {
       code: 'LISPING_E_JOB_SHAPE',
       names: kind === 'full' ? [] : ['broadcast'],
     });
     const { broadcast = false } = (options ?? {}) as { broadcast?: unknown };
     operator.expect(typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
-    return new Rows((broadcast ? broadcastJoin : shuffleJoin)(operator, join));
+    return new Dataset((broadcast ? broadcastJoin : shuffleJoin)(operator, join));
   }
 }
 
@@ -331,9 +337,15 @@ class Grouped {
     [this.#parent, this.#grouping, this.#ordering] = [parent, grouping, ordering];
   }
 
-  aggregate(f: unknown): Rows {
+  aggregate(f: unknown): Dataset {
     const operator = new Operator('aggregate');
-    return new Rows(aggregate(operator, this.#parent, this.#grouping, aggregatesOf(operator, f)));
+    const columns = aggregatesOf(operator, f);
+    const isSorted = this.#ordering.text !== '' || isFullSort(this.#parent);
+    const ignoresSort = isSorted && Object.values(columns).some((each) => each.wantsOrder);
+    return new Dataset({
+      ...aggregate(operator, this.#parent, this.#grouping, columns),
+      ignoresSort,
+    });
   }
 
   sortBy(...order: unknown[]): Grouped {
@@ -341,18 +353,26 @@ class Grouped {
     return new Grouped(this.#parent, this.#grouping, orderingOf(operator, order));
   }
 
-  flatMapGroups(f: unknown): Rows {
+  flatMapGroups(f: unknown): Dataset {
     const operator = new Operator('flatMapGroups');
-    return new Rows(
-      flatMapGroups(
-        operator,
-        this.#parent,
-        this.#grouping,
-        this.#ordering,
-        asFunction(operator, f),
-      ),
+    const node = flatMapGroups(
+      operator,
+      this.#parent,
+      this.#grouping,
+      this.#ordering,
+      asFunction(operator, f),
     );
+    return new Dataset({
+      ...node,
+      ignoresSort: this.#ordering.text === '' && isFullSort(this.#parent),
+    });
   }
+}
+
+/** A sort before a `limit` has had its effect. */
+function isFullSort(node: Node): boolean {
+  if (node.kind === 'step') return isFullSort(node.parent);
+  return node.kind === 'sort' && node.isInOrder !== true;
 }
 
 function asNames(operator: Operator, names: readonly unknown[]): string[] {

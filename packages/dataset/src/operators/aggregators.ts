@@ -24,6 +24,8 @@ export interface Aggregate<A = unknown> {
   result(total: A): unknown;
   /** See `Accumulation`. */
   readonly isBounded: boolean;
+  /** It has no order of its own, so a user may expect it to follow an earlier `sortBy`. */
+  readonly wantsOrder?: boolean;
 }
 
 /** Returns the implementation of `Aggregators`, and a test for its results. */
@@ -96,7 +98,9 @@ function sum(get: Getter, result: (sum: number, count: number) => unknown): Aggr
         const problem = `sum() and mean() take finite numbers or null, got ${describeValue(value)}`;
         throw new InvalidValueError(
           problem,
-          'Convert the value with Number(), or replace it with null.',
+          typeof value === 'bigint'
+            ? 'Add bigints with a.fold(), since Number() rounds them from 2^53 on.'
+            : 'Convert the value with Number(), or replace it with null.',
         );
       }
       total[0]++;
@@ -135,7 +139,7 @@ function extreme(get: Getter, sign: 1 | -1): Aggregate {
 /** Up to 2n sortable rows, and the last of the first n when they were last sorted. */
 type First = [rows: string[], bound: string | null];
 
-export function first(n: number, { keyOf }: Ordering): Aggregate<First> {
+export function first(n: number, { keyOf, text }: Ordering): Aggregate<First> {
   const trimmed = (rows: string[]): First => {
     const kept = rows.sort(compareUtf8).slice(0, n);
     return [kept, kept[n - 1] ?? null];
@@ -151,6 +155,7 @@ export function first(n: number, { keyOf }: Ordering): Aggregate<First> {
     merge: ([left], [right]) => trimmed(left.concat(right)),
     result: ([rows]) => trimmed(rows)[0].map(rowOf),
     isBounded: false,
+    wantsOrder: text === '',
   };
 }
 
@@ -176,5 +181,6 @@ function custom(
     merge: (left, right) => checked(operator.callOnce(() => merge!(left, right))),
     result: (total) => total,
     isBounded: false,
+    wantsOrder: true,
   };
 }

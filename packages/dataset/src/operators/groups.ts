@@ -16,8 +16,9 @@ import type { Operator, Push, RowFunction } from './operator.ts';
 import { rowBuilder } from './steps.ts';
 
 /**
- * The key of a `groupBy`. Two objects are the same key in any order of their properties, so that order
- * travels with the rows, as `names`. The group gets the smallest.
+ * The key of a `groupBy`. `{ a, b }` and `{ b, a }` are the same key, so a key is encoded with sorted
+ * properties. Their original order is shuffled beside each row, as `names`: `["b","a"]`. If the rows of
+ * a group disagree, the smallest `names` wins.
  */
 export interface Grouping {
   readonly text: string;
@@ -84,9 +85,8 @@ type Named = [names: string, row: unknown];
 /** One accumulator for each aggregate, and then the smallest `names`. */
 type Totals = unknown[];
 
-/** Both are strings or null. */
-function smaller<T>(a: T, b: T): T {
-  return a === null || (b !== null && b! < a!) ? b : a;
+function smaller(a: string | null, b: string | null): string | null {
+  return a === null || (b !== null && b < a) ? b : a;
 }
 
 function folded(
@@ -95,6 +95,7 @@ function folded(
   { grouping, aggregates, single, finish }: Folding,
 ): Node<Shuffle> {
   const { length } = aggregates;
+  const namesOf = (totals: Totals): string | null => totals[length] as string | null;
   const checked =
     <A extends unknown[], R>(action: (...args: A) => R) =>
     (...args: A): R => {
@@ -108,12 +109,12 @@ function folded(
   const add = checked((totals: Totals, named: Named | undefined): Totals => {
     if (named === undefined) return totals; // stands for the rows of an empty dataset
     for (let at = 0; at < length; at++) totals[at] = aggregates[at]!.add(totals[at], named[1]);
-    if (totals[length] !== named[0]) totals[length] = smaller(totals[length], named[0]);
+    if (totals[length] !== named[0]) totals[length] = smaller(namesOf(totals), named[0]);
     return totals;
   });
   const merge = checked((left: Totals, right: Totals): Totals => {
     for (let at = 0; at < length; at++) left[at] = aggregates[at]!.merge(left[at], right[at]);
-    left[length] = smaller(left[length], right[length]);
+    left[length] = smaller(namesOf(left), namesOf(right));
     return left;
   });
   const resultsOf = checked((totals: Totals) =>
@@ -132,7 +133,7 @@ function folded(
     open: (push) => (key, values: Iterable<Totals>) => {
       let merged: Totals | undefined;
       for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
-      finish(() => grouping.decode(key, String(merged![length])), resultsOf(merged!), push);
+      finish(() => grouping.decode(key, namesOf(merged!) ?? undefined), resultsOf(merged!), push);
     },
     showKey: (key) => recordText(grouping.decode(key)),
   };
@@ -145,7 +146,7 @@ export function aggregate(
   parent: Node,
   grouping: Grouping | null,
   columns: Readonly<Record<string, Aggregate>>,
-): Node {
+): Node<Shuffle> {
   const names = Object.keys(columns);
   const toRow = rowBuilder(names);
   return folded(operator, parent, {
@@ -218,7 +219,7 @@ export function flatMapGroups(
   grouping: Grouping,
   ordering: Ordering,
   f: RowFunction,
-): Node {
+): Node<Shuffle> {
   const call = f as unknown as (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
   const shuffle: Shuffle = {
     kind: 'shuffle',

@@ -98,7 +98,7 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
             if (matches.length === 1 || (bytes += estimateBytes(row)) <= memoryBytes) continue;
             const message = `${operator.name}() cannot hold the rows of its second dataset that have the key ${show(decodeOrdered(key))}: ${tooMany(matches.length, memoryBytes)}`;
             const hint =
-              'Swap the two datasets, since only the second is held in memory. Or filter out this key, or raise --max-memory.';
+              'Swap the two datasets, since only the second is held in memory. Or filter out this key, raise --max-memory or lower --workers.';
             throw operator.error('LISPING_E_JOIN_MEMORY', message, hint);
           }
         }
@@ -133,7 +133,11 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
         join.key === undefined
           ? 'Swap the two datasets'
           : 'Remove `broadcast: true`, swap the two datasets';
-      throw operator.error('LISPING_E_JOIN_MEMORY', message, `${remedy}, or raise --max-memory.`);
+      throw operator.error(
+        'LISPING_E_JOIN_MEMORY',
+        message,
+        `${remedy}, raise --max-memory or lower --workers.`,
+      );
     }
     return (row) => match(join, row, table.get(keyOf!(row)) ?? NO_ROWS, push);
   };

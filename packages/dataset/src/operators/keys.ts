@@ -43,7 +43,9 @@ export function getterOf(operator: Operator, selector: unknown): Getter {
     throw operator.error(
       'LISPING_E_ROW',
       message,
-      'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
+      Array.isArray(row)
+        ? `The rows of a join are pairs. Merge them with \`map(([left, right]) => ({ ...left, ...right }))\`, or pass a function.`
+        : 'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
     );
   };
 }
@@ -100,14 +102,19 @@ function encodeSortKey(key: unknown): string {
   if (!isDescending(key)) return encodeOrderedValue(key);
   if (isDescending(key.descending))
     throw new InvalidValueError('desc() is nested', 'Remove both calls.');
-  // The characters of an encoded key are at least 0x10, and stay above SEPARATOR when reversed.
   let reversed = ')';
-  for (const char of encodeSortKey(key.descending)) {
-    const point = char.codePointAt(0)!;
-    reversed +=
-      point < 0x80 ? String.fromCharCode(0x8f - point) : `\x0f${(0x1ff_ffff - point).toString(16)}`;
-  }
+  for (const char of encodeSortKey(key.descending)) reversed += mirror(char.codePointAt(0)!);
   return reversed;
+}
+
+/**
+ * Reverses the order of the characters of an encoded key. ASCII from 0x10 to 0x7f maps onto itself, so
+ * `a` (0x61) becomes 0x2e and `b` becomes 0x2d. Any other character must now sort first, so it becomes 0x0f
+ * and the seven hexadecimal digits of its complement.
+ */
+function mirror(point: number): string {
+  if (point < 0x80) return String.fromCharCode(0x10 + 0x7f - point);
+  return `\x0f${(0x1ff_ffff - point).toString(16)}`;
 }
 
 /** Puts a row behind its sort key, so that its bytes break ties. */

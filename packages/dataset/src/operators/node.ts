@@ -35,6 +35,8 @@ export interface Shuffle {
   /** Combines the values of a key. */
   readonly fold?: Accumulation;
   readonly sortsValues?: true;
+  /** See `DatasetPass`. */
+  readonly ignoresSort?: boolean;
   /** There is one reduce task. With `always`, it gets the key '' even if there are no rows. */
   readonly single?: 'always' | 'if-any';
   /** Returns the function that takes each key with its values. */

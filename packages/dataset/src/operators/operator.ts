@@ -23,6 +23,27 @@ export type Push = (row: unknown) => void;
 
 const SHOWN_LENGTH = 200;
 
+/** The arguments of each method, for hints. Those of the joins are the default. */
+const EXAMPLES: Readonly<Record<string, string>> = {
+  read: "'sales', lines()",
+  fromRows: '[{ id: 1 }]',
+  outputs: '{ totals, rejected: rejected.write(lines()) }',
+  map: '(row) => row.price * 2',
+  flatMap: "(line) => line.split(' ')",
+  filter: '(row) => row.price > 0',
+  select: "'shop', 'price'",
+  union: 'other',
+  distinct: '',
+  groupBy: "'shop', 'day'",
+  aggregate: "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price') })",
+  flatMapGroups: '(key, rows) => [...rows].slice(0, 3)',
+  crossJoin: 'totals',
+  sortBy: "desc('price'), 'shop'",
+  limit: '10',
+  iterate: '(current) => step(current), { times: 10 }',
+  write: "jsonLines(), { partitionBy: ['day'] }",
+};
+
 let isAudited = false;
 
 export class Operator {
@@ -61,7 +82,7 @@ export class Operator {
     throw this.error(
       'LISPING_E_JOB_SHAPE',
       message,
-      'See the doc comment of the method for an example.',
+      `Write it as in \`${this.name}(${EXAMPLES[this.name] ?? "other, 'id', 'otherId'"})\`.`,
     );
   }
 
@@ -78,7 +99,7 @@ export class Operator {
 
   /** Calls a function of the user's that may change something other than the row, if it has one. */
   callOnce(f: RowFunction, row?: unknown, context?: RowContext): unknown {
-    const before = isAudited && [snapshotOf(row), show(row)];
+    const before = isAudited && { snapshot: snapshotOf(row), text: recordText(row) };
     let result: unknown;
     try {
       result = f(row as never, context as never);
@@ -91,10 +112,10 @@ export class Operator {
       typeof (result as PromiseLike<unknown>).then === 'function'
     )
       throw this.#asyncError('a Promise');
-    if (before && before[0] !== snapshotOf(row))
+    if (before && before.snapshot !== snapshotOf(row))
       throw this.error(
         'LISPING_E_ROW_MODIFIED',
-        `${this.name}() changed the row ${before[1]} to ${show(row)}`,
+        `${this.name}() changed the row ${showChange(before.text, recordText(row))}`,
       );
     return result;
   }
@@ -154,6 +175,16 @@ export class Operator {
 
 export function show(row: unknown): string {
   return shorten(typeof row === 'string' ? JSON.stringify(row) : recordText(row), SHOWN_LENGTH);
+}
+
+/** Leaves out a long common start, which would hide the change. */
+function showChange(before: string, after: string): string {
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same++;
+  const start = same < SHOWN_LENGTH / 2 ? 0 : same - SHOWN_LENGTH / 4;
+  return [before, after]
+    .map((text) => (start > 0 ? '…' : '') + shorten(text.slice(start), SHOWN_LENGTH))
+    .join(' to ');
 }
 
 function snapshotOf(value: unknown): string {

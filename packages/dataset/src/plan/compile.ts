@@ -75,7 +75,8 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
     origin: originOf(branch, indexOf),
     mapper: mapperOf(branch, map, blamed, compilation, ranges),
   }));
-  // A reducer without input does not run on Hadoop, so this input gives it one value.
+  // An aggregate of no rows still gives a row, but Hadoop does not run a reducer without input. So a
+  // source, which needs no input name, emits one pair.
   if (shuffle?.single === 'always') inputs.push({ origin: { input: '' }, mapper: SEED });
 
   const open = perTask((context: Context, emit: Emit) =>
@@ -139,6 +140,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       steps: steps.map(refOf),
       format: output?.text ?? null,
       isSample,
+      ignoresSort: shuffle?.ignoresSort === true,
       parameters: host.parametersRead,
       declared,
     },

@@ -11,7 +11,7 @@ export class Planner {
   /** The number of uses of each node, by other nodes and by outputs. */
   readonly #uses = new Map<Node, number>();
   readonly #stored = new Map<Node, Pass>();
-  readonly #gathered = new Map<Node, Pass>();
+  readonly #storedInOnePart = new Map<Node, Pass>();
   readonly #counted = new Set<Node | Operator>();
   /** The loops whose bodies are being planned, outermost first. */
   readonly #loops: Loop[] = [];
@@ -19,7 +19,7 @@ export class Planner {
   constructor(roots: readonly Node[]) {
     const visit = (node: Node): void => {
       this.#uses.set(node, (this.#uses.get(node) ?? 0) + 1);
-      // Each use of a sort is one of its parent, since most ignore the order.
+      // A sort is never stored. Each of its users reads its parent, so each counts as a use of that.
       if (this.#uses.get(node) === 1 || node.kind === 'sort') parentsOf(node).forEach(visit);
     };
     roots.forEach(visit);
@@ -50,7 +50,7 @@ export class Planner {
   }
 
   /** Returns a new pass whose reduce gives the rows of a node that `isInReduce`. */
-  reducing(node: Node): Pass {
+  reducePass(node: Node): Pass {
     if (node.kind === 'shuffle') {
       return {
         inputs: node.inputs.map((input) => this.#branchesFor(node, input.node)),
@@ -58,15 +58,16 @@ export class Planner {
         steps: [],
       };
     }
-    const pass = this.reducing(parentsOf(node)[0]!);
+    const pass = this.reducePass(parentsOf(node)[0]!);
     return node.kind === 'step' ? { ...pass, steps: [...pass.steps, this.fuse(node)] } : pass;
   }
 
   /** Returns what map tasks must do to get the rows of a node. */
   branches(node: Node): Branch[] {
-    if (node.kind === 'loop' || this.isInReduce(node)) return this.#reading(this.#store(node));
+    if (node.kind === 'loop' || this.isInReduce(node))
+      return this.#branchesReading(this.#store(node));
     if (node.kind === 'read' || node.kind === 'rows')
-      return [{ source: { kind: 'input', node, isRepeated: this.#isRepeated(node) }, steps: [] }];
+      return [{ source: { kind: 'input', node, isRepeated: this.#markCounted(node) }, steps: [] }];
     if (node.kind === 'variable') {
       const loop = this.#loops.find((each) => each.node.variable === node)!;
       return [{ source: { kind: 'variable', loop }, steps: [] }];
@@ -81,22 +82,23 @@ export class Planner {
   fuse(node: Node<Step>): FusedStep {
     return {
       node,
-      isRepeated: this.#isRepeated(node.operator),
-      side: node.side ? this.#gather(node.side) : null,
+      isRepeated: this.#markCounted(node.operator),
+      side: node.side ? this.#storeInOnePart(node.side) : null,
     };
   }
 
   /** What a loop does not change is stored before the loop. */
   #branchesFor(user: Node, node: Node): Branch[] {
     const isInvariant = node.variables.size < user.variables.size && node.kind !== 'variable';
-    return isInvariant ? this.#reading(this.#store(node)) : this.branches(node);
+    return isInvariant ? this.#branchesReading(this.#store(node)) : this.branches(node);
   }
 
-  #reading(pass: Pass): Branch[] {
+  #branchesReading(pass: Pass): Branch[] {
     return [{ source: { kind: 'pass', pass }, steps: [] }];
   }
 
-  #isRepeated(counting: Node | Operator): boolean {
+  /** Returns whether an earlier branch already has the counters of a node or an operator. */
+  #markCounted(counting: Node | Operator): boolean {
     const isKnown = this.#counted.has(counting);
     this.#counted.add(counting);
     return isKnown;
@@ -109,21 +111,21 @@ export class Planner {
     if (node.kind === 'loop') pass ??= this.#planLoop(node);
     pass ??= this.add(
       node,
-      this.isInReduce(node) ? this.reducing(node) : mapOnly(this.branches(node)),
+      this.isInReduce(node) ? this.reducePass(node) : mapOnlyPass(this.branches(node)),
     );
     this.#stored.set(node, pass);
     return pass;
   }
 
   /** Returns a pass that has the rows of a node in one part, in a fixed order. */
-  #gather(node: Node): Pass {
+  #storeInOnePart(node: Node): Pass {
     let base = node;
     while (this.isInReduce(base) && base.kind !== 'shuffle') base = parentsOf(base)[0]!;
     if (base.kind === 'shuffle' && base.single === 'always') return this.#store(node);
     const pass =
-      this.#gathered.get(node) ??
-      this.add(node, this.reducing(inByteOrder('broadcast', node, 'if-any')));
-    this.#gathered.set(node, pass);
+      this.#storedInOnePart.get(node) ??
+      this.add(node, this.reducePass(inByteOrder('collect for broadcast', node, 'if-any')));
+    this.#storedInOnePart.set(node, pass);
     return pass;
   }
 
@@ -132,7 +134,8 @@ export class Planner {
     this.#loops.push(loop);
     // The driver carries over the output of a pass of this body, and not that of another loop.
     let next = this.#store(node.next);
-    if (!loop.body.includes(next)) loop.body.push((next = mapOnly(this.#reading(next))));
+    if (!loop.body.includes(next))
+      loop.body.push((next = mapOnlyPass(this.#branchesReading(next))));
     loop.changes = node.changes === null ? undefined : this.#store(node.changes);
     this.#loops.pop();
     this.add(node, loop);
@@ -140,12 +143,12 @@ export class Planner {
   }
 }
 
-export function mapOnly(branches: readonly Branch[]): Pass {
+export function mapOnlyPass(branches: readonly Branch[]): Pass {
   return { inputs: [branches], shuffle: null, steps: [] };
 }
 
 /** A shuffle whose keys are whole rows, after their sort keys. It gives the rows in that order. */
-export function sorting(
+export function sortShuffle(
   operator: Operator,
   node: Node,
   keyOf: (row: unknown) => string,
@@ -167,5 +170,5 @@ export function sorting(
 
 /** Gives rows an order that does not depend on how earlier passes were divided. */
 export function inByteOrder(name: string, node: Node, single?: Shuffle['single']): Node<Shuffle> {
-  return sorting(new Operator(name, node.operator.site), node, () => '', '', single);
+  return sortShuffle(new Operator(name, node.operator.site), node, () => '', '', single);
 }

@@ -13,7 +13,7 @@ import { nodeOf, type Node, type Shuffle, type Step } from '../operators/node.ts
 import { Operator } from '../operators/operator.ts';
 import { stepOf } from '../operators/steps.ts';
 import type { Block, Pass } from './pass.ts';
-import { inByteOrder, mapOnly, Planner, sorting } from './planner.ts';
+import { inByteOrder, mapOnlyPass, Planner, sortShuffle } from './planner.ts';
 
 export interface Sink {
   /** It is blamed for a row that the format rejects. */
@@ -31,7 +31,7 @@ type Sort = Node & { readonly kind: 'sort' };
 const SAMPLE_KEYS = 10_000;
 
 export function planSinks(sinks: readonly Sink[]): Block {
-  const orders = sinks.map(({ node }) => orderOf(node));
+  const orders = sinks.map(({ node }) => sortChainOf(node));
   const planner = new Planner(sinks.map(({ node }, at) => orders[at]?.sort ?? node));
   sinks.forEach((sink, at) => {
     const { node, operator, format, partitionBy, directory } = sink;
@@ -47,11 +47,11 @@ export function planSinks(sinks: readonly Sink[]): Block {
     const written = partitionBy.length > 0 ? partitioned(sink) : format;
     const output = {
       directory,
-      format: blaming(operator, written),
+      format: withErrorsAt(operator, written),
       text: format.builtIn ?? 'custom',
     };
     if (partitionBy.length > 0)
-      planner.add(node, { ...planner.reducing(byDirectory(sink, order)), output });
+      planner.add(node, { ...planner.reducePass(byDirectory(sink, order)), output });
     else
       planner.add(node, {
         ...(order === null ? unsorted(planner, node) : sorted(planner, order)),
@@ -62,33 +62,35 @@ export function planSinks(sinks: readonly Sink[]): Block {
 }
 
 /** A sort, and the steps through which its order reaches an output. */
-interface Order {
+interface SortChain {
   readonly sort: Sort;
   readonly steps: readonly Node<Step>[];
 }
 
-function orderOf(node: Node): Order | null {
+function sortChainOf(node: Node): SortChain | null {
   if (node.kind === 'sort') return { sort: node, steps: [] };
   if (node.kind !== 'step' || node.side !== undefined) return null;
-  const order = orderOf(node.parent);
+  const order = sortChainOf(node.parent);
   return order && { ...order, steps: [...order.steps, node] };
 }
 
 function unsorted(planner: Planner, node: Node): Pass {
-  if (planner.isInReduce(node) && planner.isUsedOnce(node)) return planner.reducing(node);
+  if (planner.isInReduce(node) && planner.isUsedOnce(node)) return planner.reducePass(node);
   const branches = planner.branches(node);
-  if (branches.every(({ source }) => source.kind === 'input')) return mapOnly(branches);
+  if (branches.every(({ source }) => source.kind === 'input')) return mapOnlyPass(branches);
   return { inputs: [branches], shuffle: inByteOrder('write', node), steps: [] };
 }
 
-function sorted(planner: Planner, { sort, steps }: Order): Pass {
+function sorted(planner: Planner, { sort, steps }: SortChain): Pass {
   const pass =
-    sort.isInOrder && planner.isUsedOnce(sort) ? planner.reducing(sort) : totalSort(planner, sort);
+    sort.isInOrder && planner.isUsedOnce(sort)
+      ? planner.reducePass(sort)
+      : totalSort(planner, sort);
   return { ...pass, steps: steps.map((step) => planner.fuse(step)) };
 }
 
 function totalSort(planner: Planner, { operator, parent, ordering }: Sort): Pass {
-  const pass = planner.reducing(sorting(operator, parent, ordering.keyOf, ordering.text));
+  const pass = planner.reducePass(sortShuffle(operator, parent, ordering.keyOf, ordering.text));
   // The keys with the smallest hashes are a sample that does not depend on the splits.
   const sampling = new Operator('sample', operator.site);
   const keys = stepOf(
@@ -111,20 +113,20 @@ function totalSort(planner: Planner, { operator, parent, ordering }: Sort): Pass
   return { ...pass, sample: planner.add(parent, { inputs: [branches], shuffle, steps: [] }) };
 }
 
-/** A row for the shuffle by directory: its place in the order, and the rows that it has become. */
-type Placed = [order: string, rows: unknown[]];
+/** A row for the shuffle by directory: its sort key, and the rows that it has become. */
+type Keyed = [order: string, rows: unknown[]];
 
 /** Sends the rows of each directory to one reducer, which can then write one file at a time. */
-function byDirectory(sink: Sink, sortedBy: Order | null): Node<Shuffle> {
+function byDirectory(sink: Sink, sortedBy: SortChain | null): Node<Shuffle> {
   const { operator, node, partitionBy } = sink;
   const directoryOf = directoryGetter(sink);
   const shuffle: Shuffle = {
     kind: 'shuffle',
     inputs: [
       {
-        node: sortedBy === null ? node : placed(sortedBy),
+        node: sortedBy === null ? node : withSortKeys(sortedBy),
         map(row, emit) {
-          const [order, rows] = sortedBy === null ? ['', [row]] : (row as Placed);
+          const [order, rows] = sortedBy === null ? ['', [row]] : (row as Keyed);
           const directories = rows.map(directoryOf);
           for (const directory of new Set(directories))
             emit(
@@ -143,8 +145,8 @@ function byDirectory(sink: Sink, sortedBy: Order | null): Node<Shuffle> {
   return nodeOf(new Operator('partitionBy', operator.site), shuffle, partitionBy.join(', '));
 }
 
-/** The steps may change a row's directory, so they run before the shuffle, and carry its place along. */
-function placed({ sort: { operator, parent, ordering }, steps }: Order): Node {
+/** The steps may change a row's directory, so they run before the shuffle, and keep its sort key. */
+function withSortKeys({ sort: { operator, parent, ordering }, steps }: SortChain): Node {
   const first = stepOf(
     new Operator('sort key', operator.site),
     parent,
@@ -156,7 +158,7 @@ function placed({ sort: { operator, parent, ordering }, steps }: Order): Node {
         const results: unknown[] = [];
         const take = step.open((row) => results.push(row), task);
         return (given) => {
-          const [order, rows] = given as Placed;
+          const [order, rows] = given as Keyed;
           for (const row of rows) take(row);
           push([order, results.splice(0)]);
         };
@@ -182,12 +184,14 @@ function partitioned(sink: Sink): OutputFormat {
     Object.fromEntries(
       Object.entries(row as object).filter(([name]) => !partitionBy.includes(name)),
     );
-  const inner = wrapping(format.without?.(partitionBy) ?? format, (write, row) => write(rest(row)));
+  const inner = aroundWrite(format.without?.(partitionBy) ?? format, (write, row) =>
+    write(rest(row)),
+  );
   return inDirectories(inner, directoryGetter(sink));
 }
 
-function blaming(operator: Operator, format: OutputFormat): OutputFormat {
-  return wrapping(format, (write, row) => {
+function withErrorsAt(operator: Operator, format: OutputFormat): OutputFormat {
+  return aroundWrite(format, (write, row) => {
     try {
       return write(row);
     } catch (error) {
@@ -197,7 +201,7 @@ function blaming(operator: Operator, format: OutputFormat): OutputFormat {
   });
 }
 
-function wrapping(
+function aroundWrite(
   format: OutputFormat,
   around: (write: (row: unknown) => string, row: unknown) => string,
 ): OutputFormat {

@@ -26,8 +26,8 @@ const FROM_JSON: Readonly<Record<Column['type'], FromJson>> = {
 export interface JsonRowReader {
   /** Returns undefined for a line that is skipped as malformed. */
   read(value: unknown, exact: unknown, text: string, offset: number): unknown;
-  /** Reports the columns that no object has had. */
-  reportMissing(): void;
+  /** Reports the columns that no object has had. `searched` describes the lines so far. */
+  reportMissing(searched: string): void;
 }
 
 /** A line without one of the properties has a null there, unless the file's path gives a value. */
@@ -58,12 +58,8 @@ export function createJsonRowReader(
         const isPresent = Object.hasOwn(object, name);
         isFound[at] ||= isPresent;
         const field = isPresent ? object[name] : null;
-        const value =
-          field !== null
-            ? FROM_JSON[type](field, exact[name])
-            : isPresent
-              ? null
-              : (constants[at] ?? null);
+        let value: unknown = isPresent ? null : (constants[at] ?? null);
+        if (field !== null) value = FROM_JSON[type](field, exact[name]);
         if (value === undefined || (value === null && !isNullable))
           invalid ??= [column, isPresent ? asWritten(field, exact[name]) : undefined];
         return value;
@@ -72,9 +68,9 @@ export function createJsonRowReader(
         ? onMalformed(mismatchOf(...invalid, { input, offset, text }))
         : toObject(values);
     },
-    reportMissing() {
+    reportMissing(searched) {
       for (const column of columns.filter((_, at) => !isFound[at]))
-        if (firstNames !== undefined) reportMissing(column, input, firstNames, context);
+        if (firstNames !== undefined) reportMissing(column, searched, firstNames, context);
     },
   };
 }

@@ -33,12 +33,12 @@ export function reportMissing(
   const message = `${file} has no column "${name}"`;
   const others = `Its columns are: ${shorten(found.map((each) => JSON.stringify(each)).join(', '), 400)}.`;
   if (!isNullable) {
-    const hint = `${others} Correct the schema, or the format's options if these are not the columns.`;
+    const hint = `${others} Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.`;
     throw new LispingError('LISPING_E_RECORD', message, { hint });
   }
   if (isOptional) return;
   context.warn('LISPING_W_MISSING_COLUMN', () => ({
-    message: `${message}, so it is null in every row`,
+    message: `${message}, so it is null there`,
     hint: `${others} If that is expected, add \`optional: ['${name}']\` to the format.`,
   }));
 }
@@ -61,6 +61,14 @@ function describeMismatch(
   const problem = `Column "${name}" must be ${type === 'int' ? 'an' : 'a'} ${type}, but is ${shorten(shown, 100)}`;
   if (field === null || field === undefined)
     return { problem, hint: `To allow null, declare it as '${type}?'.` };
+  const text = shown.replaceAll('"', '');
+  const isNumber =
+    type === 'int' && FROM_TEXT.int(text) === undefined && FROM_TEXT.number(text) !== undefined;
+  if (isNumber)
+    return {
+      problem,
+      hint: "Declare it as 'number' for fractions, or as 'bigint' for larger integers.",
+    };
   const form =
     type === 'date' ? ' A date is written as in 2026-03-02 or 2026-03-02T08:30:00Z.' : '';
   return { problem, hint: `Correct the input or the column's type.${form}` };

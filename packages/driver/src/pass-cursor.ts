@@ -24,7 +24,7 @@ function loopsAround(passes: readonly PassOutline[], at: number): PassLoop[] {
   return passes.slice(at).flatMap(({ loops = [] }) => loops.filter(({ first }) => first <= at));
 }
 
-export class Position {
+export class PassCursor {
   /** The number of passes that have run. */
   step = 0;
   readonly #passes: readonly PassOutline[];
