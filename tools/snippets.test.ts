@@ -80,6 +80,7 @@ test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {
         composite: false,
         declaration: false,
         noEmit: true,
+        allowImportingTsExtensions: true, // as in the projects of `lisping init`
         rewriteRelativeImportExtensions: false,
         resolveJsonModule: true,
         ...(hasNodeTypes

@@ -292,6 +292,9 @@ async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case
   return runs;
 }
 
+/** A random program may produce no rows, or sort before an operator that ignores the order. */
+const EXPECTED_WARNINGS = new Set(['LISPING_W_EMPTY_OUTPUT', 'LISPING_W_SORT_IGNORED']);
+
 async function check(given: Case): Promise<void> {
   let expected: ReturnType<typeof runModel>;
   try {
@@ -307,7 +310,7 @@ async function check(given: Case): Promise<void> {
     expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);
     const counters = Object.entries(summary.counters).filter(([name]) => name.startsWith('step'));
     expect(Object.fromEntries(counters)).toEqual(expected.counters);
-    expect(summary.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT')).toEqual([]);
+    expect(summary.warnings.filter(({ code }) => !EXPECTED_WARNINGS.has(code))).toEqual([]);
     // The splits divide the output of a pass without a shuffle.
     const isMapOnly = ([path]: [string, string]): boolean => mapOnly.includes(path[0]!);
     return [files.filter((file) => !isMapOnly(file)), linesOf(files.filter(isMapOnly), () => true)];

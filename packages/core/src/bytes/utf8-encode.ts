@@ -4,6 +4,7 @@ import { InvalidValueError } from '../errors/invalid-value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
 const NATIVE_MIN = 24; // for shorter strings, a call into native code costs more than it saves
+const [QUOTE, BACKSLASH] = [0x22, 0x5c];
 const ONES = 0x0101_0101;
 
 /**
@@ -52,7 +53,7 @@ export function writeEscapedUtf8(
   escapes: Uint8Array,
   encode?: Encoder,
 ): boolean {
-  if (text.length >= NATIVE_MIN && encode !== undefined && writePlain(out, text, encode))
+  if (text.length >= NATIVE_MIN && writePlain(out, text, encode, escapes[QUOTE] === 0))
     return false;
   out.reserve(text.length * 3);
   const { bytes } = out;
@@ -82,17 +83,23 @@ export function writeEscapedUtf8(
  * Appends a string that every codec writes unchanged: ASCII without a control character, quote or
  * backslash. For any other string, it appends nothing and returns false.
  */
-export function writePlain(out: ByteWriter, text: string, encode?: Encoder): boolean {
+export function writePlain(
+  out: ByteWriter,
+  text: string,
+  encode?: Encoder,
+  allowsQuotes = false,
+): boolean {
   const { length } = text;
+  const quote = allowsQuotes ? BACKSLASH : QUOTE;
   out.reserve(length * 3);
   const { bytes, length: start } = out;
   if (encode !== undefined && length >= NATIVE_MIN) {
     if (encode(text, bytes, start) !== length) return false;
-    if (hasSpecialByte(out.view, start, start + length)) return false;
+    if (hasSpecialByte(out.view, start, start + length, quote)) return false;
   } else {
     for (let i = 0; i < length; i++) {
       const unit = text.charCodeAt(i);
-      if (unit < 0x20 || unit >= 0x80 || unit === 0x22 || unit === 0x5c) return false;
+      if (unit < 0x20 || unit >= 0x80 || unit === quote || unit === BACKSLASH) return false;
       bytes[start + i] = unit;
     }
   }
@@ -101,15 +108,15 @@ export function writePlain(out: ByteWriter, text: string, encode?: Encoder): boo
 }
 
 /** Looks for a control character, quote or backslash in at least four ASCII bytes, a word at a time. */
-function hasSpecialByte(view: DataView, start: number, end: number): boolean {
-  let found = specialBits(view.getInt32(end - 4, true));
-  for (let at = start; at < end - 4; at += 4) found |= specialBits(view.getInt32(at, true));
+function hasSpecialByte(view: DataView, start: number, end: number, quote: number): boolean {
+  let found = specialBits(view.getInt32(end - 4, true), quote);
+  for (let at = start; at < end - 4; at += 4) found |= specialBits(view.getInt32(at, true), quote);
   return (found & 0x8080_8080) !== 0;
 }
 
 /** Subtracting from an ASCII byte sets its high bit only if it, or a byte before it, is too small. */
-function specialBits(word: number): number {
-  return (word - 0x20 * ONES) | ((word ^ (0x22 * ONES)) - ONES) | ((word ^ (0x5c * ONES)) - ONES);
+function specialBits(word: number, quote: number): number {
+  return (word - 0x20 * ONES) | ((word ^ (quote * ONES)) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);
 }
 
 /** Returns the code point at an index. Throws on a lone surrogate. */

@@ -29,8 +29,8 @@ export function* scanSplits(
   while (at < size && hasMore()) {
     const before = starts.at(-1)! + splitBytes - at;
     const bytes = yield { start: at, length: before > 0 ? Math.min(before, CHUNK_BYTES) : 4096 };
-    let used = 0;
-    if (before > 0) quotes += count(bytes, quote, (used = bytes.length));
+    let used = before > 0 ? bytes.length : 0;
+    if (before > 0 && quote >= 0) quotes += count(bytes, quote);
     while (used < bytes.length) {
       const byte = bytes[used++];
       if (byte === quote) quotes++;
@@ -43,8 +43,16 @@ export function* scanSplits(
   return starts.map((start, index) => ({ start, length: (starts[index + 1] ?? size) - start }));
 }
 
-function count(bytes: Uint8Array, byte: number, length: number): number {
-  let found = 0;
-  for (let at = 0; at < length; at++) if (bytes[at] === byte) found++;
+/** Counts a byte four at a time, with the test of Warren, "Hacker's Delight", section 6-1. */
+function count(bytes: Uint8Array, byte: number): number {
+  const [ONES, LOW_BITS] = [0x0101_0101, 0x7f7f_7f7f];
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let [at, found] = [0, 0];
+  for (const last = bytes.length - 4; at <= last; at += 4) {
+    const other = words.getInt32(at, true) ^ Math.imul(byte, ONES);
+    const matches = ~(((other & LOW_BITS) + LOW_BITS) | other | LOW_BITS);
+    found += Math.imul(matches >>> 7, ONES) >>> 24;
+  }
+  for (; at < bytes.length; at++) if (bytes[at] === byte) found++;
   return found;
 }
