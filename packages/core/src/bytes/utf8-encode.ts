@@ -116,7 +116,9 @@ function hasSpecialByte(view: DataView, start: number, end: number, quote: numbe
 
 /** Subtracting from an ASCII byte sets its high bit only if it, or a byte before it, is too small. */
 function specialBits(word: number, quote: number): number {
-  return (word - 0x20 * ONES) | ((word ^ (quote * ONES)) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);
+  return (
+    (word - 0x20 * ONES) | ((word ^ (quote * ONES)) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES)
+  );
 }
 
 /** Returns the code point at an index. Throws on a lone surrogate. */
