@@ -16,7 +16,7 @@ const core = '^packages/core/dist/(index|strings)\\.';
 const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
-const formats = built('formats');
+const formats = '^packages/formats/dist/(index|compression/decompress)\\.';
 const bundle =
   '^packages/bundle/dist/(index|environment|load-passes|native-code|pending-work|source-map)\\.';
 const builtin =
@@ -71,18 +71,12 @@ module.exports = {
       'formats',
       'Formats are pure parsers that are bundled with the job.',
       core,
-      npm('csv-parse'),
-      npm('iconv-lite'),
+      '^(node:)?(module|zlib)$',
+      npm('csv-parse', 'iconv-lite', 'fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
     ),
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     only('bundle', 'The bundler is independent of the engines.', core, builtin, npm('esbuild')),
-    only(
-      'io',
-      'File systems know nothing of jobs or engines.',
-      core,
-      builtin,
-      npm('fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
-    ),
+    only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
     only(
       'hdfs',
       'HDFS is a file system, and knows nothing of jobs or engines.',
@@ -174,6 +168,7 @@ module.exports = {
       'Testing composes the simulator, the job loader, the properties and reports.',
       core,
       bundle,
+      formats,
       io,
       driver,
       sim,

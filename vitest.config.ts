@@ -25,6 +25,10 @@ export default defineConfig({
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
       { find: /^@lisping\/hdfs\/task$/, replacement: source('hdfs/src/task') },
+      {
+        find: /^@lisping\/formats\/decompress$/,
+        replacement: source('formats/src/compression/decompress'),
+      },
       { find: /^lisping$/, replacement: source('cli/src/index') },
       { find: /^lisping\/(job|sim)$/, replacement: source('cli/src/$1') },
     ],

@@ -90,6 +90,7 @@ async function runEsbuild({
         requirePlugin(),
         nativeLoaderPlugin(),
         encodingTablesPlugin(),
+        librariesPlugin(),
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
     });
@@ -121,6 +122,18 @@ function encodingTablesPlugin(): Plugin {
           ? { contents: readFileSync(path, 'utf8').replace('module.exports =', 'export default') }
           : undefined,
       );
+    },
+  };
+}
+
+/** Lets esbuild follow the calls of `require` with which Lisping's formats load their libraries. */
+function librariesPlugin(): Plugin {
+  return {
+    name: 'libraries',
+    setup(build) {
+      build.onLoad({ filter: /[\\/]formats[\\/]dist[\\/]libraries\.js$/ }, ({ path }) => ({
+        contents: readFileSync(path, 'utf8').replaceAll(/^.*createRequire.*$/gm, ''),
+      }));
     },
   };
 }

@@ -1,5 +1,4 @@
 // The exports of @lisping/io.
-export { decompressAll } from './compression/decompress.ts';
 export {
   inputChangedError,
   withFileErrors,

@@ -6,7 +6,10 @@ import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { compressionOf, job } from '@lisping/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../../runtime/src/index.ts';
-import { createDecompressingParser, decompressAll } from '../src/compression/decompress.ts';
+import {
+  createDecompressingParser,
+  decompressAll,
+} from '../../formats/src/compression/decompress.ts';
 
 const FIRST = Buffer.from('a\nbb\r\nccc');
 const SECOND = Buffer.from('X\nY\n');

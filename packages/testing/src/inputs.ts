@@ -3,13 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { compressionOf, isUrl, LispingError, withInput, type PassOutline } from '@lisping/core';
 import { resolveInputs, type InputArgument, type Program } from '@lisping/driver';
-import {
-  decompressAll,
-  readAll,
-  withReadErrors,
-  type FileRef,
-  type FileSystems,
-} from '@lisping/io';
+import { decompressAll } from '@lisping/formats/decompress';
+import { readAll, withReadErrors, type FileRef, type FileSystems } from '@lisping/io';
 import type { InputBytes, SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';

@@ -199,6 +199,7 @@ function lineByLine(
         ...context,
         header: start > 0 ? headerOf(format, path, head) : undefined,
       }),
+    read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
     next() {
       if (at >= bytes.length) return null;
       const from = at;

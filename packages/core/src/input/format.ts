@@ -45,6 +45,12 @@ export interface FormatContext {
 export interface RecordParser {
   /** Parses the next chunk without retaining it. Returns false once the split is complete. */
   write(chunk: Uint8Array): boolean;
+  /**
+   * Present if the parser chooses what to read. It returns a range within the file, or null once the
+   * split is complete. The next `write` gets exactly those bytes, and may retain but not modify them.
+   * The format must be splittable, and must not have `openNumbered`.
+   */
+  nextRange?(): ByteRange | null;
   /** Called at the end of the file, or after `write` has returned false. */
   end(): void;
 }

@@ -4,7 +4,10 @@
 export interface InputPosition {
   /** The path of the input file. */
   readonly file: string;
-  /** The record's byte offset in the file, or its index in the job's `source`. */
+  /**
+   * The record's byte offset in the file, or its index in the job's `source`. In a binary format, the
+   * records of a block divide its bytes equally, so an offset is unique but may have a fraction.
+   */
   readonly offset: number;
 }
 

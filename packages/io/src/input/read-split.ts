@@ -13,7 +13,7 @@ import {
   type OnRecord,
   type RecordParser,
 } from '@lisping/core';
-import { createDecompressingParser } from '../compression/decompress.ts';
+import { createDecompressingParser } from '@lisping/formats/decompress';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, OpenFile } from '../file-system.ts';
 
@@ -55,6 +55,10 @@ export function readSplit<T>(
         at += got;
         return buffer.subarray(0, got);
       },
+      read(range) {
+        if (range.start >= start) onRead?.(Math.min(range.start - start, length));
+        return readRange(open, file, range);
+      },
     });
     onRead?.(length);
     return result;
@@ -70,18 +74,23 @@ function readHeader(
   file: FileRef,
 ): Uint8Array | undefined {
   if (format.headerLength === undefined) return undefined;
-  const head = new Uint8Array(Math.min(file.size, HEADER_BYTES_MAX));
-  const input = open(file, { start: 0, length: head.length });
+  const head = readRange(open, file, { start: 0, length: Math.min(file.size, HEADER_BYTES_MAX) });
+  return runParser(file.path, () => headerOf(format, file.path, head));
+}
+
+function readRange(open: OpenFile, file: FileRef, range: ByteRange): Uint8Array {
+  const bytes = new Uint8Array(range.length);
+  const input = open(file, range);
   try {
-    for (let at = 0; at < head.length;) {
-      const got = input.read(head.subarray(at), at);
+    for (let at = 0; at < bytes.length;) {
+      const got = input.read(bytes.subarray(at), range.start + at);
       if (got === 0) throw inputChangedError(file);
       at += got;
     }
   } finally {
     input.close();
   }
-  return runParser(file.path, () => headerOf(format, file.path, head));
+  return bytes;
 }
 
 /** Opens the job's parser, behind a decompressor if the file is compressed. */

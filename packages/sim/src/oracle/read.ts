@@ -117,7 +117,9 @@ function readFile(job: AnyJob, { path, bytes }: InputBytes): OracleRecord[] {
     (record, offset) => records.push({ record, offset }),
     FORMAT_CONTEXT,
   );
-  for (let at = 0; at < bytes.length;) {
+  for (let range; (range = parser.nextRange?.());)
+    parser.write(bytes.subarray(range.start, range.start + range.length));
+  for (let at = 0; at < bytes.length && !parser.nextRange;) {
     let end = at;
     while (end < bytes.length && bytes[end] !== LF && bytes[end] !== CR) end++;
     parser.write(bytes.subarray(at, ++end));

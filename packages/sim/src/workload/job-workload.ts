@@ -281,6 +281,7 @@ export class JobWorkload {
           start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined;
         return format.open(range, record, { ...context, header });
       },
+      read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
       next() {
         if (at >= bytes.length) return null;
         // The first chunk is the split plus some slack, which usually completes its last record.

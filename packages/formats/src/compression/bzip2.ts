@@ -1,7 +1,5 @@
 // Decodes bzip2 streams block by block. The library verifies the CRCs.
-// oxlint-disable-next-line typescript/triple-slash-reference -- an ambient module cannot be imported
-/// <reference path="./unbzip2-stream.d.ts" />
-import bzip2 from 'unbzip2-stream/lib/bzip2.js';
+import { unbzip2 } from '../libraries.ts';
 import { OUT_BYTES, TRUNCATED, type MemberDecoder } from './decoder.ts';
 
 const BLOCK_BYTES_MAX = 900_000;
@@ -9,6 +7,7 @@ const BLOCK_BYTES_MAX = 900_000;
 const COMPRESSED_BLOCK_BYTES_MAX = 2_400_000;
 
 export function createBzip2Decoder(): MemberDecoder {
+  const bzip2 = unbzip2();
   const work = new Int32Array(BLOCK_BYTES_MAX);
   const out = new Uint8Array(OUT_BYTES);
   return function* (input, write) {

@@ -1,6 +1,6 @@
 // Decodes Zstandard frames (RFC 8878). fzstd decodes the blocks, but it neither limits the window nor
 // verifies the size and checksum, so this module reads the frame around them.
-import { Decompress } from 'fzstd';
+import { fzstd } from '../libraries.ts';
 import type { ByteQueue, Reading } from './decoder.ts';
 import { Xxh64 } from './xxh64.ts';
 
@@ -36,7 +36,7 @@ function* decodeDataFrame(
   const { header, contentSize, hasChecksum } = yield* readHeader(input);
   const hash = new Xxh64();
   let size = 0;
-  const decoder = new Decompress((bytes) => {
+  const decoder = new (fzstd().Decompress)((bytes) => {
     size += bytes.length;
     if (hasChecksum) hash.update(bytes);
     write(bytes);

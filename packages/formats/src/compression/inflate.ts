@@ -1,20 +1,13 @@
 // Decodes gzip and zlib members with pako, because Node's zlib streams are asynchronous.
-import {
-  Z_BUF_ERROR,
-  Z_NO_FLUSH,
-  Z_OK,
-  Z_STREAM_END,
-  zlibInflate,
-  zlibInflateInit2,
-  zlibInflateReset,
-  ZStream,
-} from 'pako';
+import { pako } from '../libraries.ts';
 import { OUT_BYTES, TRUNCATED, type MemberDecoder } from './decoder.ts';
 
 /** The maximum window size. Adding 16 makes zlib expect a gzip header. */
 const WINDOW_BITS = { zlib: 15, gzip: 15 + 16 };
 
 export function createInflater(container: 'gzip' | 'zlib'): MemberDecoder {
+  const { Z_BUF_ERROR, Z_NO_FLUSH, Z_OK, Z_STREAM_END } = pako();
+  const { zlibInflate, zlibInflateInit2, zlibInflateReset, ZStream } = pako();
   const stream = new ZStream();
   zlibInflateInit2(stream, WINDOW_BITS[container]);
   stream.output = new Uint8Array(OUT_BYTES);

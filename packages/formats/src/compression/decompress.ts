@@ -15,6 +15,16 @@ const DECODERS: Readonly<Record<Compression, () => MemberDecoder>> = {
   zstd: () => decodeZstdFrame,
 };
 
+/** Decodes all of `input`. */
+export function* decodeMembers(
+  compression: Compression,
+  input: ByteQueue,
+  write: (bytes: Uint8Array) => void,
+): Reading<void> {
+  const decodeMember = DECODERS[compression]();
+  while ((yield* input.peek(1)).length > 0) yield* decodeMember(input, write);
+}
+
 /**
  * Wraps `parser` so that it receives the decompressed bytes. The result throws
  * `LISPING_E_INPUT_READ` if the data is corrupt, truncated or in another format.
@@ -33,10 +43,7 @@ export function createDecompressingParser(
     wantsMore = parser.write(bytes);
     isParsing = false;
   };
-  const decoding = (function* (): Reading<void> {
-    const decodeMember = DECODERS[compression]();
-    while ((yield* input.peek(1)).length > 0) yield* decodeMember(input, write);
-  })();
+  const decoding = decodeMembers(compression, input, write);
   const resume = (): void => {
     try {
       decoding.next();

@@ -1,0 +1,85 @@
+// What Parquet, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of which
+// is read whole and holds many records. A split is a range of whole blocks.
+import {
+  compressionOf,
+  errorMessage,
+  isLispingError,
+  LispingError,
+  type ByteRange,
+  type FormatContext,
+  type InputFormat,
+  type OnRecord,
+  type OpenSplit,
+  type Reading,
+} from '@lisping/core';
+
+export interface BinaryFormat<R> {
+  /** The name of the function that creates the format, such as `parquet`. */
+  readonly name: string;
+  /** Completes "… is not a valid", such as `Parquet file`. */
+  readonly kind: string;
+  readonly planSplits: NonNullable<InputFormat<R>['planSplits']>;
+  /** Emits the records of the blocks that start in the split. */
+  readonly read: (split: OpenSplit, emit: OnRecord<R>, context: FormatContext) => Reading<void>;
+}
+
+/**
+ * Creates an input format. Its functions may throw a plain `Error`, or ask for bytes outside the
+ * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. A file of 0 bytes has no records.
+ */
+export function binaryFormat<R>({ name, kind, planSplits, read }: BinaryFormat<R>): InputFormat<R> {
+  function* checked<T>(path: string, size: number, reading: Reading<T>): Reading<T> {
+    const attempt = (bytes?: Uint8Array): IteratorResult<ByteRange, T> => {
+      try {
+        const step = reading.next(bytes!);
+        if (step.done || isInside(step.value, size)) return step;
+        throw new Error('it is truncated, or a length in it is corrupt');
+      } catch (cause) {
+        if (isLispingError(cause)) throw cause;
+        const message = `${path} is not a valid ${kind}: ${errorMessage(cause)}`;
+        const hint = `Copy or write the file again. \`lisping head ${path}\` shows which format it has.`;
+        throw new LispingError('LISPING_E_INPUT_READ', message, { hint, cause });
+      }
+    };
+    let step = attempt();
+    while (!step.done) step = attempt(yield step.value);
+    return step.value;
+  }
+  return {
+    name,
+    splittable: true,
+    *planSplits(file, splitBytes) {
+      const { path, size } = file;
+      const splits = size === 0 ? [] : yield* checked(path, size, planSplits(file, splitBytes));
+      return splits.length === 0 ? [{ start: 0, length: size }] : splits;
+    },
+    open(split, emit, context) {
+      const { file, fileSize } = split;
+      if (compressionOf(file) !== null) {
+        const message = `${name}() cannot read ${file}, which is compressed as a whole`;
+        const hint = 'Decompress it. If only its blocks are compressed, remove the extension.';
+        throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
+      }
+      const reading = checked(file, fileSize, read(split, emit, context));
+      let step = fileSize === 0 ? undefined : reading.next();
+      return {
+        nextRange: () => step?.value ?? null,
+        write: (bytes) => !(step = reading.next(bytes)).done,
+        end() {},
+      };
+    },
+  };
+}
+
+function isInside({ start, length }: ByteRange, size: number): boolean {
+  return [start, length].every((n) => Number.isSafeInteger(n) && n >= 0) && start + length <= size;
+}
+
+/**
+ * Returns the offset of one of the `count` records of a block. The records divide the block's bytes
+ * equally, so that each has its own offset. It has a fraction if there are more records than bytes.
+ */
+export function offsetInBlock({ start, length }: ByteRange, index: number, count: number): number {
+  const distance = index * (length / count);
+  return start + (length < count ? distance : Math.floor(distance));
+}

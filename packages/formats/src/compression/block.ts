@@ -1,0 +1,43 @@
+// Decompresses one block of a binary format, whose lengths cannot be trusted.
+import type { Compression } from '@lisping/core';
+import { zlib } from '../libraries.ts';
+import { ByteQueue } from './decoder.ts';
+import { decodeMembers } from './decompress.ts';
+import { uncompressSnappy } from './snappy.ts';
+
+/** `snappy` has Hadoop's framing. The raw codecs have no header and no checksum. */
+export type BlockCodec = Compression | 'raw-snappy' | 'raw-deflate' | 'brotli';
+
+const NATIVE = {
+  gzip: 'gunzipSync',
+  zlib: 'inflateSync',
+  'raw-deflate': 'inflateRawSync',
+  brotli: 'brotliDecompressSync',
+} as const;
+
+/** Throws a plain `Error` if the data is corrupt, or would exceed `bytesMax`. */
+export function decompressBlock(
+  codec: BlockCodec,
+  compressed: Uint8Array,
+  bytesMax: number,
+): Uint8Array {
+  if (codec === 'raw-snappy') return uncompressSnappy(compressed, bytesMax);
+  if (codec !== 'snappy' && codec !== 'zstd' && codec !== 'bzip2')
+    return plain(zlib()[NATIVE[codec]](compressed, { maxOutputLength: Math.max(1, bytesMax) }));
+  const input = new ByteQueue();
+  input.push(compressed);
+  input.end();
+  const pieces: Uint8Array[] = [];
+  let left = bytesMax;
+  decodeMembers(codec, input, (bytes) => {
+    if ((left -= bytes.length) < 0) throw new Error(`a block has more than ${bytesMax} bytes`);
+    pieces.push(new Uint8Array(bytes));
+  }).next();
+  return pieces.length === 1 ? pieces[0]! : plain(Buffer.concat(pieces));
+}
+
+/** A small Buffer shares its memory with others, and its `slice` does not copy. */
+function plain(buffer: Buffer): Uint8Array {
+  const isWhole = buffer.length === buffer.buffer.byteLength;
+  return isWhole ? new Uint8Array(buffer.buffer) : new Uint8Array(buffer);
+}

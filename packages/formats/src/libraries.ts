@@ -1,0 +1,30 @@
+// The libraries that only some jobs need, which are loaded on first use (ADR 50). Tasks are
+// synchronous, so they cannot use `import()`. For a portable bundle, @lisping/bundle removes the
+// definition of `require`, and esbuild then includes the libraries of the functions in use.
+// oxlint-disable typescript/consistent-type-imports, typescript/no-unsafe-return
+import { createRequire } from 'node:module';
+
+const require = createRequire(import.meta.url);
+
+export const zlib = (): typeof import('node:zlib') => require('node:zlib');
+export const pako = (): typeof import('pako') => require('pako');
+export const fzstd = (): typeof import('fzstd') => require('fzstd');
+export const hysnappy = (): typeof import('hysnappy') => require('hysnappy');
+export const unbzip2 = (): Bzip2 => require('unbzip2-stream/lib/bzip2.js');
+
+/** The synchronous block decoder of unbzip2-stream, which has no types. */
+interface Bzip2 {
+  /** Returns the block size in units of 100,000 bytes. */
+  header(bits: ReadBits): number;
+  /** Decodes a block. Returns the updated CRC of the stream, or null at its end. */
+  decompress(
+    bits: ReadBits,
+    write: (byte: number) => void,
+    work: Int32Array,
+    blockBytes: number,
+    streamCrc: number,
+  ): number | null;
+}
+
+/** Returns the next `count` bits. Null skips to the next byte boundary. */
+type ReadBits = (count: number | null) => number;
