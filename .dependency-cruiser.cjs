@@ -73,6 +73,7 @@ module.exports = {
       core,
       '^(node:)?(module|zlib)$',
       npm('csv-parse', 'iconv-lite', 'fzstd', 'hysnappy', 'pako', 'unbzip2-stream'),
+      npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer'),
     ),
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     only('bundle', 'The bundler is independent of the engines.', core, builtin, npm('esbuild')),

@@ -50,18 +50,18 @@ export async function commitPart(
   options: CommitOptions,
 ): Promise<Part[]> {
   const { files, committer, compress } = options;
-  const nameIn = (inner: string): string =>
-    [directory, inner, partName(task) + (compress === undefined ? '' : '.gz')]
+  const nameIn = (inner: string, suffix = ''): string =>
+    [directory, inner, partName(task) + (suffix || (compress === undefined ? '' : '.gz'))]
       .filter(Boolean)
       .join('/');
   if (writesArchives) {
     const committed: Part[] = [];
-    for (const { directory: inner, records, ...range } of await runReading(
-      files,
-      file,
-      listArchive(file.size),
-    ))
-      committed.push(await copy(file, range, { name: nameIn(inner), records }, options));
+    const archived = await runReading(files, file, listArchive(file.size));
+    for (const { directory: inner, suffix, records, ...range } of archived) {
+      // A binary format compresses its own blocks.
+      const how = suffix === '' ? options : { ...options, compress: undefined };
+      committed.push(await copy(file, range, { name: nameIn(inner, suffix), records }, how));
+    }
     return committed;
   }
   assert(summary !== undefined, 'the engine has described the part');

@@ -11,6 +11,24 @@ export const pako = (): typeof import('pako') => require('pako');
 export const fzstd = (): typeof import('fzstd') => require('fzstd');
 export const hysnappy = (): typeof import('hysnappy') => require('hysnappy');
 export const unbzip2 = (): Bzip2 => require('unbzip2-stream/lib/bzip2.js');
+export const lz4 = (): Pick<
+  typeof import('hyparquet-compressors'),
+  'decompressLz4' | 'decompressLz4Raw'
+> => require('hyparquet-compressors/src/lz4.js');
+
+// hyparquet's public functions are asynchronous, so its version is pinned for these modules.
+export const hyparquet = (): typeof import('hyparquet/src/metadata.js') =>
+  require('hyparquet/src/metadata.js');
+export const hyparquetAssemble = (): typeof import('hyparquet/src/assemble.js') =>
+  require('hyparquet/src/assemble.js');
+export const hyparquetColumn = (): typeof import('hyparquet/src/column.js') =>
+  require('hyparquet/src/column.js');
+export const hyparquetConvert = (): typeof import('hyparquet/src/convert.js') =>
+  require('hyparquet/src/convert.js');
+export const hyparquetThrift = (): typeof import('hyparquet/src/thrift.js') =>
+  require('hyparquet/src/thrift.js');
+export const hyparquetWriter = (): typeof import('hyparquet-writer/src/index.js') =>
+  require('hyparquet-writer/src/index.js');
 
 /** The synchronous block decoder of unbzip2-stream, which has no types. */
 interface Bzip2 {

@@ -2,20 +2,20 @@
 // verifies and commits one stream of bytes per task (ADR 47):
 //
 //   the content of each file, in order
-//   the index: `[directory, bytes, records]` for each file, as JSON
+//   the index: `[directory, suffix, bytes, records]` for each file, as JSON
 //   the length of the index in bytes, as 10 digits
 //
 // A task without output writes an empty part.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import { utf8Length } from '../bytes/utf8-encode.ts';
+import { encodeUtf8, utf8Length } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';
 import type { ByteRange, Reading } from '../input/format.ts';
-import type { OutputFormat, PartFormatter } from './output-format.ts';
+import { isOutputFormat, type OutputFormat, type PartFormatter } from './output-format.ts';
 
 const FOOTER_BYTES = 10;
 
-type Entry = [directory: string, bytes: number, records: number];
+type Entry = [directory: string, suffix: string, bytes: number, records: number];
 
 /**
  * Writes each pair to a file in the subdirectory that `directoryOf` returns, such as `day=1/shop=a`.
@@ -25,37 +25,60 @@ export function inDirectories(
   format: OutputFormat,
   directoryOf: (key: unknown, value: unknown) => string,
 ): OutputFormat {
+  const suffix = format.binary?.suffix ?? '';
   const openOutput = (): PartFormatter => {
     const entries = new Map<string, Entry>();
     let file: { readonly entry: Entry; readonly formatter: PartFormatter } | undefined;
+    const add = (piece: Piece): Piece => {
+      if (file) file.entry[2] += typeof piece === 'string' ? utf8Length(piece) : piece.length;
+      return piece;
+    };
+    const close = (): Piece => add(file?.formatter.footer?.() ?? '');
     return {
       header: '',
       format(key, value) {
         const directory = directoryOf(key, value);
-        let text = '';
+        let before: Piece = '';
         if (file?.entry[0] !== directory) {
           if (!isInside(directory)) throw directoryError(directory, 'is not a relative path');
           if (entries.has(directory)) throw directoryError(directory, 'was already completed');
-          file = { entry: [directory, 0, 0], formatter: format.openOutput() };
+          const footer = close();
+          file = { entry: [directory, suffix, 0, 0], formatter: format.openOutput() };
           entries.set(directory, file.entry);
-          text = file.formatter.header;
+          before = concatenate(footer, add(file.formatter.header));
         }
-        text += file.formatter.format(key, value);
-        file.entry[1] += utf8Length(text);
-        file.entry[2]++;
-        return text;
+        const record = add(file.formatter.format(key, value));
+        file.entry[3]++;
+        return concatenate(before, record);
       },
       footer() {
+        const footer = close();
         const index = JSON.stringify([...entries.values()]);
-        return index + String(utf8Length(index)).padStart(FOOTER_BYTES, '0');
+        return concatenate(footer, index + String(utf8Length(index)).padStart(FOOTER_BYTES, '0'));
       },
     };
   };
-  return { archived: format, openOutput };
+  return { archived: format.binary?.asText ?? format, openOutput };
+}
+
+/** A file of a binary format needs its extension, and is invalid if it is empty. An archive gives both. */
+export function archivedIfBinary<T>(output: T): T | OutputFormat {
+  return isOutputFormat(output) && output.binary ? inDirectories(output, () => '') : output;
+}
+
+type Piece = string | Uint8Array;
+
+function concatenate(left: Piece, right: Piece): Piece {
+  if (left === '' || right === '') return left === '' ? right : left;
+  const [a, b] = [left, right].map((each) => (typeof each === 'string' ? encodeUtf8(each) : each));
+  const both = new Uint8Array(a!.length + b!.length);
+  both.set(a!);
+  both.set(b!, a!.length);
+  return both;
 }
 
 function isInside(directory: string): boolean {
-  return directory.split('/').every((name) => !/^\.{0,2}$|[\\\0]/.test(name));
+  return directory === '' || directory.split('/').every((name) => !/^\.{0,2}$|[\\\0]/.test(name));
 }
 
 function directoryError(directory: string, problem: string): LispingError {
@@ -66,6 +89,8 @@ function directoryError(directory: string, problem: string): LispingError {
 /** A file in an archive. */
 export interface ArchivedFile extends ByteRange {
   readonly directory: string;
+  /** The extension of a binary format, such as `.parquet`, or else empty. */
+  readonly suffix: string;
   readonly records: number;
 }
 
@@ -82,9 +107,9 @@ export function* listArchive(size: number): Reading<ArchivedFile[]> {
   const index = length > 0 && end >= 0 ? parseJson(decodeUtf8(yield { start: end, length })) : null;
   let start = 0;
   const files = (Array.isArray(index) && index.every(isEntry) ? index : []).map(
-    ([directory, bytes, records]) => {
+    ([directory, suffix, bytes, records]) => {
       start += bytes;
-      return { directory, records, start: start - bytes, length: bytes };
+      return { directory, suffix, records, start: start - bytes, length: bytes };
     },
   );
   if (files.length > 0 && start === end) return files;
@@ -92,8 +117,9 @@ export function* listArchive(size: number): Reading<ArchivedFile[]> {
 }
 
 function isEntry(entry: unknown): entry is Entry {
-  const [directory, ...counts] = Array.isArray(entry) ? (entry as unknown[]) : [];
+  const [directory, suffix, ...counts] = Array.isArray(entry) ? (entry as unknown[]) : [];
   const isCount = (count: unknown): boolean => Number.isSafeInteger(count) && Number(count) >= 0;
   const areCounts = counts.length === 2 && counts.every(isCount);
-  return typeof directory === 'string' && isInside(directory) && areCounts;
+  const isSuffix = typeof suffix === 'string' && /^(\.\w+)?$/.test(suffix);
+  return typeof directory === 'string' && isInside(directory) && isSuffix && areCounts;
 }

@@ -5,6 +5,7 @@ import { ROW_CODEC } from '../codec/row.ts';
 import { text } from '../codec/text.ts';
 import { isFold } from '../fold/fold.ts';
 import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
+import { archivedIfBinary } from './archive.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
 import { LispingError } from '../errors/lisping-error.ts';
@@ -121,7 +122,7 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     partition: valid.partition?.bind(definition) ?? null,
     key: valid.key ?? ordered,
     value: valid.value ?? (sortValues ? ordered : unordered),
-    output: valid.output ?? null,
+    output: archivedIfBinary(valid.output ?? null),
     reduces: valid.reduce === undefined ? 0 : (valid.reduces ?? null),
     input: valid.input ?? null,
     source: valid.source ?? null,

@@ -1,4 +1,4 @@
-// The interface between the engine and output formats. The built-in one is in @lisping/formats.
+// The interface between the engine and output formats. The built-in ones are in @lisping/formats.
 
 /** Formats the pairs of one part. */
 export interface PartFormatter {
@@ -6,10 +6,13 @@ export interface PartFormatter {
   readonly header: string;
   /** An ASCII character. A line break between two of them does not end a record. */
   readonly quote?: string;
-  /** Returns a record, including its final LF. `value` is undefined if none was emitted. */
-  format(key: unknown, value: unknown): string;
-  /** @internal Returns the text after the last record. It is not called for a part without records. */
-  footer?(): string;
+  /**
+   * Returns a record, including its final LF. `value` is undefined if none was emitted. Only a built-in
+   * binary format returns bytes, which are valid until the next call.
+   */
+  format(key: unknown, value: unknown): string | Uint8Array;
+  /** @internal Returns what follows the last record. It is not called for a part without records. */
+  footer?(): string | Uint8Array;
 }
 
 /**
@@ -29,7 +32,9 @@ export interface OutputFormat<R = unknown> {
   readonly delimiter?: string;
   /** @internal For a format with a schema: returns one that leaves out these columns. */
   without?(columns: readonly string[]): OutputFormat;
-  /** @internal Present if each part is an archive of files, which have this format. */
+  /** @internal For a binary format: the extension of its files, and a format that shows its records. */
+  readonly binary?: { readonly suffix: string; readonly asText: OutputFormat };
+  /** @internal Present if each part is an archive of files. This format shows their records. */
   readonly archived?: OutputFormat;
 }
 

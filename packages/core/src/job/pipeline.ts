@@ -103,6 +103,10 @@ function assertCanFollow(
     );
   }
   const asPairsHint = `Remove \`output\` from "${previous}", and give "${name}" no \`input\`, so that it receives the [key, value] pairs.`;
+  if (isOutputFormat(output) && output.archived !== undefined) {
+    const message = `Job "${previous}" writes a binary format but is not the last job of its pipeline`;
+    throw shapeError(message, asPairsHint);
+  }
   if (!isOutputFormat(output) || output.builtIn === undefined) {
     if (output === null || input !== null) return;
     const message = `Job "${name}" has no input format, but job "${previous}" has an \`output\``;

@@ -190,8 +190,8 @@ function checkOutput(value: unknown): Problem | undefined {
   if (isOutputFormat(value)) value.openOutput(); // throws if its options are not for output
   if (isOutputFormat(value) || isCodec(value)) return undefined;
   return {
-    expected: 'a codec or csv()',
-    hint: 'Use csv() for a table, json() for lossless output, or another codec.',
+    expected: 'a codec or an output format',
+    hint: 'Use csv() or parquet() for a table, json() for lossless output, or another codec.',
   };
 }
 

@@ -106,16 +106,22 @@ function printWith(
   const print: Printer = (out, key, value) => {
     if (key === undefined) throw failures.encodingFailed('key', missingKeyError());
     try {
-      writeUtf8(out, (isEmpty ? formatter.header : '') + formatter.format(key, value));
+      const record = formatter.format(key, value);
+      if (isEmpty) writeUtf8(out, formatter.header);
+      write(out, record);
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
     isEmpty = false;
     onResult?.(key, value);
   };
-  const end = (out: ByteWriter): void =>
-    writeUtf8(out, isEmpty ? '' : (formatter.footer?.() ?? ''));
+  const end = (out: ByteWriter): void => write(out, isEmpty ? '' : (formatter.footer?.() ?? ''));
   return Object.assign(print, { end });
+}
+
+function write(out: ByteWriter, piece: string | Uint8Array): void {
+  if (piece instanceof Uint8Array) out.writeBytes(piece);
+  else writeUtf8(out, String(piece));
 }
 
 type Put = (out: ByteWriter, item: unknown, escapes: Uint8Array, role: Role) => void;

@@ -201,15 +201,17 @@ function withErrorsAt(operator: Operator, format: OutputFormat): OutputFormat {
   });
 }
 
+type Write = (row: unknown) => string | Uint8Array;
+
 function aroundWrite(
   format: OutputFormat,
-  around: (write: (row: unknown) => string, row: unknown) => string,
+  around: (write: Write, row: unknown) => ReturnType<Write>,
 ): OutputFormat {
   return {
     ...format,
     openOutput() {
       const part = format.openOutput();
-      const write = (row: unknown): string => part.format(row, undefined);
+      const write: Write = (row) => part.format(row, undefined);
       return { ...part, format: (row) => around(write, row) };
     },
   };

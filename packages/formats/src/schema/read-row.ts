@@ -1,5 +1,5 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
-import { LispingError, shorten, type FormatContext } from '@lisping/core';
+import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
@@ -30,17 +30,28 @@ export function reportMissing(
   found: readonly string[],
   context: FormatContext,
 ): void {
-  const message = `${file} has no column "${name}"`;
-  const others = `Its columns are: ${shorten(found.map((each) => JSON.stringify(each)).join(', '), 400)}.`;
   if (!isNullable) {
-    const hint = `${others} Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.`;
-    throw new LispingError('LISPING_E_RECORD', message, { hint });
+    const remedy =
+      "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
+    throw missingColumnError(name, file, found, remedy);
   }
   if (isOptional) return;
-  context.warn('LISPING_W_MISSING_COLUMN', () => ({
-    message: `${message}, so it is null there`,
-    hint: `${others} If that is expected, add \`optional: ['${name}']\` to the format.`,
-  }));
+  context.warn('LISPING_W_MISSING_COLUMN', () => {
+    const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
+    const { message, hint } = missingColumnError(name, file, found, remedy);
+    return { message: `${message}, so it is null there`, hint };
+  });
+}
+
+export function missingColumnError(
+  name: string,
+  file: string,
+  found: readonly string[],
+  remedy: string,
+): LispingError {
+  const others = shorten(found.map((each) => JSON.stringify(each)).join(', '), 400);
+  const hint = `Its columns are: ${others}. ${remedy}`;
+  return new LispingError('LISPING_E_RECORD', `${file} has no column "${name}"`, { hint });
 }
 
 /** Describes a record with a field that does not fit its column. `field` is undefined if it is missing. */
@@ -53,11 +64,18 @@ export function mismatchOf(
   return { message: `${problem} in ${record.input} at byte ${record.offset}`, record, hint };
 }
 
+function shownOf(field: unknown): string {
+  if (field === undefined) return 'missing';
+  if (field instanceof Uint8Array) return 'binary';
+  if (typeof field === 'number' || typeof field === 'bigint') return String(field);
+  return typeof field === 'string' ? JSON.stringify(field) : recordText(field);
+}
+
 function describeMismatch(
   { name, type }: Column,
   field: unknown,
 ): { problem: string; hint: string } {
-  const shown = typeof field === 'bigint' ? String(field) : (JSON.stringify(field) ?? 'missing');
+  const shown = shownOf(field);
   const problem = `Column "${name}" must be ${type === 'int' ? 'an' : 'a'} ${type}, but is ${shorten(shown, 100)}`;
   if (field === null || field === undefined)
     return { problem, hint: `To allow null, declare it as '${type}?'.` };

@@ -80,9 +80,9 @@ export function runTask(options: Task): ChildResult {
 function rejectingCarriageReturns(job: AnyJob): AnyJob {
   if (!isOutputFormat(job.output)) return job;
   const part = job.output.openOutput();
-  const format = (key: unknown, value: unknown): string => {
+  const format = (key: unknown, value: unknown): string | Uint8Array => {
     const record = part.format(key, value);
-    if (!record.includes('\r')) return record;
+    if (typeof record !== 'string' || !record.includes('\r')) return record;
     throw new LispingError(
       'LISPING_E_VALUE',
       'Hadoop Streaming cannot write an output field that contains a carriage return',

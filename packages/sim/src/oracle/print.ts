@@ -20,13 +20,18 @@ export class PartWriter {
     const { job, formatter, lines } = this;
     const isFirst = lines.length === 0;
     if (formatter === null) lines.push(formatLine(job, key, value, isFirst));
-    else lines.push(byteString((isFirst ? formatter.header : '') + formatter.format(key, value)));
+    else
+      lines.push(bytesOf(isFirst ? formatter.header : '') + bytesOf(formatter.format(key, value)));
   }
 
   finish(): Uint8Array {
     const footer = this.lines.length === 0 ? '' : (this.formatter?.footer?.() ?? '');
-    return Buffer.from(this.lines.join('') + byteString(footer), 'latin1');
+    return Buffer.from(this.lines.join('') + bytesOf(footer), 'latin1');
   }
+}
+
+function bytesOf(piece: string | Uint8Array): string {
+  return typeof piece === 'string' ? byteString(piece) : latin1(piece);
 }
 
 function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {

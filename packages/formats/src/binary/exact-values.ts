@@ -1,0 +1,35 @@
+// The values of the types that JavaScript lacks, without rounding.
+import { LispingError } from '@lisping/core';
+
+/** Returns `unscaled / 10^scale` as text. Bytes are a big-endian integer in two's complement. */
+export function decimalText(unscaled: number | bigint | Uint8Array, scale: number): string {
+  const n =
+    unscaled instanceof Uint8Array
+      ? BigInt.asIntN(8 * unscaled.length, BigInt(`0x0${Buffer.from(unscaled).toString('hex')}`))
+      : unscaled;
+  const digits = String(n < 0 ? -n : n).padStart(scale + 1, '0');
+  const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+  return n < 0 ? `-${text}` : text;
+}
+
+/** @throws `LISPING_E_RECORD` if a Date cannot hold this time. */
+export function dateOf(milliseconds: number): Date {
+  const date = new Date(milliseconds);
+  if (!Number.isNaN(date.getTime())) return date;
+  const message = `A date is more than 100 million days from 1970, the limit of a Date`;
+  const hint = 'Do not read this column, or replace such values (as for infinity) with null.';
+  throw new LispingError('LISPING_E_RECORD', message, { hint });
+}
+
+/** Returns the millisecond in which a time lies. `perMillisecond` is the number of its units in one. */
+export function millisecondOf(time: bigint, perMillisecond: bigint): bigint {
+  return (time < 0n ? time - perMillisecond + 1n : time) / perMillisecond;
+}
+
+/** Returns ISO 8601 for a time since 1970 in microseconds (6 digits) or nanoseconds (9 digits). */
+export function timestampText(time: bigint, digits: 6 | 9): string {
+  const unit = digits === 6 ? 1000n : 1_000_000n;
+  const milliseconds = millisecondOf(time, unit);
+  const rest = String(time - milliseconds * unit).padStart(digits - 3, '0');
+  return `${dateOf(Number(milliseconds)).toISOString().slice(0, -1)}${rest}Z`;
+}

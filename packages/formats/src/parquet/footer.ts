@@ -1,0 +1,78 @@
+// Reads the footer of a Parquet file: its columns, and where their chunks are in each row group.
+import type { ByteRange, Reading } from '@lisping/core';
+import type { ColumnMetaData, RowGroup, SchemaTree } from 'hyparquet';
+import { hyparquet } from '../libraries.ts';
+
+/** Most footers are shorter, and then take one request. */
+const TAIL_BYTES = 32 * 1024;
+/** The footer's length and the magic number. */
+const TRAILER_BYTES = 8;
+
+export interface Footer {
+  readonly columns: readonly SchemaTree[];
+  /** The groups that have rows, in file order. Each range reaches to the next group. */
+  readonly groups: readonly Group[];
+}
+
+export interface Group extends ByteRange {
+  readonly rows: number;
+  /** For each column, the chunks of its leaves. */
+  readonly chunks: readonly (readonly Chunk[])[];
+}
+
+export interface Chunk extends ByteRange {
+  readonly meta: ColumnMetaData;
+}
+
+export function* readFooter(size: number): Reading<Footer> {
+  const last = (length: number): ByteRange => ({ start: size - length, length });
+  let tail = yield last(Math.min(size, TAIL_BYTES));
+  const trailer = Buffer.from(tail.subarray(-TRAILER_BYTES));
+  const magic = trailer.toString('latin1', 4);
+  if (magic === 'PARE') throw new Error('it is encrypted, which is not supported');
+  if (magic !== 'PAR1') throw new Error('it does not end with "PAR1"');
+  const length = trailer.readUInt32LE() + TRAILER_BYTES;
+  if (length > tail.length) tail = yield last(length);
+
+  const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false });
+  const columns = hyparquet().parquetSchema(metadata).children;
+  const groups = metadata.row_groups
+    .filter((group) => group.num_rows !== 0n)
+    .map((group) => locate(group, columns))
+    .sort((a, b) => a.start - b.start);
+  if (groups.some(({ start }) => !(start >= 0 && start < size - length)))
+    throw new Error('a row group lies outside the file');
+  return {
+    columns,
+    groups: groups.map((group, at) => ({
+      ...group,
+      length: (groups[at + 1]?.start ?? size - length) - group.start,
+    })),
+  };
+}
+
+export function leavesOf(node: SchemaTree): SchemaTree[] {
+  return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
+}
+
+function locate(group: RowGroup, columns: readonly SchemaTree[]): Omit<Group, 'length'> {
+  const rows = Number(group.num_rows);
+  let [next, first] = [0, Infinity];
+  const chunkOf = ({ path, element }: SchemaTree): Chunk => {
+    const {
+      meta_data: meta,
+      crypto_metadata: crypto,
+      file_path: file,
+    } = group.columns[next++] ?? {};
+    const name = `column "${path.join('.')}"`;
+    if (crypto || file) throw new Error(`${name} is encrypted or external, which is not supported`);
+    const matches = meta?.type === element.type && String(meta?.path_in_schema) === String(path);
+    if (meta === undefined || !matches || !(rows > 0 && meta.num_values >= rows))
+      throw new Error(`${name} does not match the schema or its row group`);
+    const start = Number(meta.dictionary_page_offset || meta.data_page_offset);
+    first = Math.min(first, start);
+    return { meta, start, length: Number(meta.total_compressed_size) };
+  };
+  const chunks = columns.map((column) => leavesOf(column).map(chunkOf));
+  return { rows, chunks, start: first };
+}
