@@ -2,8 +2,12 @@
 // would run after its task has ended. It ships with the job, so it must not import esbuild.
 import { LispingError } from '@lisping/core';
 
-/** The resources that a job can start. Message ports are excluded, since printing activates them. */
-const USER_RESOURCE = /^(Timeout|Immediate|FSReq|GetAddrInfo|TCP|ProcessWrap)/;
+/**
+ * The resources that a job can start. Message ports are excluded, since printing activates them. So are
+ * immediates, since garbage collection schedules one for a native addon's objects. A job's own
+ * immediates run before the task ends, so their calls of `emit` are still reported.
+ */
+const USER_RESOURCE = /^(Timeout|FSReq|GetAddrInfo|TCP|ProcessWrap)/;
 const POLL_MS = 20;
 const DRAIN_TIMEOUT_MS = 10_000;
 const SHORT_DRAIN_TIMEOUT_MS = 500;

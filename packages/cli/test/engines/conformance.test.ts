@@ -2,10 +2,11 @@
 // checked against answers that were worked out by hand.
 // @module-tag long
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { duckdb } from '../../../../tools/duckdb.ts';
 import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
-import { INPUTS, PLANS } from './plans.ts';
+import { INPUTS, PLANS, TRIPS } from './plans.ts';
 
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
@@ -13,12 +14,14 @@ const ALL = Object.keys(PLANS) as Plan[];
 const sandbox = createSandbox({ ...PLANS, ...INPUTS });
 afterAll(() => sandbox.remove());
 
+const TRIPS_FILE = 'in/trips.parquet';
 let runs = 0;
 
 /** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
 async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', environment = {}) {
   const output = `out-${runs++}`;
-  const named = Object.keys(INPUTS).map((path) => path.slice('in/'.length));
+  const paths = plan === 'parquet.mjs' ? [TRIPS_FILE] : Object.keys(INPUTS);
+  const named = paths.map((path) => path.slice('in/'.length));
   const result = await sandbox.lispingWithEnv(
     environment,
     ...flags.slice(0, 1),
@@ -53,10 +56,16 @@ interface Warning {
 
 const local = new Map<Plan, Awaited<ReturnType<typeof outcomeOf>>>();
 beforeAll(async () => {
+  await duckdb(`COPY (${TRIPS}) TO '${sandbox.file(TRIPS_FILE)}' (ROW_GROUP_SIZE 2048)`);
   for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
 }, 60_000);
 
-test('the local engine gives the right answers', () => {
+test('the local engine gives the right answers', async () => {
+  const written = `'${sandbox.file(`out-${ALL.indexOf('parquet.mjs')}`)}/*/*.parquet'`;
+  const columns = 'SELECT id, half, name FROM';
+  expect(await duckdb(`${columns} ${written} ORDER BY id`)).toEqual(
+    await duckdb(`${columns} (${TRIPS})`),
+  );
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
     _SUCCESS: '',
@@ -106,6 +115,7 @@ test('all plans on a live cluster', async () => {
 describe.each([
   ['diamond.mjs', 'http', false],
   ['dataset.mjs', 'http', false],
+  ['parquet.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {
@@ -130,7 +140,7 @@ describe.each([
       // Neither the failed attempt nor an intermediate pass has left a file.
       await hdfs('get', home, `copy-${home}`);
       expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
-        ...Object.keys(INPUTS).sort(),
+        ...[...Object.keys(INPUTS), TRIPS_FILE].sort(),
         ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
       ]);
     },

@@ -92,10 +92,17 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
     { times: 2 },
   )
   .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
+
+  'parquet.mjs': `import { parquet, read } from 'lisping';
+const schema = { id: 'int', half: 'int', name: 'string' };
+export default read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
 const orders = Object.keys(USERS).flatMap((user, n) => [`${user},${n}\n`, `${user},100\n`]);
+
+/** The input of `parquet.mjs`, which is large enough for two row groups. */
+export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name FROM range(3000)`;
 
 export const INPUTS = {
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,

@@ -1,5 +1,14 @@
 // Compiles a program to the jobs that the driver and the engines run. They know nothing of datasets.
-import { asJob, decodeRow, encodeRow, graph, shorten, stringCodec, text } from '@lisping/core';
+import {
+  archivedIfBinary,
+  asJob,
+  decodeRow,
+  encodeRow,
+  graph,
+  shorten,
+  stringCodec,
+  text,
+} from '@lisping/core';
 import type { Context, InputFormat, MapContext, Mapper, OperatorRef, Origin } from '@lisping/core';
 import type { OutputFormat, PassDefinition, PassLoop, Pipeline, ProgramHost } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
@@ -118,7 +127,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
     key: text(),
     value: shuffle?.fold ? stringCodec('row', encode, decodeRow) : text(),
     sortValues: shuffle?.sortsValues === true,
-    output: output?.format ?? ENCODED_ROWS,
+    output: archivedIfBinary(output?.format ?? ENCODED_ROWS),
     reduces: shuffle === null ? 0 : shuffle.single ? 1 : null,
     final: null,
     operators: { showKey: shuffle?.showKey ?? String, audit: (action) => Operator.audit(action) },

@@ -36,7 +36,10 @@ export function binaryFormat<R>({ name, kind, planSplits, read }: BinaryFormat<R
         throw new Error('it is truncated, or a length in it is corrupt');
       } catch (cause) {
         if (isLispingError(cause)) throw cause;
-        const message = `${path} is not a valid ${kind}: ${errorMessage(cause)}`;
+        // A library that trips over corrupt data throws a TypeError or a RangeError.
+        const isPlain = cause instanceof Error && cause.name === 'Error';
+        const problem = isPlain ? cause.message : `it is corrupt (${errorMessage(cause)})`;
+        const message = `${path} is not a valid ${kind}: ${problem}`;
         const hint = `Copy or write the file again. \`lisping head ${path}\` shows which format it has.`;
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint, cause });
       }

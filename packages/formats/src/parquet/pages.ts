@@ -36,14 +36,18 @@ export function* pagesOf(
     if (header.type === 'INDEX_PAGE') continue;
 
     const isDictionary = header.type === 'DICTIONARY_PAGE';
+    const isOld = header.type === 'DATA_PAGE';
+    const ofData = isOld ? header.data_page_header : header.data_page_header_v2;
     const { num_values: count = -1, encoding = 'PLAIN' } =
-      header.dictionary_page_header ?? header.data_page_header ?? header.data_page_header_v2 ?? {};
+      (isDictionary ? header.dictionary_page_header : ofData) ?? {};
     const plain = uncompressed(stored, header, meta.codec);
     const countMax = Math.min(isDictionary ? 8 * plain.length : left, PAGE_VALUES_MAX);
-    if (!(count >= 0 && count <= countMax)) throw corrupt('has too many values');
+    if (!(Number.isInteger(count) && count >= 0 && count <= countMax))
+      throw corrupt('has too many values');
     const usesDictionary = !isDictionary && encoding.endsWith('_DICTIONARY');
     if (usesDictionary && dictionary === undefined) throw corrupt('has no dictionary');
-    if ((usesDictionary || encoding === 'RLE') && hasLongRun(plain, header, decoder, count))
+    const hasRuns = usesDictionary || encoding === 'RLE';
+    if (!isDictionary && hasLongRun(plain, header, decoder, { count, hasRuns }))
       throw corrupt('has a run that is too long');
 
     const page = readPage(
@@ -86,10 +90,12 @@ function uncompressed(
 ): Uint8Array {
   const levels = levelBytesOf(header);
   const length = header.uncompressed_page_size - levels;
+  const { definition_levels_byte_length: definitions = 0 } = header.data_page_header_v2 ?? {};
+  const lengths = [definitions, levels - definitions, length];
+  if (!lengths.every((n) => Number.isInteger(n) && n >= 0 && n <= PAGE_BYTES_MAX))
+    throw new Error('a page has an invalid length');
   if (codec === 'UNCOMPRESSED' || header.data_page_header_v2?.is_compressed === false)
     return new Uint8Array(stored);
-  if (!(levels >= 0 && length >= 0 && length <= PAGE_BYTES_MAX))
-    throw new Error('a page has an invalid length');
   const values =
     length === 0 ? new Uint8Array() : decompress(codec, stored.subarray(levels), length);
   if (values.length !== length) throw new Error('a page has a wrong length');
@@ -112,28 +118,38 @@ function decompress(
   return decompressBlock(CODECS[codec], bytes, length);
 }
 
-/** Scans the run-length encoded values of a page. hyparquet would grow an array to fit any run. */
+/** Scans the levels of a page, and its values if they have runs. hyparquet would expand any run. */
 function hasLongRun(
   page: Uint8Array,
-  header: PageHeader,
+  { type: pageType, data_page_header_v2: v2 }: PageHeader,
   { type, schemaPath }: Pick<ColumnDecoder, 'type' | 'schemaPath'>,
-  count: number,
+  { count, hasRuns }: { count: number; hasRuns: boolean },
 ): boolean {
-  const reader = { view: viewOf(page), offset: levelBytesOf(header) };
-  if (header.type === 'DATA_PAGE') {
-    const repetitions = schemaPath.slice(1).map(({ element }) => element.repetition_type);
-    const hasLevels = [repetitions.includes('REPEATED'), repetitions.some((r) => r !== 'REQUIRED')];
-    for (const has of hasLevels)
-      if (has) reader.offset += 4 + reader.view.getUint32(reader.offset, true);
+  const reader = { view: viewOf(page), offset: 0 };
+  const isLong = (bits: number): boolean => {
+    for (let seen = 0; seen < count && reader.offset < page.length;) {
+      const run = hyparquetThrift().readVarInt(reader);
+      const isPacked = (run & 1) === 1;
+      seen += (run >>> 1) * (isPacked ? 8 : 1);
+      if (seen > count + RUN_PADDING) return true;
+      reader.offset += isPacked ? (run >>> 1) * bits : Math.ceil(bits / 8);
+    }
+    return false;
+  };
+  const repetitions = schemaPath.slice(1).map(({ element }) => element.repetition_type);
+  for (const [levels, length] of [
+    [repetitions.filter((each) => each === 'REPEATED'), v2?.repetition_levels_byte_length],
+    [repetitions.filter((each) => each !== 'REQUIRED'), v2?.definition_levels_byte_length],
+  ] as const) {
+    const isPrefixed = pageType === 'DATA_PAGE' && levels.length > 0;
+    const bytes = isPrefixed ? 4 + reader.view.getUint32(reader.offset, true) : (length ?? 0);
+    const end = reader.offset + bytes;
+    reader.offset += isPrefixed ? 4 : 0;
+    if (levels.length > 0 && isLong(32 - Math.clz32(levels.length))) return true;
+    reader.offset = end;
   }
+  if (!hasRuns) return false;
   const bits = type === 'BOOLEAN' ? 1 : (page[reader.offset] ?? 0);
   reader.offset += type === 'BOOLEAN' ? 4 : 1;
-  for (let seen = 0; seen < count && reader.offset < page.length;) {
-    const run = hyparquetThrift().readVarInt(reader);
-    const isPacked = (run & 1) === 1;
-    seen += (run >>> 1) * (isPacked ? 8 : 1);
-    if (seen > count + RUN_PADDING) return true;
-    reader.offset += isPacked ? (run >>> 1) * bits : Math.ceil(bits / 8);
-  }
-  return false;
+  return isLong(bits);
 }
