@@ -29,7 +29,7 @@ export const recursiveFlag = Flags.boolean({
 export const compressFlag = Flags.option({
   options: ['gzip'] as const,
   helpValue: 'gzip',
-  summary: 'Compress the part files, as part-00000.gz and so on',
+  summary: 'Compress the part files of text, as part-00000.gz and so on',
 });
 
 export const sampleFlag = Flags.option({

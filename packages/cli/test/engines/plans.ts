@@ -95,7 +95,7 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
 
   'parquet.mjs': `import { parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string' };
-export default read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
+export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
