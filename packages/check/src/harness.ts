@@ -324,7 +324,8 @@ function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
 /** The index of an archive depends on the division of work, and is not part of the output. */
 function unarchived(job: AnyJob): AnyJob {
   const { output } = job;
-  return isOutputFormat(output) && output.archived ? { ...job, output: output.archived } : job;
+  const inner = isOutputFormat(output) ? output.archived : undefined;
+  return inner ? { ...job, output: inner.binary?.asText ?? inner } : job;
 }
 
 function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {

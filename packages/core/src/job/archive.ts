@@ -58,7 +58,7 @@ export function inDirectories(
       },
     };
   };
-  return { archived: format.binary?.asText ?? format, openOutput };
+  return { archived: format, openOutput };
 }
 
 /** A file of a binary format needs its extension, and is invalid if it is empty. An archive gives both. */

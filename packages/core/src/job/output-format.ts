@@ -1,4 +1,5 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
+import type { Reading } from '../input/format.ts';
 
 /** Formats the pairs of one part. */
 export interface PartFormatter {
@@ -32,9 +33,16 @@ export interface OutputFormat<R = unknown> {
   readonly delimiter?: string;
   /** @internal For a format with a schema: returns one that leaves out these columns. */
   without?(columns: readonly string[]): OutputFormat;
-  /** @internal For a binary format: the extension of its files, and a format that shows its records. */
-  readonly binary?: { readonly suffix: string; readonly asText: OutputFormat };
-  /** @internal Present if each part is an archive of files. This format shows their records. */
+  /** @internal Present if the format is not text. */
+  readonly binary?: {
+    /** The extension of its files, with the dot. */
+    readonly suffix: string;
+    /** Shows the same records as lines. */
+    readonly asText: OutputFormat;
+    /** Returns the number of records in a file of `size` bytes. */
+    countRecords(size: number): Reading<number>;
+  };
+  /** @internal Present if each part is an archive of files, which have this format. */
   readonly archived?: OutputFormat;
 }
 

@@ -1,11 +1,17 @@
 // Writes Parquet one row group at a time. The bytes depend only on the rows.
-import { InvalidValueError, type OutputFormat, type PartFormatter } from '@lisping/core';
+import {
+  InvalidValueError,
+  type OutputFormat,
+  type PartFormatter,
+  type Reading,
+} from '@lisping/core';
 import type { SchemaElement } from 'hyparquet-writer';
 import { hyparquetWriter } from '../libraries.ts';
 import { jsonOutput } from '../lines/json-rows.ts';
 import { optionError } from '../options.ts';
 import type { Column } from '../schema/schema.ts';
 import { valuesOf } from '../schema/write-row.ts';
+import { readFooter } from './footer.ts';
 
 const GROUP_ROWS_MAX = 100_000;
 /** Limits the estimated memory of a row group's values. */
@@ -32,9 +38,13 @@ export function parquetOutput(columns: readonly Column[]): OutputFormat {
     throw optionError('parquet', 'a file needs a column', 'Partition by fewer columns.');
   return {
     builtIn: 'parquet',
-    binary: { suffix: '.parquet', asText: jsonOutput(columns) },
+    binary: { suffix: '.parquet', asText: jsonOutput(columns), countRecords },
     openOutput: () => openFile(columns),
   };
+}
+
+function* countRecords(size: number): Reading<number> {
+  return (yield* readFooter(size)).groups.reduce((sum, { rows }) => sum + rows, 0);
 }
 
 function openFile(columns: readonly Column[]): PartFormatter {
