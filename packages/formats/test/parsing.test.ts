@@ -132,6 +132,16 @@ test('wholeFiles yields one record per file, even an empty one', () => {
   expect(all!.counters).toEqual({ 'lisping.invalid_utf8_files': 1 });
 });
 
+test('wholeFiles({ bytes: true }) yields any file unchanged', () => {
+  const png = Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0xff);
+  expect(readSplits(wholeFiles({ bytes: true }), png, 2, 3)[0]!.records).toStrictEqual([[png, 0]]);
+  expect(() => readSplits(wholeFiles(), png, 2, 3)).toThrow(
+    expect.objectContaining({
+      hint: expect.stringContaining('wholeFiles({ bytes: true })') as string,
+    }),
+  );
+});
+
 test.each([bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles])(
   '$name rejects an unknown option, and options that are not an object',
   (format) => {

@@ -60,6 +60,17 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     expect(read(bytes(), file, host).records).not.toEqual([]);
   });
 
+  test.each([
+    ['PAR1\x15\x04', 'Read it with parquet()'],
+    ['Obj\x01\x04\x16avro.schema', 'Read it with avro()'],
+    ['SEQ\x06\x19', 'Read it with sequenceFile()'],
+    ['ORC\x06', 'Lisping has no format for it'],
+  ])('names the format for %j', (head, hint) => {
+    expect(() => read(lines(), raw(head), host)).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining(hint) as string }),
+    );
+  });
+
   test.each(['ORC', 'PAR1', 'SEQ', 'BZh', 'BZh9', 'PK', 'Obj', 'RCF', 'x', '%PDF-1.4'])(
     'reads text that starts with %s',
     (word) => {

@@ -64,7 +64,8 @@ export type OnRecord<R> = (record: R, offset: number, buffer?: DataView, start?:
 
 /**
  * Parses input files into records of type `R`. The built-in formats are `lines()`, `bytes()`,
- * `lineBlocks()`, `keyValue()`, `jsonLines()`, `csv()` and `wholeFiles()`.
+ * `lineBlocks()`, `keyValue()`, `jsonLines()`, `csv()`, `parquet()`, `avro()`, `sequenceFile()` and
+ * `wholeFiles()`.
  *
  * @example
  * const format: InputFormat<string> = lines();

@@ -15,6 +15,11 @@ const NATIVE = {
   brotli: 'brotliDecompressSync',
 } as const;
 
+interface WithInfo {
+  readonly buffer: Buffer;
+  readonly engine: { readonly bytesWritten: number };
+}
+
 /** Throws a plain `Error` if the data is corrupt, or would exceed `bytesMax`. */
 export function decompressBlock(
   codec: BlockCodec,
@@ -22,8 +27,15 @@ export function decompressBlock(
   bytesMax: number,
 ): Uint8Array {
   if (codec === 'raw-snappy') return uncompressSnappy(compressed, bytesMax);
-  if (codec !== 'snappy' && codec !== 'zstd' && codec !== 'bzip2')
-    return plain(zlib()[NATIVE[codec]](compressed, { maxOutputLength: Math.max(1, bytesMax) }));
+  if (codec !== 'snappy' && codec !== 'zstd' && codec !== 'bzip2') {
+    const options = { maxOutputLength: Math.max(1, bytesMax), info: true };
+    // Node's types do not know that `info` changes the result.
+    const { buffer, engine } = zlib()[NATIVE[codec]](compressed, options) as unknown as WithInfo;
+    // zlib ignores what follows, so a corrupt length could hide records. Python leaves a part of
+    // the checksum after raw deflate.
+    if (engine.bytesWritten === compressed.length || codec === 'raw-deflate') return plain(buffer);
+    throw new Error('a block is longer than its compressed data');
+  }
   const input = new ByteQueue();
   input.push(compressed);
   input.end();

@@ -2,9 +2,9 @@
 import type { ByteRange, FormatContext, InputFormat, Reading } from '@lisping/core';
 import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
+import type { Project } from '../binary/table-input.ts';
 import { hyparquetAssemble, hyparquetConvert } from '../libraries.ts';
 import type { Column } from '../schema/schema.ts';
-import type { ToRow } from '../schema/typed-values.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { leavesOf, readFooter, type Chunk, type Group } from './footer.ts';
 import { pagesOf, type Page } from './pages.ts';
@@ -13,16 +13,7 @@ import { converterOf, isText } from './values.ts';
 /** Levels are then bytes. */
 const DEPTH_MAX = 255;
 
-/** What to read from one file, and how to make a record of it. */
-export interface Projection {
-  /** Columns that the file has, with their types in the schema, if there is one. */
-  readonly columns: readonly { readonly name: string; readonly type?: Column['type'] }[];
-  readonly toRow: ToRow;
-}
-
-export function parquetInput(
-  project: (input: string, names: readonly string[], context: FormatContext) => Projection,
-): InputFormat<unknown> {
+export function parquetInput(project: Project): InputFormat<unknown> {
   return binaryFormat({
     name: 'parquet',
     kind: 'Parquet file',

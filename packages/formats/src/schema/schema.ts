@@ -85,21 +85,31 @@ export function tableOf(
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
   writer: (columns: readonly Column[]) => OutputFormat,
 ): InputFormat<unknown> & OutputFormat {
-  const select = (from: readonly Column[], names: readonly string[]): InputFormat<unknown> => {
-    const selected = names.map((name) => {
-      const column = from.find((each) => each.name === name);
-      if (column !== undefined) return column;
-      const hint = `The columns are: ${from.map((each) => each.name).join(', ')}.`;
-      const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
-      throw new LispingError('LISPING_E_FORMAT', message, { hint });
-    });
-    return { ...reader(selected), select: (fewer) => select(selected, fewer) };
+  return { ...inputOf(format, columns, reader), ...outputOf(columns, writer) };
+}
+
+/** The input half of `tableOf`. */
+export function inputOf(
+  format: string,
+  columns: readonly Column[],
+  reader: (columns: readonly Column[]) => InputFormat<unknown>,
+): InputFormat<unknown> {
+  const find = (name: string): Column => {
+    const column = columns.find((each) => each.name === name);
+    if (column !== undefined) return column;
+    const hint = `The columns are: ${columns.map((each) => each.name).join(', ')}.`;
+    const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
+    throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
+  return { ...reader(columns), select: (names) => inputOf(format, names.map(find), reader) };
+}
+
+/** The output half of `tableOf`. */
+export function outputOf(
+  columns: readonly Column[],
+  writer: (columns: readonly Column[]) => OutputFormat,
+): OutputFormat {
   return {
-    ...select(
-      columns,
-      columns.map(({ name }) => name),
-    ),
     ...writer(columns),
     without: (names) => writer(columns.filter(({ name }) => !names.includes(name))),
   };

@@ -14,8 +14,15 @@ const decompress = (command: string): string => `Decompress it first, with \`${c
 const extract = (command: string): string =>
   `Extract it with \`${command}\`, and use the extracted files as the input.`;
 const convert = (tool: string): string =>
-  `Export it as CSV or JSON Lines, for example with ${tool}, and read that with csv() or jsonLines().`;
-const EXCLUDE = 'Choose an input pattern that matches only the text files.';
+  `Lisping has no format for it. Export it as Parquet, CSV or JSON Lines, for example with ${tool}, and read that with parquet(), csv() or jsonLines().`;
+const readWith = (format: string): string =>
+  `Read it with ${format}(). \`lisping head FILE\` shows its first records, and the call to use.`;
+const AS_BYTES = 'To get the bytes of each file, use `wholeFiles({ bytes: true })`.';
+const EXCLUDE = `Choose an input pattern that matches only the text files. ${AS_BYTES}`;
+
+export const PARQUET: RegExp = /^PAR[1E]\x15/;
+export const AVRO: RegExp = /^Obj\x01[^]*(\x16avro\.schema|\0)/;
+export const SEQUENCE_FILE: RegExp = /^SEQ[\x04-\x06]/;
 
 /**
  * The patterns match the head decoded as Latin-1. A magic number that is also a word counts only
@@ -23,17 +30,13 @@ const EXCLUDE = 'Choose an input pattern that matches only the text files.';
  * No regular expression tells CR from LF, since Hadoop Streaming does not.
  */
 const BINARY: readonly Signature[] = [
-  [/^PAR[1E]\x15/, 'a Parquet file', convert('DuckDB or Spark')],
+  [PARQUET, 'a Parquet file', readWith('parquet')],
+  [AVRO, 'an Avro file', readWith('avro')],
+  [SEQUENCE_FILE, 'a Hadoop SequenceFile', readWith('sequenceFile')],
   [/^ORC[^]*[\0\x04-\x08]/, 'an ORC file', convert('Hive or Spark')],
-  [/^Obj\x01[^]*\x16avro\.schema|^Obj\x01[^]*\0/, 'an Avro file', convert('`avro-tools tojson`')],
   [/^ARROW1\0\0/, 'an Arrow file', convert('pyarrow')],
   [/^RCF\x01[^]*\0/, 'an RCFile', convert('Hive')],
   [/^SQLite format 3\0/, 'an SQLite database', convert('`sqlite3 -csv`')],
-  [
-    /^SEQ[\x04-\x06]/,
-    'a Hadoop SequenceFile',
-    'Convert it to text with `hadoop fs -text FILE`, and read that with keyValue().',
-  ],
   [/^\x1f\x8b\x08/, 'gzip data', rename('.gz', 'gzip -dc')],
   [/^x[\x9c\xda][^]*[\0\x04-\x08]/, 'zlib data', rename('.deflate', 'pigz -dzc')],
   // The headers of levels 0 to 5 also start ordinary text, so they need more evidence.
@@ -58,8 +61,12 @@ const BINARY: readonly Signature[] = [
   [/^[^]{257}ustar(\0| {2}\0)/, 'a tar archive', extract('tar -xf')],
   [/^7z\xbc\xaf\x27\x1c/, 'a 7-Zip archive', extract('7z x')],
   [/^Rar!\x1a\x07/, 'a RAR archive', extract('unrar x')],
-  [/^\xd0\xcf\x11\xe0\xa1\xb1/, 'a Microsoft Office file', 'Save it as CSV or plain text.'],
-  [/^%PDF-\d\.\d\s+%[\x80-\xff]/, 'a PDF file', 'Extract its text with `pdftotext`.'],
+  [
+    /^\xd0\xcf\x11\xe0\xa1\xb1/,
+    'a Microsoft Office file',
+    `Save it as CSV or plain text. ${AS_BYTES}`,
+  ],
+  [/^%PDF-\d\.\d\s+%[\x80-\xff]/, 'a PDF file', `Extract its text with \`pdftotext\`. ${AS_BYTES}`],
   [/^\x89PNG[\r\n]/, 'a PNG image', EXCLUDE],
   [/^\xff\xd8\xff/, 'a JPEG image', EXCLUDE],
   [/^\x7fELF/, 'an executable', EXCLUDE],

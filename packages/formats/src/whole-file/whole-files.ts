@@ -1,6 +1,6 @@
 // The input format with one record per file.
 import { firstInvalidByte, type InputFormat, isValidUtf8 } from '@lisping/core';
-import { assertFormatOptions } from '../options.ts';
+import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
 import { reportInvalidText } from '../text/invalid-text.ts';
@@ -22,15 +22,32 @@ const WHOLE_FILES: InputFormat<string> = {
   },
 };
 
+const WHOLE_BYTES: InputFormat<Uint8Array> = {
+  name: 'wholeFiles',
+  splittable: false,
+  open: (_split, emit) => createBufferingParser((bytes) => emit(bytes, 0)),
+};
+
 /**
  * Reads each file as one string, without a leading byte order mark. `context.input.file` is its
  * path. Invalid bytes become U+FFFD, with the warning `LISPING_W_ENCODING`. A file must fit
  * in a string (about 512 MiB), or the task fails with `LISPING_E_RECORD`.
  *
+ * With `bytes: true`, a record is the file's bytes, and the file need not be text.
+ *
  * @example
  * job({ input: wholeFiles(), map(text, emit, context) { emit(context.input.file, text.length); } });
+ * job({ input: wholeFiles({ bytes: true }), map(image, emit) { emit(image.length, 1); } });
  */
-export function wholeFiles(options?: TextOptions): InputFormat<string> {
-  assertFormatOptions('wholeFiles', options, ['encoding']);
-  return textFormat(WHOLE_FILES, options, true);
+export function wholeFiles(options: { readonly bytes: true }): InputFormat<Uint8Array>;
+export function wholeFiles(options?: TextOptions): InputFormat<string>;
+export function wholeFiles(
+  options?: TextOptions & { readonly bytes?: boolean },
+): InputFormat<string | Uint8Array> {
+  assertFormatOptions('wholeFiles', options, ['encoding', 'bytes']);
+  const { bytes = false, encoding } = options ?? {};
+  assertChoice('wholeFiles', 'bytes', bytes, [true, false]);
+  if (!bytes) return textFormat(WHOLE_FILES, options, true);
+  if (encoding === undefined) return WHOLE_BYTES;
+  throw optionError('wholeFiles', 'bytes have no "encoding"', 'Remove one of the two options.');
 }

@@ -28,7 +28,9 @@ export function readSplits<R>(
   { path = 'f', scans = false } = {},
 ): SplitRead<R>[] {
   const file = { path, size: bytes.length };
-  const scan = scans ? format.scanSplits?.(file, splitBytes) : undefined;
+  const scan = scans
+    ? format.scanSplits?.(file, splitBytes)
+    : format.planSplits?.(file, splitBytes);
   let step = scan?.next();
   while (step?.done === false)
     step = scan!.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
@@ -59,7 +61,9 @@ function readSplit<R>(
   const parser = format.open(open, (record, offset) => records.push([record, offset]), context);
   // Cover both array types, since Buffer#slice does not copy.
   const buffer = chunkBytes % 2 === 0 ? new Uint8Array(chunkBytes) : Buffer.alloc(chunkBytes);
-  for (let at = split.start; at < bytes.length; at += chunkBytes) {
+  for (let range; (range = parser.nextRange?.());)
+    parser.write(bytes.subarray(range.start, range.start + range.length));
+  for (let at = split.start; at < bytes.length && !parser.nextRange; at += chunkBytes) {
     const piece = bytes.subarray(at, at + chunkBytes);
     buffer.fill(0x2a);
     buffer.set(piece);

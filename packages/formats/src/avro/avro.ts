@@ -1,0 +1,118 @@
+// The input format for Avro's object container files.
+import type { InputFormat, Reading } from '@lisping/core';
+import type { Cursor } from '../binary/cursor.ts';
+import { assertMarker, decompressed, parseStart } from '../binary/synced-format.ts';
+import { supported, syncedFormat } from '../binary/synced-format.ts';
+import { tableInput, type ColumnsOption, type Project } from '../binary/table-input.ts';
+import type { BlockCodec } from '../compression/block.ts';
+import { zlib } from '../libraries.ts';
+import type { MalformedOption } from '../malformed.ts';
+import type { RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
+import { compileSchema } from './schema.ts';
+import { Decoder, items, sized, varint, type AvroType } from './types.ts';
+
+const CODECS: Readonly<Record<string, BlockCodec | null>> = {
+  null: null,
+  deflate: 'raw-deflate',
+  snappy: 'raw-snappy',
+  zstandard: 'zstd',
+  bzip2: 'bzip2',
+};
+
+interface Header {
+  readonly fields: NonNullable<AvroType['fields']>;
+  readonly codec: BlockCodec | null;
+  readonly marker: Uint8Array;
+}
+
+/**
+ * Reads Avro container files, each with the Avro schema in its header. Files are split at their sync
+ * markers, and may be compressed with deflate, Snappy, zstd or bzip2.
+ *
+ * With a `schema`, a row has those columns, with their types. Without one, a row has the fields of the
+ * file's records, and then the columns of its `column=value` directories as strings. No value is then
+ * rounded: a long is a bigint, a decimal is a string, and a map is an array of `[key, value]`. If the
+ * file's values are not records, they are in the column `value`.
+ *
+ * @typeParam T - The type of the rows. It is not checked at run time.
+ * @throws `LISPING_E_FORMAT` for an unknown or invalid option. A task fails with
+ * `LISPING_E_INPUT_READ` for a corrupt file, and `LISPING_E_RECORD` for a missing column or a value
+ * that does not fit the schema.
+ * @example
+ * read('clicks', avro({ schema: { time: 'date', user: 'string?' } }));
+ * job({ input: avro<{ tags: string[] }>(), map(row, emit) { emit(row.tags.length); } });
+ */
+export function avro<const S extends Schema>(
+  options: SchemaOptions<S> & MalformedOption,
+): InputFormat<RowOf<S>>;
+export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+export function avro(
+  options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
+): InputFormat<unknown> {
+  return tableInput('avro', options, avroInput);
+}
+
+function avroInput(project: Project): InputFormat<unknown> {
+  return syncedFormat({
+    name: 'avro',
+    kind: 'Avro file',
+    markerAt: 'end',
+    parseHeader,
+    createBlockParser({ fields, codec, marker }, context) {
+      const names = fields.map(([name]) => name);
+      const { columns, toRow } = project(context.file, names, context);
+      const readers = fields.map(([name, { read, skip = read }]) => {
+        const index = columns.findIndex((column) => column.name === name);
+        return { index, read: index < 0 ? skip : read };
+      });
+      const values: unknown[] = columns.map(() => null);
+      return (cursor) => {
+        const [count, bytes] = [varint(cursor), sized(cursor)];
+        assertMarker(cursor, marker);
+        const decoder = new Decoder(decompress(codec, bytes), context.readText);
+        decoder.reserve(count);
+        const next = (offset: number): unknown => {
+          for (const { index, read } of readers) {
+            const value = read(decoder);
+            if (index >= 0) values[index] = value;
+          }
+          return toRow(values, offset);
+        };
+        return { count, next, end: () => decoder.assertDone() };
+      };
+    },
+  });
+}
+
+function parseHeader(cursor: Cursor, file: string): Header {
+  if (cursor.take(4).toString('latin1') !== 'Obj\x01')
+    throw new Error('it does not start with "Obj" and version 1');
+  const text = (): string => sized(cursor).toString();
+  const metadata = new Map(items(cursor, () => [text(), text()] as const));
+  const marker = cursor.take(16);
+  const type = compileSchema(JSON.parse(metadata.get('avro.schema') ?? 'null'));
+  const codec = supported(CODECS, metadata.get('avro.codec') ?? 'null', 'codec', file);
+  return { fields: type.fields ?? [['value', type]], codec, marker };
+}
+
+/** Snappy data is followed by the CRC-32 of what it holds. */
+function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
+  if (codec !== 'raw-snappy') return decompressed(codec, block).bytes;
+  const { bytes } = decompressed(codec, block.subarray(0, -4));
+  if (zlib().crc32(bytes) === block.readUInt32BE(block.length - 4)) return bytes;
+  throw new Error('a block has an incorrect checksum');
+}
+
+/** Returns how a schema declares each column of a file, or null for a column that no type holds. */
+export function* avroColumns(
+  path: string,
+  size: number,
+): Reading<Map<string, Schema[string] | null>> {
+  const { fields } = yield* parseStart(size, (cursor) => parseHeader(cursor, path));
+  return new Map(
+    fields.map(([name, { column, isNullable }]) => [
+      name,
+      column === undefined ? null : isNullable === true ? (`${column}?` as const) : column,
+    ]),
+  );
+}
