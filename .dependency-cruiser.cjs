@@ -16,7 +16,7 @@ const core = '^packages/core/dist/(index|strings)\\.';
 const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
-const formats = '^packages/formats/dist/(index|compression/decompress)\\.';
+const formats = '^packages/formats/dist/(index|compression/decompress|preview/preview)\\.';
 const bundle =
   '^packages/bundle/dist/(index|environment|load-passes|native-code|pending-work|source-map)\\.';
 const builtin =

@@ -29,6 +29,7 @@ export default defineConfig({
         find: /^@lisping\/formats\/decompress$/,
         replacement: source('formats/src/compression/decompress'),
       },
+      { find: /^@lisping\/formats\/preview$/, replacement: source('formats/src/preview/preview') },
       { find: /^lisping$/, replacement: source('cli/src/index') },
       { find: /^lisping\/(job|sim)$/, replacement: source('cli/src/$1') },
     ],

@@ -1,6 +1,6 @@
 // The exports of @lisping/driver, in the order in which a run uses them.
 export { CallerWatch } from './caller-watch.ts';
-export { type Program, programOf, type SplitRequest } from './program.ts';
+export { type Program, programOf, runReading, type SplitRequest } from './program.ts';
 export {
   allFilesOf,
   type InputArgument,

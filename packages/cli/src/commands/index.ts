@@ -9,6 +9,7 @@ import { LsCommand } from './hdfs/ls.ts';
 import { MkdirCommand } from './hdfs/mkdir.ts';
 import { PutCommand } from './hdfs/put.ts';
 import { RmCommand } from './hdfs/rm.ts';
+import { HeadCommand } from './head.ts';
 import { InitCommand } from './init.ts';
 import { LogsCommand } from './logs.ts';
 import { PrimaryCommand } from './primary.ts';
@@ -22,6 +23,7 @@ import { VersionCommand } from './version.ts';
 
 export const COMMANDS = {
   init: InitCommand,
+  head: HeadCommand,
   explain: ExplainCommand,
   check: CheckCommand,
   sim: SimCommand,

@@ -1,0 +1,66 @@
+// Formats the result of `lisping head`.
+import { isDate, shorten, type Warning } from '@lisping/core';
+import type { Preview } from '@lisping/formats/preview';
+import { warningLines } from './diagnostics/warnings.ts';
+import { escapeLine } from './terminal/escape.ts';
+import { header, table, wrap } from './terminal/layout.ts';
+import type { Output } from './terminal/output.ts';
+
+const CELL_LENGTH = 60;
+
+interface Head extends Preview {
+  readonly file: string;
+  readonly call: string;
+  readonly warnings: readonly Warning[];
+}
+
+export function formatHead(head: Head, output: Output): string {
+  const { file, format, columns, rows, call, notes, warnings } = head;
+  const cells = rows.map((row) =>
+    columns.map((name) => (Object.hasOwn(row, name) ? cellOf(row[name]) : '')),
+  );
+  const sections = [
+    table(columns.map(escapeLine), cells, output),
+    call,
+    notes.map((note) => wrap(note, 0, output.width)).join('\n'),
+    warningLines(warnings, output).join('\n'),
+  ];
+  const text = sections.filter((section) => section !== '').join('\n\n');
+  return `${header('lisping head', [escapeLine(file), format], output)}${text}\n`;
+}
+
+function cellOf(value: unknown): string {
+  const plain = toJson(value);
+  const text = typeof plain === 'string' ? plain : JSON.stringify(plain);
+  return shorten(escapeLine(text), CELL_LENGTH);
+}
+
+/** Replaces the values that JSON lacks by strings. */
+export function toJson(value: unknown): unknown {
+  if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)))
+    return String(value);
+  if (isDate(value)) return value.toISOString().replace('T00:00:00.000Z', '');
+  if (value instanceof Uint8Array) return `0x${Buffer.from(value).toString('hex')}`;
+  if (Array.isArray(value)) return value.map(toJson);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJson(each)]));
+}
+
+/** Returns the source code that reads the input `name`. */
+export function formatCall(name: string, { format, options }: Preview): string {
+  const source = Object.keys(options).length === 0 ? '' : sourceOf(options, '');
+  return `read('${name}', ${format}(${source}))`;
+}
+
+/** A column's name comes from the file, and must affect neither the program nor the terminal. */
+function sourceOf(value: unknown, indent: string): string {
+  if (typeof value === 'string')
+    return `'${escapeLine(value.replace(/['\\]/g, '\\$&').replaceAll('\r', '\\r').replaceAll('\t', '\\t'))}'`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  const properties = Object.entries(value).map(([name, each]) => {
+    const key = /^[a-z_$][\w$]*$/i.test(name) ? name : sourceOf(name, '');
+    // Unless it is computed, this key sets the prototype.
+    return `${indent}  ${name === '__proto__' ? `['${name}']` : key}: ${sourceOf(each, `${indent}  `)},\n`;
+  });
+  return `{\n${properties.join('')}${indent}}`;
+}

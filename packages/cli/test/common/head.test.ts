@@ -1,0 +1,119 @@
+// `lisping head`, and that the call it prints reads the file.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { DuckDBInstance } from '@duckdb/node-api';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+
+const testdata = (name: string): Buffer =>
+  readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
+
+const sandbox = createSandbox({
+  'csv/year=2026/a.csv.gz': gzipSync(
+    `zip;it's\\;__proto__;n;day\n007;1.5;true;;2026-03-02\n8;2;false;9007199254740993;2026-03-03\n`,
+  ),
+  'csv/year=__HIVE_DEFAULT_PARTITION__/b.csv': `zip;it's\\;__proto__;n;day\n`,
+  'bare.tsv': '1\ta\n2\tb\n',
+  'events.jsonl':
+    '{"id":9007199254740993,"code":"12","tags":[]}\n{"id":1,"at":"2026-03-02T08:30:00Z"}\n',
+  'avro/a-empty': '',
+  'avro/b': testdata('avro/sales-snappy.avro'),
+  'words.seq': testdata('sequence-file/words-block-gzip.seq'),
+  'server.log': 'started\nready, at last\n',
+  'table.orc': 'ORC\x06\0',
+  'large.csv.gz': Buffer.concat([
+    gzipSync(`n\n${'1\n'.repeat(2e5)}`, { level: 0 }),
+    Buffer.from('corrupt'),
+  ]),
+});
+beforeAll(async () => {
+  const duckdb = await (await DuckDBInstance.create()).connect();
+  const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops`;
+  await duckdb.run(`COPY (${query}) TO '${sandbox.file('trips.parquet')}'`);
+});
+afterAll(() => sandbox.remove());
+
+test.concurrent.for([
+  [
+    'csv',
+    {
+      zip: 'string',
+      "it's\\": 'number',
+      ['__proto__']: 'boolean',
+      n: 'bigint?',
+      day: 'date',
+      year: 'int?',
+    },
+    /a guess from the first 2 rows/,
+    String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02T00:00:00.000Z","year":2026}`,
+  ],
+  ['bare.tsv', { column1: 'int', column2: 'string' }, /a guess/, '{"column1":1,"column2":"a"}'],
+  [
+    'events.jsonl',
+    { id: 'bigint', code: 'string?', at: 'date?' },
+    /a guess.*No type of a schema holds: tags\./,
+    '{"id":9007199254740993,"code":"12","at":null}',
+  ],
+  [
+    'avro',
+    { id: 'bigint', shop: 'string?', day: 'date' },
+    /^No type of a schema holds: tags\./,
+    '{"id":9007199254740992,"shop":null,"day":"2026-03-01T00:00:00.000Z"}',
+  ],
+  [
+    '*.parquet',
+    { id: 'int', fare: 'number', note: 'string?' },
+    /can round these columns: fare\..*holds: stops\./,
+    '{"id":7,"fare":1.25,"note":null}',
+  ],
+  ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],
+  ['server.log', undefined, /shown as lines/, '"started"'],
+] as const)(
+  'the call for %s reads it',
+  async ([path, schema, notes, firstRow], { expect: check }) => {
+    const shown = parseJson(await sandbox.lisping('head', path, '--json'));
+    check((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
+    check((shown['notes'] as string[]).join(' ')).toMatch(notes);
+    const name = path.replace(/\W/g, '');
+    const program = `import { read, ${String(shown['format'])} } from 'lisping';\nexport default ${String(shown['call'])};`;
+    writeFileSync(sandbox.file(`${name}.ts`), program);
+    const ran = await sandbox.lisping(
+      'run',
+      `${name}.ts`,
+      '--input',
+      path,
+      '--output',
+      `${name}-out`,
+      '--strict',
+      '--quiet',
+    );
+    check(ran.stderr).toBe('');
+    check(
+      Object.values(sandbox.readDirectory(`${name}-out`))
+        .map((part) => Buffer.from(part, 'latin1').toString())
+        .join('')
+        .split('\n')[0],
+    ).toBe(firstRow);
+  },
+);
+
+test('prints N rows as a table', async () => {
+  const { stdout } = await sandbox.lisping('head', 'avro', '-n', '2');
+  expect(stdout.split('\n').slice(2, 6)).toEqual([
+    'id                shop  day         tags',
+    '9007199254740992  null  2026-03-01  [0,-1]',
+    String.raw`9007199254740993  é\n1  2026-03-02  [1,-2]`,
+    '',
+  ]);
+});
+
+test('reads only the start of a file', async () => {
+  expect(parseJson(await sandbox.lisping('head', 'large.csv.gz', '-n1', '--json'))['rows']).toEqual(
+    [{ n: '1' }],
+  );
+});
+
+test('refuses ORC', async () => {
+  const { code, stderr } = await sandbox.lisping('head', 'table.orc');
+  expect([code, stderr]).toEqual([2, expect.stringContaining('it is an ORC file')]);
+});
