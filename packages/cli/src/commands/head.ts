@@ -8,7 +8,7 @@ import type { Outcome } from '../outcome.ts';
 export class HeadCommand extends BaseCommand {
   static override summary = 'Show the first rows of a file, and the call that reads it';
   static override usage = 'head PATH [-n N] [FLAGS]';
-  static override description = `Recognizes Parquet, Avro, SequenceFiles, CSV and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, and of Parquet the footer and the first row group. For CSV and JSON Lines, the types are a guess from the first 1,000 rows.
+  static override description = `Recognizes Parquet, Avro, SequenceFiles, CSV and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON Lines, the types are a guess from up to 1,000 rows.
 
 With --json, bigints, NaN and infinities are strings, and bytes are hexadecimal.
 

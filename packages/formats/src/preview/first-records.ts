@@ -5,22 +5,29 @@ import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 
 const CHUNK_BYTES = 256 * 1024;
+/** After this many bytes, only the records that are shown are still read. */
+const SAMPLE_BYTES = 4 * 1024 * 1024;
+/** Keeps a quote that is never closed, or a file without line breaks, from being read to its end. */
+const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 /** Stops a parser. Formats pass on a LispingError, and would wrap any other. */
 const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were read');
 
+/** Returns `max` records, or only `min` or more if they are large. */
 export function* firstRecords<R>(
   format: InputFormat<R>,
   { path, size }: InputFile,
-  count: number,
-  warn: FormatContext['warn'] = () => undefined,
+  { min, max }: { min: number; max: number },
+  warn: FormatContext['warn'],
 ): Reading<R[]> {
   const records: R[] = [];
+  let [bytesRead, bytesAtRecord] = [0, 0];
   const compression = compressionOf(path);
   const length = compression === null ? size : Infinity;
   const inner = format.open(
     { file: path, fileSize: length, start: 0, length },
     (record) => {
-      if (records.push(record) >= count) throw ENOUGH;
+      bytesAtRecord = bytesRead;
+      if (records.push(record) >= max) throw ENOUGH;
     },
     { decode: createDecoder(), count() {}, warn },
   );
@@ -29,7 +36,14 @@ export function* firstRecords<R>(
     for (let start = 0; ; start += CHUNK_BYTES) {
       const next = start < size ? { start, length: Math.min(CHUNK_BYTES, size - start) } : null;
       const range = parser.nextRange ? parser.nextRange() : next;
-      if (range === null || !parser.write(yield range)) break;
+      if (range === null) break;
+      if (bytesRead > SAMPLE_BYTES && records.length >= min) return records;
+      if (!parser.nextRange && bytesRead - bytesAtRecord > RECORD_BYTES_MAX) {
+        const hint = 'If it is one document, read it with wholeFiles().';
+        throw new LispingError('LISPING_E_RECORD', `A record in ${path} exceeds 16 MiB`, { hint });
+      }
+      bytesRead += range.length;
+      if (!parser.write(yield range)) break;
     }
     parser.end();
   } catch (error) {

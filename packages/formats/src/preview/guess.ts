@@ -33,9 +33,11 @@ export function guessFromJson(
 ): Schema[string] | null {
   const [kind, other] = new Set(values.filter((each) => each !== null).map((each) => typeof each));
   if (kind === 'object' || other !== undefined) return null;
-  const texts = (exact as (string | number | boolean | null)[]).map((each) =>
-    each === null ? null : String(each),
-  );
+  const texts = (exact as (string | number | boolean | null)[]).map((each) => {
+    // Only bare digits are a bigint, and 1e16 is not.
+    if (typeof each === 'number' && !Number.isSafeInteger(each)) return each.toExponential();
+    return each === null ? null : String(each);
+  });
   if (kind === 'string') return guessFromText(texts, ['date']);
   const type = guessFromText(texts);
   return kind === 'number' && type.startsWith('string') ? null : type;

@@ -47,10 +47,8 @@ export function* preview(
   count: number,
   warn: FormatContext['warn'],
 ): Reading<Preview> {
-  const sampleRows = Math.max(count, SAMPLE_ROWS);
-  const content = yield* readContent(file, (format) =>
-    firstRecords(format, file, sampleRows, warn),
-  );
+  const wanted = { min: count + 1, max: Math.max(count + 1, SAMPLE_ROWS) }; // one may be a header
+  const content = yield* readContent(file, (format) => firstRecords(format, file, wanted, warn));
   const { format, options, columns } = content;
   const [rows, notes] = [content.rows.slice(0, count), [...content.notes]];
   if (columns === undefined) return { ...content, rows, columns: Object.keys(rows[0] ?? {}) };
