@@ -8,7 +8,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { duckdb } from '../../../tools/duckdb.ts';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
-import { createDecoder, parquet, parquetColumns } from '../src/index.ts';
+import { createDecoder, parquet } from '../src/index.ts';
+import { parquetColumns } from '../src/parquet/parquet.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-'));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -1,8 +1,8 @@
 // `lisping head`, and that the call it prints reads the file.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { DuckDBInstance } from '@duckdb/node-api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { duckdb } from '../../../../tools/duckdb.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 
 const testdata = (name: string): Buffer =>
@@ -27,9 +27,8 @@ const sandbox = createSandbox({
   ]),
 });
 beforeAll(async () => {
-  const duckdb = await (await DuckDBInstance.create()).connect();
   const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops`;
-  await duckdb.run(`COPY (${query}) TO '${sandbox.file('trips.parquet')}'`);
+  await duckdb(`COPY (${query}) TO '${sandbox.file('trips.parquet')}'`);
 });
 afterAll(() => sandbox.remove());
 
