@@ -126,8 +126,14 @@ describe('input', () => {
       3 AS big, 2.00 AS n, TIMESTAMP '1969-12-31 23:59:59.9995' AS t, '2026-03-02' AS text`;
     const file = await written(query, '', 'shop=a%2Fb/0.parquet');
     const schema = {
-      ...{ shop: 'string', late: 'int?', text: 'date', t: 'date' },
-      ...{ big: 'bigint', large: 'number', small: 'number', s: 'string' },
+      shop: 'string',
+      late: 'int?',
+      text: 'date',
+      t: 'date',
+      big: 'bigint',
+      large: 'number',
+      small: 'number',
+      s: 'string',
     } as const;
     const [t, text] = [new Date(-1), new Date('2026-03-02')];
     expect(parse(parquet({ schema }), file)).toMatchObject({

@@ -1,7 +1,6 @@
 // Decodes the pages of a column chunk, one at a time. hyparquet decodes the values, but it trusts
 // every length and ignores checksums, so this module verifies and decompresses a page first.
 import type { ColumnMetaData, DecodedArray, PageHeader } from 'hyparquet';
-import type { ColumnDecoder, PageResult } from 'hyparquet/src/types.js';
 import { decompressBlock } from '../compression/block.ts';
 import { hyparquetColumn, hyparquetThrift, lz4, zlib } from '../libraries.ts';
 
@@ -13,7 +12,9 @@ const LZ4_RATIO_MAX = 256;
 const RUN_PADDING = 1024;
 const CODECS = { SNAPPY: 'raw-snappy', GZIP: 'gzip', BROTLI: 'brotli', ZSTD: 'zstd' } as const;
 
-export type Page = PageResult & { readonly data: DecodedArray };
+type ReadPage = ReturnType<typeof hyparquetColumn>['readPage'];
+type ColumnDecoder = Parameters<ReadPage>[2];
+export type Page = ReturnType<ReadPage> & { readonly data: DecodedArray };
 
 /** Yields the data pages. Those of a flat column have one value per row, which may be null. */
 export function* pagesOf(
@@ -59,9 +60,10 @@ export function* pagesOf(
     ) as Page; // only a skipped page has no data
     if (isDictionary) {
       // With a plain array, an index out of range gives undefined and not 0.
-      const { stringFromBytes } = decoder.parsers;
       const isText = decoder.element.converted_type === 'UTF8';
-      dictionary = Array.from(page.data as Uint8Array[], isText ? stringFromBytes : (each) => each);
+      dictionary = Array.from(page.data as Uint8Array[], (each): unknown =>
+        isText ? decoder.parsers.stringFromBytes(each) : each,
+      );
       continue;
     }
     if ((page.definitionLevels?.length || page.data.length) !== count)

@@ -114,7 +114,8 @@ function leaf(element: SchemaElement, wanted: Column['type'] | undefined): Conve
     case 'FLOAT16':
       return hyparquetConvert().parseFloat16;
     case 'UUID':
-      return hyparquetConvert().DEFAULT_PARSERS.uuidFromBytes;
+      return (bytes: Uint8Array): unknown =>
+        hyparquetConvert().DEFAULT_PARSERS.uuidFromBytes(bytes);
     default:
       // Bytes are a view of a page or a dictionary, which the job must not retain or modify.
       return /BYTE_ARRAY/.test(element.type ?? '') && !isText(element, wanted)
