@@ -87,6 +87,14 @@ module.exports = {
       npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs'),
     ),
     only(
+      's3',
+      'S3 is a file system, and knows nothing of jobs or engines.',
+      core,
+      io,
+      builtin,
+      npm('aws4fetch', 'fast-xml-parser', 'valibot'),
+    ),
+    only(
       'driver',
       'The driver plans for all engines, and imports none.',
       core,
@@ -134,6 +142,7 @@ module.exports = {
       io,
       driver,
       '^packages/hdfs/dist/(index|task)\\.',
+      built('s3'),
       builtin,
       npm('valibot'),
     ),

@@ -19,6 +19,8 @@ export interface JobEnvironment {
 export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 
 const LOCALE = 'en-US';
+/** The credentials for S3, which a task gets only if the user passes them. */
+const SECRETS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
 const MAX_NAMES_LISTED = 5;
 /** The stack's line for the code that read a variable. It follows the message, `onRead` and the trap. */
 const READER_STACK_LINE = 3;
@@ -68,6 +70,7 @@ export function enterEnvironment(
 ): ReportReads {
   if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
   const unpassed = new Set(job.unpassed);
+  for (const name of SECRETS) delete host.env[name];
   // The real environment accepts only enumerable properties.
   const variables = Object.keys(unexported).length === 0 ? host.env : { ...host.env };
   Object.assign(variables, job.passed);

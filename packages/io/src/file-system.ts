@@ -108,6 +108,9 @@ export interface OutputFile {
  * Only `commitJob` changes what a reader sees, and it is atomic: the directory appears with all its
  * files and `_SUCCESS`. An old output that it replaces is absent for a moment, but is never mixed
  * with the new one. If the process dies in that moment, the next committer restores the old output.
+ *
+ * S3 promises less: a claim is visible from `setupJob` on, and `commitJob` publishes one whole file
+ * after the other, with `_SUCCESS` last. It has no `workspace` or `staging` to write to (ADR 51).
  */
 export interface OutputCommitter {
   /** A hidden directory for temporary files. It exists from `setupJob` until the job has ended. */

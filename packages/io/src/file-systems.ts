@@ -22,6 +22,21 @@ export function splitOrigin(location: string): [origin: string, path: string] {
   return [location.slice(0, end), location.slice(end) || '/'];
 }
 
+export function isS3(location: string): boolean {
+  return location.startsWith('s3://');
+}
+
+/** Whether a result of `delegate` has keys for S3. They cannot be revoked, and must not be stored. */
+export function hasKeys(credentials: string): boolean {
+  return entriesOf(credentials).some(([origin]) => isS3(origin));
+}
+
+/** Removes the keys for S3 from a result of `delegate`. */
+export function withoutKeys(credentials: string): string {
+  if (!hasKeys(credentials)) return credentials;
+  return JSON.stringify(entriesOf(credentials).filter(([origin]) => !isS3(origin)));
+}
+
 /** All the file systems of one run, as one. */
 export class FileSystems implements Required<FileSystem> {
   readonly memory: MemoryFileSystem = new MemoryFileSystem();
@@ -76,14 +91,17 @@ export class FileSystems implements Required<FileSystem> {
     return await (await this.#of(location)).committer(location, overwrite);
   }
 
-  /** Covers the origins of `locations`. */
-  async delegate(locations: readonly string[] = []): Promise<string | null> {
-    const entries: [string, string][] = [];
+  /** Covers the origins of `locations`, and keeps what an `earlier` result has for other origins. */
+  async delegate(
+    locations: readonly string[] = [],
+    earlier: string | null = null,
+  ): Promise<string | null> {
+    const entries = new Map(entriesOf(earlier ?? '[]'));
     for (const origin of new Set(locations.map((location) => splitOrigin(location)[0]))) {
       const credentials = await (await this.#of(origin)).delegate?.();
-      if (typeof credentials === 'string') entries.push([origin, credentials]);
+      if (typeof credentials === 'string') entries.set(origin, credentials);
     }
-    return entries.length === 0 ? null : JSON.stringify(entries);
+    return entries.size === 0 ? null : JSON.stringify([...entries]);
   }
 
   async revoke(all: string): Promise<void> {

@@ -3,11 +3,14 @@ import { realpathSync } from 'node:fs';
 import { posix, sep } from 'node:path';
 import { isUrl, LispingError } from '@lisping/core';
 import type { FileSystem } from './file-system.ts';
+import { isS3 } from './file-systems.ts';
 
 /** The files that Lisping and Hadoop write, including Hadoop's .crc checksums. */
 const OUTPUT_FILE =
   /^(part-([mr]-)?\d{5,}(-[\da-f-]{36}\S*|(\.\w+)*)|_SUCCESS|\.(part-([mr]-)?\d{5,}|_SUCCESS)\S*\.crc)$/;
 const OUTPUT_DIRECTORY = /^(_temporary|_logs)$/;
+/** The file with which a job claims its output directory in S3. */
+export const CLAIM = '_STARTED';
 
 /** Throws the error of `FileSystem.committer`, which also explains `overwrite`. */
 export async function assertReplaceable(
@@ -35,7 +38,7 @@ export async function assertReplaceable(
 }
 
 /**
- * Subdirectories count as output only below a `_SUCCESS`, and if they have none of their own.
+ * Subdirectories count as output only below a `_SUCCESS` or a claim, and if they have none of their own.
  * Otherwise, a directory that holds the outputs of several runs could be deleted.
  */
 async function firstForeignFile(
@@ -44,13 +47,13 @@ async function firstForeignFile(
   prefix: string,
 ): Promise<string | null> {
   const entries = (await files.list(`${top}/${prefix}`.replace(/\/$/, ''))) ?? [];
-  const hasSuccess = entries.some(({ name }) => name === '_SUCCESS');
-  if (hasSuccess && prefix !== '') return `${prefix}_SUCCESS`;
+  const marker = entries.find(({ name }) => name === '_SUCCESS' || name === CLAIM)?.name;
+  if (marker !== undefined && prefix !== '') return prefix + marker;
   for (const { name, status } of entries) {
     const path = prefix + name;
     const kind = (status ?? (await files.status(`${top}/${path}`)))?.kind;
-    if ((kind === 'file' ? OUTPUT_FILE : OUTPUT_DIRECTORY).test(name)) continue;
-    const mayBeOutput = kind === 'directory' && (hasSuccess || prefix !== '');
+    if (name === CLAIM || (kind === 'file' ? OUTPUT_FILE : OUTPUT_DIRECTORY).test(name)) continue;
+    const mayBeOutput = kind === 'directory' && (marker !== undefined || prefix !== '');
     const other = mayBeOutput ? await firstForeignFile(files, top, `${path}/`) : path;
     if (other !== null) return other;
   }
@@ -75,6 +78,7 @@ export function assertOutputExcludes(output: string, locations: readonly string[
 
 /** Ends with a separator. One cluster has many URLs, so only their paths are compared. */
 function canonical(location: string): string | null {
+  if (isS3(location)) return posix.normalize(`${location}/`);
   if (isUrl(location)) return `:${posix.normalize(`${location.replace(/^.*?\/\/[^/]*/, '')}/`)}`;
   try {
     const real = realpathSync(location);

@@ -19,11 +19,16 @@ export function connector(
 ): Connect {
   const environment = { ...process.env };
   let hdfs: Promise<Connect> | undefined;
+  let s3: Promise<Connect> | undefined;
   return async (origin, credentials) => {
     const [scheme] = origin.split(':');
+    if (scheme === 's3') {
+      s3 ??= import('@lisping/s3').then(({ s3Connector }) => s3Connector({ environment, onWait }));
+      return await (await s3)(origin, credentials);
+    }
     if (!['hdfs', 'webhdfs', 'swebhdfs'].includes(scheme!)) {
       throw new LispingError('LISPING_E_USAGE', `Unsupported URI scheme "${scheme}"`, {
-        hint: 'Use a local path, or one of hdfs://, webhdfs:// and swebhdfs://.',
+        hint: 'Use a local path, or one of hdfs://, webhdfs://, swebhdfs:// and s3://.',
       });
     }
     const nameNode = settings['hdfs']?.['nameNode'];
@@ -36,14 +41,14 @@ export function connector(
   };
 }
 
-/** Gives a call whose options name a URL its own Kerberos session. */
+/** Gives a call whose options name a URL outside S3 its own Kerberos session. */
 export async function inSession<T>(
   options: { readonly input?: unknown; readonly output?: unknown; readonly files?: unknown },
   call: () => Promise<T>,
 ): Promise<T> {
   const hasUrl = (value: unknown): boolean =>
     typeof value === 'string'
-      ? value.includes('://')
+      ? /(?<!\bs3):\/\//.test(value)
       : isContainer(value) && Object.values(value).some(hasUrl);
   if (![options.input, options.output, options.files].some(hasUrl)) return await call();
   const environment = { ...process.env };

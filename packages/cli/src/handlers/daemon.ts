@@ -27,5 +27,5 @@ export async function runDaemon(
 /** Gives a replica access to the remote file systems. */
 export function remoteInput(log: Logger) {
   return (settings: FileSystemSettings) =>
-    connector(settings, (message) => log.warn({ event: 'hdfs-retry' }, message));
+    connector(settings, (message) => log.warn({ event: 'input-retry' }, message));
 }

@@ -225,7 +225,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
       'LISPING_E_HDFS_DENIED',
       4,
     ],
-    ['an unsupported scheme', () => 's3://bucket/key', 'LISPING_E_USAGE', 2],
+    ['an unsupported scheme', () => 'gs://bucket/key', 'LISPING_E_USAGE', 2],
     ['a URI without a host', () => 'webhdfs:///a', 'LISPING_E_CONFIG', 2],
     ['an unreachable NameNode', () => 'webhdfs://127.0.0.1:1/a', 'LISPING_E_NETWORK', 4],
   ] as const)('%s fails without output', async (_, at, code, exit) => {

@@ -20,7 +20,7 @@ import {
   type PassResult,
   type ResolvedInputs,
 } from '@lisping/driver';
-import { localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
+import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
 import { capturesResults, passDirectory } from '@lisping/runtime';
 import type { ClusterSession, EngineContext, RunOptions } from '@lisping/runtime';
 import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
@@ -29,6 +29,7 @@ import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
 import { passIds } from './job-ids.ts';
+import { keepSendingKeys } from './send-keys.ts';
 import {
   downloadOutput,
   uploadBytes,
@@ -191,7 +192,7 @@ class Session implements ClusterSession {
     const urls = plan.files
       .map(({ location }) => location)
       .filter((location) => this.#sources.get(location)?.kind === 'url');
-    if (urls.length > 0) await this.#delegate(context, job, urls, attaches);
+    const credentials = urls.length > 0 ? await this.#delegate(context, job, urls, attaches) : null;
     context.onNotice(
       `${attach === undefined ? 'Running' : 'Following'} ${name} on ${on} as job ${job}`,
     );
@@ -205,7 +206,8 @@ class Session implements ClusterSession {
     const spec = { job, name, input, code, pass: index, reduces, parameters, output: job };
     if (attaches) connection.driver.call('attach', job);
     else connection.driver.call('submit', { ...spec, splitBytes: splitBytes ?? 0 });
-    const completed = await follow(context, plan, job, this.#options);
+    const stopSending = keepSendingKeys(context, job, urls.filter(isS3), credentials);
+    const completed = await follow(context, plan, job, this.#options).finally(stopSending);
     this.#state = completed.status === 'succeeded' ? 'succeeded' : 'failed';
     await this.#stopWatching?.();
     await this.#revoke?.();
@@ -257,7 +259,7 @@ class Session implements ClusterSession {
     job: JobId,
     urls: readonly string[],
     attaches: boolean,
-  ): Promise<void> {
+  ): Promise<string | null> {
     const { api } = connection;
     signal.throwIfAborted();
     const pending = attaches
@@ -272,8 +274,9 @@ class Session implements ClusterSession {
     // Set before waiting, because the run may be interrupted in the meantime.
     this.#revoke = () => (revoked ??= revoke());
     const credentials = await pending;
-    if (credentials === null || attaches) return;
-    await connection.retry((abort) => api.putCredentials(job, credentials, abort), signal);
+    if (credentials !== null && !attaches)
+      await connection.retry((abort) => api.putCredentials(job, credentials, abort), signal);
+    return credentials;
   }
 
   #manifestOf(context: EngineContext, plan: PassPlan): Manifest {

@@ -1,13 +1,16 @@
 // Stores the credentials with which replicas read a job's remote input. They are files, so that a
 // job survives a restart of the primary, but not blobs or journal entries, which outlive the job.
+// Keys for S3 stay in memory only. The client sends them again after a restart.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type JobSpec } from '@lisping/core';
+import { withoutKeys } from '@lisping/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** Callers validate the job ids. */
 export class CredentialStore {
   readonly #directory: string;
+  readonly #inMemory = new Map<string, string>();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -15,15 +18,24 @@ export class CredentialStore {
 
   /** Need not be atomic: the client submits the job only after this has succeeded. */
   async put(job: string, credentials: string): Promise<void> {
-    await writeFile(join(this.#directory, job), credentials, { mode: 0o600, flush: true });
-    await syncDirectory(this.#directory);
+    const stored = withoutKeys(credentials);
+    if (stored !== (await this.#read(job))) {
+      await writeFile(join(this.#directory, job), stored, { mode: 0o600, flush: true });
+      await syncDirectory(this.#directory);
+    }
+    this.#inMemory.set(job, credentials);
   }
 
   async get(job: string): Promise<string | null> {
+    return this.#inMemory.get(job) ?? (await this.#read(job));
+  }
+
+  async #read(job: string): Promise<string | null> {
     return await readFile(join(this.#directory, job), 'utf8').catch(nullIfMissing);
   }
 
   async delete(job: string): Promise<void> {
+    this.#inMemory.delete(job);
     await rm(join(this.#directory, job), { force: true });
   }
 

@@ -452,6 +452,21 @@ export const ERRORS = {
     title: 'The HDFS client does not support this operation',
     hint: 'Use the built-in WebHDFS client.',
   },
+  LISPING_E_S3: {
+    exit: 4,
+    title: 'S3 rejected an operation',
+    hint: "Look up the reported code in the server's documentation, and check AWS_ENDPOINT_URL and AWS_REGION.",
+  },
+  LISPING_E_S3_BUCKET: {
+    exit: 4,
+    title: 'The S3 bucket does not exist',
+    hint: "Check the bucket's name and AWS_ENDPOINT_URL. Lisping does not create buckets.",
+  },
+  LISPING_E_S3_DENIED: {
+    exit: 4,
+    title: 'Access denied by S3',
+    hint: "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or your login with the AWS CLI. Then check AWS_REGION and the bucket's policy.",
+  },
   LISPING_E_YARN: {
     exit: 4,
     title: 'YARN rejected or terminated the application',

@@ -11,7 +11,7 @@ import {
 import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, FileStatus, FileSystem } from '../file-system.ts';
-import { splitOrigin } from '../file-systems.ts';
+import { isS3, splitOrigin } from '../file-systems.ts';
 import { inParallel } from '../in-parallel.ts';
 
 type Listing = Pick<FileSystem, 'status' | 'list'>;
@@ -22,7 +22,7 @@ const CONCURRENCY = 8;
  * Resolves a path, a glob or a comma-separated list by Hadoop's rules. A list may mix local paths
  * and URLs. The `path` of a remote file has no origin, as on Hadoop.
  *
- * @throws The errors of `inputWalk`. A missing remote input is `LISPING_E_HDFS_MISSING`.
+ * @throws The errors of `inputWalk`. A missing input in HDFS is `LISPING_E_HDFS_MISSING`.
  */
 export async function findFiles(
   files: Listing,
@@ -39,7 +39,8 @@ export async function findFiles(
     const matches = await runWalk(files, origin, walk, known).catch((error: unknown) => {
       if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
         throw error;
-      const { message, hint } = error;
+      const { code, message, hint } = error;
+      if (isS3(origin)) throw new LispingError(code, `${message} in ${origin}`, { hint });
       throw new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, {
         hint,
         cause: error,

@@ -98,7 +98,8 @@ export function testFileSystem(withFileSystem: WithFileSystem): void {
   });
 }
 
-export function testCommitter(withFileSystem: WithFileSystem): void {
+/** `claims` are the files that may be visible before the commit. */
+export function testCommitter(withFileSystem: WithFileSystem, claims: string[] = []): void {
   const it = (name: string, run: Parameters<WithFileSystem>[0]): void =>
     test(name, () => withFileSystem(run));
   const OLD = { 'out/_SUCCESS': '', 'out/part-00000': 'old', 'out/part-00001': 'old' };
@@ -119,7 +120,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
 
   it('shows nothing before the commit, and only the output after it', async (files, root) => {
     const committer = await stage(files, root);
-    expect(await treeOf(files, `${root}/out`)).toEqual({});
+    expect(Object.keys(await treeOf(files, `${root}/out`))).toEqual(claims);
     await committer.commitJob();
     expect(await treeOf(files, root)).toEqual(NEW);
   });

@@ -1,0 +1,100 @@
+// Finds the credentials, the region and the endpoint: in the standard variables, or else through the
+// AWS CLI, which knows profiles, single sign-on and roles. No error here may quote a secret.
+import { execFile } from 'node:child_process';
+import { errorCode, LispingError, parseJson } from '@lisping/core';
+import * as v from 'valibot';
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** Node's error about an invalid header would quote it. */
+const Key = v.pipe(v.string(), v.regex(/^[ -~]+$/));
+
+/** The output of `aws configure export-credentials`, and the place where it is valid. */
+const Access = v.object({
+  AccessKeyId: Key,
+  SecretAccessKey: Key,
+  SessionToken: v.nullish(Key),
+  Expiration: v.nullish(v.string()),
+  region: v.pipe(v.string(), v.regex(/^[\w-]+$/)),
+  /** Absent for Amazon's own service. */
+  endpoint: v.optional(v.pipe(v.string(), v.url(), v.regex(/^https?:\/\/[^@?#]+$/))),
+});
+
+export interface Access {
+  readonly AccessKeyId: string;
+  readonly SecretAccessKey: string;
+  readonly SessionToken?: string | null | undefined;
+  readonly Expiration?: string | null | undefined;
+  readonly region: string;
+  readonly endpoint?: string | undefined;
+}
+
+const HINTS: Readonly<Record<string, string>> = {
+  region: 'Set AWS_REGION to a name such as eu-north-1.',
+  endpoint: 'Set AWS_ENDPOINT_URL to a URL such as https://HOST:PORT, without a user or password.',
+};
+const KEYS_HINT =
+  'Set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or log in with the AWS CLI, version 2.9 or later.';
+const CLI_TIMEOUT_MS = 60_000;
+const RENEW_BEFORE_MS = 5 * 60_000;
+const RENEW_INTERVAL_MS = 30_000;
+
+/** @throws `LISPING_E_CONFIG` if a setting is missing or invalid. */
+export function parseAccess(settings: unknown): Access {
+  const result = v.safeParse(Access, settings);
+  if (result.success) return result.output;
+  const name = v.getDotPath(result.issues[0]) ?? 'credentials';
+  throw new LispingError('LISPING_E_CONFIG', `Missing or invalid ${name} for S3`, {
+    hint: HINTS[name] ?? KEYS_HINT,
+  });
+}
+
+/** Returns a function that finds the access once, and again when it is about to expire. */
+export function accessFrom(environment: Variables): () => Promise<Access> {
+  let current: Promise<Access> | undefined;
+  let renewAt = Infinity;
+  return () => {
+    if (current !== undefined && Date.now() < renewAt) return current;
+    renewAt = Infinity;
+    return (current = findAccess(environment).then((access) => {
+      const due = Date.parse(access.Expiration ?? '') - RENEW_BEFORE_MS;
+      if (!Number.isNaN(due)) renewAt = Math.max(due, Date.now() + RENEW_INTERVAL_MS);
+      return access;
+    }));
+  };
+}
+
+async function findAccess(environment: Variables): Promise<Access> {
+  const get = (name: string): string | undefined => environment[`AWS_${name}`]?.trim() || undefined;
+  const given = {
+    AccessKeyId: get('ACCESS_KEY_ID'),
+    SecretAccessKey: get('SECRET_ACCESS_KEY'),
+    SessionToken: get('SESSION_TOKEN'),
+  };
+  const usesCli = given.AccessKeyId === undefined && given.SecretAccessKey === undefined;
+  // The command fails for a setting that the profile lacks.
+  const ofProfile = async (name: string): Promise<string | undefined> =>
+    (usesCli && (await configure(environment, 'get', name).catch(() => ''))) || undefined;
+  const [keys, region = 'us-east-1', endpoint] = await Promise.all([
+    usesCli ? configure(environment, 'export-credentials').then(parseJson) : given,
+    get('REGION') ?? get('DEFAULT_REGION') ?? ofProfile('region'),
+    get('ENDPOINT_URL_S3') ?? get('ENDPOINT_URL') ?? ofProfile('endpoint_url'),
+  ]);
+  return parseAccess(Object.assign({}, keys, { region, endpoint }));
+}
+
+/** Returns the output of `aws configure`. */
+function configure(env: Variables, ...args: string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const options = { env, timeout: CLI_TIMEOUT_MS };
+    execFile('aws', ['configure', ...args], options, (error, stdout, stderr) => {
+      if (error === null) return resolve(stdout.trim());
+      const reason =
+        errorCode(error) === 'ENOENT'
+          ? 'the AWS CLI is not installed'
+          : `\`aws configure ${args.join(' ')}\` failed: ${stderr.trim().split('\n')[0] || 'no message'}`;
+      const message = `No credentials for S3: AWS_ACCESS_KEY_ID is not set, and ${reason}`;
+      reject(new LispingError('LISPING_E_CONFIG', message, { hint: KEYS_HINT }));
+    }).stdin?.end();
+  });
+}

@@ -1,0 +1,217 @@
+// The operations on a bucket's objects and multipart uploads.
+import { randomUUID } from 'node:crypto';
+import { LispingError, type ByteRange } from '@lisping/core';
+import { inputChangedError, type Content } from '@lisping/io';
+import * as v from 'valibot';
+import { parseXml, type Client, type Request } from './client.ts';
+
+export interface StoredObject {
+  readonly key: string;
+  readonly size: number;
+  /** Without quotes. */
+  readonly etag: string;
+}
+
+export interface UploadId {
+  readonly key: string;
+  readonly uploadId: string;
+}
+
+/** An object that is uploaded, but invisible until its upload is completed. It is plain data. */
+export interface PendingUpload extends UploadId {
+  readonly etags: readonly string[];
+  /** Also in the object's metadata, so that the object can be recognized after a lost response. */
+  readonly token: string;
+}
+
+const TOKEN_HEADER = 'x-amz-meta-lisping-upload';
+/** The size of a part doubles at intervals, because an upload may have only 10,000 parts. */
+const FIRST_PART_BYTES = 8 * 1024 * 1024;
+const PARTS_PER_SIZE = 2000;
+
+const unquote = (etag = ''): string => etag.replace(/^(W\/)?"|"$/g, '');
+const listOf = <T extends v.ObjectEntries>(entries: T) => v.optional(v.array(v.object(entries)), []);
+const ObjectPage = v.object({
+  Contents: listOf({ Key: v.string(), Size: v.string(), ETag: v.optional(v.string()) }),
+  CommonPrefixes: listOf({ Prefix: v.string() }),
+  IsTruncated: v.string(),
+  NextContinuationToken: v.optional(v.string(), ''),
+});
+const UploadPage = v.object({
+  Upload: listOf({ Key: v.string(), UploadId: v.string() }),
+  IsTruncated: v.optional(v.string()),
+  NextKeyMarker: v.optional(v.string(), ''),
+  NextUploadIdMarker: v.optional(v.string(), ''),
+});
+
+export class Bucket {
+  readonly client: Client;
+
+  constructor(client: Client) {
+    this.client = client;
+  }
+
+  /** Returns null if there is no such object, or no such bucket. */
+  async head(key: string): Promise<(StoredObject & { readonly token: unknown }) | null> {
+    const { status, headers } = await this.client.send({ method: 'HEAD', key, accept: [404] });
+    if (status === 404 || headers.etag === undefined) return null;
+    const size = Number(headers['content-length']);
+    return { key, size, etag: unquote(headers.etag), token: headers[TOKEN_HEADER] };
+  }
+
+  /**
+   * Lists the objects whose keys start with `prefix`. With `shallow`, a subdirectory stands for its
+   * objects. With `first`, the listing ends once it has found something.
+   */
+  async list(
+    prefix: string,
+    depth: 'deep' | 'shallow' | 'first',
+  ): Promise<{ objects: StoredObject[]; prefixes: string[] }> {
+    const [objects, prefixes] = [[] as StoredObject[], [] as string[]];
+    const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
+    for (let next = {}; ; ) {
+      const query = { 'list-type': '2', prefix, ...options, ...next };
+      const request = { method: 'GET', key: '', query } as const;
+      const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
+      for (const { Key, Size, ETag } of page.Contents)
+        objects.push({ key: Key, size: Number(Size), etag: unquote(ETag) });
+      prefixes.push(...page.CommonPrefixes.map(({ Prefix }) => Prefix));
+      if (page.IsTruncated !== 'true' || (depth === 'first' && objects.length > 0))
+        return { objects, prefixes };
+      if (page.NextContinuationToken === '') throw this.client.unexpected(request);
+      next = { 'continuation-token': page.NextContinuationToken };
+    }
+  }
+
+  /** Resumes an interrupted transfer. @throws `LISPING_E_INPUT_CHANGED` if the object has another ETag. */
+  async *read(key: string, etag: string, range: ByteRange): AsyncGenerator<Uint8Array, void> {
+    const changed = (): LispingError => inputChangedError({ path: this.client.locationOf(key) });
+    if (range.length === 0 && (await this.head(key))?.etag !== etag) throw changed();
+    const end = range.start + range.length;
+    for (let at = range.start, attempt = 1; at < end; attempt++) {
+      const headers = { range: `bytes=${at}-${end - 1}`, 'if-match': `"${etag}"` };
+      const request = { method: 'GET', key, headers, accept: [404, 412, 416] } as const;
+      try {
+        const response = await this.client.open(request);
+        try {
+          // Some servers ignore If-Match.
+          if (response.statusCode! >= 400 || unquote(response.headers.etag) !== etag)
+            throw changed();
+          const whole = `bytes 0-${Number(response.headers['content-length']) - 1}/`;
+          if (!(response.headers['content-range'] ?? whole).startsWith(`bytes ${at}-${end - 1}/`))
+            throw this.client.unexpected(request);
+          // The stream has no encoding.
+          const body = response.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+          for await (const chunk of body) {
+            [at, attempt] = [at + chunk.length, 1];
+            yield chunk;
+          }
+          if (at !== end) throw this.client.unexpected(request);
+        } finally {
+          // A reader that stops at its last byte must not cost the connection.
+          if (response.complete) response.resume();
+          else response.destroy();
+        }
+      } catch (error) {
+        if (at !== end) await this.client.awaitRetry(request, error, attempt);
+      }
+    }
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.client.send({ method: 'DELETE', key, accept: [404] });
+  }
+
+  /** Uploads an object with one part in memory at a time. A failure aborts the upload. */
+  async upload(key: string, content: Content): Promise<PendingUpload> {
+    const token = randomUUID();
+    const { UploadId: uploadId } = await this.#parse(
+      { method: 'POST', key, query: { uploads: '' }, headers: { [TOKEN_HEADER]: token } },
+      'InitiateMultipartUploadResult',
+      v.object({ UploadId: v.string() }),
+    );
+    const etags: string[] = [];
+    try {
+      for await (const body of partsOf(content())) {
+        const query = { partNumber: String(etags.length + 1), uploadId };
+        const request = { method: 'PUT', key, query, body, accept: [404] } as const;
+        const { status, headers } = await this.client.send(request);
+        if (status === 404) throw this.#takenError(key);
+        etags.push(unquote(headers.etag));
+      }
+    } catch (error) {
+      await this.abort({ key, uploadId }).catch(() => undefined);
+      throw error;
+    }
+    return { key, uploadId, etags, token };
+  }
+
+  /** Makes the object appear. Unless it `replaces`, there must be none with its key. */
+  async complete({ key, uploadId, etags, token }: PendingUpload, replaces: boolean): Promise<void> {
+    const parts = etags.map(
+      (etag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>"${etag}"</ETag></Part>`,
+    );
+    const request: Request = {
+      method: 'POST',
+      key,
+      query: { uploadId },
+      headers: replaces ? {} : { 'if-none-match': '*' },
+      body: Buffer.from(`<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`),
+      accept: [404, 412],
+    };
+    try {
+      const { status, text } = await this.client.send(request);
+      if (status >= 400) throw this.#takenError(key);
+      if (!text.includes('</CompleteMultipartUploadResult>')) throw this.client.unexpected(request);
+    } catch (error) {
+      // Servers differ in how they refuse the retry of a completion that has taken effect.
+      if ((await this.head(key).catch(() => null))?.token !== token) throw error;
+    }
+  }
+
+  async abort({ key, uploadId }: UploadId): Promise<void> {
+    await this.client.send({ method: 'DELETE', key, query: { uploadId }, accept: [404] });
+  }
+
+  /** Lists the uploads below `prefix` that are neither completed nor aborted. */
+  async listUploads(prefix: string): Promise<UploadId[]> {
+    const uploads: UploadId[] = [];
+    for (let next = {}; ; ) {
+      const request = { method: 'GET', key: '', query: { uploads: '', prefix, ...next } } as const;
+      const page = await this.#parse(request, 'ListMultipartUploadsResult', UploadPage);
+      uploads.push(...page.Upload.map(({ Key, UploadId }) => ({ key: Key, uploadId: UploadId })));
+      if (page.IsTruncated !== 'true') return uploads.filter(({ key }) => key.startsWith(prefix));
+      next = { 'key-marker': page.NextKeyMarker, 'upload-id-marker': page.NextUploadIdMarker };
+    }
+  }
+
+  async #parse<T>(request: Request, root: string, schema: v.GenericSchema<unknown, T>): Promise<T> {
+    const parsed = parseXml((await this.client.send(request)).text, root, schema);
+    if (parsed === null) throw this.client.unexpected(request);
+    return parsed;
+  }
+
+  #takenError(key: string): LispingError {
+    const message = `Another client has aborted the upload of ${this.client.locationOf(key)}, or written that object`;
+    return new LispingError('LISPING_E_OUTPUT_TAKEN', message);
+  }
+}
+
+/** Yields at least one part. Each is valid until the next is requested. */
+async function* partsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  let [part, filled, count] = [Buffer.allocUnsafe(FIRST_PART_BYTES), 0, 0];
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; ) {
+      if (filled === part.length) {
+        yield part;
+        filled = 0;
+        if (++count % PARTS_PER_SIZE === 0) part = Buffer.allocUnsafe(2 * part.length);
+      }
+      const piece = chunk.subarray(at, at + part.length - filled);
+      part.set(piece, filled);
+      filled += piece.length;
+      at += piece.length;
+    }
+  }
+  yield part.subarray(0, filled);
+}

@@ -1,0 +1,216 @@
+// Sends signed requests to one bucket, and retries them. It uses node:http instead of fetch, which
+// would decompress an object that is stored with a Content-Encoding.
+import { createHash } from 'node:crypto';
+import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorCode, isLispingError, LispingError } from '@lisping/core';
+import { AwsV4Signer } from 'aws4fetch';
+import { XMLParser } from 'fast-xml-parser';
+import * as v from 'valibot';
+import type { Access } from './access.ts';
+
+export interface Request {
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
+  /** Empty for the bucket itself. */
+  readonly key: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array;
+  /** The statuses besides 2xx that the caller handles. */
+  readonly accept?: readonly number[];
+}
+
+export interface Response {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+}
+
+const ATTEMPTS_MAX = 6;
+const BACKOFF_MS = 200;
+const IDLE_TIMEOUT_MS = 30_000;
+/** The default high-water mark is less than one socket read, so every chunk would pause. */
+const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
+const TRANSIENT_CODES = /^(RequestTimeout|ConditionalRequestConflict|InternalError|SlowDown)$/;
+const DENIED_CODES = /^(ExpiredToken|InvalidToken|AuthorizationHeaderMalformed)$/;
+
+const xml = new XMLParser({
+  parseTagValue: false,
+  trimValues: false,
+  htmlEntities: true, // also enables numeric references
+  isArray: (name) => ['Contents', 'CommonPrefixes', 'Upload'].includes(name),
+});
+
+/** Returns null unless `text` is an XML document with this root and content. */
+export function parseXml<T>(
+  text: string,
+  root: string,
+  schema: v.GenericSchema<unknown, T>,
+): T | null {
+  try {
+    return v.parse(v.object({ [root]: schema }), xml.parse(text))[root]!;
+  } catch {
+    return null;
+  }
+}
+
+/** A failure that another attempt may not have. */
+class TransientError extends LispingError {}
+
+export class Client {
+  readonly #bucket: string;
+  readonly #access: () => Promise<Access>;
+  readonly #onWait: (message: string) => void;
+  readonly #agents = { http: new http.Agent(SOCKETS), https: new https.Agent(SOCKETS) };
+  readonly #signingKeys = new Map<string, ArrayBuffer>();
+  /** Set once the server has said that the bucket is in another region. */
+  #region: string | undefined;
+  #isClosed = false;
+
+  constructor(bucket: string, access: () => Promise<Access>, onWait: (message: string) => void) {
+    this.#bucket = bucket;
+    this.#access = access;
+    this.#onWait = onWait;
+  }
+
+  locationOf(key: string): string {
+    return `s3://${this.#bucket}/${key}`;
+  }
+
+  /** Sends a request until it has the whole response. The request must be safe to repeat. */
+  async send(request: Request): Promise<Response> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const response = await this.open(request);
+        const { statusCode: status = 0, headers } = response;
+        const whole = { status, headers, text: (await buffer(response)).toString() };
+        // The completion of an upload can fail after the server has sent the status 200.
+        if (request.method === 'POST' && status === 200 && whole.text.includes('<Error>'))
+          throw await this.#errorOf(request, whole);
+        return whole;
+      } catch (error) {
+        await this.awaitRetry(request, error, attempt);
+      }
+    }
+  }
+
+  /** Makes one attempt. The caller reads the body, and gives any error to `awaitRetry`. */
+  async open(request: Request): Promise<IncomingMessage> {
+    const { method, body } = request;
+    const access = await this.#access();
+    const region = this.#region ?? access.region;
+    const { url, headers } = await new AwsV4Signer({
+      method,
+      url: this.#urlOf(request, region, access.endpoint),
+      headers: {
+        ...request.headers,
+        // The signature covers the body only through this header.
+        ...(body && { 'content-md5': createHash('md5').update(body).digest('base64') }),
+        ...(body && { 'content-length': String(body.length) }),
+      },
+      service: 's3',
+      region,
+      accessKeyId: access.AccessKeyId,
+      secretAccessKey: access.SecretAccessKey,
+      sessionToken: access.SessionToken ?? '',
+      cache: this.#signingKeys,
+    }).sign();
+    const response = await this.#exchange(url, method, Object.fromEntries(headers), body);
+    const status = response.statusCode ?? 0;
+    if (status < 300 || request.accept?.includes(status)) return response;
+    const text = (await buffer(response)).toString();
+    const actual = String(response.headers['x-amz-bucket-region'] ?? '');
+    if (/^[\w-]+$/.test(actual) && actual !== region && region === access.region) {
+      this.#region = actual;
+      return await this.open(request);
+    }
+    throw await this.#errorOf(request, { status, headers: response.headers, text });
+  }
+
+  /** Waits if `error` is worth another attempt, and otherwise throws it. Attempts count from 1. */
+  async awaitRetry(request: Request, error: unknown, attempt: number): Promise<void> {
+    if (isLispingError(error) && !(error instanceof TransientError)) throw error;
+    const { endpoint = 'Amazon S3' } = await this.#access();
+    const failure = isLispingError(error)
+      ? error
+      : new LispingError(
+          'LISPING_E_NETWORK',
+          `Cannot ${this.#describe(request)}: the connection to ${endpoint} failed (${errorCode(error)})`,
+          { hint: 'Check AWS_ENDPOINT_URL and AWS_REGION, and that the server is running.' },
+        );
+    if (attempt >= ATTEMPTS_MAX || this.#isClosed) throw failure;
+    // The first retry is immediate, because a server may close an idle connection at any time.
+    if (attempt === 1) return;
+    const backoffMs = BACKOFF_MS * 2 ** (attempt - 1);
+    this.#onWait(`${failure.message}; retrying in ${backoffMs / 1000} s`);
+    await sleep(backoffMs);
+    if (this.#isClosed) throw failure;
+  }
+
+  /** Returns the error for a response that S3 would not give. */
+  unexpected(request: Request): LispingError {
+    const message = `Cannot ${this.#describe(request)}: the server's response is not that of S3`;
+    return new LispingError('LISPING_E_S3', message, {
+      hint: "Check that AWS_ENDPOINT_URL names the server's S3 port, and check for a proxy in between.",
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const agent of Object.values(this.#agents)) agent.destroy();
+  }
+
+  #urlOf({ key, query = {} }: Request, region: string, endpoint: string | undefined): string {
+    const encode = (text: string): string =>
+      encodeURIComponent(text).replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16)}`);
+    const amazon = `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+    // Amazon's certificate does not cover a bucket with a dot as a host name.
+    const base =
+      endpoint === undefined && /^[a-z\d-]+$/.test(this.#bucket)
+        ? `https://${this.#bucket}.${amazon}`
+        : `${endpoint?.replace(/\/+$/, '') ?? `https://${amazon}`}/${this.#bucket}`;
+    const search = Object.entries(query).map((pair) => pair.map(encode).join('='));
+    return `${base}/${key.split('/').map(encode).join('/')}?${search.join('&')}`;
+  }
+
+  #exchange(
+    url: URL,
+    method: string,
+    headers: Record<string, string>,
+    body: Uint8Array | undefined,
+  ): Promise<IncomingMessage> {
+    const [module, agent] =
+      url.protocol === 'https:' ? [https, this.#agents.https] : [http, this.#agents.http];
+    return new Promise((resolve, reject) => {
+      const options = { method, headers, agent, timeout: IDLE_TIMEOUT_MS };
+      const sent = module.request(url, options, resolve).on('error', reject);
+      sent.on('timeout', () => sent.destroy(Object.assign(new Error(), { code: 'ETIMEDOUT' })));
+      sent.end(body);
+    });
+  }
+
+  #describe({ method, key, query }: Request): string {
+    const verb = { GET: 'read', HEAD: 'read', PUT: 'write', POST: 'write', DELETE: 'delete' };
+    return `${key === '' ? 'list' : verb[method]} ${this.locationOf(query?.['prefix'] ?? key)}`;
+  }
+
+  async #errorOf(request: Request, { status, text }: Response): Promise<LispingError> {
+    const schema = v.object({ Code: v.string(), Message: v.optional(v.string()) });
+    const { Code = `HTTP status ${status}`, Message } = parseXml(text, 'Error', schema) ?? {};
+    if (Code === 'NoSuchBucket')
+      return new LispingError('LISPING_E_S3_BUCKET', `Bucket not found: ${this.#bucket}`);
+    const { AccessKeyId, SecretAccessKey, SessionToken } = await this.#access();
+    const detail = [SessionToken, SecretAccessKey, AccessKeyId].reduce(
+      (all: string, secret) => (secret ? all.replaceAll(secret, '***') : all),
+      Message ? `${Code}: ${Message}` : Code,
+    );
+    const message = `Cannot ${this.#describe(request)}: ${detail}`;
+    if (status === 401 || status === 403 || DENIED_CODES.test(Code))
+      return new LispingError('LISPING_E_S3_DENIED', message);
+    const isTransient =
+      (status >= 500 && status !== 501) || status === 429 || TRANSIENT_CODES.test(Code);
+    return new (isTransient ? TransientError : LispingError)('LISPING_E_S3', message);
+  }
+}

@@ -1,0 +1,127 @@
+// S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
+import { errorCode, LispingError, parseJson } from '@lisping/core';
+import { inParallel, splitOrigin } from '@lisping/io';
+import type { Content, FileStatus, FileSystem } from '@lisping/io';
+import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
+import { Bucket, type PendingUpload, type StoredObject } from './bucket.ts';
+import { Client } from './client.ts';
+import { CONCURRENCY, s3Committer, type S3Committer } from './committer.ts';
+
+export interface S3FileSystem extends FileSystem {
+  /** Uploads a file without making it visible, for the `addUpload` of a committer on another machine. */
+  upload(location: string, content: Content): Promise<PendingUpload>;
+  committer(location: string, overwrite: boolean | null): Promise<S3Committer>;
+}
+
+interface ConnectorOptions {
+  readonly environment: Variables;
+  /** Receives a message for the user before each wait for a retry. */
+  readonly onWait: (message: string) => void;
+}
+
+const DIRECTORY: FileStatus = { kind: 'directory', size: 0, version: '' };
+
+/**
+ * Returns the function that connects one run to its buckets. Credentials are the user's own keys with
+ * the region and the endpoint, and cannot be revoked.
+ *
+ * @example
+ * const files = new FileSystems(s3Connector({ environment: process.env, onWait }));
+ */
+export function s3Connector({
+  environment,
+  onWait,
+}: ConnectorOptions): (origin: string, credentials: string | null) => Promise<S3FileSystem> {
+  const own = accessFrom(environment);
+  return async (origin, credentials) => {
+    const name = /^s3:\/\/(\w[\w.-]*)$/.exec(origin)?.[1];
+    if (name === undefined) {
+      // The URL may contain a secret.
+      throw new LispingError('LISPING_E_USAGE', 'Invalid bucket name in an s3:// URL', {
+        hint: 'Write s3://BUCKET/KEY. Put credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and the server in AWS_ENDPOINT_URL.',
+      });
+    }
+    const delegated = credentials === null ? null : parseAccess(parseJson(credentials));
+    const access = async (): Promise<Access> => delegated ?? (await own());
+    await access();
+    return {
+      ...s3FileSystem(new Bucket(new Client(name, access, onWait))),
+      delegate: async () => JSON.stringify(await access()),
+    };
+  };
+}
+
+function s3FileSystem(bucket: Bucket): S3FileSystem {
+  const files: S3FileSystem = {
+    async status(location) {
+      const key = keyOf(location);
+      const hasChildren = async (): Promise<boolean> =>
+        (await bucket.list(prefixOf(key), 'first')).objects.length > 0 || key === '';
+      let object: StoredObject | null;
+      try {
+        object = key === '' ? null : await bucket.head(key);
+      } catch (error) {
+        // The response to HEAD has no reason, and a policy may allow only the keys below this one.
+        if (errorCode(error) === 'LISPING_E_S3_DENIED' && (await hasChildren())) return DIRECTORY;
+        throw error;
+      }
+      // Some tools mark a directory with an empty object.
+      if (!object?.size && (await hasChildren())) return DIRECTORY;
+      return object && statusOf(object);
+    },
+
+    async list(location) {
+      const prefix = prefixOf(keyOf(location));
+      const { objects, prefixes } = await bucket.list(prefix, 'shallow');
+      if (objects.length + prefixes.length === 0 && prefix !== '') return null;
+      const entries = new Map(objects.map((each) => [each.key, statusOf(each)]));
+      entries.delete(prefix);
+      for (const key of prefixes.map((each) => each.slice(0, -1))) {
+        const path = bucket.client.locationOf(key);
+        if (key === prefix) throw pathError(`The keys that start with ${path}/ have an empty segment`);
+        if (entries.get(key)?.size) throw pathError(`${path} is both an object and a directory`);
+        entries.set(key, DIRECTORY);
+      }
+      return [...entries].map(([key, status]) => ({ name: key.slice(prefix.length), status }));
+    },
+
+    read: (file, range) => bucket.read(keyOf(file.location), file.version, range),
+    upload: (location, content) => bucket.upload(keyOf(location), content),
+    create: async (location, content) =>
+      await bucket.complete(await files.upload(location, content), true),
+
+    async delete(location) {
+      const key = keyOf(location);
+      const { objects } = await bucket.list(prefixOf(key), 'deep');
+      await inParallel(CONCURRENCY, objects, (object) => bucket.delete(object.key));
+      if (key !== '') await bucket.delete(key);
+    },
+
+    committer: (location, overwrite) =>
+      s3Committer({ bucket, files, prefix: prefixOf(keyOf(location)), overwrite }),
+    close: async () => bucket.client.close(),
+  };
+  return files;
+}
+
+/** A URL cannot express a key with the segment `.` or `..`. */
+function keyOf(location: string): string {
+  const segments = splitOrigin(location)[1].split('/').filter(Boolean);
+  if (segments.some((segment) => segment === '.' || segment === '..'))
+    throw pathError(`${location} has the segment "." or ".."`);
+  return segments.join('/');
+}
+
+function prefixOf(key: string): string {
+  return key === '' ? '' : `${key}/`;
+}
+
+function statusOf({ size, etag }: StoredObject): FileStatus {
+  return { kind: 'file', size, version: etag };
+}
+
+function pathError(message: string): LispingError {
+  return new LispingError('LISPING_E_S3', message, {
+    hint: 'Lisping treats keys as the paths of files. Name the objects as in a file system.',
+  });
+}
