@@ -4,4 +4,4 @@ export type { Hdfs } from './client/hdfs.ts';
 export type { HdfsOptions } from './client/options.ts';
 export { webHdfs } from './client/webhdfs.ts';
 export { hdfsFileSystem } from './file-system.ts';
-export { readContainerToken } from './security/token-format.ts';
+export { readContainerSecret, readContainerToken } from './security/token-format.ts';

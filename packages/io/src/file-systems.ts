@@ -26,22 +26,23 @@ export function isS3(location: string): boolean {
   return location.startsWith('s3://');
 }
 
-/** Whether a result of `delegate` has keys for S3. They cannot be revoked, and must not be stored. */
-export function hasKeys(credentials: string): boolean {
-  return entriesOf(credentials).some(([origin]) => isS3(origin));
+/** Returns what a result of `delegate` has for the origin of `location`. */
+export function credentialsFor(credentials: string | null, location: string): string | null {
+  return new Map(entriesOf(credentials)).get(splitOrigin(location)[0]) ?? null;
 }
 
-/** Removes the keys for S3 from a result of `delegate`. */
+/** Removes the keys for S3 from a result of `delegate`. They cannot be revoked, so they must not be stored. */
 export function withoutKeys(credentials: string): string {
-  if (!hasKeys(credentials)) return credentials;
-  return JSON.stringify(entriesOf(credentials).filter(([origin]) => !isS3(origin)));
+  const entries = entriesOf(credentials);
+  const others = entries.filter(([origin]) => !isS3(origin));
+  return others.length === entries.length ? credentials : JSON.stringify(others);
 }
 
 /** All the file systems of one run, as one. */
 export class FileSystems implements Required<FileSystem> {
   readonly memory: MemoryFileSystem = new MemoryFileSystem();
   readonly #remote: Connect | FileSystem;
-  readonly #credentials: ReadonlyMap<string, string>;
+  readonly #credentials: string | null;
   readonly #connections = new Map<string, Promise<FileSystem>>();
 
   /**
@@ -50,7 +51,7 @@ export class FileSystems implements Required<FileSystem> {
    */
   constructor(remote: Connect | FileSystem, credentials: string | null = null) {
     this.#remote = remote;
-    this.#credentials = new Map(credentials === null ? [] : entriesOf(credentials));
+    this.#credentials = credentials;
   }
 
   async status(location: string): ReturnType<FileSystem['status']> {
@@ -96,7 +97,7 @@ export class FileSystems implements Required<FileSystem> {
     locations: readonly string[] = [],
     earlier: string | null = null,
   ): Promise<string | null> {
-    const entries = new Map(entriesOf(earlier ?? '[]'));
+    const entries = new Map(entriesOf(earlier));
     for (const origin of new Set(locations.map((location) => splitOrigin(location)[0]))) {
       const credentials = await (await this.#of(origin)).delegate?.();
       if (typeof credentials === 'string') entries.set(origin, credentials);
@@ -128,14 +129,14 @@ export class FileSystems implements Required<FileSystem> {
     if (known !== null || typeof connect !== 'function') return known!;
     const [origin] = splitOrigin(location);
     const connection =
-      this.#connections.get(origin) ?? connect(origin, this.#credentials.get(origin) ?? null);
+      this.#connections.get(origin) ?? connect(origin, credentialsFor(this.#credentials, origin));
     this.#connections.set(origin, connection);
     return await connection;
   }
 }
 
 /** The credentials may come from another machine. Without them, the file system denies access. */
-function entriesOf(credentials: string): [origin: string, credentials: string][] {
+function entriesOf(credentials: string | null): [origin: string, credentials: string][] {
   const entries = parseJson(credentials);
   return (Array.isArray(entries) ? (entries as unknown[]) : [])
     .filter((entry) => Array.isArray(entry))

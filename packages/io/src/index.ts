@@ -19,7 +19,15 @@ export {
   type OutputFile,
   type RandomAccessFile,
 } from './file-system.ts';
-export { type Connect, type FileSystemSettings, FileSystems, hasKeys, isS3, splitOrigin, withoutKeys } from './file-systems.ts';
+export {
+  type Connect,
+  credentialsFor,
+  type FileSystemSettings,
+  FileSystems,
+  isS3,
+  splitOrigin,
+  withoutKeys,
+} from './file-systems.ts';
 export { inParallel } from './in-parallel.ts';
 export { assertUnchanged, fileAt, findFiles, findPaths } from './input/find-files.ts';
 export { readSplit } from './input/read-split.ts';
@@ -33,7 +41,12 @@ export {
 } from './local/file-writer.ts';
 export { hostId, isAlive } from './local/owner.ts';
 export { createPart, identityOf, type Part } from './local/part-file.ts';
-export { assertOutputExcludes, assertReplaceable, CLAIM, createdMeanwhileError } from './overwrite.ts';
+export {
+  assertOutputExcludes,
+  assertReplaceable,
+  CLAIM,
+  createdMeanwhileError,
+} from './overwrite.ts';
 export { connectToThread } from './thread/client.ts';
 export { streamedFile } from './thread/streamed-file.ts';
 export type { FileChannel } from './thread/messages.ts';

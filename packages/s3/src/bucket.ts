@@ -1,7 +1,7 @@
 // The operations on a bucket's objects and multipart uploads.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type ByteRange } from '@lisping/core';
-import { inputChangedError, type Content } from '@lisping/io';
+import { inParallel, inputChangedError, type Content } from '@lisping/io';
 import * as v from 'valibot';
 import { parseXml, type Client, type Request } from './client.ts';
 
@@ -24,6 +24,8 @@ export interface PendingUpload extends UploadId {
   readonly token: string;
 }
 
+/** The number of small requests in flight. */
+export const CONCURRENCY = 16;
 const TOKEN_HEADER = 'x-amz-meta-lisping-upload';
 /** The size of a part doubles at intervals, because an upload may have only 10,000 parts. */
 const FIRST_PART_BYTES = 8 * 1024 * 1024;
@@ -122,6 +124,23 @@ export class Bucket {
     await this.client.send({ method: 'DELETE', key, accept: [404] });
   }
 
+  /** Deletes `keys`, and then their directories below `prefix`, which some servers would still list. */
+  async deleteAll(prefix: string, keys: readonly string[]): Promise<void> {
+    const directories = new Set<string>();
+    for (const key of keys)
+      for (let at = key.indexOf('/', prefix.length); at >= 0; at = key.indexOf('/', at + 1))
+        directories.add(key.slice(0, at + 1));
+    // A URL would resolve these segments, and name another object.
+    const odd = keys.find((key) => /\/\.\.?(\/|$)/.test(key));
+    if (odd !== undefined) throw pathError(`Cannot delete ${this.client.locationOf(odd)}`);
+    await inParallel(CONCURRENCY, keys, (key) => this.delete(key));
+    const depthOf = (key: string): number => key.split('/').length;
+    for (const depth of [...new Set([...directories].map(depthOf))].sort((a, b) => b - a)) {
+      const level = [...directories].filter((key) => depthOf(key) === depth);
+      await inParallel(CONCURRENCY, level, (key) => this.delete(key));
+    }
+  }
+
   /** Uploads an object with one part in memory at a time. A failure aborts the upload. */
   async upload(key: string, content: Content): Promise<PendingUpload> {
     const token = randomUUID();
@@ -195,6 +214,12 @@ export class Bucket {
     const message = `Another client has aborted the upload of ${this.client.locationOf(key)}, or written that object`;
     return new LispingError('LISPING_E_OUTPUT_TAKEN', message);
   }
+}
+
+export function pathError(message: string): LispingError {
+  return new LispingError('LISPING_E_S3', message, {
+    hint: 'Lisping treats keys as the paths of files. Name the objects as in a file system.',
+  });
 }
 
 /** Yields at least one part. Each is valid until the next is requested. */

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import { assertReplaceable, CLAIM, createdMeanwhileError, inParallel } from '@lisping/io';
 import type { FileSystem, OutputCommitter } from '@lisping/io';
-import type { Bucket, PendingUpload, UploadId } from './bucket.ts';
+import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
 
 export interface S3Committer extends OutputCommitter {
   /** Adds a file that a task's successful attempt has uploaded itself. */
@@ -21,9 +21,6 @@ interface CommitterOptions {
   readonly overwrite: boolean | null;
 }
 
-/** The number of small requests in flight. */
-export const CONCURRENCY = 16;
-
 /** Implements `FileSystem.committer`. */
 export async function s3Committer(options: CommitterOptions): Promise<S3Committer> {
   const { bucket, files, prefix, overwrite } = options;
@@ -38,8 +35,6 @@ export async function s3Committer(options: CommitterOptions): Promise<S3Committe
   const uploads: PendingUpload[] = [];
   let stage: 'new' | 'claiming' | 'staging' | 'publishing' | 'ended' = 'new';
 
-  const remove = (keys: readonly string[]): Promise<unknown> =>
-    inParallel(CONCURRENCY, keys, (key) => bucket.delete(key));
   const abort = (all: readonly UploadId[]): Promise<unknown> =>
     inParallel(CONCURRENCY, all, (upload) => bucket.abort(upload));
   const holdsClaim = async (): Promise<boolean> =>
@@ -104,7 +99,7 @@ export async function s3Committer(options: CommitterOptions): Promise<S3Committe
         if (overwrite !== true) throw createdMeanwhileError(location);
         await assertReplaceable(files, location, overwrite);
         await bucket.delete(success);
-        await remove(old);
+        await bucket.deleteAll(prefix, old);
       }
       stage = 'publishing';
       await inParallel(CONCURRENCY, uploads, (upload) => bucket.complete(upload, false));

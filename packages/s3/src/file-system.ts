@@ -1,11 +1,11 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
 import { errorCode, LispingError, parseJson } from '@lisping/core';
-import { inParallel, splitOrigin } from '@lisping/io';
+import { splitOrigin } from '@lisping/io';
 import type { Content, FileStatus, FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
-import { Bucket, type PendingUpload, type StoredObject } from './bucket.ts';
+import { Bucket, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
-import { CONCURRENCY, s3Committer, type S3Committer } from './committer.ts';
+import { s3Committer, type S3Committer } from './committer.ts';
 
 export interface S3FileSystem extends FileSystem {
   /** Uploads a file without making it visible, for the `addUpload` of a committer on another machine. */
@@ -93,7 +93,7 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
     async delete(location) {
       const key = keyOf(location);
       const { objects } = await bucket.list(prefixOf(key), 'deep');
-      await inParallel(CONCURRENCY, objects, (object) => bucket.delete(object.key));
+      await bucket.deleteAll(key, objects.map((object) => object.key));
       if (key !== '') await bucket.delete(key);
     },
 
@@ -118,10 +118,4 @@ function prefixOf(key: string): string {
 
 function statusOf({ size, etag }: StoredObject): FileStatus {
   return { kind: 'file', size, version: etag };
-}
-
-function pathError(message: string): LispingError {
-  return new LispingError('LISPING_E_S3', message, {
-    hint: 'Lisping treats keys as the paths of files. Name the objects as in a file system.',
-  });
 }

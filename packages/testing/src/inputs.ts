@@ -132,7 +132,7 @@ function recordedInput({
   if (!isRegularFile(path)) {
     const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
     throw new LispingError('LISPING_E_INPUT_MISSING', message, {
-      hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS, pass its URL.',
+      hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS or S3, pass its URL.',
     });
   }
   const input = readWhole(path);

@@ -23,7 +23,7 @@ export type InMemoryFile = {
     }
 );
 
-/** A string is always a file, directory, glob or comma-separated list, local or in HDFS. */
+/** A string is always a file, directory, glob or comma-separated list, local, in HDFS or in S3. */
 type TestFiles = string | InMemoryFile | readonly (string | InMemoryFile)[];
 
 /** The files of a job's input. For a program with named inputs, an object gives those of each. */
@@ -39,7 +39,7 @@ export interface TestOptions<Progress> {
   readonly reduces?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
+  /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**
    * Environment variables for a job file. `TZ` must be the zone of the calling process.

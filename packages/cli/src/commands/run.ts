@@ -55,14 +55,14 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
 
   static override flags = {
     input: inputFlag(
-      'Input file, directory, glob or comma-separated list; local, hdfs:// or webhdfs://; - for stdin',
+      'Input file, directory, glob or comma-separated list; local, hdfs://, webhdfs:// or s3://; - for stdin',
     ),
     recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'DIR',
       summary:
-        'Directory to create for the part files and _SUCCESS; local or hdfs://; - for stdout',
+        'Directory to create for the part files and _SUCCESS; local, hdfs:// or s3://; - for stdout',
     }),
     overwrite: Flags.boolean({
       summary: 'Replace an existing output directory once the job has succeeded',

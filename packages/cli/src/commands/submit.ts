@@ -1,4 +1,5 @@
 // `lisping submit`: runs a job on a Hadoop cluster.
+import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import {
   clusterFlags,
@@ -22,7 +23,7 @@ export class SubmitCommand extends BaseCommand {
 
 ${HDFS_HELP}
 
-Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configuration, 4 HDFS, YARN or network error, 130 interrupted.`;
+Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configuration, 4 HDFS, S3, YARN or network error, 130 interrupted.`;
 
   static override examples = [
     {
@@ -44,12 +45,15 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
   static override args = { job: jobArg };
 
   static override flags = {
-    input: inputFlag('Input file, directory, glob or comma-separated list in HDFS'),
+    input: inputFlag('Input file, directory, glob or comma-separated list in HDFS or s3://'),
     recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'PATH',
-      summary: 'HDFS directory to create for the part files and _SUCCESS',
+      summary: 'Directory to create for the part files and _SUCCESS, in HDFS or s3://',
+    }),
+    overwrite: Flags.boolean({
+      summary: 'Replace an output directory in S3 once the job has succeeded',
     }),
     fetch: nonEmptyFlag({
       helpValue: 'DIR',
@@ -67,6 +71,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       input: flags.input,
       recursive: flags.recursive,
       output: flags.output,
+      overwrite: flags.overwrite,
       compress: flags.compress,
       reduces: flags.reduces,
       splitBytes: flags['split-bytes'],

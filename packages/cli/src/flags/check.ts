@@ -4,7 +4,7 @@ import { inputFlag, jobFlags, namenodeFlag, recursiveFlag, sampleFlag } from './
 import { nonEmptyFlag } from './types.ts';
 
 export const checkFlags = {
-  input: inputFlag('Input file, directory, glob or comma-separated list, local or hdfs://'),
+  input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
   namenode: namenodeFlag,
   recursive: recursiveFlag,
   reduces: jobFlags.reduces,

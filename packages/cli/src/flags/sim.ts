@@ -14,7 +14,7 @@ import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
 
 export const simFlags = {
-  input: inputFlag('Input file, directory, glob or comma-separated list, local or hdfs://'),
+  input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
   namenode: namenodeFlag,
   recursive: recursiveFlag,
   ...jobFlags,

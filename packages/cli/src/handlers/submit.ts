@@ -1,5 +1,6 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
 import { isLispingError } from '@lisping/core';
+import { isS3 } from '@lisping/io';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -22,7 +23,9 @@ export async function submitJob(
   });
   const outcome = awaitOutcome(submission, io);
   let interruption: Promise<Outcome> | undefined;
-  io.onInterrupt((reason) => (interruption ??= interrupt(submission, outcome, kill, reason)));
+  io.onInterrupt(
+    (reason) => (interruption ??= interrupt(submission, options, outcome, kill, reason)),
+  );
   const ended = await outcome;
   // An open prompt must close before the outcome is printed.
   return (await interruption) ?? ended;
@@ -43,6 +46,7 @@ async function awaitOutcome(submission: JobSubmission, { stdout }: CommandIO): P
 /** Asks whether to kill a running job, then kills it or leaves it running. */
 async function interrupt(
   submission: JobSubmission,
+  { output }: SubmitOptions,
   outcome: Promise<Outcome>,
   kill: AbortController,
   reason: StopReason,
@@ -59,9 +63,11 @@ async function interrupt(
     if (!shouldKill) {
       // The job ended during the prompt. Let --fetch finish.
       if (!submission.isRunning()) return await outcome;
-      const hint = submission.hasMorePasses
-        ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
-        : 'Its output directory will contain _SUCCESS once it has succeeded.';
+      const hint = isS3(output)
+        ? 'Its output will not be committed to S3. Submit again with `--overwrite`.'
+        : submission.hasMorePasses
+          ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
+          : 'Its output directory will contain _SUCCESS once it has succeeded.';
       await submission.detach();
       return interrupted(`and left ${application} running`, { application }, hint);
     }

@@ -2,7 +2,14 @@
 // primary or from a remote file system.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LispingError, type ByteRange } from '@lisping/core';
-import { assertUnchanged, FileSystems, hasKeys, isS3, type Connect, type FileSystemSettings } from '@lisping/io';
+import {
+  assertUnchanged,
+  credentialsFor,
+  FileSystems,
+  isS3,
+  type Connect,
+  type FileSystemSettings,
+} from '@lisping/io';
 import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
 import { isTransient } from '../transport/errors.ts';
 import type { PrimaryApi } from '../transport/primary-api.ts';
@@ -52,8 +59,9 @@ export class JobFiles {
     if (source.kind === 'url') {
       const credentials = await withRetries(async () => {
         const found = await primary.getCredentials(job, signal);
-        if (!isS3(source.url) || hasKeys(found ?? '')) return found;
-        const message = 'The primary has restarted, and no client has sent it the S3 credentials again';
+        if (!isS3(source.url) || credentialsFor(found, source.url) !== null) return found;
+        const message =
+          'The primary has restarted, and no client has sent it the S3 credentials again';
         throw new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, {
           hint: 'Run the job again, and keep the client running. The primary never stores these credentials on disk.',
         });

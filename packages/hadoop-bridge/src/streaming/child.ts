@@ -97,8 +97,8 @@ export async function runChild(exported: unknown): Promise<void> {
 async function connectToHdfs() {
   if (settings.hdfs === undefined) return undefined;
   const access = (await import(HDFS_ACCESS_URL.href)) as typeof HdfsAccess; // built by bundleHdfsAccess
-  const options = access.clientOptions(settings.hdfs, environment.tokenFile);
-  const { compress } = settings;
+  const options = { hdfs: settings.hdfs, tokenFile: environment.tokenFile };
+  const { compress, s3Output } = settings;
   return {
     async openSplit(): Promise<MapChild['direct']> {
       const [input, chunks] = [readStream(), [] as Uint8Array[]];
@@ -111,6 +111,7 @@ async function connectToHdfs() {
       access.uploadPart(options, {
         ...part,
         compress,
+        s3Output,
         path: PART_PATH,
         directory: environment.outputDirectory,
       }),

@@ -9,6 +9,8 @@ import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from
 export const PROGRAM_NAME = 'lisping-job.mjs';
 /** The file name of the bundle of hdfs-access.ts. */
 export const HDFS_ACCESS_NAME = 'lisping-hdfs.mjs';
+/** The name of the application's secret that holds the credentials for S3. */
+export const S3_SECRET_NAME = 'lisping.s3';
 
 /** How a task reaches HDFS by itself. */
 export interface HdfsSettings {
@@ -35,6 +37,8 @@ export interface ChildSettings {
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;
   readonly compress?: 'gzip' | undefined;
+  /** The directory in S3 to which they upload it, if it is not Hadoop's own. */
+  readonly s3Output?: string | undefined;
   /** Present if tasks read a manifest or write files. */
   readonly hdfs?: HdfsSettings | undefined;
   readonly parameters: Readonly<Record<string, string>>;
@@ -48,7 +52,7 @@ export interface ChildSettings {
 }
 
 export interface StreamingOptions extends Partial<
-  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 'hdfs'>
+  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 's3Output' | 'hdfs'>
 > {
   readonly job: AnyJob;
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
@@ -96,7 +100,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
   const { job, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
   const { stuckAfterMs = STUCK_AFTER_MS, combineBytes = COMBINE_BYTES } = options;
   assert(job.reduce !== null || reduces === 0, 'A job without reduce must have 0 reduce tasks');
-  const { input = inputModeOf(job), writesFiles = false, compress, hdfs } = options;
+  const { input = inputModeOf(job), writesFiles = false, compress, s3Output, hdfs } = options;
   const pairs = partitionModeOf(job, reduces);
   const settings: ChildSettings = {
     version: 1,
@@ -108,6 +112,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     pairs,
     writesFiles,
     compress,
+    s3Output,
     hdfs,
     parameters,
     ...(options.files !== undefined && { files: options.files }),

@@ -12,7 +12,7 @@ import type { PortableBundle } from '@lisping/bundle';
 import { isSource } from '@lisping/driver';
 import type { Engine, OnProgress, PassPlan, PassResult } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
-import { findFiles, inParallel, splitOrigin, type FileSystems } from '@lisping/io';
+import { findFiles, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
 import {
@@ -53,6 +53,8 @@ export interface EngineOptions {
   readonly recursive: boolean;
   /** The directory that the last passes write to. */
   readonly output: string;
+  /** The output directory, if it is in S3. `output` then gets the pending upload of each file. */
+  readonly s3Output: string | undefined;
   /** Hadoop writes `_SUCCESS` there. */
   readonly marksSuccess: boolean;
   /** A hidden directory for intermediate output, which need not exist. */
@@ -156,9 +158,14 @@ export class HadoopEngine implements Engine {
       node === null ? 'node' : SHIPPED_NODE,
       `--max-old-space-size=${heapMb}`,
     ];
+    const s3Root = directory === null ? undefined : this.#options.s3Output;
+    const s3Output = s3Root && [s3Root, directory].filter(Boolean).join('/');
+    const inS3 = [s3Output ?? '', ...plan.files.map(({ location }) => location)].filter(isS3);
     // Hadoop names a part after its own number for the task.
     const writesFiles =
-      writesArchives || (manifest !== null && reduces === 0 && !launcher.keepsTaskOrder);
+      writesArchives ||
+      s3Output !== undefined ||
+      (manifest !== null && reduces === 0 && !launcher.keepsTaskOrder);
     const usesHdfs = manifest !== null || writesFiles;
     const read = (path: string, length: number): AsyncIterable<Uint8Array> =>
       hdfs.open(path, { length });
@@ -181,6 +188,7 @@ export class HadoopEngine implements Engine {
       environment,
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
       writesFiles,
+      s3Output,
       ...(usesHdfs && { hdfs: this.#options.taskHdfs }),
     });
     const marksSuccess = directory === null || this.#options.marksSuccess;
@@ -201,6 +209,7 @@ export class HadoopEngine implements Engine {
       links: sideFiles.links,
       archives: node === null ? [] : [node],
       queue,
+      s3Credentials: (await fileSystems.delegate(inS3)) ?? undefined,
       input,
       output,
     };
@@ -211,7 +220,10 @@ export class HadoopEngine implements Engine {
     const { jobs, launcher, hdfs, patterns } = this.#options;
     const { index, step, splits, splitBytes } = plan;
     const mode = inputModeOf(jobs[index]!, hasCompressed(plan));
-    const files = plan.files.map((file) => ({ ...file, path: splitOrigin(file.location)[1] }));
+    const files = plan.files.map((file) => ({
+      ...file,
+      path: isS3(file.location) ? file.location : splitOrigin(file.location)[1],
+    }));
     const paths = plan.inputs.flatMap(({ origin }, number) => {
       if (origin?.input !== undefined) return patterns.get(origin.input)!;
       const part = files.find(({ input }) => input === number);
@@ -232,7 +244,7 @@ export class HadoopEngine implements Engine {
     // A mapper tells its input by the path of its file.
     const inputOfPath = new Map(files.map(({ path, input: number }) => [path, number]));
     const isAmbiguous = files.some(({ path, input: number }) => inputOfPath.get(path) !== number);
-    if (mode !== 'manifest' && !isAmbiguous) {
+    if (mode !== 'manifest' && !isAmbiguous && !files.some(({ path }) => isS3(path))) {
       // Hadoop needs a file to create the task of a `source`, and rejects an empty compressed one.
       const standIns: string[] = [];
       const readable = files.map((file, at) => {

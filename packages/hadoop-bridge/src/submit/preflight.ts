@@ -10,6 +10,7 @@ import {
   type Hdfs,
   type WriteProbe,
 } from '@lisping/hdfs';
+import { isS3 } from '@lisping/io';
 import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
@@ -34,7 +35,7 @@ export async function checkLists(
 ): Promise<void> {
   for (const input of inputs) {
     // A name in HDFS cannot contain the colon of a second URI.
-    if (splitPathList(input).length === 1 || /,.*:/s.test(input)) continue;
+    if (isS3(input) || splitPathList(input).length === 1 || /,.*:/s.test(input)) continue;
     const status = await statusOrNull(hdfs, toClusterPath(input, home)).catch(() => null);
     if (status !== null) throw ambiguousPathError(input);
   }

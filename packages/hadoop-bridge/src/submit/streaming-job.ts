@@ -15,7 +15,7 @@ export interface CacheEntry {
   readonly path: string;
 }
 
-/** The planned input of a pass. All paths are absolute HDFS paths. */
+/** The planned input of a pass. All paths are absolute HDFS paths, or with a manifest also URLs in S3. */
 export interface StreamingInput {
   readonly files: readonly InputFile[];
   readonly splits: readonly Split[];
@@ -43,6 +43,8 @@ export interface StreamingJob {
   readonly archives: readonly CacheEntry[];
   /** The YARN queue, or null to let the cluster choose. */
   readonly queue: string | null;
+  /** A result of `FileSystems.delegate`. It is secret, and travels apart from the configuration. */
+  readonly s3Credentials?: string | undefined;
   readonly input: StreamingInput;
   /** An absolute HDFS path. */
   readonly output: string;

@@ -8,13 +8,21 @@ import {
   createWarning,
   LispingError,
   outlineOf,
+  splitPathList,
   WARNINGS,
   type AnyJob,
   type PassRef,
   type Warning,
   type WarningCode,
 } from '@lisping/core';
-import { programOf, reducesOf, resolveInputs, runPasses, validateInputs } from '@lisping/driver';
+import {
+  allFilesOf,
+  programOf,
+  reducesOf,
+  resolveInputs,
+  runPasses,
+  validateInputs,
+} from '@lisping/driver';
 import type {
   InputArgument,
   Program,
@@ -34,12 +42,15 @@ import {
   type HdfsOptions,
 } from '@lisping/hdfs';
 import {
+  assertOutputExcludes,
   committing,
   FileSystems,
+  isS3,
   localFileSystem,
   splitOrigin,
   type OutputCommitter,
 } from '@lisping/io';
+import type { S3Committer } from '@lisping/s3';
 import type { HdfsSettings } from '../streaming/plan.ts';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import { allInOrder } from './all-in-order.ts';
@@ -50,7 +61,7 @@ import { createLauncher, type Launcher } from './launcher.ts';
 import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
-import { readParts, type HdfsPart } from './output/parts.ts';
+import { findParts, readParts, type HdfsPart } from './output/parts.ts';
 import { assertNoVariables, checkLists, checkOutput } from './preflight.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 import {
@@ -60,6 +71,7 @@ import {
   type RouteOptions,
   type Via,
 } from './route.ts';
+import { assertRouteServesS3, commitUploads, lazyS3 } from './s3.ts';
 
 /** Options of {@link submit}. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
@@ -69,17 +81,19 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   readonly reduces?: number | undefined;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
-  /** HDFS paths, patterns or comma-separated lists of them. Empty for a job with a `source`. */
+  /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly InputArgument[];
   /** Reads the subdirectories of input directories, to any depth. Default: false. */
   readonly recursive?: boolean;
   readonly output: string;
+  /** Replaces an output in S3. */
+  readonly overwrite?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /** Null to split at the block boundaries of the input files. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
-  /** The side files by name: local paths, or URLs in the cluster's HDFS. */
+  /** The side files by name: local paths, or URLs in the cluster's HDFS or in S3. */
   readonly files?: Readonly<Record<string, string>>;
   /** Environment variables for the tasks. */
   readonly env?: Readonly<Record<string, string>>;
@@ -94,7 +108,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   /** A new local directory to download the output to, or null to leave it in HDFS only. */
   readonly fetch: string | null;
   readonly onEvent: (event: SubmitEvent) => void;
-  /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH. Default: `process.env`. */
+  /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`. */
   readonly environment?: NodeJS.ProcessEnv;
 }
 
@@ -173,9 +187,14 @@ interface Context {
   readonly fileSystems: FileSystems;
   readonly home: PathContext;
   readonly program: Program;
-  /** An absolute HDFS path. */
+  /** An absolute HDFS path. For an output in S3, it is in a temporary directory. */
   readonly output: string;
+  /** The committer of an output in S3. */
+  readonly s3: S3Committer | null;
 }
+
+/** The tasks write to `staging` themselves. */
+type JobCommitter = Omit<OutputCommitter, 'workspace' | 'commitTask'>;
 
 class Submitter {
   readonly #options: SubmitOptions;
@@ -183,6 +202,7 @@ class Submitter {
   readonly #warnings: Warning[];
   readonly #stop = new AbortController();
   #hdfs: Hdfs | null = null;
+  #fileSystems: FileSystems | null = null;
   #engine: HadoopEngine | null = null;
   #hasSucceeded = false;
   #isOver = false;
@@ -196,6 +216,7 @@ class Submitter {
     const { output, compress, properties, environment = process.env } = this.#options;
     const stop = this.#stop.signal;
     assertNotReserved(properties);
+    assertRouteServesS3(this.#options.via, this.#options);
     validateInputs(this.#options.jobs.map(outlineOf), {
       command: 'submit',
       inputs: this.#options.inputs,
@@ -208,9 +229,11 @@ class Submitter {
     });
     const route = await Promise.race([finding, killed]);
     this.#options.onEvent({ kind: 'route', via: route.via, reason: route.reason });
+    assertRouteServesS3(route.via, this.#options);
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
-    const context = this.#createContext(route);
     try {
+      const context = await this.#createContext(route);
+      const location = context.s3?.staging ?? CLUSTER + context.output;
       const summary = await this.#runPasses(context, await this.#check(context));
       this.#hasSucceeded = true;
       const { applications, outputs } = this.#engine!;
@@ -222,7 +245,7 @@ class Submitter {
         output,
         via: route.via,
         applications,
-        parts: await readParts(context.hdfs, context.output, { outputs, compress, fetch, stop }),
+        parts: await readParts(context.fileSystems, location, { outputs, compress, fetch, stop }),
       };
     } finally {
       await this.detach();
@@ -231,7 +254,7 @@ class Submitter {
 
   async detach(): Promise<void> {
     this.#isOver = true;
-    await this.#hdfs?.close();
+    await Promise.all([this.#hdfs?.close(), this.#fileSystems?.close()]);
   }
 
   async kill(): Promise<void> {
@@ -274,13 +297,20 @@ class Submitter {
     return committer;
   }
 
-  #createContext(route: Context['route']): Context {
+  async #createContext(route: Context['route']): Promise<Context> {
+    const { output: given, overwrite = false, environment = process.env } = this.#options;
     const { user, nameNodes, cluster } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
-    const output = toClusterPath(this.#options.output, home);
+    const output = isS3(given)
+      ? `${temporaryPathIn(`${cluster.staging}/${user}`)}/uploads`
+      : toClusterPath(given, home);
     const hdfsOptions = { ...this.#options.hdfs, nameNodes, user, onWait: this.#onNote };
     const hdfs = (this.#hdfs = webHdfs(hdfsOptions));
-    const fileSystems = new FileSystems(hdfsFileSystem(hdfs));
+    const connectToS3 = lazyS3(environment, this.#onNote);
+    const fileSystems = (this.#fileSystems = new FileSystems(async (origin) =>
+      isS3(origin) ? await connectToS3(origin) : { ...hdfsFileSystem(hdfs), async close() {} },
+    ));
+    const bucket = isS3(given) ? await connectToS3(splitOrigin(given)[0]) : null;
     const launcher = createLauncher(route, { hdfs, hdfsOptions });
     return {
       route,
@@ -289,6 +319,7 @@ class Submitter {
       fileSystems,
       home,
       output,
+      s3: (await bucket?.committer(given, overwrite)) ?? null,
       program: programOf(this.#options.jobs, fileSystems),
     };
   }
@@ -306,8 +337,8 @@ class Submitter {
     const reduces = Math.max(...reducesOf(program.passes, this.#options.reduces));
     const staging = `${route.cluster.staging}/${user}`;
     const locate = (list: string): string =>
-      toClusterPaths([list], home)
-        .map((path) => CLUSTER + path)
+      splitPathList(list)
+        .map((path) => (isS3(path) ? path : CLUSTER + toClusterPath(path, home)))
         .join();
     const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes, user });
     try {
@@ -322,6 +353,11 @@ class Submitter {
         launcher.check(this.#options.queue),
       ]);
       for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
+      if (this.#options.overwrite === true)
+        assertOutputExcludes(
+          this.#options.output,
+          allFilesOf(inputs).map(({ location }) => location),
+        );
       const enclosing = [...patternsOf(inputs, home).values()]
         .flat()
         .find((input) => output.startsWith(`${input}/`));
@@ -337,19 +373,23 @@ class Submitter {
   }
 
   async #runPasses(context: Context, inputs: ResolvedInputs): Promise<RunSummary> {
-    const { route, launcher, hdfs, fileSystems, home, program, output } = context;
+    const { route, launcher, hdfs, fileSystems, home, program, output, s3 } = context;
     const { reduces, splitBytes, parameters, compress, strict = false, onEvent } = this.#options;
     const { environment: variables = process.env, recursive = false } = this.#options;
     const environment = jobEnvironment(this.#options.env, variables);
     const stop = this.#stop.signal;
-    const work = temporaryPathIn(parentOf(output));
+    const work = s3 === null ? temporaryPathIn(parentOf(output)) : parentOf(output);
     // If only the last pass writes output, Hadoop commits it, and the client need not outlive the job.
-    const isInPlace = program.passes.every(
-      ({ directory }, index, { length }) => directory === (index === length - 1 ? '' : null),
-    );
+    const isInPlace =
+      s3 === null &&
+      program.passes.every(
+        ({ directory }, index, { length }) => directory === (index === length - 1 ? '' : null),
+      );
     const committer = isInPlace
       ? this.#inPlace(context, work)
-      : await fileSystems.committer(CLUSTER + output, null);
+      : s3 !== null
+        ? this.#inS3(context, s3)
+        : await fileSystems.committer(CLUSTER + output, null);
     const engine = (this.#engine = new HadoopEngine({
       ...this.#options,
       launcher,
@@ -358,6 +398,7 @@ class Submitter {
       patterns: patternsOf(inputs, home),
       recursive,
       output: splitOrigin(committer.staging)[1],
+      s3Output: s3?.staging,
       marksSuccess: isInPlace,
       work,
       compress,
@@ -389,15 +430,29 @@ class Submitter {
         await committing({ ...committer, abortJob }, () => runPasses(program, request, engine))
       ).summary;
     } finally {
-      if (engine.usesWork && !this.#mayRun()) await removeQuietly(hdfs, work);
+      if ((engine.usesWork || s3 !== null) && !this.#mayRun()) await removeQuietly(hdfs, work);
     }
   }
 
+  /** Tasks upload the files, and leave receipts for them in HDFS (ADR 51). */
+  #inS3({ fileSystems, output }: Context, s3: S3Committer): JobCommitter {
+    return {
+      ...s3,
+      staging: output,
+      commitJob: async () => {
+        const written = { outputs: this.#engine!.outputs, compress: this.#options.compress };
+        const receipts = await findParts(fileSystems, CLUSTER + output, written);
+        await commitUploads(
+          s3,
+          fileSystems,
+          receipts.map(({ file }) => file),
+        );
+      },
+    };
+  }
+
   /** Leaves the commit to Hadoop's own committer, which writes `_SUCCESS` last. */
-  #inPlace(
-    { route, launcher, hdfs, program, output }: Context,
-    work: string,
-  ): Omit<OutputCommitter, 'workspace' | 'commitTask'> {
+  #inPlace({ route, launcher, hdfs, program, output }: Context, work: string): JobCommitter {
     let isClaimed = false;
     return {
       staging: output,
@@ -418,14 +473,17 @@ class Submitter {
   }
 }
 
-/** Returns the absolute paths and patterns of each input. */
+/** Returns the absolute paths and patterns of each input in HDFS. */
 function patternsOf({ bound }: ResolvedInputs, home: PathContext): Map<string, string[]> {
   const paths = [...bound].map(
     ([name, given]) =>
       [
         name,
         toClusterPaths(
-          given.filter((path) => typeof path === 'string'),
+          given
+            .filter((path) => typeof path === 'string')
+            .flatMap(splitPathList)
+            .filter((path) => !isS3(path)),
           home,
         ),
       ] as const,

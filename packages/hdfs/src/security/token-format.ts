@@ -56,6 +56,21 @@ export function isWellFormedToken(text: string): boolean {
  * @throws LISPING_E_KERBEROS if the file has another format.
  */
 export function readContainerToken(file: Buffer, authority: string): string | undefined {
+  const tokens = readCredentials(file).tokens.filter(
+    ({ kind }) => kind === 'HDFS_DELEGATION_TOKEN',
+  );
+  return (tokens.find(({ service }) => service.includes(authority)) ?? tokens[0])?.text;
+}
+
+/** Returns an ASCII secret of the application's submission. See `readContainerToken`. */
+export function readContainerSecret(file: Buffer, name: string): string | undefined {
+  const { reader } = readCredentials(file);
+  const secrets = Array.from({ length: reader.length() }, () => [reader.field(), reader.field()]);
+  return secrets.find(([key]) => key === name)?.[1];
+}
+
+/** Reads the tokens. The secrets follow. */
+function readCredentials(file: Buffer) {
   const reader = new FieldReader(file.subarray(CREDENTIALS_MAGIC.length));
   const count = reader.length();
   if (
@@ -73,6 +88,6 @@ export function readContainerToken(file: Buffer, authority: string): string | un
   const tokens = Array.from({ length: count }, () => {
     reader.field(); // its alias
     return reader.token();
-  }).filter(({ kind }) => kind === 'HDFS_DELEGATION_TOKEN');
-  return (tokens.find(({ service }) => service.includes(authority)) ?? tokens[0])?.text;
+  });
+  return { tokens, reader };
 }

@@ -84,7 +84,8 @@ async function runWalk<T>(
       return known.get(path) ?? null;
     }
     const entries = await files.list(origin + path);
-    if (entries === null && ignoreErrors === 'nothing')
+    // Some S3 servers list a directory for a while after its last object was deleted.
+    if (entries === null && ignoreErrors === 'nothing' && !(isS3(origin) && known.get(path)))
       throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
     for (const { name, status } of entries ?? [])
       if (status !== undefined) known.set(`${path === '/' ? '' : path}/${name}`, status);

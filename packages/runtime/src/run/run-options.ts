@@ -4,7 +4,7 @@ import type { RunProgress } from '@lisping/driver';
 /** The options of `run()`. */
 export interface RunOptions {
   /**
-   * Files, directories, globs or comma-separated lists, local or in HDFS. `-` reads stdin. Omit it
+   * Files, directories, globs or comma-separated lists, local, in HDFS or in S3. `-` reads stdin. Omit it
    * for a job with a `source`. For a program with named inputs, an object gives the paths of each.
    */
   readonly input?:
@@ -12,7 +12,7 @@ export interface RunOptions {
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /**
-   * The output directory, local or in HDFS. It must not exist, unless `overwrite` is set. `-` writes the output to
+   * The output directory, local, in HDFS or in S3. It must not exist, unless `overwrite` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.
    */
   readonly output?: string | undefined;
@@ -26,7 +26,7 @@ export interface RunOptions {
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
+  /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**
    * Environment variables for the tasks of a job file. On this machine, `TZ` must be the zone of

@@ -68,6 +68,12 @@ export function validateSubmit(job: unknown, options: SubmitOptions | undefined)
     });
   }
   validateCall('submit', job, options ?? {}, SUBMIT);
+  if (options?.overwrite === true && options.output?.startsWith('s3://') === false) {
+    throw usageError(
+      'On Hadoop, --overwrite requires an output in S3',
+      `Remove it, and delete the old output first: lisping hdfs rm ${options.output} --recursive`,
+    );
+  }
   if (options?.output !== undefined) return;
   throw usageError(
     'The submit() option "output" is required',

@@ -26,15 +26,17 @@ export interface ClusterOptions {
 /** The options of `submit()`. Relative HDFS paths start at the user's home directory. */
 export interface SubmitOptions extends ClusterOptions {
   /**
-   * Files, directories, globs or comma-separated lists in HDFS. Omit it for a job with a `source`. For a
+   * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
    * program with named inputs, an object gives the paths of each.
    */
   readonly input?:
     string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
-  /** The output directory in HDFS. It must not exist. */
+  /** The output directory in HDFS or S3. It must not exist, unless `overwrite` is set. */
   readonly output: string;
+  /** Replaces an output directory in S3 once the job has succeeded. It is an error for HDFS. [default: false] */
+  readonly overwrite?: boolean | undefined;
   /** Also downloads the output to this local directory, which must not exist. */
   readonly fetch?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
@@ -45,13 +47,13 @@ export interface SubmitOptions extends ClusterOptions {
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The side files for `context.file()`: a local path or an HDFS URL for each name. */
+  /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** Environment variables for the tasks. [default: `{ TZ: 'UTC' }`] */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Fails with `LISPING_E_STRICT`, and leaves no output, if there are warnings. [default: false] */
   readonly strict?: boolean | undefined;
-  /** Kills the application and removes its files. Output that is already complete stays in HDFS. */
+  /** Kills the application and removes its files. Output that is already complete stays. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */
   readonly onProgress?: ((progress: SubmitProgress) => void) | undefined;

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { CallerWatch, inputArguments } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
+import { isS3 } from '@lisping/io';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
 import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
@@ -72,6 +73,7 @@ export class JobSubmission {
       inputs: inputArguments(options.input),
       recursive: options.recursive ?? false,
       output: options.output,
+      overwrite: options.overwrite,
       compress: options.compress,
       splitBytes: options.splitBytes ?? null,
       parameters: options.parameters ?? {},
@@ -112,7 +114,10 @@ export class JobSubmission {
       case 'running':
         return this.#killFailed('YARN did not confirm the kill');
       case 'succeeded': {
-        const hint = 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
+        const { output } = this.#options;
+        const hint = isS3(output)
+          ? `The complete output is in ${output}.`
+          : 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
         return this.#interrupted(`after ${this.application} had succeeded`, hint);
       }
       case 'pending':

@@ -8,7 +8,7 @@ import type { SubmitOptions } from './options.ts';
  * `--json` reports: the parts, counters, warnings and YARN applications. Like the command, it takes
  * the cluster's configuration and the credentials from the environment.
  *
- * The job keeps running if the process exits. To stop it, abort `signal` and wait for the promise,
+ * The job keeps running if the process exits, but an output in S3 is then not committed. To stop it, abort `signal` and wait for the promise,
  * which rejects once the application is killed and its files are removed. An exception in a callback
  * stops the job in the same way, and becomes the reason of the rejection.
  *

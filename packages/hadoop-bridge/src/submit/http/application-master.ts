@@ -13,7 +13,7 @@ export interface MasterOptions {
   readonly resources: readonly Resource[];
   /** Archives to unpack for the application master. */
   readonly archives: readonly Resource[];
-  /** Tokens and secrets for the containers, on a kerberized cluster. */
+  /** Tokens and secrets for the containers, with Kerberos or S3. */
   readonly credentials?: object;
 }
 

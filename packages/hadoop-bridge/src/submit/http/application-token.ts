@@ -10,6 +10,7 @@ import {
   type Configuration,
   type HdfsOptions,
 } from '@lisping/hdfs';
+import { S3_SECRET_NAME } from '../../streaming/plan.ts';
 
 const PRINCIPAL = 'yarn.resourcemanager.principal';
 
@@ -56,11 +57,16 @@ export async function getApplicationToken(
   });
 }
 
-/** The `credentials` of a submission: the token, and a key with which reducers sign their fetches. */
-export function credentialsOf(token: string): object {
-  const shuffleKey = randomBytes(8).toString('base64url');
+/**
+ * The `credentials` of a submission: the token, a key with which reducers sign their fetches, and the
+ * credentials for S3. YARN gives them to the containers in a private file.
+ */
+export function credentialsOf(token: string | null, s3: string | undefined): object {
+  const secrets = [{ key: 'MapReduceShuffleToken', value: randomBytes(8).toString('base64url') }];
+  if (s3 !== undefined)
+    secrets.push({ key: S3_SECRET_NAME, value: Buffer.from(s3).toString('base64url') });
   return {
-    tokens: { entry: [{ key: 'hdfs', value: token }] },
-    secrets: { entry: [{ key: 'MapReduceShuffleToken', value: shuffleKey }] },
+    tokens: { entry: token === null ? [] : [{ key: 'hdfs', value: token }] },
+    secrets: { entry: secrets },
   };
 }

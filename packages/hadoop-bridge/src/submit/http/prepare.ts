@@ -1,7 +1,7 @@
 // Stages a job in HDFS over HTTP and builds its YARN submission. It needs no local Java or Hadoop.
 import { isLispingError, type ErrorCode, type InputFile } from '@lisping/core';
 import type { Hdfs } from '@lisping/hdfs';
-import { inParallel } from '@lisping/io';
+import { inParallel, isS3 } from '@lisping/io';
 import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication } from '../../yarn/resource-manager.ts';
@@ -96,7 +96,7 @@ async function uploadAll(
     name: job.name,
     queue: job.queue,
     cluster,
-    ...(token !== null && { credentials: credentialsOf(token) }),
+    ...((token ?? job.s3Credentials) && { credentials: credentialsOf(token, job.s3Credentials) }),
     memoryMax: application.memoryMax,
     resources: own.map((file) => resourceOf(staging, file)),
     archives: archives.filter(({ name }) => name === cluster.framework?.name),
@@ -109,7 +109,7 @@ const LOOKUPS = 16;
 async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Promise<FileSplit[]> {
   const { files, splits, manifest } = input;
   const hosts = await inParallel(LOOKUPS, files, async (file) =>
-    file.size > 0 ? await hostsOf(hdfs, file) : null,
+    file.size > 0 && !isS3(file.path) ? await hostsOf(hdfs, file) : null,
   );
   return splits.map(({ file, start, length }, task) => {
     // A split gets the line that starts just after its first byte, and the first split gets line 0.

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
-import type { Hdfs } from '@lisping/hdfs';
-import { localFileSystem } from '@lisping/io';
+import { localFileSystem, type FileRef } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
 import { readParts } from './parts.ts';
 
@@ -15,9 +14,9 @@ const here = mkdtempSync(join(tmpdir(), 'lisping-fetch-'));
 afterAll(() => rmSync(here, { recursive: true }));
 
 /** A fake HDFS with slow files in /out. Reading the file named `broken` fails. */
-function hdfsWith(names: readonly string[], broken?: string): Hdfs {
-  const list = names.map((name) => ({ path: `/out/${name}`, kind: 'file', length: 1 }));
-  const open = async function* (path: string): AsyncGenerator<Buffer> {
+function hdfsWith(names: readonly string[], broken?: string): Parameters<typeof readParts>[0] {
+  const status = { kind: 'file', size: 1, version: '1' } as const;
+  const read = async function* ({ path }: FileRef): AsyncGenerator<Buffer> {
     for (let chunk = 0; chunk < 20; chunk++) {
       await sleep(1);
       if (path === `/out/${broken}` && chunk === 2)
@@ -26,8 +25,7 @@ function hdfsWith(names: readonly string[], broken?: string): Hdfs {
       yield path.endsWith('.gz') ? gzipSync(line) : line;
     }
   };
-  // The cast is safe: readParts calls no other method.
-  return { list: () => Promise.resolve(list), open } as unknown as Hdfs;
+  return { list: async () => names.map((name) => ({ name, status })), read };
 }
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);

@@ -1,6 +1,5 @@
 // Reads the parts of a finished job once, to count and hash them and optionally to download them.
 import { createHash } from 'node:crypto';
-import { basename } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import {
@@ -11,11 +10,11 @@ import {
   type AnyJob,
   type ErrorCode,
 } from '@lisping/core';
-import type { FileStatus, Hdfs } from '@lisping/hdfs';
-import { committing, inParallel, type OutputCommitter } from '@lisping/io';
+import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
+import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
 import { createRecordCounter } from './record-counter.ts';
 
-/** A part of the output in HDFS. */
+/** A part of the output in HDFS or S3. */
 export interface HdfsPart {
   /** The path within the output, such as `part-00000`. */
   readonly name: string;
@@ -26,6 +25,8 @@ export interface HdfsPart {
   /** The SHA-256 of the file in hexadecimal, or null if the output was too large to read. */
   readonly sha256: string | null;
 }
+
+type Files = Pick<FileSystem, 'list' | 'read'>;
 
 const CONCURRENCY = 4;
 /** Output larger than this is not downloaded merely to count and hash it. */
@@ -51,17 +52,17 @@ interface ReadPartsOptions {
   readonly stop: AbortSignal;
 }
 
-/** Reads the parts of a finished job, and returns them in order. */
+/** Reads the parts of a finished job, and returns them in order. `output` is a URL. */
 export async function readParts(
-  hdfs: Hdfs,
+  files: Files,
   output: string,
   reading: ReadPartsOptions,
 ): Promise<HdfsPart[]> {
   try {
-    return await readAllParts(hdfs, output, reading);
+    return await readAllParts(files, output, reading);
   } catch (error) {
     throw isLispingError(error) && !UNWRAPPED_CODES.includes(error.code)
-      ? fetchError(error)
+      ? fetchError(error, output)
       : error;
   }
 }
@@ -73,64 +74,78 @@ const UNWRAPPED_CODES: readonly ErrorCode[] = [
 ];
 
 /** Points out that the job succeeded, so that the user does not rerun it. */
-function fetchError(error: LispingError): LispingError {
+function fetchError(error: LispingError, output: string): LispingError {
   const { code, message, hint } = error;
-  const text = `The job succeeded and its output is complete in HDFS, but fetching it failed. ${message}`;
+  const text = `The job succeeded and its output is complete in ${isS3(output) ? 'S3' : 'HDFS'}, but fetching it failed. ${message}`;
   return new LispingError(code, text, { hint, cause: error });
 }
 
 interface StoredPart extends Pick<WrittenOutput, 'format'> {
   readonly name: string;
-  readonly status: FileStatus;
+  readonly file: FileRef;
 }
 
-async function readAllParts(
-  hdfs: Hdfs,
+/** Lists the parts in order, and checks their number and names. `output` is a URL. */
+export async function findParts(
+  files: Files,
   output: string,
-  { outputs, compress, fetch, stop }: ReadPartsOptions,
-): Promise<HdfsPart[]> {
+  { outputs, compress }: Pick<ReadPartsOptions, 'outputs' | 'compress'>,
+): Promise<StoredPart[]> {
   const parts: StoredPart[] = [];
   for (const { directory, count, format } of outputs) {
     const path = directory === '' ? output : `${output}/${directory}`;
-    const files = await listParts(hdfs, path, count === null);
-    if (count !== null) assertPartCount(path, files.length, count);
-    assertCompression(files, compress);
+    const found = await listParts(files, path, count === null);
+    if (count !== null)
+      assertPartCount(isS3(path) ? path : splitOrigin(path)[1], found.length, count);
+    assertCompression(found, compress);
     const inner = isOutputFormat(format) ? (format.archived ?? format) : format;
-    for (const status of files)
-      parts.push({ name: status.path.slice(output.length + 1), status, format: inner });
+    for (const file of found)
+      parts.push({ name: file.location.slice(output.length + 1), file, format: inner });
   }
-  parts.sort((a, b) => compareStrings(a.name, b.name));
+  return parts.sort((a, b) => compareStrings(a.name, b.name));
+}
+
+async function readAllParts(
+  files: Files,
+  output: string,
+  reading: ReadPartsOptions,
+): Promise<HdfsPart[]> {
+  const { fetch, stop } = reading;
+  const parts = await findParts(files, output, reading);
   const readAll = async (): Promise<HdfsPart[]> => {
     const read = await inParallel(CONCURRENCY, parts, (part, failed) =>
-      readPart(hdfs, part, fetch, AbortSignal.any([stop, failed])),
+      readPart(files, part, fetch, AbortSignal.any([stop, failed])),
     );
-    if (stop.aborted && fetch !== null) throw interruptedError(output);
+    if (stop.aborted && fetch !== null) throw interruptedError(splitOrigin(output)[1]);
     return read;
   };
   if (fetch !== null) return await committing(fetch, readAll);
-  if (parts.reduce((sum, { status }) => sum + status.length, 0) <= READ_BYTES_MAX)
-    return await readAll();
-  return parts.map(({ name, status }) => ({
+  if (parts.reduce((sum, { file }) => sum + file.size, 0) <= READ_BYTES_MAX) return await readAll();
+  return parts.map(({ name, file }) => ({
     name,
-    bytes: status.length,
+    bytes: file.size,
     records: null,
     sha256: null,
   }));
 }
 
-async function listParts(hdfs: Hdfs, directory: string, recursive: boolean): Promise<FileStatus[]> {
-  const entries = await hdfs.list(directory);
-  const below = entries.filter(({ kind }) => recursive && kind === 'directory');
-  const nested: FileStatus[][] = [];
-  for (const { path } of below) nested.push(await listParts(hdfs, path, true));
-  return [
-    ...entries.filter(({ kind, path }) => kind === 'file' && basename(path).startsWith('part-')),
-    ...nested.flat(),
-  ];
+async function listParts(files: Files, directory: string, recursive: boolean): Promise<FileRef[]> {
+  const entries = await files.list(directory);
+  // In S3, a directory without files does not exist.
+  if (entries === null && !isS3(directory))
+    throw new LispingError('LISPING_E_HDFS_MISSING', `${splitOrigin(directory)[1]} was deleted`);
+  const found: FileRef[][] = [];
+  for (const { name, status } of entries ?? []) {
+    const location = `${directory}/${name}`;
+    if (status?.kind === 'file' && name.startsWith('part-')) found.push([fileAt(location, status)]);
+    if (status?.kind === 'directory' && recursive)
+      found.push(await listParts(files, location, true));
+  }
+  return found.flat();
 }
 
 /** Lisping sets the output compression, but a cluster can override it. */
-function assertCompression(parts: readonly FileStatus[], compress: 'gzip' | undefined): void {
+function assertCompression(parts: readonly FileRef[], compress: 'gzip' | undefined): void {
   const expected = compress === undefined ? /\/part-\d+$/ : /\/part-\d+\.gz$/;
   const other = parts.find(({ path }) => !expected.test(path));
   if (other === undefined) return;
@@ -150,8 +165,8 @@ export function assertPartCount(output: string, found: number, count: number): v
 }
 
 async function readPart(
-  hdfs: Hdfs,
-  { name, status, format }: StoredPart,
+  files: Files,
+  { name, file, format }: StoredPart,
   fetch: OutputCommitter | null,
   stop: AbortSignal,
 ): Promise<HdfsPart> {
@@ -164,8 +179,8 @@ async function readPart(
       : null;
     const ended = gunzip && finished(gunzip);
     ended?.catch(() => undefined); // awaited below
-    for await (const chunk of chunksOf(hdfs, status)) {
-      if (stop.aborted) throw interruptedError(status.path);
+    for await (const chunk of chunksOf(files, file)) {
+      if (stop.aborted) throw interruptedError(file.path);
       hash.update(chunk);
       if (gunzip === null) records.add(chunk);
       else await Promise.race([ended, new Promise((resolve) => gunzip.write(chunk, resolve))]);
@@ -176,16 +191,18 @@ async function readPart(
   };
   if (fetch !== null) await fetch.commitTask([{ name, content }]);
   else for await (const _ of content());
-  return { name, bytes: status.length, records: records.count(), sha256: hash.digest('hex') };
+  return { name, bytes: file.size, records: records.count(), sha256: hash.digest('hex') };
 }
 
-async function* chunksOf(hdfs: Hdfs, status: FileStatus): AsyncGenerator<Uint8Array> {
+async function* chunksOf(files: Files, file: FileRef): AsyncGenerator<Uint8Array> {
   try {
-    yield* hdfs.open(status.path, { status });
+    yield* files.read(file, { start: 0, length: file.size });
   } catch (error) {
     if (!isLispingError(error)) throw error;
-    const { code, message, hint } = error;
-    const text = `Cannot read ${status.path}: ${message}`;
+    // The file is not an input, so the file system's own error says more.
+    const isChanged = error.code === 'LISPING_E_INPUT_CHANGED';
+    const { code, message, hint } = isChanged && isLispingError(error.cause) ? error.cause : error;
+    const text = `Cannot read ${file.path}: ${message}`;
     throw new LispingError(code, text, { hint, cause: error });
   }
 }

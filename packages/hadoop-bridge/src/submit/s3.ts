@@ -1,0 +1,61 @@
+// S3 in a submission. Tasks read and upload its objects themselves, so the cluster needs no S3 library.
+import { LispingError } from '@lisping/core';
+import type { InputArgument } from '@lisping/driver';
+import { inParallel, isS3, readAll, type FileRef, type FileSystem } from '@lisping/io';
+import type { PendingUpload, S3Committer, S3FileSystem } from '@lisping/s3';
+import type { Via } from './route.ts';
+
+const CONCURRENCY = 8;
+
+interface Paths {
+  readonly inputs: readonly InputArgument[];
+  readonly output: string;
+  readonly files?: Readonly<Record<string, string>>;
+}
+
+/** @throws LISPING_E_USAGE if the route is the `hadoop` command, and a path is in S3. */
+export function assertRouteServesS3(via: Via | null, { inputs, output, files = {} }: Paths): void {
+  const lists = inputs.map((each) =>
+    typeof each === 'object' && 'source' in each ? each.source : each,
+  );
+  const usesS3 =
+    [output, ...Object.values(files)].some(isS3) ||
+    lists.some((list) => typeof list === 'string' && /(^|[,=])s3:\/\//.test(list));
+  if (via !== 'cli' || !usesS3) return;
+  const message =
+    'Cannot use s3:// with `--via cli`: the job configuration would expose the credentials';
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: 'Submit with `--via http` and `--resource-manager URL`, or copy the data to HDFS.',
+  });
+}
+
+/** Returns a function that connects to a bucket once. The client is loaded on first use. */
+export function lazyS3(
+  environment: NodeJS.ProcessEnv,
+  onWait: (message: string) => void,
+): (origin: string) => Promise<S3FileSystem> {
+  const buckets = new Map<string, Promise<S3FileSystem>>();
+  const load = async () => (await import('@lisping/s3')).s3Connector({ environment, onWait });
+  let connector: ReturnType<typeof load> | undefined;
+  return (origin) => {
+    if (!buckets.has(origin))
+      buckets.set(
+        origin,
+        (connector ??= load()).then((connect) => connect(origin, null)),
+      );
+    return buckets.get(origin)!;
+  };
+}
+
+/** Commits the uploads that `receipts` describe. Hadoop has kept only those of successful attempts. */
+export async function commitUploads(
+  committer: S3Committer,
+  files: FileSystem,
+  receipts: readonly FileRef[],
+): Promise<void> {
+  await inParallel(CONCURRENCY, receipts, async (file) => {
+    const text = Buffer.from(await readAll(files, file)).toString();
+    committer.addUpload(JSON.parse(text) as PendingUpload); // written by uploadPart
+  });
+  await committer.commitJob();
+}

@@ -1,0 +1,203 @@
+// The file system and its committer on a real SeaweedFS.
+// @module-tag long
+import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
+import { committing, fileAt, findFiles, inParallel, readAll, type FileRef } from '@lisping/io';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import {
+  contentOf,
+  testCommitter,
+  testFileSystem,
+  treeOf,
+  type WithFileSystem,
+} from '../../io/test/support/contract.ts';
+import { s3Connector, type S3FileSystem } from '../src/index.ts';
+import { lacksSeaweedFs, startProxy, startSeaweedFs, type S3Server } from './support/seaweedfs.ts';
+
+const hasCode = (code: string): unknown => expect.objectContaining({ code });
+
+describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
+  let server: S3Server;
+  let files: S3FileSystem;
+  let [key, root] = ['', ''];
+  const connect = async (environment = server.env, origin = 's3://lake') => {
+    const connected = await s3Connector({ environment, onWait() {} })(origin, null);
+    onTestFinished(() => connected.close?.());
+    return connected;
+  };
+  const put = async (name: string, body: string | Buffer, headers = {}): Promise<void> =>
+    expect((await server.fetch(`${key}/${name}`, { method: 'PUT', body, headers })).ok).toBe(true);
+  const fileOf = async (name: string): Promise<FileRef> =>
+    fileAt(`${root}/${name}`, (await files.status(`${root}/${name}`))!);
+  const stage = async (text: string, overwrite: boolean, through = files) => {
+    const committer = await through.committer(root, overwrite);
+    await committer.setupJob();
+    await committer.commitTask([{ name: `day=${text}/part-00000`, content: contentOf(text) }]);
+    return committer;
+  };
+
+  beforeAll(async () => void (server = await startSeaweedFs()), 180_000);
+  afterAll(() => server.stop());
+  beforeEach(async () => {
+    key = randomUUID();
+    root = `s3://lake/${key}`;
+    files = await connect();
+  });
+
+  const withFileSystem: WithFileSystem = (use) => use(files, root);
+  describe('file system', () => testFileSystem(withFileSystem));
+  describe('committer', () => testCommitter(withFileSystem, ['_STARTED']));
+
+  test('expands a glob over several pages of a listing', async () => {
+    const names = Array.from({ length: 1010 }, (_, n) => `${1000 + n} <&'(>.csv`);
+    await inParallel(8, [...names, 'x.txt'], (name) => put(encodeURIComponent(name), 'a'));
+    const found = await findFiles(files, `${root}/*.csv`);
+    expect(found.map(({ path }) => path)).toEqual(names.map((name) => `/${key}/${name}`));
+    expect(await readAll(files, found[0]!)).toEqual(Uint8Array.of(97));
+  });
+
+  test('skips a directory whose objects another client has deleted', async () => {
+    for (const name of ['a/1', 'b/1']) await put(name, 'x');
+    await server.fetch(`${key}/a/1`, { method: 'DELETE' });
+    const found = await findFiles(files, root, { recursive: true });
+    expect(found.map(({ location }) => location)).toEqual([`${root}/b/1`]);
+  });
+
+  test('reads the stored bytes of an object with a Content-Encoding', async () => {
+    const bytes = gzipSync('text');
+    await put('a.gz', bytes, { 'content-encoding': 'gzip' });
+    expect(Buffer.from(await readAll(files, await fileOf('a.gz')))).toEqual(bytes);
+  });
+
+  test('uploads each part of a large file before it reads far beyond it', async () => {
+    let [produced, hash] = [0, createHash('sha256')];
+    const producedAtPart: number[] = [];
+    const { env } = await startProxy(server, ({ line }, forward) => {
+      if (line.includes('partNumber')) producedAtPart.push(produced);
+      return forward();
+    });
+    await (
+      await connect(env)
+    ).create(`${root}/a`, async function* () {
+      while (produced < 20) {
+        const chunk = randomBytes(1_000_000);
+        hash.update(chunk);
+        produced++;
+        yield chunk;
+      }
+    });
+    expect(producedAtPart).toEqual([9, 17, 20]);
+    const stored = Buffer.from(await (await server.fetch(`${key}/a`)).arrayBuffer());
+    expect(createHash('sha256').update(stored).digest('hex')).toBe(hash.digest('hex'));
+  });
+
+  test('reads many ranges over one connection', async () => {
+    await put('a', '0123456789');
+    const proxy = await startProxy(server, (_, forward) => forward());
+    const [through, file] = [await connect(proxy.env), await fileOf('a')];
+    for (let start = 0; start < 10; start++) {
+      for await (const chunk of through.read(file, { start, length: 1 })) {
+        expect(String(chunk)).toBe(String(start));
+        if (start % 2 === 0) break;
+      }
+    }
+    expect(proxy.connections).toBe(1);
+  });
+
+  test('resumes a read that is cut off, unless the object was replaced', async () => {
+    const bytes = randomBytes(10_000);
+    await put('a', bytes);
+    let onCut = async (): Promise<void> => {};
+    const { env } = await startProxy(server, async ({ response }, forward) => {
+      const reply = await forward();
+      const start = (await buffer(reply)).subarray(0, 1000);
+      await onCut();
+      response
+        .writeHead(reply.statusCode!, reply.headers)
+        .write(start, () => response.socket?.end());
+      return null;
+    });
+    const [through, file] = [await connect(env), await fileOf('a')];
+    expect(Buffer.from(await readAll(through, file))).toEqual(bytes);
+    onCut = () => put('a', randomBytes(10_000));
+    await expect(readAll(through, file)).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
+  });
+
+  test.each(['lost', 'throttled'])(
+    'commits if the first response to each request is %s',
+    async (how) => {
+      let count = 0;
+      const { env } = await startProxy(server, async ({ line, response }, forward) => {
+        if (count++ % 2 === 1) return await forward();
+        if (how === 'lost') await forward().then(() => response.destroy());
+        else
+          response
+            .writeHead(line.startsWith('POST') ? 200 : 503)
+            .end('<Error><Code>SlowDown</Code></Error>');
+        return null;
+      });
+      await (await stage('a', false, await connect(env))).commitJob();
+      expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=a/part-00000': 'a' });
+      expect(await server.pending(key)).toEqual([]);
+    },
+  );
+
+  test('of jobs that race for a directory, exactly one commits', async () => {
+    const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
+    const committers = await Promise.all(texts.map(() => files.committer(root, false)));
+    const commit = (at: number): Promise<void> =>
+      committing(committers[at]!, () =>
+        committers[at]!.commitTask([{ name: `part-0000${at}`, content: contentOf(texts[at]!) }]),
+      );
+    const results = await Promise.allSettled([0, 1, 2, 3, 4].map(commit));
+    // This one starts after the winner has released its claim.
+    results.push(...(await Promise.allSettled([commit(5)])));
+    const winner = results.findIndex(({ status }) => status === 'fulfilled');
+    expect(results.toSpliced(winner, 1)).toEqual(
+      Array(5).fill({ status: 'rejected', reason: hasCode('LISPING_E_OUTPUT_EXISTS') }),
+    );
+    expect(await treeOf(files, root)).toEqual({
+      _SUCCESS: '',
+      [`part-0000${winner}`]: texts[winner],
+    });
+  });
+
+  test('a job that loses its claim during the commit writes no _SUCCESS', async () => {
+    let second: Awaited<ReturnType<typeof stage>> | undefined;
+    const { env } = await startProxy(server, async ({ line }, forward) => {
+      const reply = await forward();
+      if (/^POST .*uploadId/.test(line)) second = await stage('b', true);
+      return reply;
+    });
+    const first = await stage('a', false, await connect(env));
+    await expect(first.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
+    await first.abortJob();
+    expect(await files.status(`${root}/_SUCCESS`)).toBeNull();
+    await second!.commitJob();
+    expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=b/part-00000': 'b' });
+  });
+
+  test('a commit that fails removes the files that it has published', async () => {
+    const { env } = await startProxy(server, async ({ line, response }, forward) => {
+      if (!/^PUT .*_SUCCESS/.test(line)) return await forward();
+      response.writeHead(403).end();
+      return null;
+    });
+    const committer = await stage('a', false, await connect(env));
+    await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_S3_DENIED'));
+    await committer.abortJob();
+    expect(await files.status(root)).toBeNull();
+  });
+
+  test('publishes only the uploads that were added, and aborts the others', async () => {
+    const committer = await files.committer(root, false);
+    await committer.setupJob();
+    committer.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
+    await files.upload(`${root}/part-00000`, contentOf('lost'));
+    expect(await server.pending(key)).toHaveLength(2);
+    await committer.commitJob();
+    expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'part-00000': 'won' });
+    expect(await server.pending(key)).toEqual([]);
+  });
+});
