@@ -32,7 +32,8 @@ const FIRST_PART_BYTES = 8 * 1024 * 1024;
 const PARTS_PER_SIZE = 2000;
 
 const unquote = (etag = ''): string => etag.replace(/^(W\/)?"|"$/g, '');
-const listOf = <T extends v.ObjectEntries>(entries: T) => v.optional(v.array(v.object(entries)), []);
+const listOf = <T extends v.ObjectEntries>(entries: T) =>
+  v.optional(v.array(v.object(entries)), []);
 const ObjectPage = v.object({
   Contents: listOf({ Key: v.string(), Size: v.string(), ETag: v.optional(v.string()) }),
   CommonPrefixes: listOf({ Prefix: v.string() }),
@@ -71,7 +72,7 @@ export class Bucket {
   ): Promise<{ objects: StoredObject[]; prefixes: string[] }> {
     const [objects, prefixes] = [[] as StoredObject[], [] as string[]];
     const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
-    for (let next = {}; ; ) {
+    for (let next = {}; ;) {
       const query = { 'list-type': '2', prefix, ...options, ...next };
       const request = { method: 'GET', key: '', query } as const;
       const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
@@ -195,7 +196,7 @@ export class Bucket {
   /** Lists the uploads below `prefix` that are neither completed nor aborted. */
   async listUploads(prefix: string): Promise<UploadId[]> {
     const uploads: UploadId[] = [];
-    for (let next = {}; ; ) {
+    for (let next = {}; ;) {
       const request = { method: 'GET', key: '', query: { uploads: '', prefix, ...next } } as const;
       const page = await this.#parse(request, 'ListMultipartUploadsResult', UploadPage);
       uploads.push(...page.Upload.map(({ Key, UploadId }) => ({ key: Key, uploadId: UploadId })));
@@ -226,7 +227,7 @@ export function pathError(message: string): LispingError {
 async function* partsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   let [part, filled, count] = [Buffer.allocUnsafe(FIRST_PART_BYTES), 0, 0];
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (filled === part.length) {
         yield part;
         filled = 0;

@@ -82,7 +82,8 @@ export async function s3Committer(options: CommitterOptions): Promise<S3Committe
       // The status would not tell: a retry is refused if the first attempt has taken effect.
       if (!(await holdsClaim())) throw claimedError();
       // Another job may have committed, and released its claim, since the directory was examined.
-      if (overwrite !== true && (await contents()).length > 0) throw createdMeanwhileError(location);
+      if (overwrite !== true && (await contents()).length > 0)
+        throw createdMeanwhileError(location);
       await sweep();
       stage = 'staging';
     },

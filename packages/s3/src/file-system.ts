@@ -78,7 +78,8 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       entries.delete(prefix);
       for (const key of prefixes.map((each) => each.slice(0, -1))) {
         const path = bucket.client.locationOf(key);
-        if (key === prefix) throw pathError(`The keys that start with ${path}/ have an empty segment`);
+        if (key === prefix)
+          throw pathError(`The keys that start with ${path}/ have an empty segment`);
         if (entries.get(key)?.size) throw pathError(`${path} is both an object and a directory`);
         entries.set(key, DIRECTORY);
       }
@@ -93,7 +94,10 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
     async delete(location) {
       const key = keyOf(location);
       const { objects } = await bucket.list(prefixOf(key), 'deep');
-      await bucket.deleteAll(key, objects.map((object) => object.key));
+      await bucket.deleteAll(
+        key,
+        objects.map((object) => object.key),
+      );
       if (key !== '') await bucket.delete(key);
     },
 

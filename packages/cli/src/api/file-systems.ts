@@ -24,7 +24,9 @@ export function connector(
     const [scheme] = origin.split(':');
     if (scheme === 's3') {
       s3 ??= import('@lisping/s3').then(({ s3Connector }) => s3Connector({ environment, onWait }));
-      return await (await s3)(origin, credentials);
+      return await (
+        await s3
+      )(origin, credentials);
     }
     if (!['hdfs', 'webhdfs', 'swebhdfs'].includes(scheme!)) {
       throw new LispingError('LISPING_E_USAGE', `Unsupported URI scheme "${scheme}"`, {
