@@ -78,6 +78,10 @@ export interface FileSystem {
   close?(): Promise<void>;
 }
 
+export function isS3(location: string): boolean {
+  return location.startsWith('s3://');
+}
+
 /** Reads a range of a file into memory, as far as it lies within the file. [default: all of it] */
 export async function readAll(
   files: Pick<FileSystem, 'read'>,

@@ -1,6 +1,12 @@
 // Selects the file system of a location by its URL scheme, and connects to it on first use.
 import { assert, isUrl, parseJson, type ByteRange } from '@lisping/core';
-import type { Content, FileRef, FileSystem, RandomAccessFile } from './file-system.ts';
+import {
+  isS3,
+  type Content,
+  type FileRef,
+  type FileSystem,
+  type RandomAccessFile,
+} from './file-system.ts';
 import { localFileSystem } from './local/file-system.ts';
 import { MEMORY, MemoryFileSystem } from './memory.ts';
 
@@ -20,10 +26,6 @@ export function splitOrigin(location: string): [origin: string, path: string] {
   if (!isUrl(location)) return ['', location];
   const end = `${location}/`.indexOf('/', location.indexOf('://') + '://'.length);
   return [location.slice(0, end), location.slice(end) || '/'];
-}
-
-export function isS3(location: string): boolean {
-  return location.startsWith('s3://');
 }
 
 /** Returns what a result of `delegate` has for the origin of `location`. */

@@ -8,6 +8,7 @@ export {
 } from './errors.ts';
 export {
   committing,
+  isS3,
   readAll,
   type Content,
   type DirectoryEntry,
@@ -24,7 +25,6 @@ export {
   credentialsFor,
   type FileSystemSettings,
   FileSystems,
-  isS3,
   splitOrigin,
   withoutKeys,
 } from './file-systems.ts';

@@ -2,8 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { posix, sep } from 'node:path';
 import { isUrl, LispingError } from '@lisping/core';
-import type { FileSystem } from './file-system.ts';
-import { isS3 } from './file-systems.ts';
+import { isS3, type FileSystem } from './file-system.ts';
 
 /** The files that Lisping and Hadoop write, including Hadoop's .crc checksums. */
 const OUTPUT_FILE =

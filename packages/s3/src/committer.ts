@@ -2,7 +2,7 @@
 // final keys without completing the uploads. The commit completes them, and writes _SUCCESS last.
 // From setup to commit, the object _STARTED claims the directory. It holds the id of its owner.
 import { randomUUID } from 'node:crypto';
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { assertReplaceable, CLAIM, createdMeanwhileError, inParallel } from '@lisping/io';
 import type { FileSystem, OutputCommitter } from '@lisping/io';
 import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
@@ -67,8 +67,10 @@ export async function s3Committer(options: CommitterOptions): Promise<S3Committe
       },
     );
 
-  if (overwrite !== true && (await bucket.head(claim).catch(() => null))) throw claimedError();
-  await assertReplaceable(files, location, overwrite);
+  await assertReplaceable(files, location, overwrite).catch(async (error: unknown) => {
+    const exists = overwrite !== true && errorCode(error) === 'LISPING_E_OUTPUT_EXISTS';
+    throw exists && (await bucket.head(claim)) !== null ? claimedError() : error;
+  });
   return {
     workspace: location,
     staging: location,

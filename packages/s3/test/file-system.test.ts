@@ -71,7 +71,8 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   });
 
   test('uploads each part of a large file before it reads far beyond it', async () => {
-    let [produced, hash] = [0, createHash('sha256')];
+    const hash = createHash('sha256');
+    let produced = 0;
     const producedAtPart: number[] = [];
     const { env } = await startProxy(server, ({ line }, forward) => {
       if (line.includes('partNumber')) producedAtPart.push(produced);
@@ -90,6 +91,16 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(producedAtPart).toEqual([9, 17, 20]);
     const stored = Buffer.from(await (await server.fetch(`${key}/a`)).arrayBuffer());
     expect(createHash('sha256').update(stored).digest('hex')).toBe(hash.digest('hex'));
+  });
+
+  test('signs for the region that the server names', async () => {
+    await put('a', 'abc');
+    const { env } = await startProxy(server, async ({ response }, forward) => {
+      if (response.req.headers.authorization!.includes('/eu-north-1/')) return await forward();
+      response.writeHead(301, { 'x-amz-bucket-region': 'eu-north-1' }).end();
+      return null;
+    });
+    expect(await (await connect(env)).status(`${root}/a`)).toMatchObject({ size: 3 });
   });
 
   test('reads many ranges over one connection', async () => {

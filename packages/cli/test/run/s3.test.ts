@@ -117,6 +117,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(await server.pending('killed/')).toHaveLength(1);
     expect(parseJson(await lisping({}, 'run', ...JOB, ...output))['error']).toMatchObject({
       code: 'LISPING_E_OUTPUT_EXISTS',
+      message: expect.stringContaining('is claimed'),
       hint: expect.stringContaining('--overwrite'),
     });
     expect(await outputOf('killed', 'run', ...JOB, '--overwrite')).toEqual(JOB_OUTPUT);

@@ -10,8 +10,8 @@ import {
 } from '@lisping/core';
 import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
-import type { FileRef, FileStatus, FileSystem } from '../file-system.ts';
-import { isS3, splitOrigin } from '../file-systems.ts';
+import { isS3, type FileRef, type FileStatus, type FileSystem } from '../file-system.ts';
+import { splitOrigin } from '../file-systems.ts';
 import { inParallel } from '../in-parallel.ts';
 
 type Listing = Pick<FileSystem, 'status' | 'list'>;
