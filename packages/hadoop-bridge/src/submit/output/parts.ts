@@ -95,9 +95,11 @@ export async function findParts(
   for (const { directory, count, format } of outputs) {
     const path = directory === '' ? output : `${output}/${directory}`;
     const found = await listParts(files, path, count === null);
-    if (count !== null)
+    // Tasks that write archives name and compress their files themselves.
+    if (count !== null) {
       assertPartCount(isS3(path) ? path : splitOrigin(path)[1], found.length, count);
-    assertCompression(found, compress);
+      assertCompression(found, compress);
+    }
     const inner = isOutputFormat(format) ? (format.archived ?? format) : format;
     for (const file of found)
       parts.push({ name: file.location.slice(output.length + 1), file, format: inner });
