@@ -114,7 +114,7 @@ export interface OutputFile {
  * with the new one. If the process dies in that moment, the next committer restores the old output.
  *
  * S3 promises less: a claim is visible from `setupJob` on, and `commitJob` publishes one whole file
- * after the other, with `_SUCCESS` last. It has no `workspace` or `staging` to write to (ADR 51).
+ * after the other, with `_SUCCESS` last. It has no `workspace` or `staging` to write to (ADR 52).
  */
 export interface OutputCommitter {
   /** A hidden directory for temporary files. It exists from `setupJob` until the job has ended. */

@@ -1,4 +1,4 @@
-// Commits an output directory in S3, which has no rename (ADR 51). Tasks upload their files to the
+// Commits an output directory in S3, which has no rename (ADR 52). Tasks upload their files to the
 // final keys without completing the uploads. The commit completes them, and writes _SUCCESS last.
 // From setup to commit, the object _STARTED claims the directory. It holds the id of its owner.
 import { randomUUID } from 'node:crypto';

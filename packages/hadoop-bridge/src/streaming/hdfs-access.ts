@@ -92,7 +92,7 @@ interface Upload {
   readonly compress: 'gzip' | undefined;
   /** The URL of the attempt's directory, whose content Hadoop commits. It does not exist yet. */
   readonly directory: string;
-  /** If set, the files go there, and `directory` gets their pending uploads as JSON (ADR 51). */
+  /** If set, the files go there, and `directory` gets their pending uploads as JSON (ADR 52). */
   readonly s3Output: string | undefined;
   readonly onProgress: () => void;
 }

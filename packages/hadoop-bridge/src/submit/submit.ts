@@ -434,7 +434,7 @@ class Submitter {
     }
   }
 
-  /** Tasks upload the files, and leave receipts for them in HDFS (ADR 51). */
+  /** Tasks upload the files, and leave receipts for them in HDFS (ADR 52). */
   #inS3({ fileSystems, output }: Context, s3: S3Committer): JobCommitter {
     return {
       ...s3,
