@@ -97,7 +97,8 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     },
   );
 
-  test('`check` reads S3', async () => {
+  test('`check` and `head` read S3', async () => {
+    expect(JSON.stringify(await succeed('head', 's3://lake/sales/2.csv'))).toContain('rope');
     expect(await succeed('check', ...TABLE)).toMatchObject({ verdict: 'passed' });
   });
 
