@@ -10,6 +10,7 @@ import {
   type AnyJob,
   type ErrorCode,
 } from '@lisping/core';
+import { runReading } from '@lisping/driver';
 import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
 import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
 import { createRecordCounter } from './record-counter.ts';
@@ -193,7 +194,11 @@ async function readPart(
   };
   if (fetch !== null) await fetch.commitTask([{ name, content }]);
   else for await (const _ of content());
-  return { name, bytes: file.size, records: records.count(), sha256: hash.digest('hex') };
+  const binary = isOutputFormat(format) ? format.binary : undefined;
+  const count = binary
+    ? await runReading(files, file, binary.countRecords(file.size))
+    : records.count();
+  return { name, bytes: file.size, records: count, sha256: hash.digest('hex') };
 }
 
 async function* chunksOf(files: Files, file: FileRef): AsyncGenerator<Uint8Array> {
