@@ -1,10 +1,10 @@
 // The libraries that only some jobs need, which are loaded on first use (ADR 50). Tasks are
 // synchronous, so they cannot use `import()`. For a portable bundle, @lisping/bundle removes the
 // definition of `require`, and esbuild then includes the libraries of the functions in use.
-// oxlint-disable typescript/consistent-type-imports, typescript/no-unsafe-return
+// oxlint-disable typescript/consistent-type-imports
 import { createRequire } from 'node:module';
 
-const require = createRequire(import.meta.url);
+const require = (name: string): never => createRequire(import.meta.url)(name) as never;
 
 export const zlib = (): typeof import('node:zlib') => require('node:zlib');
 export const pako = (): typeof import('pako') => require('pako');

@@ -1,14 +1,15 @@
 // Reads the row groups of a Parquet file. It fetches only the chunks of the columns in use.
-import type { ByteRange, FormatContext, InputFormat, Reading } from '@lisping/core';
+import type { ByteRange, FormatContext, InputFormat, OnRecord, Reading } from '@lisping/core';
 import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
 import type { Project } from '../binary/table-input.ts';
 import { hyparquetAssemble, hyparquetConvert } from '../libraries.ts';
 import type { Column } from '../schema/schema.ts';
+import type { ToRow } from '../schema/typed-values.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { leavesOf, readFooter, type Chunk, type Group } from './footer.ts';
 import { pagesOf, type Page } from './pages.ts';
-import { converterOf, isText } from './values.ts';
+import { converterOf, isText, type Convert } from './values.ts';
 
 /** Levels are then bytes. */
 const DEPTH_MAX = 255;
@@ -44,25 +45,37 @@ export function parquetInput(project: Project): InputFormat<unknown> {
             bytes: bytes.get(chunk)!,
           }));
           const pages = rowsOf({ node, type, chunks, rows: group.rows }, decodeText);
-          return { pages, convert: converterOf(node, type), page: [] as DecodedArray, at: 0 };
+          return { pages, convert: converterOf(node, type), page: [], at: 0 };
         });
-        const fields: unknown[] = cursors.map(() => null);
-        for (let row = 0; row < group.rows; row++) {
-          for (let column = 0; column < cursors.length; column++) {
-            const cursor = cursors[column]!;
-            while (cursor.at === cursor.page.length) {
-              cursor.page = cursor.pages.next().value!;
-              cursor.at = 0;
-            }
-            fields[column] = cursor.convert(cursor.page[cursor.at++] as never);
-          }
-          const offset = offsetInBlock(group, row, group.rows);
-          const record = toRow(fields, offset);
-          if (record !== undefined) emit(record, offset);
-        }
+        emitRows(group, cursors, toRow, emit);
       }
     },
   });
+}
+
+/** The position in the values of one column. */
+interface Cursor {
+  readonly pages: Iterator<DecodedArray, undefined>;
+  readonly convert: Convert;
+  page: DecodedArray;
+  at: number;
+}
+
+function emitRows(group: Group, cursors: Cursor[], toRow: ToRow, emit: OnRecord<unknown>): void {
+  const fields: unknown[] = cursors.map(() => null);
+  for (let row = 0; row < group.rows; row++) {
+    for (let column = 0; column < cursors.length; column++) {
+      const cursor = cursors[column]!;
+      while (cursor.at === cursor.page.length) {
+        cursor.page = cursor.pages.next().value!;
+        cursor.at = 0;
+      }
+      fields[column] = cursor.convert(cursor.page[cursor.at++] as never);
+    }
+    const offset = offsetInBlock(group, row, group.rows);
+    const record = toRow(fields, offset);
+    if (record !== undefined) emit(record, offset);
+  }
 }
 
 /** Reads adjacent chunks with one request. */
