@@ -75,7 +75,7 @@ describe('input', () => {
     ['9999999999999999.99::DECIMAL(18, 2)', '9999999999999999.99', 'number'],
     ['-1234567890123456789012345678.0123456789', '-1234567890123456789012345678.0123456789', 'number'],
     ["chr(65279) || 'é😀'", '\uFEFFé😀', 'string'],
-    ["'\\xFF\\x00'::BLOB", Uint8Array.of(255, 0), null],
+    ["'\\xFF\\x00'::BLOB", Uint8Array.of(255, 0), 'string'],
     ["'00112233-4455-6677-8899-aabbccddeeff'::UUID", '00112233-4455-6677-8899-aabbccddeeff', 'string'],
     ["DATE '1969-12-31'", new Date('1969-12-31'), 'date'],
     ["TIMESTAMP_MS '2026-03-02 08:30:00.123'", new Date('2026-03-02T08:30:00.123Z'), 'date'],
@@ -142,6 +142,8 @@ describe('input', () => {
     });
     const untyped = parquet({ columns: ['shop', 'n'] });
     expect(parse(untyped, file).rows).toEqual([{ shop: 'a/b', n: '2.00' }]);
+    const late = parquet({ columns: ['late'], optional: ['late'] });
+    expect(parse(late, file).rows).toEqual([{ late: null }]);
     expect(() => parse(parquet({ columns: ['N'] }), file)).toThrow('has no column "N"');
     expect(() => parse(parquet({ schema: { late: 'int' } }), file)).toThrow('has no column "late"');
   });
@@ -159,6 +161,11 @@ describe('input', () => {
       rows: [],
       warnings: ['LISPING_W_MALFORMED_RECORD'],
     });
+  });
+
+  test('names the column of a time that a Date cannot hold', async () => {
+    const file = await written("SELECT 'infinity'::TIMESTAMP AS t");
+    expect(() => parse(parquet(), file)).toThrow(`Column "t" in ${file}: A time is outside`);
   });
 
   test('rows do not share the values of a dictionary', async () => {

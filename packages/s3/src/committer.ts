@@ -81,7 +81,7 @@ export async function s3Committer(options: CommitterOptions): Promise<S3Committe
       const headers = overwrite === true ? {} : { 'if-none-match': '*' };
       const body = Buffer.from(id);
       await client.send({ method: 'PUT', key: claim, headers, body, accept: [412] });
-      // The status would not tell: a retry is refused if the first attempt has taken effect.
+      // Status 412 does not prove that another job holds the claim: a retry of our own PUT gets it too.
       if (!(await holdsClaim())) throw claimedError();
       // Another job may have committed, and released its claim, since the directory was examined.
       if (overwrite !== true && (await contents()).length > 0)

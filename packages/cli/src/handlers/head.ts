@@ -1,5 +1,11 @@
 // Implements `lisping head`.
-import { createWarning, LispingError, type FormatContext, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  isUrl,
+  LispingError,
+  type FormatContext,
+  type Warning,
+} from '@lisping/core';
 import { runReading } from '@lisping/driver';
 import { preview } from '@lisping/formats/preview';
 import { FileSystems, findFiles } from '@lisping/io';
@@ -45,6 +51,11 @@ async function show(
   const found = await runReading(fileSystems, file, preview(file, paths, rows, warn));
   const name = /^[\w-]+/.exec(input.split('/').findLast((part) => /^\w[^=*]*$/.test(part)) ?? '');
   const call = formatCall(name?.[0] ?? 'input', found);
-  const result = { file: file.path, ...found, call, warnings };
+  const result = {
+    file: isUrl(file.location) ? file.location : file.path,
+    ...found,
+    call,
+    warnings,
+  };
   return success({ ...result, rows: toJson(found.rows) }, formatHead(result, io.stdout));
 }

@@ -50,13 +50,13 @@ test.concurrent.for([
   [
     'events.jsonl',
     { id: 'bigint', code: 'string?', at: 'date?' },
-    /a guess.*No type of a schema holds: tags\./,
+    /a guess.*A schema has no type for these columns: tags\./,
     '{"id":9007199254740993,"code":"12","at":null}',
   ],
   [
     'avro',
     { id: 'bigint', shop: 'string?', day: 'date' },
-    /^No type of a schema holds: tags\./,
+    /^A schema has no type for these columns: tags\./,
     '{"id":9007199254740992,"shop":null,"day":"2026-03-01T00:00:00.000Z"}',
   ],
   [

@@ -32,7 +32,9 @@ function notAStringError(value: unknown, role: 'key' | 'value'): InvalidValueErr
   const codec = Number.isSafeInteger(value) ? integerCodec : 'json()';
   return new InvalidValueError(
     `expected a string, got ${describeValue(value)}`,
-    `Convert it to a string, or set \`${role}: ${codec}\` in the job.`,
+    typeof value === 'bigint'
+      ? 'Convert it with String().'
+      : `Convert it to a string, or set \`${role}: ${codec}\` in the job.`,
   );
 }
 

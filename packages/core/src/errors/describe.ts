@@ -49,7 +49,7 @@ function describeObject(value: object | null): string {
   if (Array.isArray(value)) return 'an array';
   const name = constructorName(value);
   if (name === undefined || name === 'Object') return 'an object';
-  return /^[AEIOU]/.test(name) ? `an ${name}` : `a ${name}`;
+  return /^(?!Uint)[AEIOU]/.test(name) ? `an ${name}` : `a ${name}`;
 }
 
 function constructorName(value: object): string | undefined {

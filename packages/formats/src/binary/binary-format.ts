@@ -40,7 +40,7 @@ export function binaryFormat<R>({ name, kind, planSplits, read }: BinaryFormat<R
         const isPlain = cause instanceof Error && cause.name === 'Error';
         const problem = isPlain ? cause.message : `it is corrupt (${errorMessage(cause)})`;
         const message = `${path} is not a valid ${kind}: ${problem}`;
-        const hint = `Copy or write the file again. \`lisping head ${path}\` shows which format it has.`;
+        const hint = `If it has another format, \`lisping head ${path}\` shows which. Otherwise, write it again with the default options of its writer.`;
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint, cause });
       }
     };

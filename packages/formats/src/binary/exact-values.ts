@@ -16,9 +16,12 @@ export function decimalText(unscaled: number | bigint | Uint8Array, scale: numbe
 export function dateOf(milliseconds: number): Date {
   const date = new Date(milliseconds);
   if (!Number.isNaN(date.getTime())) return date;
-  const message = `A date is more than 100 million days from 1970, the limit of a Date`;
-  const hint = 'Do not read this column, or replace such values (as for infinity) with null.';
-  throw new LispingError('LISPING_E_RECORD', message, { hint });
+  throw dateRangeError();
+}
+
+export function dateRangeError(): LispingError {
+  const hint = 'Leave the column out, or replace such values (as for infinity) with null.';
+  return new LispingError('LISPING_E_RECORD', 'A time is outside the range of a Date', { hint });
 }
 
 /** Returns the millisecond in which a time lies. `perMillisecond` is the number of its units in one. */

@@ -12,6 +12,8 @@ import { createToRow, type ToRow } from '../schema/typed-values.ts';
 export interface ColumnsOption {
   /** The top-level columns to read. Parquet does not even fetch the others. [default: all] */
   readonly columns?: readonly string[];
+  /** Those of `columns` that a file may lack. They are null there. */
+  readonly optional?: readonly string[];
 }
 
 /** What to read from one file, and how to make a record of it. */
@@ -35,18 +37,19 @@ export function tableInput(
   create: (project: Project) => InputFormat<unknown>,
 ): InputFormat<unknown> {
   const hasSchema = options?.schema !== undefined;
-  const names = hasSchema ? ['schema', 'optional', 'malformed'] : ['schema', 'columns'];
+  const names = hasSchema ? ['schema', 'optional', 'malformed'] : ['schema', 'columns', 'optional'];
   assertFormatOptions(format, options, names);
-  const columns = columnsOf(format, options);
+  const columns = hasSchema ? columnsOf(format, options) : null;
   const skips = skipsMalformed(format, options);
   if (columns !== null) return inputOf(format, columns, (read) => create(typed(read, skips)));
   const select = (wanted: readonly string[] | undefined): InputFormat<unknown> => {
-    if (
-      wanted === undefined ||
-      (Array.isArray(wanted) && wanted.every((n) => typeof n === 'string'))
-    )
-      return { ...create(untyped(wanted)), select };
-    throw optionError(format, '"columns" must list names', "Write `columns: ['id', 'tags']`.");
+    const { optional = [] } = options;
+    const isList = (list: unknown): boolean =>
+      Array.isArray(list) && list.every((name) => typeof name === 'string');
+    if (isList(wanted ?? []) && isList(optional))
+      return { ...create(untyped(wanted, optional)), select };
+    const hint = "Write them as in `columns: ['id', 'tags']`.";
+    throw optionError(format, '"columns" and "optional" must list names', hint);
   };
   return select(options.columns);
 }
@@ -60,15 +63,22 @@ function typed(read: readonly Column[], skips: boolean): Project {
   };
 }
 
-function untyped(wanted: readonly string[] | undefined): Project {
+function untyped(wanted: readonly string[] | undefined, optional: readonly string[]): Project {
   return (input, all) => {
     const inPath = partitionsOf(input);
-    const names = [...new Set(wanted ?? [...all, ...inPath.keys()])];
-    const missing = names.find((name) => !all.includes(name) && !inPath.has(name));
+    const names = [...new Set(wanted ?? [...all, ...inPath.keys(), ...optional])];
+    const missing = names.find(
+      (name) => ![...all, ...optional].includes(name) && !inPath.has(name),
+    );
     if (missing !== undefined)
-      throw missingColumnError(missing, input, all, 'Correct the name, or use a `schema`.');
+      throw missingColumnError(
+        missing,
+        input,
+        all,
+        'Correct the name. If the column may be absent, list it in `optional`.',
+      );
     const inFile = names.filter((name) => all.includes(name));
-    const sources = names.map((name) => [inFile.indexOf(name), inPath.get(name)] as const);
+    const sources = names.map((name) => [inFile.indexOf(name), inPath.get(name) ?? null] as const);
     const toObject = createToObject<unknown>(names);
     return {
       columns: inFile.map((name) => ({ name })),

@@ -1,4 +1,5 @@
 // Reads the row groups of a Parquet file. It fetches only the chunks of the columns in use.
+import { isLispingError, LispingError } from '@lisping/core';
 import type { ByteRange, FormatContext, InputFormat, OnRecord, Reading } from '@lisping/core';
 import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
@@ -11,7 +12,7 @@ import { leavesOf, readFooter, type Chunk, type Group } from './footer.ts';
 import { pagesOf, type Page } from './pages.ts';
 import { converterOf, isText, type Convert } from './values.ts';
 
-/** Levels are then bytes. */
+/** Up to this depth, hyparquet stores each repetition and definition level in one byte. */
 const DEPTH_MAX = 255;
 
 export function parquetInput(project: Project): InputFormat<unknown> {
@@ -37,15 +38,16 @@ export function parquetInput(project: Project): InputFormat<unknown> {
       });
       for (const group of footer.groups) {
         if (group.start < start || group.start >= start + length) continue;
-        const bytes = yield* fetch(selected.flatMap(({ index }) => group.chunks[index]!));
+        const bytes = yield* readChunks(selected.flatMap(({ index }) => group.chunks[index]!));
         const decodeText = textDecoder(file, group, context);
         const cursors = selected.map(({ index, node, type }) => {
           const chunks = group.chunks[index]!.map((chunk) => ({
             ...chunk,
             bytes: bytes.get(chunk)!,
           }));
-          const pages = rowsOf({ node, type, chunks, rows: group.rows }, decodeText);
-          return { pages, convert: converterOf(node, type), page: [], at: 0 };
+          const pages = valuesByRow({ node, type, chunks, rows: group.rows }, decodeText);
+          const name = `Column "${node.element.name}" in ${file}`;
+          return { name, pages, convert: converterOf(node, type), page: [], at: 0 };
         });
         emitRows(group, cursors, toRow, emit);
       }
@@ -55,6 +57,8 @@ export function parquetInput(project: Project): InputFormat<unknown> {
 
 /** The position in the values of one column. */
 interface Cursor {
+  /** For errors. */
+  readonly name: string;
   readonly pages: Iterator<DecodedArray, undefined>;
   readonly convert: Convert;
   page: DecodedArray;
@@ -70,7 +74,13 @@ function emitRows(group: Group, cursors: Cursor[], toRow: ToRow, emit: OnRecord<
         cursor.page = cursor.pages.next().value!;
         cursor.at = 0;
       }
-      fields[column] = cursor.convert(cursor.page[cursor.at++] as never);
+      try {
+        fields[column] = cursor.convert(cursor.page[cursor.at++] as never);
+      } catch (error) {
+        if (!isLispingError(error)) throw error;
+        const { code, message, hint } = error;
+        throw new LispingError(code, `${cursor.name}: ${message}`, { hint });
+      }
     }
     const offset = offsetInBlock(group, row, group.rows);
     const record = toRow(fields, offset);
@@ -79,7 +89,7 @@ function emitRows(group: Group, cursors: Cursor[], toRow: ToRow, emit: OnRecord<
 }
 
 /** Reads adjacent chunks with one request. */
-function* fetch(chunks: readonly Chunk[]): Reading<Map<Chunk, Uint8Array>> {
+function* readChunks(chunks: readonly Chunk[]): Reading<Map<Chunk, Uint8Array>> {
   const runs: Chunk[][] = [];
   const endOf = ({ start, length }: ByteRange): number => start + length;
   for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {
@@ -115,8 +125,8 @@ interface ColumnInGroup {
   readonly rows: number;
 }
 
-/** Yields exactly `rows` values: a flat column page by page, and a nested one all at once. */
-function* rowsOf(
+/** Yields arrays that have one value per row: one for each page of a flat column, or one for all rows. */
+function* valuesByRow(
   { node, type, chunks, rows }: ColumnInGroup,
   stringFromBytes: DecodeText,
 ): Generator<DecodedArray, undefined> {
@@ -124,7 +134,7 @@ function* rowsOf(
     new Error(`column "${node.element.name}" does not have the rows of its row group`);
   const parsers = { ...hyparquetConvert().DEFAULT_PARSERS, stringFromBytes };
   const isFlat = node.children.length === 0 && node.element.repetition_type !== 'REPEATED';
-  const bare = bareOf(node, ['0'], isFlat ? type : undefined);
+  const bare = withoutTypes(node, ['0'], isFlat ? type : undefined);
   const root: SchemaTree = { count: 0, element: { name: '' }, children: [bare], path: [] };
   const leaves = leavesOf(bare).map(({ path, element }, at) => {
     const schemaPath = [root];
@@ -155,13 +165,13 @@ function* rowsOf(
 }
 
 /** Removes the types and names of a column, so that hyparquet converts nothing but text. */
-function bareOf(node: SchemaTree, path: string[], type?: Column['type']): SchemaTree {
+function withoutTypes(node: SchemaTree, path: string[], type?: Column['type']): SchemaTree {
   if (path.length > DEPTH_MAX) throw new Error('a column is nested too deeply');
   const { repetition_type: repetition = 'REQUIRED', type_length: length = 0 } = node.element;
   return {
     count: node.count,
     path,
-    children: node.children.map((child, at) => bareOf(child, [...path, String(at)])),
+    children: node.children.map((child, at) => withoutTypes(child, [...path, String(at)])),
     element: {
       name: path.at(-1)!,
       repetition_type: repetition,

@@ -1,7 +1,13 @@
 // Gives physical values the meaning of their logical types, as LogicalTypes.md in apache/parquet-format
 // defines it. hyparquet's own conversion rounds decimals and timestamps, so it is not used.
 import type { SchemaElement, SchemaTree } from 'hyparquet';
-import { dateOf, decimalText, millisecondOf, timestampText } from '../binary/exact-values.ts';
+import {
+  dateOf,
+  dateRangeError,
+  decimalText,
+  millisecondOf,
+  timestampText,
+} from '../binary/exact-values.ts';
 import { hyparquetConvert } from '../libraries.ts';
 import type { Column } from '../schema/schema.ts';
 
@@ -35,7 +41,7 @@ export function isText(element: SchemaElement, wanted?: Column['type']): boolean
 export function schemaTypeOf({ element, children }: SchemaTree): Column['type'] | null {
   const kind = kindOf(element);
   if (children.length > 0 || element.repetition_type === 'REPEATED') return null;
-  if (isText(element) || kind === 'UUID') return 'string';
+  if (isText(element, 'string') || kind === 'UUID') return 'string';
   if (/^(DATE|TIMESTAMP|INT96)/.test(kind)) return 'date';
   if (/^(DECIMAL|FLOAT|DOUBLE)/.test(kind)) return 'number';
   if (element.type === 'INT32' || element.type === 'INT64') return 'int';
@@ -47,7 +53,8 @@ export function schemaTypeOf({ element, children }: SchemaTree): Column['type'] 
  * is its type in a schema, which can save a detour through text.
  */
 export function converterOf(node: SchemaTree, wanted?: Column['type']): Convert {
-  const convert = node.children.length === 0 ? leaf(node.element, wanted) : group(node);
+  const convert =
+    node.children.length === 0 ? leafConverter(node.element, wanted) : groupConverter(node);
   if (node.element.repetition_type === 'REPEATED')
     return (values: never[]) => values.map((value) => convert(value));
   return convert === identity ? identity : (value) => (value === null ? null : convert(value));
@@ -55,7 +62,7 @@ export function converterOf(node: SchemaTree, wanted?: Column['type']): Convert 
 
 type Fields = Readonly<Record<number, never>>;
 
-function group({ element, children }: SchemaTree): Convert {
+function groupConverter({ element, children }: SchemaTree): Convert {
   const kind = kindOf(element);
   const [inner] = children as [SchemaTree];
   const wraps = children.length === 1 && inner.element.repetition_type === 'REPEATED';
@@ -81,7 +88,7 @@ function group({ element, children }: SchemaTree): Convert {
     Object.fromEntries(fields.map(([name, convert], at) => [name, convert(struct[at]!)]));
 }
 
-function leaf(element: SchemaElement, wanted: Column['type'] | undefined): Convert {
+function leafConverter(element: SchemaElement, wanted: Column['type'] | undefined): Convert {
   const timestamp = (digits: 6 | 9): ((time: bigint) => unknown) => {
     const unit = 10n ** BigInt(digits - 3);
     return wanted === 'date'
@@ -90,7 +97,7 @@ function leaf(element: SchemaElement, wanted: Column['type'] | undefined): Conve
   };
   switch (kindOf(element)) {
     case 'DECIMAL':
-      return decimal(element, wanted === 'number');
+      return decimalConverter(element, wanted === 'number');
     case 'DATE':
       return (days: number) => dateOf(days * DAY_MS);
     case 'TIMESTAMP_MILLIS':
@@ -103,7 +110,7 @@ function leaf(element: SchemaElement, wanted: Column['type'] | undefined): Conve
       const convert = timestamp(9);
       return (value: bigint) => {
         const [day, time] = [value >> 64n, BigInt.asUintN(64, value)];
-        if (time >= DAY_NS) throw new Error('an INT96 timestamp has an invalid time of day');
+        if (time >= DAY_NS) throw dateRangeError();
         return convert((day - JULIAN_DAY_OF_1970) * DAY_NS + time);
       };
     }
@@ -124,11 +131,11 @@ function leaf(element: SchemaElement, wanted: Column['type'] | undefined): Conve
   }
 }
 
-function decimal(
-  { logical_type: logical, scale: old = 0 }: SchemaElement,
+function decimalConverter(
+  { logical_type: logical, scale: legacyScale = 0 }: SchemaElement,
   rounds: boolean,
 ): Convert {
-  const scale = logical?.type === 'DECIMAL' ? logical.scale : old;
+  const scale = logical?.type === 'DECIMAL' ? logical.scale : legacyScale;
   if (!(scale >= 0 && scale <= SCALE_MAX)) throw new Error('a decimal has an invalid scale');
   const divisor = rounds && scale <= EXACT_SCALE_MAX ? Number(`1e${scale}`) : null;
   return (unscaled: number | bigint | Uint8Array) => {

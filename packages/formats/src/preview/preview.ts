@@ -1,5 +1,5 @@
 // Finds out a file's format and columns, and reads its first rows, for `lisping head`.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, isValidUtf8 } from '@lisping/core';
 import type { FormatContext, InputFile, InputFormat, Reading } from '@lisping/core';
 import { avro, avroColumns } from '../avro/avro.ts';
 import { csv } from '../csv/csv.ts';
@@ -53,6 +53,8 @@ export function* preview(
   const [rows, notes] = [content.rows.slice(0, count), [...content.notes]];
   if (columns === undefined) return { ...content, rows, columns: Object.keys(rows[0] ?? {}) };
 
+  if (paths.length > 1)
+    notes.push('Only one file was read. The others may have nulls or more columns.');
   const partitions = paths.map(partitionsOf);
   const inPath = [...partitionsOf(file.path).keys()].filter((name) => !columns.has(name));
   for (const name of inPath)
@@ -62,7 +64,7 @@ export function* preview(
   const untyped = [...columns.keys()].filter((name) => columns.get(name) === null);
   if (untyped.length > 0)
     notes.push(
-      `No type of a schema holds: ${untyped.join(', ')}. To read these too, use ${format}() without a schema.`,
+      `A schema has no type for these columns: ${untyped.join(', ')}. To read these too, use ${format}() without a schema.`,
     );
   if (typed.length === 0) return { format, options, columns: untyped, rows, notes };
 
@@ -85,8 +87,9 @@ function* readContent({ path, size }: InputFile, read: Read): Reading<Content> {
   );
   // The rows come first, since the formats report a corrupt file.
   if (PARQUET.test(head))
-    return table('parquet', yield* read(parquet()), yield* parquetColumns(size));
-  if (AVRO.test(head)) return table('avro', yield* read(avro()), yield* avroColumns(path, size));
+    return tableContent('parquet', yield* read(parquet()), yield* parquetColumns(size));
+  if (AVRO.test(head))
+    return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size));
   if (SEQUENCE_FILE.test(head)) {
     const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
     return { format: 'sequenceFile', options: {}, rows, notes: ['Each record is [key, value].'] };
@@ -106,10 +109,13 @@ function* readContent({ path, size }: InputFile, read: Read): Reading<Content> {
 }
 
 /** Corrects the declared types where the values do not fit them. */
-function table(format: string, rows: readonly Row[], columns: Columns): Content {
+function tableContent(format: string, rows: readonly Row[], declared: Columns): Content {
+  const columns = new Map(declared);
   const rounded: string[] = [];
   for (const [name, type] of columns) {
     const has = (test: (value: unknown) => boolean): boolean => rows.some((row) => test(row[name]));
+    if (has((value) => value instanceof Uint8Array && !isValidUtf8(value, 0, value.length)))
+      columns.set(name, null);
     if (type === null || type.startsWith('string')) continue;
     if (has((value) => typeof value === 'bigint' && !Number.isSafeInteger(Number(value))))
       columns.set(name, type.endsWith('?') ? 'bigint?' : 'bigint');
@@ -117,7 +123,7 @@ function table(format: string, rows: readonly Row[], columns: Columns): Content 
       columns.set(name, null);
     if (has((value) => typeof value === 'string')) rounded.push(name);
   }
-  const note = `A number or a date can round these columns: ${rounded.join(', ')}. Declare them as 'string' to keep all digits.`;
+  const note = `A number or a date can round these columns: ${rounded.join(', ')}. Declare them as 'string' to keep all digits, but then they compare as text.`;
   return { format, options: {}, columns, rows, notes: rounded.length > 0 ? [note] : [] };
 }
 

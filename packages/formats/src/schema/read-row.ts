@@ -67,6 +67,7 @@ export function mismatchOf(
 function shownOf(field: unknown): string {
   if (field === undefined) return 'missing';
   if (field instanceof Uint8Array) return 'binary';
+  if (field instanceof Date) return 'a date';
   if (typeof field === 'number' || typeof field === 'bigint') return String(field);
   return typeof field === 'string' ? JSON.stringify(field) : recordText(field);
 }

@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { localFileSystem } from '../local/file-system.ts';
 import { findFiles } from './find-files.ts';
 
@@ -35,6 +35,19 @@ async function resolved(...patterns: readonly string[]): Promise<string[]> {
   const list = patterns.map((pattern) => join(root, pattern)).join(',');
   return (await findFiles(localFileSystem, list)).map((file) => file.path.slice(root.length + 1));
 }
+
+it.each([
+  ['_delta_log', 'is a Delta Lake table'],
+  ['.hoodie', 'is a Hudi table'],
+  ['_STARTED', 'is incomplete'],
+])('refuses a directory with %s', async (marker, message) => {
+  const table = mkdtempSync(join(tmpdir(), 'lisping-table-'));
+  onTestFinished(() => rmSync(table, { recursive: true }));
+  for (const name of [marker, 'part-0']) writeFileSync(join(table, name), '');
+  for (const path of [table, `${table}/part-*`])
+    await expect(findFiles(localFileSystem, path)).rejects.toThrow(message);
+  expect(await findFiles(localFileSystem, `${table}/part-0`)).toHaveLength(1);
+});
 
 describe('input paths', () => {
   it.each([

@@ -36,16 +36,18 @@ export async function findFiles(
     const [origin, pattern] = splitOrigin(location);
     const known = new Map<string, FileStatus | null>();
     const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
-    const matches = await runWalk(files, origin, walk, known).catch((error: unknown) => {
-      if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
-        throw error;
-      const { code, message, hint } = error;
-      if (isS3(origin)) throw new LispingError(code, `${message} in ${origin}`, { hint });
-      throw new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, {
-        hint,
-        cause: error,
-      });
-    });
+    const matches = await runWalk(files, origin, walk, known, assertPlainTable).catch(
+      (error: unknown) => {
+        if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
+          throw error;
+        const { code, message, hint } = error;
+        if (isS3(origin)) throw new LispingError(code, `${message} in ${origin}`, { hint });
+        throw new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, {
+          hint,
+          cause: error,
+        });
+      },
+    );
     found.push(matches.map(({ path }) => fileAt(origin + path, known.get(path)!)));
   }
   return found.flat();
@@ -72,11 +74,27 @@ export async function assertUnchanged(files: Listing, all: readonly FileRef[]): 
   });
 }
 
+/** Refuses a directory whose hidden files show that its data files are not the rows of its table. */
+function assertPlainTable(location: string, names: readonly string[]): void {
+  const log = names.find((name) => name === '_delta_log' || name === '.hoodie');
+  if (log !== undefined) {
+    const message = `${location} is a ${log === '.hoodie' ? 'Hudi' : 'Delta Lake'} table, whose files can hold deleted rows`;
+    const hint = 'Export the table as plain Parquet, or list its current files in --input.';
+    throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
+  }
+  if (names.includes('_STARTED') && !names.includes('_SUCCESS')) {
+    const message = `${location} is incomplete: it has _STARTED, but no _SUCCESS`;
+    const hint = 'Wait for the job that writes it, or run that job again with --overwrite.';
+    throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
+  }
+}
+
 async function runWalk<T>(
   files: Listing,
   origin: string,
   walk: Generator<WalkRequest, T, WalkResponse>,
   known: Map<string, FileStatus | null>,
+  onList?: (location: string, names: readonly string[]) => void,
 ): Promise<T> {
   const respond = async ({ kind, path, ignoreErrors }: WalkRequest): Promise<WalkResponse> => {
     if (kind === 'entry') {
@@ -89,7 +107,9 @@ async function runWalk<T>(
       throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
     for (const { name, status } of entries ?? [])
       if (status !== undefined) known.set(`${path === '/' ? '' : path}/${name}`, status);
-    return entries?.map(({ name }) => name) ?? [];
+    const names = entries?.map(({ name }) => name) ?? [];
+    onList?.(origin + path, names);
+    return names;
   };
   let step = walk.next(null);
   while (step.done !== true) {
