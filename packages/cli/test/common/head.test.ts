@@ -56,13 +56,13 @@ test.concurrent.for([
   [
     'avro',
     { id: 'bigint', shop: 'string?', day: 'date' },
-    /^A schema has no type for these columns: tags\./,
+    /Only one file.*A schema has no type for these columns: tags\./,
     '{"id":9007199254740992,"shop":null,"day":"2026-03-01T00:00:00.000Z"}',
   ],
   [
     '*.parquet',
     { id: 'int', fare: 'number', note: 'string?' },
-    /can round these columns: fare\..*holds: stops\./,
+    /can round these columns: fare\..*these columns: stops\./,
     '{"id":7,"fare":1.25,"note":null}',
   ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],

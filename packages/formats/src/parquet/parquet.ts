@@ -35,7 +35,7 @@ export function parquet(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {
   const input = tableInput('parquet', options, parquetInput);
-  const columns = columnsOf('parquet', options);
+  const columns = options.schema === undefined ? null : columnsOf('parquet', options);
   return {
     ...input,
     ...(columns ? outputOf(columns, parquetOutput) : { openOutput: needsSchema }),
