@@ -3,7 +3,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { getHeapStatistics } from 'node:v8';
-import { isProgram, passesOf, readParameter, type AnyJob, type Context } from '@lisping/core';
+import { asJob, isProgram, passesOf, readParameter } from '@lisping/core';
+import type { AnyJob, Context, LispingError } from '@lisping/core';
+import { watchCallbacks } from './pending-work.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 
@@ -28,13 +30,39 @@ export function loadPasses(
       ? (exported as (context: object) => unknown)({ parameter })
       : exported;
   if (!isProgram(program)) return null;
-  return passesOf(program, {
+  const passes = passesOf(program, {
     parametersRead,
     onTask: (context) => void (task = context),
     readLines,
     get memoryBytes() {
       return getHeapStatistics().heap_size_limit / 3;
     },
+  });
+  return passes.map(withSynchronousSetup);
+}
+
+/** Makes a setup function throw if it leaves a callback behind, which would run after the task. */
+function withSynchronousSetup(job: AnyJob): AnyJob {
+  const { mapSetup, reduceSetup, operators } = job;
+  if (operators !== undefined || (mapSetup ?? reduceSetup) === null) return job;
+  const checked = <C>(name: string, setup: ((context: C) => unknown) | null) =>
+    setup &&
+    ((context: C): undefined => {
+      const stop = watchCallbacks(`${name}()`, true);
+      let pending: LispingError | undefined;
+      let result: unknown;
+      try {
+        result = setup(context);
+      } finally {
+        [pending] = stop();
+      }
+      if (pending !== undefined) throw pending;
+      return result as undefined; // the engine rejects a promise
+    });
+  return asJob({
+    ...job,
+    mapSetup: checked('mapSetup', mapSetup),
+    reduceSetup: checked('reduceSetup', reduceSetup),
   });
 }
 

@@ -1,5 +1,6 @@
 // Detects timers and callbacks that a job left pending. Job functions are synchronous, so such work
 // would run after its task has ended. It ships with the job, so it must not import esbuild.
+import { createHook, executionAsyncId } from 'node:async_hooks';
 import { LispingError } from '@lisping/core';
 
 /**
@@ -23,6 +24,74 @@ export function watchPendingWork(): () => LispingError | null {
     const noun = pending === 1 ? 'timer or callback' : 'timers or callbacks';
     return new LispingError('LISPING_E_ASYNC', `The job finished with ${pending} pending ${noun}`);
   };
+}
+
+/** The kinds of asynchronous resources whose callbacks can fill a table. */
+const CALLBACK = /^(Timeout|Immediate|FSREQ|GETADDRINFOREQ|TCPCONNECT|PROCESSWRAP)/;
+/** Node's streams start to read in these ticks. Others belong to printing and the like. */
+const STREAM_TICK = /^(constructNT|resume_|emitReadable_)$/;
+const STACK_FRAMES = 30;
+
+const SYNCHRONOUS_HINT =
+  "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup().";
+
+/** The members of Node's timers and ticks. */
+interface Resource {
+  readonly callback?: { readonly name: string };
+  readonly _repeat?: number | null;
+  readonly _destroyed?: boolean;
+  hasRef?(): boolean;
+}
+
+/**
+ * Watches for callbacks that are scheduled from now on. The result stops watching, and returns a
+ * `LISPING_E_ASYNC` error for each that has yet to run. The error's `cause` has the stack of its origin.
+ *
+ * @param subject - Starts the message, such as `mapSetup()`.
+ * @param withPromises - Also counts `then` and `await`. Node's loader uses them itself.
+ */
+export function watchCallbacks(subject: string, withPromises: boolean): () => LispingError[] {
+  const started = new Map<number, { origin: Error; resource: Resource; hasRun: boolean }>();
+  const hook = createHook({
+    init(id, type, trigger, resource: Resource) {
+      const current = executionAsyncId();
+      const isChained = type === 'Microtask' || (type === 'PROMISE' && trigger !== current);
+      const isStream = type === 'TickObject' && STREAM_TICK.test(resource.callback?.name ?? '');
+      if (CALLBACK.test(type) || isStream || (withPromises && isChained))
+        started.set(id, {
+          origin: started.get(current)?.origin ?? here(),
+          resource,
+          hasRun: false,
+        });
+    },
+    after(id) {
+      const callback = started.get(id);
+      if (callback !== undefined) callback.hasRun = true;
+    },
+  }).enable();
+  return () => {
+    hook.disable();
+    // Libraries keep intervals and unreferenced timers for their caches.
+    const isPending = ({ _repeat: interval, _destroyed: isCleared }: Resource): boolean =>
+      !interval && isCleared !== true;
+    const message = `${subject} started asynchronous work, and did not wait for it`;
+    return [...started.values()]
+      .filter(
+        ({ resource, hasRun }) => !hasRun && isPending(resource) && resource.hasRef?.() !== false,
+      )
+      .map(
+        ({ origin: cause }) =>
+          new LispingError('LISPING_E_ASYNC', message, { cause, hint: SYNCHRONOUS_HINT }),
+      );
+  };
+}
+
+function here(): Error {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = STACK_FRAMES;
+  const origin = new Error('The work was started here');
+  Error.stackTraceLimit = limit;
+  return origin;
 }
 
 /**

@@ -39,8 +39,8 @@ const PART_BYTES = 256 * 1024 * 1024;
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
 
 /**
- * Returns the number of reduce tasks of each pass, given the value of `--reduces`. With several
- * passes, the flag applies only to those that do not set `reduces`. `sized` is the default for a dataset.
+ * Returns the number of reduce tasks of each pass, given the value of `--reduces`. The
+ * flag applies only to those that do not set `reduces`. `sized` is the default for a dataset.
  *
  * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks, or a dataset for none.
  */
@@ -50,14 +50,14 @@ export function reducesOf(
   sized = 1,
 ): number[] {
   return passes.map(({ name, reduces, hasReduce, dataset }) => {
-    if ((passes.length > 1 || dataset) && reduces !== null) return reduces;
+    if ((passes.length > 1 || dataset || hasReduce) && reduces !== null) return reduces;
     if (dataset && wanted === 0)
       throw new LispingError(
         'LISPING_E_USAGE',
         `Cannot use --reduces 0: "${name}" needs a reduce task`,
         { hint: 'Remove `--reduces`.' },
       );
-    if (hasReduce) return wanted ?? reduces ?? (dataset ? sized : 1);
+    if (hasReduce) return wanted ?? (dataset ? sized : 1);
     if (wanted === undefined || wanted === 0) return 0;
     const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
     const hint = 'Remove `--reduces`, or add a reduce() function to the job.';

@@ -136,6 +136,9 @@ function summarize(
         warnings.push({ ...warning, ...(pass && { pass }) });
     }
   };
+  const isFlagUnused =
+    request.reduces !== undefined &&
+    program.passes.every(({ reduces, dataset }) => reduces !== null && dataset === undefined);
   const passes = finished.map(({ plan, result, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
     if (plan.dataset?.ignoresSort && (plan.pass?.round ?? 1) === 1)
@@ -145,6 +148,11 @@ function summarize(
           `A sortBy() has no effect on the groups of "${plan.name}"`,
         ),
       ]);
+    // In a pipeline, the flag is meant for the other jobs, if there are any.
+    if (isFlagUnused && plan.hasReduce && plan.reduces !== request.reduces) {
+      const message = `--reduces ${request.reduces} was ignored: job "${plan.name}" sets \`reduces: ${plan.reduces}\``;
+      addWarnings(plan, [createWarning('LISPING_W_REDUCES_IGNORED', message)]);
+    }
     addWarnings(plan, [...ofTasks, ...(result.warnings ?? [])]);
     return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds };
   });

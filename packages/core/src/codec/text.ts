@@ -28,14 +28,19 @@ const wire: Wire = {
 };
 
 function notAStringError(value: unknown, role: 'key' | 'value'): InvalidValueError {
-  const integerCodec = role === 'value' ? 'sortableInt()' : 'int()';
-  const codec = Number.isSafeInteger(value) ? integerCodec : 'json()';
-  return new InvalidValueError(
-    `expected a string, got ${describeValue(value)}`,
-    typeof value === 'bigint'
-      ? 'Convert it with String().'
-      : `Convert it to a string, or set \`${role}: ${codec}\` in the job.`,
-  );
+  const message = `expected a string, got ${describeValue(value)}`;
+  if (typeof value === 'bigint') return new InvalidValueError(message, 'Convert it with String().');
+  const isInteger = Number.isSafeInteger(value);
+  if (role === 'key') {
+    const hint = `Convert it to a string, or set \`key: ${isInteger ? 'int()' : 'json()'}\` in the job.`;
+    return new InvalidValueError(message, hint);
+  }
+  // This codec is the default for values only with `sortValues`, under which json() sorts as text.
+  const hint =
+    typeof value === 'number'
+      ? `Set \`value: ${isInteger ? 'sortableInt()' : 'sortableNumber()'}\` in the job.`
+      : 'Emit `[time, rest]` with the field to sort by first, and set `value: tuple(sortableNumber(), json())`, or text() for a string.';
+  return new InvalidValueError(message, hint);
 }
 
 /**

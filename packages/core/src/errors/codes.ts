@@ -119,6 +119,16 @@ export const ERRORS = {
     title: 'combine() emitted a different key',
     hint: 'A combiner must emit the key it was called with. Change keys in map() or reduce() instead.',
   },
+  LISPING_E_COMBINE_RETURNED: {
+    exit: 1,
+    title: 'combine() returned its result',
+    hint: 'Its return value is ignored. Call `emit(key, result)`, or use a fold such as `combine: sum`.',
+  },
+  LISPING_E_FOLD_SHARED: {
+    exit: 1,
+    title: "A fold's accumulator shares an object",
+    hint: 'Emit a new object each time, or copy it in add(). Do not put one object into the accumulators of several keys.',
+  },
   LISPING_E_PARTITION: {
     exit: 1,
     title: 'partition() returned an invalid partition',

@@ -68,6 +68,10 @@ export const WARNINGS = {
     summary: 'A property of the job may not hold',
     hint: 'Run `lisping check` to see the records, and decide whether the behavior is intended.',
   },
+  LISPING_W_REDUCES_IGNORED: {
+    summary: 'The job sets its own number of reduce tasks',
+    hint: 'Remove --reduces, or remove `reduces` from the job if its output does not depend on it.',
+  },
   LISPING_W_SHARED_STATE: {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
@@ -75,6 +79,10 @@ export const WARNINGS = {
   LISPING_W_SORT_IGNORED: {
     summary: 'A sortBy() does not order the rows of a group',
     hint: 'Write `groupBy(...).sortBy(...).flatMapGroups(...)`. In aggregate(), pass the order to `a.first(n, ...)`; a fold gets its rows in any order.',
+  },
+  LISPING_W_SORTED_AS_TEXT: {
+    summary: 'sortValues sorted numbers as text',
+    hint: 'Set `value` to sortableNumber(), or to a tuple() that starts with the fields to sort by, as in `tuple(sortableNumber(), json())`.',
   },
   LISPING_W_SURPLUS_FIELDS: {
     summary: 'CSV fields beyond the last column were dropped',

@@ -5,8 +5,39 @@ import type { FailureTracker } from './failure-tracker.ts';
 /** Marks the end of the values, since `undefined` is a valid value. */
 export const NO_VALUE: unique symbol = Symbol('no value');
 
+/**
+ * Makes the instances of an iterable class throw when they are used as arrays, where they would
+ * silently look empty. A proxy ends their prototype chain, so their own members cost nothing extra.
+ */
+export function rejectArrayUse(prototype: object, what: string, name: string): void {
+  const reject = (use: string): never => {
+    throw new TypeError(
+      `${what} are not an array, and do not support ${use}. Loop with for...of, or copy them with [...${name}].`,
+    );
+  };
+  const last = new Proxy(
+    {},
+    {
+      ownKeys: () => reject('for...in'),
+      get(target, key, receiver): unknown {
+        if (key === Symbol.toPrimitive || key === 'toJSON') reject('conversion');
+        if (typeof key === 'string' && /^-?\d+$/.test(key)) reject(`[${key}]`);
+        const isOfArrays = typeof key === 'string' && key in Array.prototype && !(key in target);
+        return isOfArrays || key === 'size'
+          ? reject(`.${key}`)
+          : Reflect.get(target, key, receiver);
+      },
+    },
+  );
+  Object.setPrototypeOf(prototype, last);
+}
+
 /** A single-pass iterable that is valid only while the function that received it runs. */
 export class Values implements Iterable<unknown>, Iterator<unknown, undefined> {
+  static {
+    rejectArrayUse(this.prototype, 'The values of a key', 'values');
+  }
+
   #state: 'fresh' | 'reading' | 'closed' = 'fresh';
   readonly #pull: () => unknown;
   readonly #failures: FailureTracker;
@@ -22,13 +53,6 @@ export class Values implements Iterable<unknown>, Iterator<unknown, undefined> {
     if (this.#state === 'closed') throw this.#late();
     this.#state = 'reading';
     return this;
-  }
-
-  /** Throws, because code that mistakes this for an array would silently get `undefined`. */
-  get length(): number {
-    throw new TypeError(
-      'The values of a key have no length. Use count(values), or copy them with [...values].',
-    );
   }
 
   next(): IteratorResult<unknown, undefined> {

@@ -1,5 +1,12 @@
 // The operators that bring the rows of a key together.
-import { decodeOrdered, decodeRow, encodeRow, isPlainObject, recordText } from '@lisping/core';
+import {
+  decodeOrdered,
+  decodeRow,
+  encodeRow,
+  isPlainObject,
+  recordText,
+  rejectArrayUse,
+} from '@lisping/core';
 import { first, type Aggregate } from './aggregators.ts';
 import {
   compareUtf8,
@@ -256,16 +263,16 @@ export function flatMapGroups(
 
 /** The rows of a group. Unlike a generator, it does not look empty when it is iterated again. */
 class Rows implements Iterable<unknown> {
+  static {
+    rejectArrayUse(this.prototype, 'The rows of a group', 'rows');
+  }
+
   readonly #operator: Operator;
   #head: string | undefined;
   readonly #rest: Iterator<string>;
 
   constructor(operator: Operator, head: string, rest: Iterator<string>) {
     [this.#operator, this.#head, this.#rest] = [operator, head, rest];
-  }
-
-  get length(): never {
-    throw new TypeError('The rows of a group have no length. Copy them with [...rows].');
   }
 
   [Symbol.iterator](): Iterator<unknown> {

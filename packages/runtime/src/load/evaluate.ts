@@ -1,4 +1,5 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
+import { watchCallbacks } from '@lisping/bundle/pending-work';
 import { loadPasses } from '@lisping/bundle/load-passes';
 import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
 import { errorMessage, isLispingError, LispingError, type AnyJob } from '@lisping/core';
@@ -21,9 +22,15 @@ export async function evaluateJobFile(
   evaluate: () => Promise<unknown>,
   options: ImportOptions,
 ): Promise<unknown> {
+  const stop = watchCallbacks('The job file', false);
   try {
-    return unwrapTranspiled(await evaluate());
+    const exported = unwrapTranspiled(await evaluate());
+    // What the job's own code has not started belongs to a library, or to the host.
+    const pending = stop().find((error) => options.locator.find(error) !== undefined);
+    if (pending !== undefined) throw pending;
+    return exported;
   } catch (error) {
+    stop();
     throw loadError(error, options);
   }
 }

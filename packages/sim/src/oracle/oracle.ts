@@ -6,7 +6,7 @@
  * Like the simulated cluster, it combines once per map task, and passes a key's values to reduce in
  * map task order and then in emit order. So the outputs must be equal even if the job depends on it.
  */
-import { isLispingError } from '@lisping/core';
+import { cloneValue, rejectArrayUse, isLispingError } from '@lisping/core';
 import type { AnyJob } from '@lisping/core';
 import type { Expected, ExpectedFailure } from './expected.ts';
 import { messageOf } from '../workload/user-errors.ts';
@@ -98,7 +98,7 @@ function mapTask(run: OracleInput, task: number, input: TaskInput): readonly Pai
       entry = { key: encodedKey, partition, offset, total: combine.fold.start() };
       folded.set(encodedKey.wire, entry);
     }
-    entry.total = combine.fold.add(entry.total, value === 0 ? 0 : value);
+    entry.total = combine.fold.add(entry.total, value === 0 ? 0 : cloneValue(value));
   });
   for (const { key, partition, offset, total } of folded.values()) {
     const at = { input: fileOf(run, task), offset };
@@ -222,9 +222,11 @@ function combineGroup(run: OracleInput, task: number, pairs: readonly Pair[]): P
     combined.push({ ...first, value: encode(job.value, value, 'value') });
   };
   const values = pairs.map(({ value }) => value);
-  requireSynchronous(
-    combine.combine(decode(job.key, first.key), onePass(job, values), emit, context),
-  );
+  const key = decode(job.key, first.key);
+  const result: unknown = combine.combine(key, onePass(job, values), emit, context);
+  requireSynchronous(result);
+  if (combined.length === 0 && (result ?? false) !== false)
+    throw new Error('The combiner returned its result');
   return combined;
 }
 
@@ -257,23 +259,20 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Like the engine's, this iterable can be read only once and has no `length`. */
-function onePass(
-  job: AnyJob,
-  values: readonly Encoded[],
-): Iterable<unknown> & { readonly length: number } {
+const NOT_AN_ARRAY = {};
+rejectArrayUse(NOT_AN_ARRAY, 'The values of a key', 'values');
+
+/** Like the engine's, this iterable can be read only once, and is not an array. */
+function onePass(job: AnyJob, values: readonly Encoded[]): Iterable<unknown> {
   const ordered = job.sortValues ? values.toSorted((a, b) => compare(a.wire, b.wire)) : values;
   let isRead = false;
-  return {
-    get length(): number {
-      throw new TypeError('The values of a key have no length');
-    },
+  return Object.assign(Object.create(NOT_AN_ARRAY) as object, {
     *[Symbol.iterator]() {
       if (isRead) throw new Error('The values of a key were read twice');
       isRead = true;
       for (const value of ordered) yield decode(job.value, value);
     },
-  };
+  });
 }
 
 // -------------------------------------------------------------------- failures

@@ -1,11 +1,12 @@
 // Copies and measures the values that a fold retains. Copying matters for two reasons. A fold may
 // mutate a value that the job emits again. And V8 keeps the parent of a sliced string alive, so one
 // word could pin a whole chunk of input.
+import { dateAt, isDate } from '../../codec/row.ts';
 
 const SLICED_MIN = 13; // V8 copies shorter substrings instead of slicing
 const DEPTH_MAX = 8; // deeper values are shared, which also stops cycles
 
-/** Deep-copies strings, arrays, typed arrays, sets, map values and plain objects. */
+/** Deep-copies strings, Dates, arrays, typed arrays, sets, map values and plain objects. */
 export function cloneValue(value: unknown, depth = 0): unknown {
   if (typeof value === 'string') return value.length < SLICED_MIN ? value : ` ${value}`.slice(1);
   if (typeof value !== 'object' || value === null || depth === DEPTH_MAX) return value;
@@ -22,6 +23,7 @@ export function cloneValue(value: unknown, depth = 0): unknown {
       return cloneMap(value as Map<unknown, unknown>, depth);
     default:
       // Instances of other classes are shared, since there is no general way to copy them.
+      if (isDate(value) && value.constructor.name === 'Date') return dateAt(value.getTime());
       return isTypedArray(value) ? value.slice() : value;
   }
 }

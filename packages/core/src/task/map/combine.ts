@@ -3,6 +3,7 @@
 import { compareRanges } from '../../bytes/compare.ts';
 import type { Decoder } from '../../bytes/utf8-decode.ts';
 import { readValue, wireOf } from '../../codec/wire.ts';
+import { describeValue } from '../../errors/describe.ts';
 import { LispingError } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { AnyJob } from '../../job/any-job.ts';
@@ -99,8 +100,14 @@ function combineGroup(
   const values = new Values(valuesOf(config, store, group), failures);
   try {
     const key = encoder.keyWire.read(bytes, start, end, 'key', decode);
+    const { count } = pairs.store;
     const result: unknown = combine(key, values, emit, context);
     failures.check('combine', result);
+    // A combiner that drops a key may be written as `condition && emit(...)`.
+    if (pairs.store.count === count && (result ?? false) !== false) {
+      const message = `combine() returned ${describeValue(result)}, but emitted nothing`;
+      throw new LispingError('LISPING_E_COMBINE_RETURNED', message);
+    }
   } catch (cause) {
     throw failures.threw('LISPING_E_COMBINE_THREW', 'combine', cause);
   } finally {

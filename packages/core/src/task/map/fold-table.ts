@@ -6,6 +6,7 @@ import type { AnyJob } from '../../job/any-job.ts';
 import { keyText } from '../position.ts';
 import { estimateBytes, cloneValue } from './clone-value.ts';
 import type { CollectorContext } from './collector.ts';
+import { FoldGuard } from './fold-guard.ts';
 import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
@@ -181,10 +182,13 @@ class AccumulatorTable implements FoldTable {
   #offsets: number[] = []; // the first record of each key, for errors during `drain`
   /** Estimated size of the accumulators. It assumes that the fold retains every value. */
   #valueBytes = 0;
+  /** Null once it is done, and for a built-in fold. */
+  #guard: FoldGuard | null;
 
   constructor(job: AnyJob, fold: AnyFold, encoder: PairEncoder, task: TaskState) {
     this.#job = job;
     this.#isBounded = job.combine.kind === 'fold' && job.combine.isBounded === true;
+    this.#guard = builtInFoldName(fold) === null ? new FoldGuard(job, fold) : null;
     this.#fold = fold;
     this.#encoder = encoder;
     this.#task = task;
@@ -220,6 +224,11 @@ class AccumulatorTable implements FoldTable {
   drain(pairs: EncodedPairs): void {
     const { position } = this.#task;
     const { offset, text } = position;
+    try {
+      this.#guard?.verifyAll();
+    } catch (cause) {
+      throw foldError(this.#task, cause);
+    }
     this.#keys.drain((bytes, start, end, number) => {
       if (number === NEW_KEY) return; // the task has failed on this key
       position.offset = this.#offsets[number]!;
@@ -256,7 +265,9 @@ class AccumulatorTable implements FoldTable {
     // Normalize -0, as encoding the value would.
     const copy = typeof value === 'number' ? (value === 0 ? 0 : value) : cloneValue(value);
     try {
-      const accumulator = this.#fold.add(before, copy);
+      if (this.#guard?.isDone) this.#guard = null;
+      const accumulator =
+        this.#guard === null ? this.#fold.add(before, copy) : this.#guard.add(before, copy);
       this.#accumulators[number] = accumulator;
       if (typeof accumulator === 'object' || typeof accumulator === 'string') {
         this.#valueBytes += estimateBytes(copy);
