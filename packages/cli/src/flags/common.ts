@@ -44,7 +44,7 @@ export const jobFlags = {
     min: 0,
     max: MAX_PARTS,
     helpValue: 'R',
-    summary: "Number of reduce tasks [default: the job's setting, or 1]",
+    summary: 'Number of reduce tasks, unless the job sets its own [default: 1]',
   }),
   'split-bytes': sizeFlag({
     summary:

@@ -32,7 +32,7 @@ function entries(): string[] {
 const inodes = (): number[] => entries().map((path) => statSync(path).ino);
 
 async function expectRunToSucceed(): Promise<void> {
-  const args = ['run', 'job.ts', '--input', 'in.txt', '--output', '-'];
+  const args = ['run', 'job.ts', '--input', 'in.txt', '--output', '-', '--quiet'];
   const result = await sandbox.lispingWithEnv({ XDG_CACHE_HOME: sandbox.file('cache') }, ...args);
   expect(result).toMatchObject({ code: 0, stdout: 'a\t200000000\n', stderr: '' });
 }

@@ -43,7 +43,7 @@ const TOTALS = 'a 19 b 2';
 const ASYNC = 'LISPING_E_ASYNC here';
 const SHARED = 'LISPING_E_FOLD_SHARED';
 const NOT_AN_ARRAY = 'LISPING_E_REDUCE_THREW here';
-const BOX = 'class Box { n = 0; toJSON() { return this.n; } } const box = new Box();';
+const BOX = 'class Box { n = 0; } const box = new Box();';
 const LAST = 'combine: { start: () => null, add: (_, value) => value, merge: (_, right) => right }';
 
 // prettier-ignore
@@ -56,8 +56,8 @@ test.each<[source: string, outcome: string]>([
 
   [`const ZERO = { seen: [] }; ${withTotals('combine: { start: () => ({ ...ZERO }), add: (into, n) => (into.seen.push(n), into), merge: (left) => left }')}`, SHARED],
   ['const EMPTY = []; export default groups.aggregate((a) => ({ rows: a.fold({ start: () => EMPTY, add: (rows, row) => (rows.push(row), rows), merge: (left) => left }) }));', SHARED],
-  [`${BOX} ${withTotals(`${LAST}, value: { encode: (value) => JSON.stringify(value), decode: String }, map(line, emit) { emit(line[0], box); box.n++; }`)}`, SHARED],
-  [withTotals(`${LAST}, value: { encode: (date) => String(+date), decode: (raw) => +Buffer.from(raw) }, map(line, emit) { const date = new Date(pair(line)[1]); emit(line[0], date); date.setTime(0); }`), 'a 10 b 2'],
+  [`${BOX} ${withTotals(`${LAST}, value: { encode: ({ n }) => String(n), decode: (raw) => Object.assign(new Box(), { n: +Buffer.from(raw) }) }, map(line, emit) { emit(line[0], box); box.n++; }`)}`, `${SHARED} here`],
+  [withTotals(`${LAST}, value: { encode: (date) => String(+date), decode: (raw) => new Date(+Buffer.from(raw)) }, reduce: (key, [date], emit) => emit(key, +date), map(line, emit) { const date = new Date(pair(line)[1]); emit(line[0], date); date.setTime(0); }`), 'a 10 b 2'],
   [`const EMPTY = []; ${withTotals('combine: { start: () => EMPTY, add: (list, n) => [...list, n], merge: (left) => left }, reduce: all')}`, 'a 9,10 b 2'],
 
   [withTotals('reduce(key, values, emit) { for (const at in values) emit(key, at); }'), NOT_AN_ARRAY],
@@ -66,8 +66,8 @@ test.each<[source: string, outcome: string]>([
   ['export default groups.flatMapGroups((key, rows) => [rows[0] ?? null]);', 'LISPING_E_OPERATOR_THREW here'],
   [withTotals('reduce(key, [first], emit) { emit(key, first); }'), 'a 9 b 2'],
 
-  [withTotals('combine: (key, values) => sum(values)'), 'LISPING_E_COMBINE_RETURNED'],
-  [withTotals('combine: (key, values) => [key, sum(values)]'), 'LISPING_E_COMBINE_RETURNED'],
+  [withTotals('combine: (key, values, emit) => sum(values)'), 'LISPING_E_COMBINE_RETURNED'],
+  [withTotals('combine: (key, values, emit) => [key, sum(values)]'), 'LISPING_E_COMBINE_RETURNED'],
   [withTotals('combine: (key, values, emit) => key === "a" && emit(key, sum(values))'), 'a 19'],
 
   [withTotals('sortValues: true, value: int(), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a 10,9 b 2'],

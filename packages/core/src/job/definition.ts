@@ -39,8 +39,8 @@ interface ReduceProperties<K, V, OK, OV> {
   /** The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`] */
   readonly value?: Codec<V>;
   /**
-   * The number of reduce tasks and output parts, up to 100,000. `--reduces` overrides it, except in
-   * a pipeline. [default: 1]
+   * The number of reduce tasks and output parts, up to 100,000. It takes precedence over
+   * `--reduces`. [default: `--reduces`, or 1]
    */
   readonly reduces?: number;
   /** Passes each key's values to `reduce` sorted by their encoded bytes (a secondary sort). */

@@ -177,7 +177,7 @@ test('reading values.length throws instead of returning undefined', () => {
   expect(() => runRecords(failing, [['a']], { reduces: 1 })).toThrow(
     expect.objectContaining({
       code: 'LISPING_E_REDUCE_THREW',
-      message: expect.stringContaining('The values of a key have no length'),
+      message: expect.stringContaining('The values of a key are not an array'),
     }),
   );
 });

@@ -41,7 +41,7 @@ export interface SubmitOptions extends ClusterOptions {
   readonly fetch?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
-  /** The number of reduce tasks. [default: the job's `reduces`, or 1] */
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1] */
   readonly reduces?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size] */
   readonly splitBytes?: number | undefined;
