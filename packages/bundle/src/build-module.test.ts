@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildModule, sourcesOf } from './index.ts';
 
 let directory: string;
@@ -64,7 +64,49 @@ test('gives a package a __dirname that explains why its files are missing', asyn
       exports.read = () => require('node:fs').readFileSync(data);`,
     'job.js': `import { read } from 'beside'; export default read;`,
   });
-  expect(exported).toThrow('files-next-to-a-package-are-not-bundled/data.json');
+  expect(exported).toThrow('files-next-to-the-code-are-not-bundled/data.json');
+});
+
+test.each([
+  ['an array', 'ids.json', '[42,\n  1436278513418522631]', '', { line: 2, column: 3 }],
+  ['an object', 'ids.json', '{"s":"-9007199254740993","n":-9007199254740993}', '', { column: 30 }],
+  ['another extension', 'ids.data', '9007199254740993', "with { type: 'json' }", { column: 1 }],
+])('refuses to round an integer of imported JSON: %s', async (_, name, text, attributes, where) => {
+  const job = `import ids from './${name}' ${attributes}; export default ids;`;
+  await expect(bundleAndImport({ [name]: text, 'job.js': job })).rejects.toMatchObject({
+    message: expect.stringContaining('loses precision'),
+    where: { file: join(directory, name), ...where },
+  });
+});
+
+test('imports JSON whose integers are exact, and any JSON as text', async () => {
+  const exported = await bundleAndImport({
+    'exact.json': '["9007199254740993", 9007199254740992, 0.12345678901234567890]',
+    'big.json': '9007199254740993',
+    'job.js': `import exact from './exact.json'; import big from './big.json' with { type: 'text' };
+      export default [exact[0], exact[1], big];`,
+  });
+  expect(exported).toEqual(['9007199254740993', 2 ** 53, '9007199254740993']);
+});
+
+test.each([
+  ['paths', '{ "compilerOptions": { "paths": { "@/*": ["./none/*", "./src/*"] } } }', '@/name'],
+  ['baseUrl', '{ /* a comment */ "compilerOptions": { "baseUrl": "src" } }', 'name'],
+  ['extends', '{ "extends": "./config/base.json" }', '~name'],
+])('resolves an import by the %s of tsconfig.json', async (_, config, specifier) => {
+  mkdirSync(join(directory, 'config'), { recursive: true });
+  const base = { compilerOptions: { paths: { '~name': ['../src/name.ts'] } } };
+  writeFileSync(join(directory, 'config/base.json'), JSON.stringify(base));
+  writeFileSync(join(directory, 'tsconfig.json'), config);
+  onTestFinished(() => rmSync(join(directory, 'tsconfig.json')));
+  const exported = await bundleAndImport({
+    'src/name.ts': `export default 'own' as string;`,
+    // The aliases do not apply inside a library.
+    'node_modules/name/index.js': `export default 'installed';`,
+    'node_modules/user/index.js': `export { default } from 'name';`,
+    'job.js': `import own from '${specifier}'; import used from 'user'; export default [own, used];`,
+  });
+  expect(exported).toEqual(['own', 'installed']);
 });
 
 test('rejects a native addon', async () => {

@@ -2,19 +2,21 @@
 // All other settings are fixed, so that a job behaves the same on every host.
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
 import type { BuildFailure, BuildOptions, OnResolveResult, Plugin } from 'esbuild';
 import { cachedBuild, type BuiltModule } from './build-cache.ts';
 import {
-  PORTABLE_IMPORT_META,
+  PORTABLE_PATHS,
   fallbackImportMeta,
   LOCAL_IMPORT_META,
   importMetaPlugin,
 } from './import-meta-plugin.ts';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
+import { assertExactIntegers } from './invalid-sources.ts';
 import { describeNativeCode, NATIVE_CODE_HINT, nativeLoaderPlugin } from './native-code.ts';
-import { asImport, requirePlugin } from './require-plugin.ts';
+import { asImport, reportGlobMisses, REQUIRE_BANNER, requirePlugin } from './require-plugin.ts';
+import { tsconfigPlugin } from './tsconfig-plugin.ts';
 
 /** The specifiers by which a job imports Lisping. */
 type LispingSpecifier = 'lisping' | 'lisping/job';
@@ -36,15 +38,14 @@ export interface ModuleOptions {
     | 'minifyWhitespace'
     | 'minifySyntax'
     | 'legalComments'
-    | 'banner'
   >;
 }
 
 /**
  * Builds the module, or takes it from the user's cache if nothing that it depends on has changed.
  *
- * @throws `LISPING_E_JOB_COMPILE` for a syntax error or an unresolved import, with the absolute path,
- * line and column.
+ * @throws `LISPING_E_JOB_COMPILE` for a syntax error, an unresolved import, or an integer in imported
+ * JSON that would be rounded, with the absolute path, line and column.
  *
  * @example
  * const directory = '/home/me';
@@ -52,26 +53,29 @@ export interface ModuleOptions {
  * const esbuildOptions = { entryPoints: ['/home/me/job.ts'], outfile: 'job.mjs' };
  * const { outputFiles } = await buildModule({ directory, lisping, esbuildOptions });
  */
-export function buildModule(options: ModuleOptions): Promise<BuiltModule> {
+export async function buildModule(options: ModuleOptions): Promise<BuiltModule> {
+  const { localJobFile, directory } = options;
   const key = { ...options, lisping: [options.lisping('lisping'), options.lisping('lisping/job')] };
-  return cachedBuild(key, () => runEsbuild(options));
+  const aliases = await tsconfigPlugin(
+    localJobFile === undefined ? directory : dirname(localJobFile),
+  );
+  // The cache's probes do not know where an alias looks for files.
+  if (aliases !== null) return await runEsbuild(options, [aliases]);
+  return await cachedBuild(key, () => runEsbuild(options, []));
 }
 
-async function runEsbuild({
-  directory,
-  lisping,
-  localJobFile,
-  esbuildOptions,
-}: ModuleOptions): Promise<BuiltModule> {
+async function runEsbuild(
+  { directory, lisping, localJobFile, esbuildOptions }: ModuleOptions,
+  resolvers: readonly Plugin[],
+): Promise<BuiltModule> {
   const esbuild = await import('esbuild');
   try {
     const { outputFiles, metafile } = await esbuild.build({
       ...esbuildOptions,
-      define: {
-        ...COMMONJS_PATHS,
-        ...(localJobFile === undefined ? PORTABLE_IMPORT_META : LOCAL_IMPORT_META),
+      define: localJobFile === undefined ? PORTABLE_PATHS : LOCAL_IMPORT_META,
+      banner: {
+        js: REQUIRE_BANNER + (localJobFile === undefined ? '' : fallbackImportMeta(localJobFile)),
       },
-      ...(localJobFile === undefined ? {} : { banner: { js: fallbackImportMeta(localJobFile) } }),
       absWorkingDir: directory,
       bundle: true,
       write: false,
@@ -82,8 +86,8 @@ async function runEsbuild({
       target: 'node20',
       charset: 'utf8',
       logLevel: 'silent',
-      loader: TEXT_LOADERS,
-      // Ignore any tsconfig.json above the job, which could change its meaning.
+      loader: LOADERS,
+      // Of tsconfig.json, only the aliases apply. Other options could change the job's meaning.
       tsconfigRaw: '{}',
       plugins: [
         lispingImportsPlugin(lisping),
@@ -91,10 +95,15 @@ async function runEsbuild({
         nativeLoaderPlugin(),
         encodingTablesPlugin(),
         librariesPlugin(),
+        ...resolvers,
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
     });
-    return { outputFiles: outputFiles.map(({ text }) => ({ text })), metafile };
+    assertExactIntegers(metafile, directory);
+    return {
+      outputFiles: outputFiles.map(({ text }) => ({ text: reportGlobMisses(text) })),
+      metafile,
+    };
   } catch (failure) {
     throw compileError(directory, failure);
   }
@@ -138,17 +147,12 @@ function librariesPlugin(): Plugin {
   };
 }
 
-/**
- * Placeholders for CommonJS's path globals. Many packages mention them without using them. If one
- * does read a file there, the path in the ENOENT error explains the problem.
- */
-const COMMONJS_PATHS = {
-  __dirname: '"/files-next-to-a-package-are-not-bundled"',
-  __filename: '"/files-next-to-a-package-are-not-bundled/index.js"',
+/** Lets a job import lookup tables as text, which esbuild already allows for `.txt`, and WebAssembly as bytes. */
+const LOADERS: NonNullable<BuildOptions['loader']> = {
+  '.csv': 'text',
+  '.tsv': 'text',
+  '.wasm': 'binary',
 };
-
-/** Lets a job import lookup tables as text, which esbuild already allows for `.txt`. */
-const TEXT_LOADERS: NonNullable<BuildOptions['loader']> = { '.csv': 'text', '.tsv': 'text' };
 
 /** Returns the bundled source files, relative to the build directory. */
 export function sourcesOf({ metafile }: BuiltModule): string[] {
@@ -216,7 +220,7 @@ function compileError(directory: string, failure: unknown): unknown {
   const problem = specifier === name ? `package "${name}"` : `module "${specifier ?? name}"`;
   return new LispingError('LISPING_E_JOB_COMPILE', `Cannot find ${problem}${more}`, {
     where,
-    hint: `Run \`npm install ${name}\`. To import a local file, start its path with ./ or ../.`,
+    hint: `Run \`npm install ${name}\`. To import a local file, start its path with ./ or ../, or check the "paths" of the tsconfig.json above the job.`,
   });
 }
 

@@ -5,7 +5,8 @@ import { CounterSet, LispingError, type Counters } from '@lisping/core';
 import { replaceDefaultLocale } from './default-locale.ts';
 
 type Variables = Record<string, string | undefined>;
-type Locate = (error: Error) => { readonly file: string; readonly line: number } | undefined;
+/** Finds the position in the user's source at which an error was created. */
+export type Locate = (error: Error) => { readonly file: string; readonly line: number } | undefined;
 
 /** The environment of a job's tasks, as plain data. */
 export interface JobEnvironment {

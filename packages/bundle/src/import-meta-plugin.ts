@@ -1,10 +1,12 @@
 // Gives each bundled module its own `import.meta`, which would otherwise describe the bundle. The
 // plugin appends an import to every module that uses it. Appending keeps source positions unchanged,
-// and imports are hoisted, so the value is available from the first line.
+// and imports are hoisted, so the value is available from the first line. CommonJS cannot import, so
+// `__dirname` and `__filename` are replaced in the module's text.
 import { readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
+import { PLACEHOLDER_ROOT } from './unbundled.ts';
 
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';
@@ -14,11 +16,17 @@ const IS_MODULE = /(^|[;}\n])\s*(import|export)\b\s*[\w{*"'$]/;
 const IS_COMMONJS = /\b(require\s*\(|module\.exports\b|exports\.)/;
 const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 'ts', tsx: 'tsx' };
 
+const USES_COMMONJS_PATHS = /\b__(dir|file)name\b/;
+/** It is nested so that a path is still recognized after `../..`. */
+const PLACEHOLDER = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
+
 /** Placeholders for a portable bundle. The path in an ENOENT error then explains the problem. */
-export const PORTABLE_IMPORT_META: Readonly<Record<string, string>> = {
-  'import.meta.url': '"file:///files-next-to-a-job-are-not-bundled/job.js"',
-  'import.meta.dirname': '"/files-next-to-a-job-are-not-bundled"',
-  'import.meta.filename': '"/files-next-to-a-job-are-not-bundled/job.js"',
+export const PORTABLE_PATHS: Readonly<Record<string, string>> = {
+  'import.meta.url': `"file://${PLACEHOLDER}/job.js"`,
+  'import.meta.dirname': `"${PLACEHOLDER}"`,
+  'import.meta.filename': `"${PLACEHOLDER}/job.js"`,
+  __dirname: `"${PLACEHOLDER}"`,
+  __filename: `"${PLACEHOLDER}/job.js"`,
 };
 
 /** Replaces `import.meta` with the binding that the plugin imports. */
@@ -39,14 +47,29 @@ export function importMetaPlugin(): Plugin {
     setup(build) {
       build.onLoad(
         { filter: /\.[cm]?[jt]sx?$/, namespace: 'file' },
-        ({ path, with: attributes }) => {
+        async ({ path, with: attributes }) => {
           if ('type' in attributes) return undefined; // imported as data, not as code
           const text = readFileSync(path, 'utf8');
-          if (!USES_IMPORT_META.test(text) || (!IS_MODULE.test(text) && IS_COMMONJS.test(text)))
-            return undefined;
-          const importLine = `import { ${NAME} } from ${JSON.stringify(`${NAMESPACE}:${path}`)};`;
-          const kind = /[jt]sx?$/.exec(path)?.[0] ?? 'js';
-          return { contents: `${text}\n${importLine}\n`, loader: LOADERS[kind] ?? 'js' };
+          const loader = LOADERS[/[jt]sx?$/.exec(path)?.[0] ?? 'js'] ?? 'js';
+          let contents = text;
+          if (USES_COMMONJS_PATHS.test(text)) {
+            const define = {
+              __dirname: JSON.stringify(dirname(path)),
+              __filename: JSON.stringify(path),
+            };
+            const options = {
+              define,
+              loader,
+              sourcefile: basename(path),
+              sourcemap: 'inline',
+            } as const;
+            // The build reports a syntax error, with its position.
+            contents =
+              (await build.esbuild.transform(text, options).catch(() => null))?.code ?? text;
+          }
+          if (USES_IMPORT_META.test(text) && (IS_MODULE.test(text) || !IS_COMMONJS.test(text)))
+            contents += `\nimport { ${NAME} } from ${JSON.stringify(`${NAMESPACE}:${path}`)};\n`;
+          return contents === text ? undefined : { contents, loader };
         },
       );
       build.onResolve({ filter: /^import-meta:/ }, ({ path }) => ({

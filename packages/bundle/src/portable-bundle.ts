@@ -24,7 +24,7 @@ export interface PortableBundleOptions {
   readonly entry: string;
   /**
    * Leaves Lisping out, for a bundle that becomes the body of a function. Its imports of `lisping`
-   * read the properties `names` of the free variable `variable`, and its first line has no code.
+   * read the properties `names` of the free variable `variable`.
    */
   readonly external?: { readonly variable: string; readonly names: readonly string[] };
 }
@@ -60,7 +60,6 @@ export async function buildPortableBundle(options: PortableBundleOptions): Promi
         ? { path: fileURLToPath(options.jobApi) }
         : virtualModule(`export const { ${external.names.join()} } = ${external.variable};`),
     esbuildOptions: {
-      ...(external && { banner: { js: '//' } }),
       stdin: { contents: options.entry, resolveDir: directory, sourcefile: 'lisping:entry' },
       outfile: `${directory}/lisping-job.mjs`,
       sourcemap: 'external',

@@ -2,6 +2,7 @@
 // this samples its input and tests each property on the sample.
 import { setImmediate } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
+import { reportUnbundled } from '@lisping/bundle/unbundled';
 import {
   emptyOutputWarning,
   errorAt,
@@ -148,7 +149,7 @@ async function checkIn(
         error !== null || isEmpty
           ? null
           : parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })),
-      counters,
+      counters: reportUnbundled(counters, locate, files),
       isPartial: partial.size > 0,
       warnings: [
         ...(isEmpty ? [noOutputWarning(sample, plan, jobs)] : []),

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { LispingError, type RecordRef } from '@lisping/core';
 import { processExitError } from '@lisping/runtime';
 import { runWithWatchdog, WatchdogTimeout } from '@lisping/sim';
-import { intercept } from './instrument/intercept.ts';
+import { intercept } from '@lisping/bundle/intercept';
 
 /** How long the job may spend on one record or key. */
 export const CALL_TIMEOUT_MS = 5000;

@@ -1,7 +1,8 @@
 // The worker thread of `lisping check`. It loads the job file in a task's environment and checks it.
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment } from '@lisping/bundle/environment';
-import { loadJob, watchForAsyncWork, workerMain } from '@lisping/runtime';
+import { watchUnbundled } from '@lisping/bundle/unbundled';
+import { findJobFile, loadJob, watchForAsyncWork, workerMain } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkJobs } from './check-jobs.ts';
 import { interceptSideEffects } from './instrument/side-effects.ts';
@@ -12,6 +13,7 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
   enterEnvironment(process, jobEnvironment(request.env, process.env));
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   interceptSideEffects();
+  watchUnbundled(findJobFile(request.job)); // last, so that it sees the job as the caller
   const loaded = await loadJob(request.job, request.running, request.parameters);
   const isolated = await loaded.isolate();
   const { jobs, locator } = isolated ?? loaded;

@@ -2,6 +2,7 @@
 // output, and collects the counters and warnings.
 import {
   createWarning,
+  isAboutJobFile,
   emptyOutputWarning,
   isLispingError,
   passWarnings,
@@ -132,7 +133,7 @@ function summarize(
       const isRepeated = warnings.some(
         ({ code, message }) => code === warning.code && message === warning.message,
       );
-      if (!(isRepeated && warning.code === 'LISPING_W_ENVIRONMENT'))
+      if (!(isRepeated && isAboutJobFile(warning.code)))
         warnings.push({ ...warning, ...(pass && { pass }) });
     }
   };

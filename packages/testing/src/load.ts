@@ -2,11 +2,12 @@
 // hashes in the replay id.
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
+import { watchUnbundled } from '@lisping/bundle/unbundled';
 import { sharedStateWarnings } from '@lisping/check';
 import { LispingError, type AnyJob } from '@lisping/core';
 import { programOf as outline, type Program } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
-import { loadJob, type LoadedJob, type SourceLocator } from '@lisping/runtime';
+import { findJobFile, loadJob, type LoadedJob, type SourceLocator } from '@lisping/runtime';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
@@ -122,17 +123,14 @@ async function load(request: SimRequest): Promise<Loaded> {
 const WITHOUT_FILE = { jobHash: null, locator: null, workload: null, loadAnew: null };
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
+  watchUnbundled(findJobFile(path));
   const loaded = await loadJob(path, request.running, request.parameters);
   const { hash, reload } = loaded;
   // As in a real run, each task gets its own module-level variables.
   const isolated = await loaded.isolate();
   const warnings = [...loaded.warnings];
   if (isolated === null) warnings.push(...sharedStateWarnings(path, loaded.jobs));
-  const { jobs: passes, locator: ofTasks } = isolated ?? loaded;
-  // Top-level code has run in the first import too, so that is where it first read the environment.
-  const locator: SourceLocator = {
-    find: (error) => ofTasks.find(error) ?? loaded.locator.find(error),
-  };
+  const { jobs: passes, locator } = isolated ?? loaded;
   const loadAnew = async (): Promise<FreshJobs> => ({
     jobs: passesOf(request, isolated?.jobs ?? (await reload())),
     locator: isolated?.locator ?? null,

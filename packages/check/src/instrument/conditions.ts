@@ -3,7 +3,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { replaceDefaultLocale } from '@lisping/bundle/default-locale';
 import { Draws, replaceClock } from '@lisping/sim';
-import { intercept } from './intercept.ts';
+import { intercept } from '@lisping/bundle/intercept';
 
 export interface Conditions {
   /** The first result of `Math.random()`. It also seeds the others. */

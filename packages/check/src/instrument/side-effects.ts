@@ -5,7 +5,7 @@ import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
-import { intercept } from './intercept.ts';
+import { intercept } from '@lisping/bundle/intercept';
 
 /** A call that was blocked. It is thrown at the job, and its stack locates the call. */
 export class SideEffect extends Error {

@@ -5,6 +5,7 @@ import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment } from '@lisping/bundle/environment';
+import { watchUnbundled } from '@lisping/bundle/unbundled';
 import {
   causesOf,
   compressionOf,
@@ -54,6 +55,7 @@ export async function main(file: string, api: object): Promise<never> {
   // The permission model does not cover signals, which could stop the replica or start its debugger.
   for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
   redirectPrinting();
+  watchUnbundled(null);
   const late = listenForAsyncErrors();
   const program = { file, url, evaluate, settled: () => late.settled() };
   for (;;) await runAttempt(receiveOrder(), program);

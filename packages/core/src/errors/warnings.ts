@@ -92,6 +92,14 @@ export const WARNINGS = {
     summary: 'The job ran in another time zone than on a cluster',
     hint: 'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.',
   },
+  LISPING_W_UNBUNDLED_FILE: {
+    summary: 'The job looked for a file beside its code, which tasks on a cluster do not have',
+    hint: "Import the file, which bundles it, or pass it with `--file NAME=PATH` and read context.file('NAME').",
+  },
+  LISPING_W_UNBUNDLED_MODULE: {
+    summary: 'The job required a module that is not in its bundle',
+    hint: "The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file, such as moment/locale/de.js for moment's German locale.",
+  },
   LISPING_W_UNUSED_FILE: {
     summary: 'The job never asked for a side file',
     hint: 'Check its name against the calls of context.file(), or remove the --file.',
@@ -104,6 +112,11 @@ export const WARNINGS = {
 
 /** A key of {@link WARNINGS}. */
 export type WarningCode = keyof typeof WARNINGS;
+
+/** Returns whether a warning is about the job's code, so that each task and pass would repeat it. */
+export function isAboutJobFile(code: WarningCode): boolean {
+  return code === 'LISPING_W_ENVIRONMENT' || code.startsWith('LISPING_W_UNBUNDLED_');
+}
 
 /** A problem that did not stop the job, but may have made its output wrong. */
 export interface Warning {

@@ -102,6 +102,8 @@ export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'n
   readonly hasFinal: boolean;
   /** Each part is an archive of several files. */
   readonly writesArchives: boolean;
+  /** The text with which each part starts, unless it is empty or an archive. */
+  readonly header: string;
 }
 
 export interface InputOutline {
@@ -135,5 +137,6 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     hasReduce: job.reduce !== null,
     hasFinal: job.final !== null,
     writesArchives: isOutputFormat(output) && output.archived !== undefined,
+    header: isOutputFormat(output) && !output.archived ? output.openOutput().header : '',
   };
 }

@@ -1,6 +1,6 @@
 // Collects the warnings of a finished job from its counters, in the same way on every host.
 import { describePass, LispingError } from '../errors/lisping-error.ts';
-import { WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
+import { isAboutJobFile, WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
@@ -73,9 +73,9 @@ export function passWarnings(totals: Counters): { counters: Counters; warnings: 
   const counters = Object.entries(split.counters).filter(
     ([name]) => !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
   );
-  // Each task repeats this warning, and the number of tasks means nothing to the user.
+  // Each task repeats such a warning, and the number of tasks means nothing to the user.
   const warnings = split.warnings.map((warning) =>
-    warning.code === 'LISPING_W_ENVIRONMENT' ? { ...warning, count: 1 } : warning,
+    isAboutJobFile(warning.code) ? { ...warning, count: 1 } : warning,
   );
   return { counters: Object.fromEntries(counters), warnings };
 }

@@ -8,6 +8,7 @@ import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import { loadPasses } from '@lisping/bundle/load-passes';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
+import { explainUnbundled, reportUnbundled, watchUnbundled } from '@lisping/bundle/unbundled';
 import {
   isLispingError,
   isOutputFormat,
@@ -25,7 +26,7 @@ import type { ChildResult, MapChild } from './map-child.ts';
 import { HDFS_ACCESS_NAME, type ChildSettings } from './plan.ts';
 import { readSettings } from './program.ts';
 import { createStatus, oneLine, reportCounters, reportFailure } from './reporter.ts';
-import { readStream } from './standard-input.ts';
+import { isolateInput, readStream } from './standard-input.ts';
 import { ByteOutput, isolateOutput } from './standard-output.ts';
 import { runTask, type TaskKind } from './task.ts';
 
@@ -36,11 +37,13 @@ const kind = KINDS.find((known) => known === process.argv[2]) ?? 'map';
  * The URL of this bundle, as it appears in stack traces. `import.meta.url` is a placeholder here.
  */
 const program = pathToFileURL(realpathSync(process.argv[1] ?? ''));
+const locate = (error: Error) => findPortableSourceLocation(error, program.href);
 /** These are resolved before the job can change the working directory. */
 const HDFS_ACCESS_URL = pathToFileURL(HDFS_ACCESS_NAME);
 const PART_PATH = resolve('lisping-part');
 let phase: 'loading' | 'running' | 'ended' = 'loading';
 let jobName = 'job';
+const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
 let reportReads: ReportReads;
@@ -58,6 +61,7 @@ export function prepareChild(): void {
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
   settings = readSettings(readFileSync(program));
   reportReads = enterEnvironment(process, settings.environment);
+  watchUnbundled(null);
   syncBuiltinESMExports(); // also for `import { env, stdout } from 'node:process'`
 }
 
@@ -84,7 +88,7 @@ export async function runChild(exported: unknown): Promise<void> {
     const task = direct?.task ?? environment.task;
     const writesArchives = isOutputFormat(job.output) && job.output.archived !== undefined;
     if (uploads) await hdfs?.upload({ task, writesArchives, onProgress: heartbeat.onProgress });
-    const all = reportReads(counters, (read) => findPortableSourceLocation(read, program.href));
+    const all = reportUnbundled(reportReads(counters, locate), locate);
     reportCounters(all, recordsRead, { kind, task });
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
@@ -101,7 +105,7 @@ async function connectToHdfs() {
   const { compress, s3Output } = settings;
   return {
     async openSplit(): Promise<MapChild['direct']> {
-      const [input, chunks] = [readStream(), [] as Uint8Array[]];
+      const [input, chunks] = [readStream(inputFd), [] as Uint8Array[]];
       for (let chunk = input.next(); chunk !== null; chunk = input.next())
         chunks.push(chunk.slice());
       const line = decodeManifestLine(Buffer.concat(chunks).toString());
@@ -131,7 +135,7 @@ function run(
     settings,
     environment,
     direct,
-    input: readStream(),
+    input: readStream(inputFd),
     output: sink,
     onProgress: heartbeat.onProgress,
     onLate: fail,
@@ -150,9 +154,8 @@ function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
 function fail(error: LispingError): never {
   phase = 'ended';
   if (output.isPipeClosed) exitOnClosedPipe();
-  const where = error.where ?? findPortableSourceLocation(error, program.href);
   const { task, attempt } = environment;
-  const report = error.with({ where }).toJSON();
+  const report = explainUnbundled(error.with({ where: locate(error) }), locate).toJSON();
   reportFailure({ version: 1, job: jobName, kind, task, attempt, error: report });
   process.exitCode = 1; // inside an 'exit' handler, only this takes effect
   process.exit(1);

@@ -1,6 +1,6 @@
 // Reads standard input synchronously. The child reads only when it needs more, so the pipe applies
 // backpressure to Hadoop.
-import { readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { errorCode } from '@lisping/core';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -12,12 +12,30 @@ export interface ByteStream {
 }
 
 /**
- * Reads from a file descriptor, which defaults to standard input.
+ * Moves the task's input to a new file descriptor, which it returns, and points descriptor 0 at
+ * /dev/null. Otherwise a subprocess of the job could consume records. Only a pipe, which is what
+ * Hadoop provides, can be reopened; in any other case this returns 0.
+ */
+export function isolateInput(): number {
+  if (!fstatSync(0).isFIFO()) return 0;
+  let input: number;
+  try {
+    input = openSync('/dev/fd/0', 'r');
+  } catch {
+    return 0;
+  }
+  closeSync(0);
+  openSync('/dev/null', 'r'); // gets the lowest free descriptor, 0
+  return input;
+}
+
+/**
+ * Reads from a file descriptor.
  *
  * @example
  * for (let chunk = input.next(); chunk !== null; chunk = input.next()) parser.write(chunk);
  */
-export function readStream(fd = 0): ByteStream {
+export function readStream(fd: number): ByteStream {
   const buffer = new Uint8Array(CHUNK_BYTES);
   return {
     next() {

@@ -1,5 +1,5 @@
 // On Hadoop, a task's standard output is data. Text from a subprocess, or written directly to
-// descriptor 1, must go to the log instead of the parts.
+// descriptor 1, must go to the log instead of the parts. Nor may a subprocess read the task's input.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { job } from 'lisping';
 export default job({
   map(line, emit) {
     execFileSync('echo', ['from a program'], { stdio: 'inherit' });
+    execFileSync('test', ['-c', '/dev/stdin'], { stdio: 'inherit' }); // /dev/null, not the pipe
     writeSync(1, 'by number\\n');
     emit(line, 1);
   },
@@ -22,12 +23,12 @@ export default job({
 `;
 
 test.runIf(process.platform === 'linux')(
-  'writes to descriptor 1 go to standard error',
+  'writes to descriptor 1 go to standard error, and descriptor 0 has no records',
   async () => {
     const children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
     // Use shell pipes, because Hadoop provides real pipes and Node's spawn would provide sockets.
     const child = `'${process.execPath}' lisping-job.mjs map 2>&1 >&3`;
-    spawnSync('sh', ['-c', `{ ${child} | cat >errors; } 3>&1 | cat >output`], {
+    spawnSync('sh', ['-c', `cat | { ${child} | cat >errors; } 3>&1 | cat >output`], {
       cwd: children.directory,
       input: '0\ta line\n',
     });

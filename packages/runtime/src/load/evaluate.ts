@@ -2,6 +2,7 @@
 import { watchCallbacks } from '@lisping/bundle/pending-work';
 import { loadPasses } from '@lisping/bundle/load-passes';
 import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
+import { explainUnbundled } from '@lisping/bundle/unbundled';
 import { errorMessage, isLispingError, LispingError, type AnyJob } from '@lisping/core';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
@@ -43,7 +44,7 @@ export function loadError(
   const where = locator.find(error);
   if (isLispingError(error)) return error.with({ where });
   const reason = errorMessage(error);
-  if (/(Dynamic require of|Cannot find module) ["'][^"']*\.node["']/.test(reason)) {
+  if (/Cannot find module '[^']*\.node'/.test(reason)) {
     return new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
       where,
       hint: NATIVE_CODE_HINT,
@@ -54,10 +55,9 @@ export function loadError(
     const hint = 'Check the spelling of the imported name.';
     return new LispingError('LISPING_E_JOB_COMPILE', missing, { where, hint });
   }
-  return new LispingError('LISPING_E_JOB_LOAD', `Failed to load ${displayPath(file)}: ${reason}`, {
-    where,
-    cause: error,
-  });
+  const message = `Failed to load ${displayPath(file)}: ${reason}`;
+  const failure = new LispingError('LISPING_E_JOB_LOAD', message, { where, cause: error });
+  return explainUnbundled(failure, (use) => locator.find(use));
 }
 
 /** Returns a function that removes the global variables that have been created since this call. */

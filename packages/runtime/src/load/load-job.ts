@@ -54,9 +54,15 @@ export async function loadJob(
     return { jobs: jobsOf(exported, { file, locator, running }, parameters), locator };
   };
   const reload = async (): Promise<readonly AnyJob[]> => (await load()).jobs;
-  const isolate = (): ReturnType<LoadedJob['isolate']> =>
-    importIsolated(bundle, running, parameters);
-  return { file, ...(await load()), hash, warnings, reload, isolate };
+  const first = await load();
+  const isolate = async (): ReturnType<LoadedJob['isolate']> => {
+    const isolated = await importIsolated(bundle, running, parameters);
+    // Top-level code has run in the first import too, so that is where it first read something.
+    const find: SourceLocator['find'] = (error) =>
+      isolated?.locator.find(error) ?? first.locator.find(error);
+    return isolated && { jobs: isolated.jobs, locator: { find } };
+  };
+  return { file, ...first, hash, warnings, reload, isolate };
 }
 
 async function importIsolated(

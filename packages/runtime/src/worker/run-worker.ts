@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import type { MessagePort } from 'node:worker_threads';
 import { enterEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { watchUnbundled } from '@lisping/bundle/unbundled';
 import { assert } from '@lisping/core';
 import type { JobModule } from '../load/job-module.ts';
 import { importJobModule } from '../load/load-job.ts';
@@ -40,6 +41,7 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   assert(next.module !== undefined, 'the first request names the job');
   const reportReads = enterEnvironment(process, data.environment);
   syncBuiltinESMExports(); // for `import { env } from 'node:process'`
+  watchUnbundled(next.module.file);
   const factory = await importJobModule(next.module);
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));

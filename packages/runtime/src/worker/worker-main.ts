@@ -3,6 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { toLispingError, type LispingError } from '@lisping/core';
 import { connectToThread, FileSystems, type FileChannel } from '@lisping/io';
 import { listenForAsyncErrors } from '../run/async-work.ts';
+import { isolateStandardStreams } from './standard-streams.ts';
 import type { WorkerMessage } from './supervise.ts';
 
 interface WorkerContext {
@@ -29,6 +30,7 @@ export async function workerMain<Task, Progress, Result>(
 ): Promise<void> {
   const port = parentPort;
   if (port === null) throw new Error('workerMain() must be called in a worker thread');
+  isolateStandardStreams();
   const send = (message: WorkerMessage<Progress, Result>): void => port.postMessage(message);
   const fail = (error: LispingError): void =>
     send({ kind: 'failed', error: error.toJSON(), stack: stackOf(error) });

@@ -139,7 +139,8 @@ function fromTaskReport({ error }: TaskFailure, where: string): LispingError {
 }
 
 /** Some errors need a different hint on a cluster than in a local run. */
-function clusterHint({ code, message, record }: TaskFailure['error']): string | null {
+function clusterHint({ code, message, hint, record }: TaskFailure['error']): string | null {
+  if (hint.includes('bundle')) return null; // the task has found the cause
   if (message.includes('ENOENT')) return LOCAL_FILE_HINT;
   if (code === 'LISPING_E_JOB_LOAD') return ENVIRONMENT_HINT;
   return /^pass-\d+\//.test(record?.input ?? '') ? PIPELINE_HINT : null;

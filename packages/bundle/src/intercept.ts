@@ -1,6 +1,9 @@
 // Observes the calls of a built-in function.
 
-/** Calls `before` ahead of each call of `owner[name]`. Returns a function that undoes this. */
+/**
+ * Calls `before` ahead of each call of `owner[name]`, whose arguments it may change. Returns a function
+ * that undoes this.
+ */
 export function intercept(
   owner: object,
   name: string,

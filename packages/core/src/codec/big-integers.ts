@@ -26,12 +26,15 @@ export function mayHaveBigInteger(json: string): boolean {
  * Replaces each integer beyond ±(2^53 - 1) in `json`, which must be valid JSON. A fraction of zeros
  * is dropped.
  */
-export function replaceBigIntegers(json: string, replace: (literal: string) => string): string {
-  return json.replace(STRING_OR_NUMBER, (token) => {
+export function replaceBigIntegers(
+  json: string,
+  replace: (literal: string, offset: number) => string,
+): string {
+  return json.replace(STRING_OR_NUMBER, (token, offset: number) => {
     const integer = /^(-?\d+)(?:\.0+)?$/.exec(token)?.[1];
     return integer === undefined || Number.isSafeInteger(Number(integer))
       ? token
-      : replace(integer);
+      : replace(integer, offset);
   });
 }
 

@@ -1,0 +1,164 @@
+// Notices the modules and files that a job uses but its bundle lacks, even if the job catches the
+// error (ADR 53). It ships with the job, so it must not import esbuild.
+import fs from 'node:fs';
+import { createRequire, isBuiltin, Module, syncBuiltinESMExports } from 'node:module';
+import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { CounterSet, createWarning } from '@lisping/core';
+import type { Counters, LispingError, Warning } from '@lisping/core';
+import type { Locate } from './environment.ts';
+import { intercept } from './intercept.ts';
+
+/** Starts the paths that a portable bundle has for `__dirname` and `import.meta`. */
+export const PLACEHOLDER_ROOT = '/not-bundled/';
+/** The global function to which a bundle's `require` reports a name that it cannot resolve. */
+export const REQUIRE_HOOK = 'lisping.require';
+
+const READS = ['access', 'exists', 'lstat', 'open', 'opendir', 'readdir', 'readFile', 'stat'];
+const MAX_USES = 10_000;
+/** A use's stack starts with the message, `record`, and two frames of the interception. */
+const OWN_STACK_LINES = 4;
+
+interface Use {
+  readonly kind: 'module' | 'file';
+  /** The name of the function. */
+  readonly call: string;
+  /** The specifier, or the path. */
+  readonly target: string;
+  readonly error: Error;
+}
+
+/** The first use of each target by each function, since the last report. */
+const uses = new Map<string, Use>();
+/** `jobFile` is null in a portable bundle. */
+let watch: { readonly jobFile: string | null; readonly began: number } | undefined;
+
+/**
+ * Call once in a thread or process that runs only tasks, before it loads the job. `jobFile` is null in
+ * a portable bundle, which cannot tell whether a module or file exists on the user's machine.
+ */
+export function watchUnbundled(jobFile: string | null): void {
+  watch = { jobFile: jobFile && resolve(jobFile), began: Date.now() };
+  const record = (kind: Use['kind'], call: string, target: string): void => {
+    const key = `${call} ${target}`;
+    if (uses.size < MAX_USES && !uses.has(key))
+      uses.set(key, { kind, call, target, error: new Error() });
+  };
+  Reflect.set(globalThis, REQUIRE_HOOK, (name: string) => record('module', REQUIRE_HOOK, name));
+  // This is where the function from `createRequire` ends up.
+  intercept(Module.prototype, 'require', ([name]) => {
+    if (typeof name === 'string' && !isBuiltin(name)) record('module', 'require', name);
+  });
+  for (const name of [...READS, ...READS.map((read) => `${read}Sync`), 'createReadStream']) {
+    for (const owner of [fs, fs.promises]) {
+      intercept(owner, name, ([path]) => {
+        if (typeof path === 'string') record('file', name, path);
+        else if (path instanceof URL && path.protocol === 'file:')
+          record('file', name, fileURLToPath(path));
+      });
+    }
+  }
+  syncBuiltinESMExports();
+}
+
+/** Adds warnings to `counters` for the uses since the last call. `sideFiles` has their local paths. */
+export function reportUnbundled(
+  counters: Counters,
+  locate: Locate,
+  sideFiles: Readonly<Record<string, string>> = {},
+): Counters {
+  const warnings = takeWarnings(locate, Object.values(sideFiles));
+  if (warnings.length === 0) return counters;
+  const all = new CounterSet();
+  all.merge(counters);
+  for (const warning of warnings) all.warn(warning.code, () => warning);
+  return all.snapshot();
+}
+
+/** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
+export function explainUnbundled(error: LispingError, locate: Locate): LispingError {
+  const cause = takeWarnings(locate, []).find(
+    // On this machine, the file was found.
+    ({ code }) => code === 'LISPING_W_UNBUNDLED_MODULE' || watch?.jobFile === null,
+  );
+  if (cause === undefined) return error;
+  return error.replacing({
+    hint: `${error.hint} A likely cause: ${cause.message}. ${cause.hint}`,
+  });
+}
+
+function takeWarnings(locate: Locate, sideFiles: readonly string[]): Warning[] {
+  if (watch === undefined) return [];
+  const { jobFile, began } = watch;
+  const warnings = [...uses.values()].flatMap(({ kind, call, target, error }) => {
+    if (jobFile === null) {
+      // A package that was not found by the build is not installed, so only paths count.
+      if (!target.startsWith(kind === 'file' ? PLACEHOLDER_ROOT : '.')) return [];
+      const where = locate(error); // undefined if only a library is on the stack
+      return [warningOf(kind, kind === 'file' ? basename(target) : target, where)];
+    }
+    // It is undefined if Lisping itself was the caller, which never calls the hook.
+    const where = locate(call === REQUIRE_HOOK ? error : callerOf(error));
+    if (where === undefined) return [];
+    const caller = resolve(where.file);
+    const isMissed =
+      kind === 'module'
+        ? mayResolve(target, caller)
+        : !sideFiles.includes(resolve(target)) &&
+          isBeside(target, [jobFile, caller]) &&
+          existedAt(began, target);
+    return isMissed ? [warningOf(kind, target, where)] : [];
+  });
+  uses.clear();
+  return warnings;
+}
+
+/** Keeps only the frame that made the call, because Lisping also reads files for the job's calls. */
+function callerOf({ stack = '' }: Error): Error {
+  const frames = stack.split('\n').slice(OWN_STACK_LINES);
+  const caller = frames.find((frame) => !/[ (]node:|\(<anonymous>\)/.test(frame));
+  return Object.assign(new Error(), { stack: caller ?? '' });
+}
+
+/** A module that Node would not find either, such as an optional dependency, changes nothing. */
+function mayResolve(name: string, caller: string): boolean {
+  try {
+    createRequire(caller).resolve(name);
+    return true;
+  } catch {
+    // If a source map has led to the original source, the compiled file may be elsewhere.
+    return name.startsWith('.') && !(/\.[cm]?js$/.test(caller) && fs.existsSync(caller));
+  }
+}
+
+function isBeside(path: string, sources: readonly string[]): boolean {
+  if (!isAbsolute(path) || path.includes(`${sep}node_modules${sep}`)) return true;
+  return sources.some((source) => join(path, sep).startsWith(join(packageOf(source), sep)));
+}
+
+/** Returns the closest directory above `file` with a package.json, or else the file's own. */
+function packageOf(file: string): string {
+  for (let at = dirname(file); at !== dirname(at); at = dirname(at))
+    if (fs.existsSync(join(at, 'package.json'))) return at;
+  return dirname(file);
+}
+
+/** A missing file is missing on every host, and a task can create its own files on every host. */
+function existedAt(time: number, path: string): boolean {
+  return fs.existsSync(path) && fs.statSync(path).birthtimeMs <= time;
+}
+
+function warningOf(kind: Use['kind'], target: string, where: ReturnType<Locate>): Warning {
+  const caller = where === undefined ? 'A library' : `The code at ${where.file}:${where.line}`;
+  if (kind === 'module') {
+    const message = `${caller} requires "${target}", which is not in the job's bundle`;
+    return createWarning('LISPING_W_UNBUNDLED_MODULE', message);
+  }
+  return createWarning(
+    'LISPING_W_UNBUNDLED_FILE',
+    `${caller} looks for ${target}, which is not bundled with the job, so tasks on a cluster do not find it`,
+    target.endsWith('.wasm')
+      ? `Import it, as in \`import bytes from './${basename(target)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
+      : undefined,
+  );
+}

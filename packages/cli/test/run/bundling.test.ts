@@ -1,0 +1,99 @@
+// What a job loads or reads outside its bundle is reported, even if the job catches the error.
+import { createRequire } from 'node:module';
+import type * as Lisping from 'lisping';
+import { afterAll, expect, test } from 'vitest';
+import { createSandbox } from '../support/lisping.ts';
+
+const { check, run, simulate } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+
+const HEAD = `import fs from 'node:fs'; import { createRequire } from 'node:module';
+import { job, lines, read } from 'lisping'; import library from 'library';
+const attempt = (action) => { try { return action(); } catch { return 'fallback'; } };`;
+/** `top` is on line 4, and `value` on line 5. */
+const jobOf = (top: string, value = '1'): string =>
+  `${HEAD}\n${top}\nexport default job({ map(line, emit, context) { emit(line, ${value}); } });`;
+
+/** A module that exports `add(i32, i32)`. */
+const WASM = '0061736d0100000001070160027f7f017f030201000707010361646400000a09010700200020016a0b';
+const MODULE = 'LISPING_W_UNBUNDLED_MODULE';
+const FILE = 'LISPING_W_UNBUNDLED_FILE';
+
+const CASES = [
+  ['alias', jobOf(`library.alias('./locale/de');`), MODULE, /index\.js:2 requires ".\/locale\/de"/],
+  ['glob', jobOf('', `library.glob('de')`), MODULE, /index\.js:3 requires ".\/locale\/de"/],
+  [
+    'create-require',
+    jobOf(`attempt(() => createRequire(import.meta.url)('./table.json'));`),
+    MODULE,
+    /create-require\.mjs:4 requires ".\/table\.json"/,
+  ],
+  [
+    'exists',
+    jobOf(`fs.existsSync(new URL('./table.json', import.meta.url));`),
+    FILE,
+    /exists\.mjs:4 looks for .*table\.json/,
+  ],
+  ['wasm', jobOf('', 'library.wasm().length'), FILE, /index\.js:4 looks for .*add\.wasm/],
+  [
+    'dataset',
+    `${HEAD}\nexport default read('in', lines()).map(() => String(fs.readdirSync(import.meta.dirname + '/in'))).write(lines());`,
+    FILE,
+    /dataset\.mjs:4 looks for .*in,/,
+  ],
+] as const;
+
+const sandbox = createSandbox({
+  ...Object.fromEntries(CASES.map(([name, source]) => [`${name}.mjs`, source])),
+  'in/a.txt': '41\n',
+  'table.json': '[7]',
+  'node_modules/library/add.wasm': Buffer.from(WASM, 'hex'),
+  'node_modules/library/locale/de.js': 'module.exports = 1;',
+  'node_modules/library/index.js': `const load = require;
+exports.alias = (name) => { try { return load(name); } catch { return 0; } };
+exports.glob = (name) => { try { return require('./locale/' + name); } catch { return 0; } };
+exports.wasm = () => require('fs').readFileSync(__dirname + '/add.wasm');`,
+  'throws.mjs': jobOf(`if (!library.alias('./locale/de')) throw new Error('No locale');`),
+  'correct.mjs': jobOf(
+    `import bytes from 'library/add.wasm';
+    const { add } = new WebAssembly.Instance(new WebAssembly.Module(bytes)).exports;
+    library.alias('not-installed'); library.alias('./locale/xx');
+    fs.existsSync(new URL('./absent.txt', import.meta.url)); fs.existsSync(process.execPath);`,
+    `[add(+line, library.glob('de.js')), library.alias('path').sep, fs.readFileSync(context.file('t'))].join()`,
+  ),
+});
+afterAll(() => sandbox.remove());
+const input = sandbox.file('in');
+
+async function runJob(name: string, files = {}) {
+  const result = await run(sandbox.file(`${name}.mjs`), { input, files });
+  const pairs: unknown[] = [];
+  for await (const pair of result) pairs.push(pair);
+  return { pairs, warnings: result.warnings };
+}
+
+test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, code, message) => {
+  const { warnings } = await runJob(name);
+  expect(warnings).toMatchObject([{ code, message: expect.stringMatching(message), count: 1 }]);
+});
+
+test('adds the module to the error that the job throws instead', async () => {
+  await expect(runJob('throws')).rejects.toMatchObject({
+    message: expect.stringContaining('No locale'),
+    hint: expect.stringContaining(`requires "./locale/de", which is not in the job's bundle`),
+  });
+});
+
+const files = { t: sandbox.file('table.json') };
+
+test('does not report imports, side files, or what is the same on every host', async () => {
+  expect(await runJob('correct', files)).toEqual({ pairs: [['41', '42,/,[7]']], warnings: [] });
+});
+
+test.each([
+  ['sim', (job: string, more = {}) => simulate(job, { input, schedules: 1, ...more })],
+  ['check', (job: string, more = {}) => check(job, { input, ...more })],
+])('%s reports the same', { tags: ['long'] }, async (_, command) => {
+  for (const [name, , code] of [CASES[0], CASES[4]])
+    expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);
+  expect((await command(sandbox.file('correct.mjs'), { files })).warnings).toEqual([]);
+});
