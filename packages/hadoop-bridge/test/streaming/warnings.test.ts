@@ -35,3 +35,18 @@ test('passes variables, and reports the first description and the total count', 
     { message: 'The job read an environment variable that was not passed', count: 1 },
   ]);
 });
+
+test('reports a file and a module that the bundle lacks, although the job catches the errors', async () => {
+  const source = `import { existsSync } from 'node:fs';
+import { job } from 'lisping';
+const found = existsSync(new URL('../blocked.txt', import.meta.url));
+for (const name of ['optional', './de']) try { require(name); } catch {}
+export default job({ map: (_line, emit) => emit(String(found)) });`;
+  const prepared = await prepareJob(source, job({ map() {} }));
+  onTestFinished(() => prepared.remove());
+  const { log } = prepared.map('0\ta\n');
+  expect(log.filter((line) => line.startsWith('lisping:warning'))).toEqual([
+    expect.stringMatching(/UNBUNDLED_FILE: .*:3 looks for blocked\.txt/),
+    expect.stringMatching(/UNBUNDLED_MODULE: .*:4 requires "\.\/de"/),
+  ]);
+});
