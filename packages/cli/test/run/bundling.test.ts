@@ -90,8 +90,8 @@ test('does not report imports, side files, or what is the same on every host', a
 });
 
 test.each([
-  ['sim', (job: string, more = {}) => simulate(job, { input, schedules: 1, ...more })],
-  ['check', (job: string, more = {}) => check(job, { input, ...more })],
+  ['sim', (job: string, more?: object) => simulate(job, { input, schedules: 1, ...more })],
+  ['check', (job: string, more?: object) => check(job, { input, ...more })],
 ])('%s reports the same', { tags: ['long'] }, async (_, command) => {
   for (const [name, , code] of [CASES[0], CASES[4]])
     expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);
