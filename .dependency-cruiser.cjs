@@ -18,7 +18,7 @@ const io = built('io');
 const driver = built('driver');
 const formats = '^packages/formats/dist/(index|compression/decompress|preview/preview)\\.';
 const bundle =
-  '^packages/bundle/dist/(index|environment|load-passes|native-code|pending-work|source-map)\\.';
+  '^packages/bundle/dist/(index|environment|intercept|load-passes|native-code|pending-work|source-map|unbundled)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -76,7 +76,13 @@ module.exports = {
       npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer'),
     ),
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
-    only('bundle', 'The bundler is independent of the engines.', core, builtin, npm('esbuild')),
+    only(
+      'bundle',
+      'The bundler is independent of the engines.',
+      core,
+      builtin,
+      npm('esbuild', 'get-tsconfig'),
+    ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
     only(
       'hdfs',
