@@ -146,7 +146,7 @@ it('does not claim to have tested the order of single values', async () => {
 
 it.each([
   ['warning', (emit: Emit<string, number>) => emit('total', 1)],
-  ['skipped', () => {}],
+  ['passed', () => {}],
 ])('compares the lines of three reduce tasks with those of one: %s', async (status, cleanup) => {
   const counts = job({
     map: (line: string, emit) => emit(line, 1),

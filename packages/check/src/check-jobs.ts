@@ -4,6 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { reportUnbundled } from '@lisping/bundle/unbundled';
 import {
+  createWarning,
+  describePass,
   emptyOutputWarning,
   errorAt,
   isLispingError,
@@ -12,7 +14,7 @@ import {
   type Warning,
 } from '@lisping/core';
 import { LocalCopies, pathsOf, programOf, resolveInputs, runPasses } from '@lisping/driver';
-import type { Engine, InputArgument, PassPlan } from '@lisping/driver';
+import type { Engine, InputArgument, PassPlan, RunRequest } from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { withJobDirectory } from '@lisping/runtime';
 import type { Subject, SubjectOptions } from './harness.ts';
@@ -25,7 +27,7 @@ import type { CheckedPass, CheckResult, PropertyName, PropertyResult, Skew } fro
 import { bytesOf } from './sample/read.ts';
 import { samplePass, selectsAll, type Sample } from './sample/sample.ts';
 import { measureSkew } from './skew.ts';
-import { propertyError, propertyWarnings } from './verdict.ts';
+import { inconclusiveError, propertyError, propertyWarnings } from './verdict.ts';
 
 /** What to check a job on. It is plain data. */
 export interface CheckSettings {
@@ -53,6 +55,8 @@ interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' |
 
 /** Unless the whole input is tested, a loop ends after this many rounds. */
 const ROUNDS_MAX = 3;
+/** An inconclusive check is repeated once, on a sample this many times as large. */
+const RETRY_SCALE = 10;
 
 /**
  * Checks the passes of a program. It yields to the event loop between properties.
@@ -65,30 +69,37 @@ export function checkJobs(
   settings: CheckSettings,
   host: CheckHost = {},
 ): Promise<CheckResult> {
-  return withJobDirectory((directory) => checkIn(directory, jobs, settings, host)).catch(
-    (error: unknown) => {
-      throw isLispingError(error) ? error.with({ where: host.locate?.(error) }) : error;
-    },
-  );
+  const { fileSystems = new FileSystems(localFileSystem) } = host;
+  return withJobDirectory(async (directory) => {
+    const program = programOf(jobs, fileSystems);
+    const copies = new LocalCopies(fileSystems, directory);
+    const inputs = await copies.ofInputs(
+      await resolveInputs(program.passes, { ...settings, command: 'check' }, fileSystems),
+    );
+    const check = (scale: number): Promise<CheckResult> =>
+      checkSample({ jobs, program, copies, inputs, fileSystems, scale }, settings, host);
+    const result = await check(1);
+    return result.verdict === 'inconclusive' ? check(RETRY_SCALE) : result;
+  }).catch((error: unknown) => {
+    throw isLispingError(error) ? error.with({ where: host.locate?.(error) }) : error;
+  });
 }
 
-async function checkIn(
-  directory: () => string,
-  jobs: readonly AnyJob[],
+/** A program with its resolved inputs, and the size of its sample. */
+interface Attempt extends Pick<RunRequest, 'inputs'> {
+  readonly jobs: readonly AnyJob[];
+  readonly program: ReturnType<typeof programOf>;
+  readonly copies: LocalCopies;
+  readonly fileSystems: FileSystems;
+  readonly scale: number;
+}
+
+async function checkSample(
+  { jobs, program, copies, inputs, fileSystems, scale }: Attempt,
   settings: CheckSettings,
-  {
-    locate = () => undefined,
-    progress = () => {},
-    onLate,
-    fileSystems = new FileSystems(localFileSystem),
-  }: CheckHost,
+  { locate = () => undefined, progress = () => {}, onLate }: CheckHost,
 ): Promise<CheckResult> {
   const { seed, env, parameters = {}, warnings = [] } = settings;
-  const program = programOf(jobs, fileSystems);
-  const copies = new LocalCopies(fileSystems, directory);
-  const inputs = await copies.ofInputs(
-    await resolveInputs(program.passes, { ...settings, command: 'check' }, fileSystems),
-  );
   const inputBytes = [...inputs.files.values()].flat().reduce((sum, { size }) => sum + size, 0);
   const properties: PropertyResult[] = [];
   const skew: (Skew | null)[] = [];
@@ -99,7 +110,10 @@ async function checkIn(
   const partial = new Set<number | undefined>();
   const roundsMax = settings.sample === 'all' ? Infinity : ROUNDS_MAX;
   let size: Pick<CheckResult['sample'], 'isWhole' | 'rounds'> = { isWhole: true };
+  let hasEmptyPass = false;
   let failure: LispingError | undefined;
+  /** The error that has ended the check before its last pass was tested. */
+  let stop: LispingError | undefined;
 
   const runPass: Engine['runPass'] = async (plan) => {
     const { index: pass, reduces, dataset, loops = [] } = plan;
@@ -110,12 +124,18 @@ async function checkIn(
       .flatMap((origin) => (origin.input === undefined ? [origin.pass, origin.carried] : []))
       .concat(Object.values(job.links?.sideFiles ?? {}));
     const sample = samplePass(
-      { ...options, sample: settings.sample, open: fileSystems.open },
+      {
+        ...options,
+        later: jobs.slice(pass + 1),
+        sample: settings.sample,
+        scale,
+        open: fileSystems.open,
+      },
       plan.files,
       !upstream.some((each) => partial.has(each)),
     );
     const { records } = sample.selected;
-    if (records.length === 0 && !dataset) throw noRecordsError(job);
+    if (records.length === 0 && !dataset && pass === 0) throw noRecordsError(job);
     for (const [at, { origin }] of plan.inputs.entries()) {
       const own = records.filter(({ input = 0 }) => input === at);
       const largest = selections.get(origin?.input) ?? [];
@@ -132,7 +152,7 @@ async function checkIn(
 
     const { error, parts, counters } = sample.outcome;
     const isFirst = !passes.get(pass)?.recordsIn;
-    if (isFirst) passes.set(pass, describePass(plan, sample));
+    if (isFirst) passes.set(pass, checkedPass(plan, sample));
     // The sample of a total sort has the same functions and rows as the sort.
     const isDue =
       records.length > 0 && !dataset?.isSample && (isFirst || settings.sample === 'all');
@@ -142,15 +162,15 @@ async function checkIn(
     properties.push(...tested);
     // The selection favors some keys, so only the scanned records show how heavy each one is.
     if (error === null && isFirst) skew.push(measureSkew(sample.scanned));
-    // The later passes of a dataset may have other inputs.
-    const isEmpty = error === null && !dataset && parts.every(({ length }) => length === 0);
+    if (error !== null) stop = inconclusiveError(tested[0]!).with({ pass: plan.pass });
+    const isEmpty =
+      error === null && !dataset && records.length > 0 && parts.every(({ length }) => length === 0);
+    hasEmptyPass ||= isEmpty;
     return {
       parts:
-        error !== null || isEmpty
-          ? null
-          : parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })),
+        error === null ? parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })) : null,
       counters: reportUnbundled(counters, locate, files),
-      isPartial: partial.size > 0,
+      isPartial: partial.size > 0 || hasEmptyPass,
       warnings: [
         ...(isEmpty ? [noOutputWarning(sample, plan, jobs)] : []),
         ...propertyWarnings(tested),
@@ -174,21 +194,25 @@ async function checkIn(
   );
   const selected = [...selections.values()].flat();
   if (selected.length === 0) throw noRecordsError({ ...jobs[0]!, name: summary.job });
+  const error = failure ?? stop;
+  const untested = [...passes.values()]
+    .filter(({ index, recordsIn }) => recordsIn === 0 && !program.passes[index]!.dataset?.isSample)
+    .map((pass) => untestedWarning(pass, size.isWhole));
   return {
     job: summary.job,
     ...(jobs[0]!.operators && { isDataset: true }),
     seed,
-    verdict: failure === undefined ? 'passed' : 'failed',
+    verdict: failure ? 'failed' : stop ? 'inconclusive' : 'passed',
     sample: { records: selected.length, bytes: bytesOf(selected), inputBytes, ...size },
     passes: [...passes.values()],
     properties,
     skew: skew.filter((each) => each !== null),
-    warnings: summary.warnings,
-    ...(failure && { error: failure.toJSON() }),
+    warnings: [...summary.warnings, ...untested],
+    ...(error && { error: error.toJSON() }),
   };
 }
 
-function describePass(
+function checkedPass(
   { index, name, reduces, dataset }: PassPlan,
   { scanned, outcome }: Sample,
 ): CheckedPass {
@@ -265,6 +289,14 @@ function noRecordsError({ source, name }: AnyJob): LispingError {
     'LISPING_E_USAGE',
     `Nothing was tested: the ${what} of job "${name}" has no records`,
     { hint: source === null ? 'Check the --input paths.' : 'Return some records from `source`.' },
+  );
+}
+
+function untestedWarning(pass: CheckedPass, isWhole: boolean): Warning {
+  return createWarning(
+    'LISPING_W_UNTESTED_PASS',
+    `Pass ${describePass(pass)} received no rows${isWhole ? '' : ' from the sample'}, so it was not tested`,
+    isWhole ? undefined : 'Pass `--sample all` to test the whole input.',
   );
 }
 

@@ -1,13 +1,16 @@
 // Compares runs of a job that must have the same output, and shrinks the input on which they differ.
-import { compareStrings, isOutputFormat } from '@lisping/core';
+import { compareStrings, isOutputFormat, recordText } from '@lisping/core';
 import fc from 'fast-check';
-import type { Outcome, Plan, Subject } from './harness.ts';
-import { describeRecords, type InputRecord } from './records.ts';
+import { keyText, watchingReduce, type Outcome, type Plan, type Subject } from './harness.ts';
+import { describeRecords, firstRecords, type InputRecord } from './records.ts';
 import type { Counterexample } from './result.ts';
 import { generate, shrink, type Shrinkable } from './shrink.ts';
 
 /** The most lines that a counterexample shows of one output. */
 const LINES_MAX = 8;
+/** A difference that needs more records than this is shown by one of its keys. */
+const RECORDS_MAX = 20;
+const VALUES_MAX = 10;
 /** Once a run has timed out, the runs that shrink its input get only this long for a record. */
 const SHRINK_TIMEOUT_MS = 250;
 /**
@@ -35,6 +38,8 @@ export interface Difference {
   readonly records: readonly InputRecord[];
   readonly variants: readonly [Variant, Variant];
   readonly outcomes: readonly [Outcome, Outcome];
+  /** Present if it needs too many records to show them all. */
+  readonly excerpt?: Counterexample | undefined;
 }
 
 /** Returns the subject's records, to be shrunk by key group and with progress. */
@@ -91,7 +96,50 @@ export function findDifference(
       if (difference.kind === kind && matters(difference)) return difference;
     return null;
   });
-  return shrunk?.failure ?? worst;
+  const smallest = shrunk?.failure ?? worst;
+  if (smallest.records.length <= RECORDS_MAX) return smallest;
+  const excerpt = (isStuck ? null : oneKeyOf(subject, smallest)) ?? {
+    ...counterexampleOf(smallest),
+    ...firstRecords(smallest.records),
+  };
+  return { ...smallest, excerpt };
+}
+
+/** Returns the first key for which `reduce` emits other pairs, with its values and both its outputs. */
+function oneKeyOf(subject: Subject, difference: Difference): Counterexample | null {
+  const { kind, records, variants, outcomes } = difference;
+  if (subject.reduces === 0) return null;
+  const emittedBy = (variant: Variant): Map<string, string[]> => {
+    const emitted = new Map<string, string[]>();
+    const watched = watchingReduce(variant, ({ keyBytes }, pair) => {
+      if (!emitted.has(keyBytes)) emitted.set(keyBytes, []);
+      emitted.get(keyBytes)!.push(recordText(pair));
+      return false;
+    });
+    subject.run({ ...watched, onRestart: () => emitted.clear() });
+    if (kind !== 'order') for (const pairs of emitted.values()) pairs.sort(compareStrings);
+    return emitted;
+  };
+  const [left, right] = [emittedBy(variants[0]), emittedBy(variants[1])];
+  const differing = [...left.keys(), ...right.keys()].find(
+    (key) => left.get(key)?.join('\n') !== right.get(key)?.join('\n'),
+  );
+  const hasKey = ({ keyBytes }: { keyBytes: string }): boolean => keyBytes === differing;
+  const pairs = records.flatMap((record) => subject.pairsOf(record).filter(hasKey));
+  if (pairs[0] === undefined) return null;
+  const ofKey = (side: 0 | 1): Outcome =>
+    kind === 'error' ? outcomes[side] : run(subject, watchingReduce(variants[side], hasKey));
+  const shown = firstRecords(records.filter((record) => subject.pairsOf(record).some(hasKey)));
+  return {
+    ...counterexampleOf({ ...difference, outcomes: [ofKey(0), ofKey(1)] }),
+    records: shown.records,
+    omitted: records.length - shown.records.length,
+    group: {
+      key: keyText(subject.job, pairs[0].key),
+      values: pairs.slice(0, VALUES_MAX).map(({ value }) => recordText(value)),
+      count: pairs.length,
+    },
+  };
 }
 
 function* differences(
@@ -163,7 +211,9 @@ export function counterexampleOf({
   records,
   variants,
   outcomes,
+  excerpt,
 }: Difference): Counterexample {
+  if (excerpt !== undefined) return excerpt;
   const labels = [variants[0].label, variants[1].label] as const;
   return { records: describeRecords(records), outputs: outputsOf(kind, labels, outcomes) };
 }

@@ -92,6 +92,8 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
   readonly records: readonly InputRecord[];
   readonly seed: string;
   readonly reduces: number;
+  /** The passes that follow it in the program. [default: none] */
+  readonly later?: readonly AnyJob[];
   /** Shared by the subjects of one pass. */
   readonly history?: History;
   /** Lets the job write files and open sockets, as it may in a simulation. */
@@ -155,6 +157,34 @@ export function sortedByBytes(codec: Codec<unknown>, values: readonly unknown[])
 /** Returns a value as it arrives after the shuffle. */
 export function roundTrip(codec: Codec<unknown>, value: unknown): unknown {
   return value === undefined ? value : codec.decode(Buffer.from(codec.encode(value)));
+}
+
+/** Returns a plan whose `reduce` also reports what it emits for each key, and emits only what is kept. */
+export function watchingReduce<P extends Plan>(
+  plan: P,
+  keeps: (group: Pick<Pair, 'key' | 'keyBytes'>, pair: readonly [unknown, unknown]) => boolean,
+): P {
+  const adapt = (task: AnyJob, input: number | undefined): AnyJob => {
+    const job = plan.adapt?.(task, input) ?? task;
+    // A dataset keeps the first `emit` of a task, so the key cannot be bound to it.
+    let group: Pick<Pair, 'key' | 'keyBytes'>;
+    return {
+      ...job,
+      reduce(key, values, emit, context) {
+        group = { key: snapshot(key), keyBytes: encodedText(job.key, key) };
+        const watched = (...pair: [unknown, unknown?]): void => {
+          if (keeps(group, [pair[0], pair[1]])) emit(...pair);
+        };
+        return job.reduce?.(key, values, watched, context);
+      },
+    };
+  };
+  return { ...plan, adapt };
+}
+
+/** Returns a key as the user wrote it. A dataset encodes its keys. */
+export function keyText({ operators }: AnyJob, key: unknown): string {
+  return operators ? operators.showKey(String(key)) : recordText(key);
 }
 
 /** Maps the records in the given order, up to any error, and stores the pairs of each. */

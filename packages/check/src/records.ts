@@ -19,6 +19,17 @@ export function describeRecords(records: readonly InputRecord[]): Counterexample
   return records.map(({ file, offset, value }) => ({ file, offset, text: recordText(value) }));
 }
 
+/** Returns the first few records, and how many others there are. */
+export function firstRecords(
+  records: readonly InputRecord[],
+): Pick<Counterexample, 'records' | 'omitted'> {
+  const omitted = records.length - RECORDS_SHOWN_MAX;
+  return {
+    records: describeRecords(records.slice(0, RECORDS_SHOWN_MAX)),
+    ...(omitted > 0 && { omitted }),
+  };
+}
+
 /**
  * Copies a record or an emitted value, which a parser may reuse and a job may modify. An instance of
  * a user's class is shared, because its private fields cannot be copied.

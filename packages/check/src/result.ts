@@ -28,6 +28,15 @@ export interface Counterexample {
     readonly offset: number;
     readonly text: string;
   }[];
+  /** The number of further records that it takes, if the input could not be shrunk to a few. */
+  readonly omitted?: number;
+  /** In that case, one key whose output differs. `records` and `outputs` are then those of this key. */
+  readonly group?: {
+    readonly key: string;
+    /** The first few of the `count` values that `map` emitted for it. */
+    readonly values: readonly string[];
+    readonly count: number;
+  };
   /** None, or the two outputs that differ, with labels such as "as one split". */
   readonly outputs: readonly { readonly label: string; readonly lines: readonly string[] }[];
 }
@@ -94,8 +103,11 @@ export interface CheckResult {
   readonly isDataset?: true;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
-  /** `failed` if any property failed. */
-  readonly verdict: 'passed' | 'failed';
+  /**
+   * `failed` if any property failed. Otherwise `inconclusive` if the check stopped at an error that
+   * its sample may have caused, which `sample: 'all'` decides.
+   */
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */
   readonly sample: {
     readonly records: number;
@@ -114,7 +126,7 @@ export interface CheckResult {
   readonly skew: readonly Skew[];
   /** The warnings of the job, and one for each property whose status is `warning`. */
   readonly warnings: readonly Warning[];
-  /** The first failed property, as an error. */
+  /** The first failed property as an error, or `LISPING_E_INCONCLUSIVE`. */
   readonly error?: ErrorReport;
 }
 

@@ -11,6 +11,13 @@ export function propertyWarnings(properties: readonly PropertyResult[]): Warning
     );
 }
 
+/** Returns the error of a check that has stopped at the warning of `runs`. */
+export function inconclusiveError(stopped: PropertyResult): LispingError {
+  const message = `The check stopped at an error that its sample may have caused: ${stopped.message}`;
+  const { hint: _, ...rest } = stopped;
+  return propertyError({ ...rest, code: 'LISPING_E_INCONCLUSIVE', message });
+}
+
 /** Returns the error of a property whose status is `failed`. */
 export function propertyError(failed: PropertyResult): LispingError {
   const { code = 'LISPING_E_NONDETERMINISTIC', message, hint, where, counterexample } = failed;

@@ -1,7 +1,7 @@
 // Finds the fewest records for which two runs differ, or for which one run goes wrong.
 import { compare, outputsOf, shrinkable } from '../difference.ts';
 import type { Outcome, Subject } from '../harness.ts';
-import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
+import { firstRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { shrink } from '../shrink.ts';
 
@@ -25,10 +25,5 @@ export function findCounterexample(
   records: readonly InputRecord[] = subject.records,
 ): Counterexample | null {
   const found = shrink({ ...shrinkable(subject), records }, test);
-  return (
-    found && {
-      records: describeRecords(found.records.slice(0, RECORDS_SHOWN_MAX)),
-      outputs: found.failure,
-    }
-  );
+  return found && { ...firstRecords(found.records), outputs: found.failure };
 }

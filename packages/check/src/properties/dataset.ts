@@ -10,6 +10,7 @@ import { shrink } from '../shrink.ts';
 import { environment } from './environment.ts';
 import { fold } from './fold.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
+import { GROUPING, mergedByReduce } from './key-equality.ts';
 import { retry } from './retry.ts';
 import { sideEffects } from './side-effects.ts';
 import { state } from './state.ts';
@@ -69,12 +70,19 @@ const stateless = (subject: Subject): Finding => {
   return { ...finding, message: `${finding.message}, in ${[...new Set(suspects)].join(' or ')}` };
 };
 
+const keyEquality = property('key-equality', (subject) =>
+  GROUPING.test(subject.job.name) && subject.reduces > 0
+    ? (mergedByReduce(subject) ?? passed('No two groups are written with the same key'))
+    : skipped('No rows are grouped'),
+);
+
 export const DATASET_PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   ['purity', purity],
   ['retry', property('retry', inRows(retry, RETRY_HINT), [purity])],
   ['state', property('state', stateless, [purity])],
   ['environment', property('environment', inRows(environment), [purity])],
   ['fold', property('fold', customFold, [purity, retry, state])],
+  ['key-equality', keyEquality],
   ['side-effects', sideEffects],
 ];
 

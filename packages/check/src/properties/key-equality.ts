@@ -1,9 +1,10 @@
 // Keys that are equal in meaning should be equal in bytes. Meaning cannot be decided, so this warns
-// of two keys that have the same canonical form.
+// of two keys that have the same canonical form, or that `reduce` itself spells alike.
 import { compareStrings, parseJson } from '@lisping/core';
-import type { Pair } from '../harness.ts';
+import { finalOutcome } from '../downstream.ts';
+import { keyText, watchingReduce, type Pair, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
-import { passed, property, skipped, type Property } from './invariance.ts';
+import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 /** A step toward the canonical form of the strings in a key. */
 interface Rule {
@@ -47,6 +48,8 @@ const RULES: readonly Rule[] = [
 
 export const keyEquality: Property = property('key-equality', (subject) => {
   if (subject.reduces === 0) return skipped('The job is map-only');
+  const merged = mergedByReduce(subject);
+  if (merged !== null) return merged;
   const keys = new Map<string, { readonly pair: Pair; readonly record: InputRecord }>();
   let areFields = true;
   for (const record of subject.records) {
@@ -78,6 +81,70 @@ export const keyEquality: Property = property('key-equality', (subject) => {
   }
   return passed('No two keys look like spellings of the same key');
 });
+
+/** Finds two keys that differ in case or whitespace, and for which `reduce` emits the same spelling. */
+export function mergedByReduce(subject: Subject): Finding | null {
+  const { job, records, later = [] } = subject;
+  const loosely = (text: string): string => text.toLowerCase().replaceAll(/\s/g, '');
+  const plan = { splits: [records], reduces: 1 };
+  /** The first key that was emitted with each spelling. */
+  const seen = new Map<string, { readonly text: string; readonly keyBytes: string }>();
+  let found: { readonly texts: string[]; readonly keys: string[]; spelling: string } | undefined;
+  const watched = watchingReduce(plan, ({ key, keyBytes }, [emitted, value]) => {
+    if (found !== undefined) return false;
+    const text = keyText(job, key);
+    const [inKey, inValue] = [fieldsOf(emitted), fieldsOf(value)];
+    const spellings = fieldsOf(text).map((field) =>
+      // An output that also keeps the original spelling tells the keys apart.
+      inKey.includes(field) || inValue.includes(field)
+        ? field
+        : inKey.find((other) => loosely(other) === loosely(field)),
+    );
+    if (spellings.includes(undefined)) return false;
+    const id = JSON.stringify([loosely(text), spellings]);
+    const first = seen.get(id) ?? { text, keyBytes };
+    seen.set(id, first);
+    if (first.keyBytes === keyBytes || first.text === text) return false;
+    const spelling = spellings.join(', ');
+    found = { texts: [first.text, text], keys: [first.keyBytes, keyBytes], spelling };
+    return false;
+  });
+  subject.run(watched);
+  if (found === undefined) return null;
+  const { texts, keys, spelling } = found;
+  const outputOf = (some: readonly string[]) =>
+    subject.run(watchingReduce(plan, ({ keyBytes }) => some.includes(keyBytes)));
+  const finalLines = (some: readonly string[]): number =>
+    finalOutcome(subject, outputOf(some)).lines.length;
+  const isMergedLater = job.operators
+    ? later.some(({ name }) => GROUPING.test(name))
+    : later.length > 0 && finalLines(keys) === 1;
+  if (isMergedLater) return null;
+  const [a, b, both] = [...texts, spelling].map((text) => JSON.stringify(text));
+  const causes = keys.flatMap(
+    (key) =>
+      records.find((each) => subject.pairsOf(each).some(({ keyBytes }) => keyBytes === key)) ?? [],
+  );
+  return {
+    status: 'warning',
+    message: `The keys ${a} and ${b} differ only in case or whitespace. They are reduced separately, but both are written as ${both}`,
+    hint: `Keys are grouped by their bytes, so the output has that key twice. Normalize the key ${job.operators ? 'before groupBy() or distinct()' : 'in map(), not in reduce()'}, as with toLowerCase() or trim().`,
+    counterexample: { records: describeRecords([...new Set(causes)]), outputs: [] },
+  };
+}
+
+/** Matches the name of a dataset's pass that gives its rows group by group. */
+export const GROUPING: RegExp = /^(aggregate|distinct|flatMapGroups)/;
+
+/** Returns the strings in a key or an output, which may be JSON text or a line with tabs. */
+function fieldsOf(item: unknown): string[] {
+  if (typeof item !== 'string') {
+    const isComposite = typeof item === 'object' && item !== null && !ArrayBuffer.isView(item);
+    return isComposite ? Object.values(item).flatMap(fieldsOf) : [];
+  }
+  const parsed = /^[[{"]/.test(item) ? parseJson(item) : undefined;
+  return parsed === undefined || parsed === null ? item.split('\t') : fieldsOf(parsed);
+}
 
 /** Returns JSON with sorted properties, after applying a rule to each string. */
 function canonical(key: unknown, apply: Rule['apply']): string {

@@ -1,7 +1,8 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
 // The output lines should also be those of a single reduce task.
 import { quoteRecord, recordText, type AnyJob } from '@lisping/core';
-import { counterexampleOf, findDifference, shrinkable } from '../difference.ts';
+import { compare, counterexampleOf, findDifference, shrinkable } from '../difference.ts';
+import { finalOutcome } from '../downstream.ts';
 import { encodedText, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import { shrink } from '../shrink.ts';
@@ -11,11 +12,15 @@ const REDUCE_COUNTS = [1, 2, 3, 7, 16];
 
 export const partition: Property = property('partition', (subject) => {
   const { job } = subject;
-  if (job.partition === null)
-    return againstOneReduce(subject) ?? skipped('The job has no partition function');
+  if (subject.reduces === 0) return skipped('The job is map-only');
   // A job that sets `reduces` may rely on that number.
   const others = job.reduces === null ? REDUCE_COUNTS : [];
   const counts = [...new Set([subject.reduces, ...others])].sort((a, b) => a - b);
+  if (job.partition === null) {
+    if (counts.at(-1) === 1) return skipped('The job has one reduce task');
+    const message = `Same output lines with ${[...new Set([1, ...counts])].join(', ')} reduce tasks`;
+    return againstOneReduce(subject, counts) ?? passed(message);
+  }
   for (const reduces of counts) {
     const shrunk = shrink(shrinkable(subject), (records) => violation(subject, records, reduces));
     if (shrunk === null) continue;
@@ -26,22 +31,28 @@ export const partition: Property = property('partition', (subject) => {
     };
   }
   const message = `Depends on the key alone; in range for ${counts.join(', ')} parts`;
-  return againstOneReduce(subject) ?? passed(message);
+  return againstOneReduce(subject, counts) ?? passed(message);
 });
 
 /** Warns of a result for each reduce task, such as a maximum, where one for the job may be meant. */
-function againstOneReduce(subject: Subject): Finding | null {
-  if (subject.reduces <= 1) return null;
+function againstOneReduce(subject: Subject, counts: readonly number[]): Finding | null {
   const adapt = (job: AnyJob): AnyJob => ({ ...job, partition: null });
+  const isSerious = (kind: string | null): boolean => kind === 'content' || kind === 'error';
   const difference = findDifference(
     subject,
-    (records) => [
-      [
-        { label: 'with 1 reduce task', splits: [records], reduces: 1, adapt },
-        { label: `with ${subject.reduces} reduce tasks`, splits: [records] },
-      ],
-    ],
-    ({ kind }) => kind === 'content',
+    (records) => {
+      const one = { label: 'with 1 reduce task', splits: [records], reduces: 1, adapt };
+      return counts
+        .filter((reduces) => reduces > 1)
+        .map((reduces) => [
+          one,
+          { label: `with ${reduces} reduce tasks`, splits: [records], reduces },
+        ]);
+    },
+    ({ kind, outcomes: [one, several] }) =>
+      isSerious(kind) &&
+      (!subject.later?.length ||
+        isSerious(compare(finalOutcome(subject, one), finalOutcome(subject, several)))),
   );
   if (difference === null || difference === 'unstable') return null;
   return {

@@ -33,19 +33,15 @@ export function runs({
   const { code, message, hint, where } = error;
   const records = describeRecords(causeOf(error, scanned));
   // The input of a later pass is then not what a real run would give it: its totals are too low.
-  const isLaterOnSample = !isInputWhole || (!isWhole && scanned.pass > 0 && !scanned.job.operators);
-  const mayBeIncomplete = isLaterOnSample || (!isWhole && isFromReduce(error));
-  const status = outcome.error === null || isLaterOnSample ? 'warning' : 'failed';
-  const untested =
-    status === 'warning' && outcome.error !== null ? ' The check stopped at this error.' : '';
+  const mayBeIncomplete = !isInputWhole || (!isWhole && isFromReduce(error));
   return {
     ...base,
     name: PROPERTY_OF_ERROR[code] ?? base.name,
-    status,
+    status: mayBeIncomplete ? 'warning' : 'failed',
     code,
     message,
     hint: mayBeIncomplete
-      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete, or pass \`--sample all\`.${untested}`
+      ? `${hint} The cause may also be a record that the sample lacks. If so, check a smaller input that is complete, or pass \`--sample all\`.`
       : hint,
     ...(where && { where }),
     ...(records.length > 0 && { counterexample: { records, outputs: [] } }),

@@ -1,6 +1,6 @@
 // No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
 import { withInput, type AnyJob } from '@lisping/core';
-import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
+import { byFile, keepsTaskState, type Outcome, type Plan, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { dependOnPredecessors } from './carried-state.ts';
@@ -24,11 +24,12 @@ function test(subject: Subject): Finding {
   }
   // Each attempt evaluates a job file anew, but all attempts share the variables of a job object.
   const isFile = subject.job.instantiate !== undefined;
-  const counterexample = isFile
+  const leak = isFile
     ? (betweenCalls(subject) ?? betweenPhases(subject))
     : (betweenRuns(subject) ?? sinceFirstRun(subject) ?? stateSeenOnRetry(subject));
+  const harmless = isFile && leak === null ? betweenRuns(subject) : null;
+  const counterexample = leak ?? (harmless && betweenMapTasks(subject));
   if (counterexample === null) {
-    const harmless = isFile ? betweenRuns(subject) : null;
     if (harmless === null) return passed('No state leaks between records or tasks');
     return {
       status: 'warning',
@@ -40,7 +41,7 @@ function test(subject: Subject): Finding {
   return {
     status: 'failed',
     message: 'The output depends on state that the job keeps between records, keys or tasks',
-    hint: 'Move the variables that map() or reduce() changes into that function. To count or deduplicate across records, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup().',
+    hint: 'Move the variables that map() or reduce() changes into that function. To count, deduplicate or join across records or files, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup().',
     counterexample,
   };
 }
@@ -95,6 +96,33 @@ function betweenPhases(subject: Subject): Counterexample | null {
       subject.run({ splits: [records], reduces: 1, instance: shared }),
     );
   });
+}
+
+/**
+ * Finds a `map` that relies on the records of other tasks, such as a table that one file fills and
+ * another reads. Mapping the input twice stands for the duplicates that the sample may lack.
+ */
+function betweenMapTasks(subject: Subject): Counterexample | null {
+  type Arrange = (records: readonly InputRecord[]) => Plan['splits'];
+  const find = (arrangement: string, arrange: Arrange): Counterexample | null =>
+    findCounterexample(subject, (records) => {
+      const splits = arrange(records);
+      const mapper = subject.instantiate();
+      const adapt = (job: AnyJob, input?: number): AnyJob => ({
+        ...job,
+        map: withInput(mapper, input).map,
+      });
+      const [fresh, shared] = [subject.run({ splits }), subject.run({ splits, adapt })];
+      // State that only rejects input, such as a repeated id, changes no output.
+      if (fresh.error !== null || shared.error !== null) return null;
+      const label = `${arrangement}with fresh variables for each map task`;
+      return differing([label, 'with shared variables'], fresh, shared);
+    });
+  return (
+    find('', (records) => [records]) ??
+    find('files in reverse, ', (records) => byFile(records).reverse()) ??
+    find('input given twice, ', (records) => [records, records])
+  );
 }
 
 const RUNS = ['first run', 'second run in the same process'] as const;

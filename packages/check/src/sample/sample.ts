@@ -12,15 +12,20 @@ import {
 import { readRecords, spread, type SampledFile } from './read.ts';
 import { select, survey, type Survey } from './select.ts';
 
-/** The limits of the scan. */
-const SCAN = { files: 1000, records: 100_000, bytes: 2 * 1024 * 1024, pairs: 500_000 };
-const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity, pairs: Infinity };
+const scanLimits = (scale: number) => ({
+  files: 1000 * scale,
+  records: 100_000 * scale,
+  bytes: 2 * 1024 * 1024 * scale,
+  pairs: 500_000 * scale,
+});
 /** How often records are removed from a selection on which `reduce` throws. */
 const PRUNINGS_MAX = 4;
 
 export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
   /** `all` scans and selects every record. */
   readonly sample?: 'all' | undefined;
+  /** Multiplies the limits of the scan. [default: 1] */
+  readonly scale?: number;
   /** Opens the input files. [default: on the local disk] */
   readonly open?: OpenFile;
 }
@@ -91,7 +96,7 @@ export function selectsAll({ isWhole, scanned, selected }: Sample): boolean {
 
 /** Reads records within the limits of the scan, and thins them out if they give too many pairs. */
 function scanFiles(options: SampleOptions, files: readonly SampledFile[]): Scan {
-  const limits = options.sample === 'all' ? UNLIMITED : SCAN;
+  const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
   const { records, counters, isWhole } = readRecords(options, files, limits, (share) =>
     options.progress({ kind: 'sampling', share }),
   );

@@ -12,7 +12,7 @@ export class CheckCommand extends BaseCommand {
 
 Also reports skew: the heaviest keys, the largest partition, and what the combiner saves.
 
-Exit codes: 0 passed, 1 the job or a property failed, 2 invalid usage, job file or path, 130 interrupted.`;
+Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, job file or path, 130 interrupted.`;
 
   static override examples = [
     { description: 'Check a job on its input', command: 'lisping check job.ts --input books' },

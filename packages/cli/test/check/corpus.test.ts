@@ -58,6 +58,8 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
   ['dataset-row-numbers', 'purity', 'failed', ORDERS],
   ['dataset-truncated-date', 'purity', 'failed', ORDERS],
   ['dataset-running-maximum', 'state', 'failed', ORDERS],
+  ['dataset-table-from-map', 'state', 'failed', SHOP],
+  ['dataset-lowercased-late', 'key-equality', 'warning', REVIEWS],
   ['dataset-first-order', 'fold', 'failed', ORDERS],
 ];
 
@@ -76,6 +78,7 @@ const RIGHT: [job: string, Options, warnings?: Property['name'][]][] = [
   ['strict-parser', LOG],
   ['folded-words', REVIEWS],
   ['timed', { ...EVENTS, env: { REGION: 'eu' } }],
+  ['dataset-recounted', REVIEWS],
   ['dataset-shop', { ...SHOP, reduces: 2 }],
 ];
 
@@ -93,7 +96,7 @@ test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
     expect(verdict).toBe('failed');
     expect(found?.counterexample?.records.length).toBeGreaterThan(0);
   }
-  if (job.startsWith('dataset')) {
+  if (job.startsWith('dataset') && status === 'failed') {
     // It names the operator, and shows a Date without the tag of its encoding.
     expect(`${found?.where?.file} ${found?.message}`).toContain(`${job}.ts`);
     expect(JSON.stringify(found)).not.toContain('~m');

@@ -99,6 +99,11 @@ export const ERRORS = {
     title: 'A function of a dataset gave two results for one row',
     hint: 'Compute the result only from the row and parameters: not from the clock, Math.random() or a variable that changes. Use distinct(), aggregate() or flatMapGroups() for what spans rows.',
   },
+  LISPING_E_INCONCLUSIVE: {
+    exit: 1,
+    title: 'A check stopped at an error that its sample may have caused',
+    hint: 'Pass `--sample all` to test the whole input, or check a smaller input that is complete.',
+  },
   LISPING_E_JOIN_MEMORY: {
     exit: 1,
     title: 'One side of a join does not fit in memory',

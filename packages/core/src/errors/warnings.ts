@@ -100,6 +100,10 @@ export const WARNINGS = {
     summary: 'The job required a module that is not in its bundle',
     hint: "The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file, such as moment/locale/de.js for moment's German locale.",
   },
+  LISPING_W_UNTESTED_PASS: {
+    summary: 'A pass received no rows, so it was not tested',
+    hint: 'Check an input with records that reach this pass.',
+  },
   LISPING_W_UNUSED_FILE: {
     summary: 'The job never asked for a side file',
     hint: 'Check its name against the calls of context.file(), or remove the --file.',

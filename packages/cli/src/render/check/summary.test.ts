@@ -105,6 +105,14 @@ test.each([
   );
 });
 
+test('shows one key in place of records that are too many', () => {
+  const { counterexample, ...property } = failure(['k\t1'], ['k\t2']);
+  const group = { key: 'k', values: ['1', '2'], count: 300 };
+  const text = summarize({ ...property, counterexample: { ...counterexample!, group } });
+  expect(text).toContain('Key  "k" with 300 values: 1, 2, …\n');
+  expect(text).not.toContain('Input');
+});
+
 test('counts the differences that it omits', () => {
   const lines = (value: number): string[] => Array.from({ length: 100 }, (_, i) => `${i}=${value}`);
   expect(compare(lines(1), lines(2))).toMatch(/5=1 +│ 5=2\n +… 94 more differences\n$/);

@@ -72,6 +72,7 @@ export function formatCheckSummary(
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
+    inconclusiveLines(result, output),
     [
       ...verdictRows(result, rerunCommand, output),
       ...testRows(result, rerunCommand, asTest, output),
@@ -97,15 +98,17 @@ function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Out
 /** Names the passes of a dataset in which some functions may not have run. */
 function untestedRows({ isDataset, passes, verdict }: CheckResult, output: Output): string[] {
   if (!isDataset || verdict !== 'passed') return [];
+  const problem = 'gave no rows, so its last operators may not have run';
   return passes
-    .filter(({ recordsIn, recordsOut }) => recordsIn === 0 || recordsOut === 0)
-    .map((pass) => {
-      const [label, problem] =
-        pass.recordsIn === 0
-          ? ['Not tested', 'received no rows']
-          : ['Note', 'gave no rows, so its last operators may not have run'];
-      return row(label, `Pass ${pass.index + 1} (${escapeLine(pass.name)}) ${problem}`, output);
-    });
+    .filter(({ recordsIn, recordsOut }) => recordsIn > 0 && recordsOut === 0)
+    .map((pass) =>
+      row('Note', `Pass ${pass.index + 1} (${escapeLine(pass.name)}) ${problem}`, output),
+    );
+}
+
+function inconclusiveLines({ verdict, error }: CheckResult, output: Output): string[] {
+  if (verdict !== 'inconclusive' || error === undefined) return [];
+  return [formatFailure({ ...error, verdict: 'INCONCLUSIVE' }, output)];
 }
 
 function verdictRows(
@@ -135,7 +138,10 @@ function testRows(
 /** States each failure, without the rest of the summary. */
 export function formatCheckFailures(result: CheckResult, output: Output): string {
   const failures = distinctFindings(result).filter(({ status }) => status === 'failed');
-  return sections(failures.map((property) => [formatFinding(property, result, output)]));
+  return sections([
+    ...failures.map((property) => [formatFinding(property, result, output)]),
+    inconclusiveLines(result, output),
+  ]);
 }
 
 /** Formats a property that failed or gave a warning, with its counterexample. */

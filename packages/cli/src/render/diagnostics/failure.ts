@@ -1,7 +1,14 @@
 // Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
 // where, the smallest input, the two outputs, and the fix.
 import type { Counterexample, PropertyResult } from '@lisping/check';
-import { describePass, type ErrorReport, type Warning } from '@lisping/core';
+import {
+  describePass,
+  plural,
+  quoteRecord,
+  shorten,
+  type ErrorReport,
+  type Warning,
+} from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeLine } from '../terminal/escape.ts';
 import { badge, row, unwrappedRow, wrap } from '../terminal/layout.ts';
@@ -10,19 +17,23 @@ import { inputLines, outputLines, type FailingInput } from './counterexample.ts'
 import { describeRecord, stackLines } from './error.ts';
 
 export interface Failure extends Pick<ErrorReport, 'message'> {
-  readonly verdict: 'FAILED' | 'NO CONVERGENCE' | 'WARNING';
+  readonly verdict: 'FAILED' | 'INCONCLUSIVE' | 'NO CONVERGENCE' | 'WARNING';
   /** The error code, or the name of the property. */
   readonly code: string;
   readonly pass?: ErrorReport['pass'] | undefined;
   readonly where?: ErrorReport['where'] | undefined;
   readonly record?: ErrorReport['record'] | undefined;
   readonly input?: FailingInput | undefined;
+  /** Shown in place of `input`. */
+  readonly group?: Counterexample['group'] | undefined;
   readonly outputs?: Counterexample['outputs'] | undefined;
   /** Further formatted sections, such as a timeline. They precede the fix. */
   readonly details?: readonly (readonly string[])[];
   readonly hint?: string | undefined;
   readonly stack?: string;
 }
+
+const VALUE_LENGTH_MAX = 60;
 
 /** Where a failure happened, and on which input. */
 interface Evidence {
@@ -33,8 +44,14 @@ interface Evidence {
   readonly input?: FailingInput | undefined;
 }
 
-export function evidenceOf({ where, record, input }: Failure): Evidence {
+export function evidenceOf({ where, record, input, group }: Failure): Evidence {
   const location = where && `${escapeLine(where.file)}:${where.line}:${where.column}`;
+  if (group !== undefined) {
+    const values = group.values.map((value) => escapeLine(shorten(value, VALUE_LENGTH_MAX)));
+    if (values.length < group.count) values.push('…');
+    const text = `${quoteRecord(group.key)} with ${plural(group.count, 'value')}: ${values.join(', ')}`;
+    return { location, record: ['Key', text] };
+  }
   const shown = input?.count === 0 ? undefined : input;
   if (record === undefined) return { location, input: shown };
   const [kind, description] = describeRecord(record);
@@ -71,13 +88,14 @@ export function formatFailure(failure: Failure, output: Output): string {
 /** Describes a property that failed or gave a warning. */
 export function propertyFailure(property: PropertyResult, inPipeline: boolean): Failure {
   const { name, pass, status, message, hint, where, counterexample } = property;
-  const { records = [], outputs } = counterexample ?? {};
+  const { records = [], omitted = 0, group, outputs } = counterexample ?? {};
   return {
     verdict: status === 'failed' ? 'FAILED' : 'WARNING',
     code: inPipeline ? `[${name}, pass ${pass + 1}]` : `[${name}]`,
     message,
     where,
-    input: records.length === 0 ? undefined : { records, count: records.length },
+    input: records.length === 0 ? undefined : { records, count: records.length + omitted },
+    group,
     outputs,
     hint,
   };

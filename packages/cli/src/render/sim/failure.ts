@@ -36,6 +36,7 @@ export function simFailure(
     ...minimizedError(reply, error),
     verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
     input: inputOf(reply),
+    group: counterexampleOf(reply)?.group,
     outputs: counterexampleOf(reply)?.outputs,
     ...differingLines(error),
     schedule: reply.divergence === undefined ? scheduleOf(reply, error) : undefined,
@@ -125,8 +126,8 @@ function counterexampleOf({ properties }: SimReply): Counterexample | undefined 
 
 function inputOf(reply: SimReply): FailingInput | undefined {
   const { shrunk } = reply;
-  const found = counterexampleOf(reply)?.records;
-  if (found !== undefined) return { records: found, count: found.length };
+  const { records: found, omitted = 0 } = counterexampleOf(reply) ?? {};
+  if (found !== undefined) return { records: found, count: found.length + omitted };
   if (shrunk === null || shrunk.input === null) return undefined;
   const { shown, lines, linesBefore } = shrunk.input;
   const records = shown.map(({ path, text }) => ({ file: path, text }));

@@ -1,0 +1,24 @@
+// Follows the output of a job to the end of its pipeline. A difference that a later job removes, as
+// when it merges the top three of each reduce task, is no bug.
+import { isLispingError, partName } from '@lisping/core';
+import { createSubject, type Outcome, type Subject } from './harness.ts';
+import { readRecords } from './sample/read.ts';
+
+const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
+
+/** Runs the later jobs of a pipeline on an outcome of the subject, and returns that of the last. */
+export function finalOutcome(subject: Subject, outcome: Outcome): Outcome {
+  const [job, ...later] = subject.later ?? [];
+  if (job === undefined || outcome.error !== null) return outcome;
+  const files = outcome.parts.map((bytes, task) => ({ path: partName(task), bytes }));
+  try {
+    const { records } = readRecords({ job }, files, UNLIMITED, () => {});
+    const reduces = job.reduces ?? 1;
+    const history = { firstPairs: new Map() };
+    const next = createSubject({ ...subject, job, later, records, reduces, history });
+    return finalOutcome(next, next.run({ splits: [records] }));
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    return { ...outcome, lines: [], parts: [], error };
+  }
+}
