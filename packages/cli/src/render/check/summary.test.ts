@@ -1,4 +1,5 @@
 import type { CheckResult, PropertyResult } from '@lisping/check';
+import { LispingError } from '@lisping/core';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { PLAIN, type Output } from '../terminal/output.ts';
@@ -103,6 +104,24 @@ test.each([
   expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, TERMINAL)).toMatch(
     expected,
   );
+});
+
+test('states once why a check is inconclusive, and does not say PASSED', () => {
+  const stopped = { name: 'runs', pass: 1, status: 'warning', message: 'It threw' } as const;
+  const result: CheckResult = {
+    job: 'job',
+    seed: 's',
+    verdict: 'inconclusive',
+    sample: { records: 9, bytes: 90, inputBytes: 900, isWhole: false },
+    passes: [],
+    properties: [stopped],
+    skew: [],
+    warnings: [],
+    error: new LispingError('LISPING_E_INCONCLUSIVE', 'It threw').toJSON(),
+  };
+  const text = formatCheckSummary(result, { wallMilliseconds: 1, rerunCommand: 'again' }, TERMINAL);
+  expect(text).toMatch(/INCONCLUSIVE [^]*It threw[^]*--sample all/);
+  expect(text).not.toMatch(/PASSED|WARNING/);
 });
 
 test('shows one key in place of records that are too many', () => {

@@ -72,7 +72,6 @@ export function formatCheckSummary(
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
-    inconclusiveLines(result, output),
     [
       ...verdictRows(result, rerunCommand, output),
       ...testRows(result, rerunCommand, asTest, output),
@@ -106,9 +105,9 @@ function untestedRows({ isDataset, passes, verdict }: CheckResult, output: Outpu
     );
 }
 
-function inconclusiveLines({ verdict, error }: CheckResult, output: Output): string[] {
-  if (verdict !== 'inconclusive' || error === undefined) return [];
-  return [formatFailure({ ...error, verdict: 'INCONCLUSIVE' }, output)];
+/** Returns the warning at which an inconclusive check has stopped. */
+function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
+  return verdict === 'inconclusive' ? properties.at(-1) : undefined;
 }
 
 function verdictRows(
@@ -137,28 +136,32 @@ function testRows(
 
 /** States each failure, without the rest of the summary. */
 export function formatCheckFailures(result: CheckResult, output: Output): string {
-  const failures = distinctFindings(result).filter(({ status }) => status === 'failed');
-  return sections([
-    ...failures.map((property) => [formatFinding(property, result, output)]),
-    inconclusiveLines(result, output),
-  ]);
+  const failures = distinctFindings(result).filter(
+    (property) => property.status === 'failed' || property === stoppedAt(result),
+  );
+  return sections(failures.map((property) => [formatFinding(property, result, output)]));
 }
 
 /** Formats a property that failed or gave a warning, with its counterexample. */
 function formatFinding(property: PropertyResult, result: CheckResult, output: Output): string {
   const failure = propertyFailure(property, hasSeveralPasses(result));
+  if (property === stoppedAt(result))
+    return formatFailure({ ...failure, ...result.error, verdict: 'INCONCLUSIVE' }, output);
   const isFirst = property === result.properties.find((other) => other.status === 'failed');
   const { record, hint = failure.hint } = (isFirst ? result.error : undefined) ?? {};
   return formatFailure({ ...failure, record, hint }, output);
 }
 
 /** One bug often violates several properties that have the same fix. Only the first is shown. */
-function distinctFindings({ isDataset, properties }: CheckResult): PropertyResult[] {
+function distinctFindings(result: CheckResult): PropertyResult[] {
+  const { isDataset, properties } = result;
   const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');
   const causeOf = ({ pass, where, status, hint, message }: PropertyResult): string =>
     `${isDataset && where ? JSON.stringify(where) : pass} ${status} ${hint ?? message}`;
   return findings.filter(
-    (finding) => findings.find((other) => causeOf(other) === causeOf(finding)) === finding,
+    (finding) =>
+      finding === stoppedAt(result) ||
+      findings.find((other) => causeOf(other) === causeOf(finding)) === finding,
   );
 }
 
