@@ -26,7 +26,7 @@ describe('an error on a sample', () => {
   // The scan reads 2 MiB, and 20 MiB when it is repeated.
   const megabytes = (count: number): string[] => Array(count * 20).fill('x'.repeat(50_000));
   const total = job({
-    map: (_line: string, emit) => emit('lines', 1),
+    map: (_line: string, emit: Emit<string, number>) => emit('lines', 1),
     reduce: (key, ones, emit) => emit(key, sum(ones)),
   });
   const expecting = (lines: number): readonly AnyJob[] =>
@@ -54,7 +54,7 @@ describe('an error on a sample', () => {
 
   test('is decided by the retry if reduce rejects every key', async () => {
     const strict = job({
-      map: (_line: string, emit) => emit('lines', 1),
+      map: (_line: string, emit: Emit<string, number>) => emit('lines', 1),
       reduce(key, ones, emit) {
         if (sum(ones) < 60) throw new Error('Too few');
         emit(key);
@@ -152,7 +152,7 @@ describe('module state that no single task shows', () => {
 describe('keys that reduce spells alike', () => {
   const counting = (write: (word: string, count: number) => [unknown, unknown?]): AnyJob =>
     job({
-      map(line: string, emit) {
+      map(line: string, emit: Emit<string, number>) {
         for (const word of line.split(',')) emit(word, 1);
       },
       reduce: (word, ones, emit: Emit<unknown, unknown>) => emit(...write(word, sum(ones))),
@@ -160,7 +160,7 @@ describe('keys that reduce spells alike', () => {
   const lower = counting((word, n) => [word.toLowerCase(), n]);
   const addUp = job({
     input: keyValue(),
-    map: ([word, count], emit) => emit(word.trim(), Number(count)),
+    map: ([word, count], emit: Emit<string, number>) => emit(word.trim(), Number(count)),
     reduce: (word, counts, emit) => emit(word, sum(counts)),
   });
   const warning = ['key-equality warning'];
@@ -181,7 +181,8 @@ describe('an input that cannot be shrunk', () => {
   const lines = range(400);
   const firstOf = (least: number, write = (first: string): string => first): AnyJob =>
     job({
-      map: (line: string, emit) => emit(Number(line) % 4 === 0 ? 'few' : 'many', line),
+      map: (line: string, emit: Emit<string, string>) =>
+        emit(Number(line) % 4 === 0 ? 'few' : 'many', line),
       reduce(key, values, emit) {
         const all = [...values];
         emit(key, all.length < least ? 'rare' : write(all[0]!));
