@@ -1,5 +1,5 @@
 // The parsed input records on which properties are tested.
-import { isDate, recordText } from '@lisping/core';
+import { classOf, isDate, recordText } from '@lisping/core';
 import type { Counterexample } from './result.ts';
 
 /** A record as `map` receives it, and its position for `context.input`. */
@@ -39,7 +39,7 @@ export function snapshot(value: unknown, depth = 0): unknown {
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
   if (isDate(value)) return new Date(value.getTime());
   if (Array.isArray(value)) return value.map((item) => snapshot(item, depth + 1));
-  const prototype: unknown = Object.getPrototypeOf(value);
+  const prototype = classOf(value);
   if (prototype !== null && prototype !== Object.prototype) return value;
   const copy: Record<string, unknown> = { ...value };
   for (const name of Object.keys(copy)) copy[name] = snapshot(copy[name], depth + 1);

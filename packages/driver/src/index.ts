@@ -1,6 +1,13 @@
 // The exports of @lisping/driver, in the order in which a run uses them.
 export { CallerWatch } from './caller-watch.ts';
-export { type Program, programOf, runReading, type SplitRequest } from './program.ts';
+export {
+  type Header,
+  type HeaderRequest,
+  type Program,
+  programOf,
+  runReading,
+  type SplitRequest,
+} from './program.ts';
 export {
   allFilesOf,
   type InputArgument,

@@ -1,25 +1,29 @@
 // Binds the paths that the user gave to the inputs of a program, and resolves them to files.
 import { accessSync, constants } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, resolve, sep } from 'node:path';
 import {
   checkSideFileName,
   compareStrings,
   createWarning,
   errorCode,
   escapeName,
+  isHidden,
   isUrl,
   LispingError,
   sideFileError,
   sideFileSuffix,
+  splitPathList,
   withSite,
   type PassOutline,
   type Warning,
 } from '@lisping/core';
 import {
+  canonical,
   fileAt,
   findFiles,
   findPaths,
   localFile,
+  reachesOutput,
   type FileRef,
   type FileSystems,
 } from '@lisping/io';
@@ -45,6 +49,9 @@ export interface InputRequest {
   readonly command: string;
   readonly inputs: readonly InputArgument[];
   readonly recursive?: boolean | undefined;
+  /** The output directory, if there is one, and its location unless that is the same. */
+  readonly output?: string | undefined;
+  readonly outputLocation?: string;
   /** The path or URL of each side file, by name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** Converts a path to the location that it stands for. [default: a plain path is local] */
@@ -72,7 +79,10 @@ export async function resolveInputs(
   fileSystems: FileSystems,
 ): Promise<ResolvedInputs> {
   const { recursive, locate = (path) => path } = request;
-  const bound = await bindInputs(passes, request, (glob) => findPaths(fileSystems, locate(glob)));
+  const bound = await bindInputs(passes, request, async (glob) =>
+    (await findPaths(fileSystems, locate(glob))).filter((path) => !isHidden(path)),
+  );
+  const warnings: Warning[] = [];
   const files = new Map<string, FileRef[]>();
   for (const [name, paths] of bound) {
     const found: FileRef[][] = [];
@@ -86,7 +96,7 @@ export async function resolveInputs(
         found.push(await findFiles(fileSystems, locate(path), { recursive: depth }));
       else found.push(['bytes' in path ? fileSystems.memory.add(path.path, path.bytes) : path]);
     }
-    files.set(name, found.flat());
+    files.set(name, withoutLinkedCopies(found.flat(), fileSystems, warnings));
   }
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.files ?? {}).sort(([a], [b]) => compareStrings(a, b));
@@ -97,7 +107,59 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : resolve(path),
     );
-  return { bound, files, sideFiles, warnings: mixedInputWarnings(files, request) };
+  warnings.push(...mixedInputWarnings(files, request), ...(await outputWarnings(bound, request)));
+  return { bound, files, sideFiles, warnings };
+}
+
+/**
+ * Keeps one path to a file that symbolic links reach by several: the one without links, or else the
+ * first. A path that is itself given twice is read twice, as on Hadoop. Either adds a warning.
+ */
+function withoutLinkedCopies(
+  files: readonly FileRef[],
+  { memory }: FileSystems,
+  warnings: Warning[],
+): FileRef[] {
+  const absolute = ({ location }: FileRef): string =>
+    isUrl(location) ? location : resolve(location);
+  const reals = files.map((file, at) =>
+    memory.holds(file) ? at : isUrl(file.location) ? file.location : canonical(file.location),
+  );
+  const chosen = new Map<string | number, FileRef>();
+  for (const [at, file] of files.entries())
+    if (!chosen.has(reals[at]!) || reals[at] === absolute(file) + sep) chosen.set(reals[at]!, file);
+  const messages: string[] = [];
+  const kept = files.filter((file, at) => {
+    const other = chosen.get(reals[at]!)!;
+    if (other === file) return true;
+    const isSamePath = absolute(other) === absolute(file);
+    messages.push(
+      isSamePath
+        ? `The input names ${file.path} more than once, so it was read each time`
+        : `Skipped ${file.path}, which is the same file as ${other.path} through a symbolic link`,
+    );
+    return isSamePath;
+  });
+  if (messages.length > 0)
+    warnings.push({
+      ...createWarning('LISPING_W_DUPLICATE_INPUT', messages[0]!),
+      count: messages.length,
+    });
+  return kept;
+}
+
+async function outputWarnings(
+  bound: ResolvedInputs['bound'],
+  { output, outputLocation, locate = (path) => path }: InputRequest,
+): Promise<Warning[]> {
+  if (output === undefined) return [];
+  const lists = [...bound.values()].flat().filter((source) => typeof source === 'string');
+  for (const path of lists.flatMap(splitPathList)) {
+    if (!(await reachesOutput(locate(path), outputLocation ?? output))) continue;
+    const message = `Output ${output} is inside the input ${path}, so later jobs on that input will read it too`;
+    return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
+  }
+  return [];
 }
 
 /** With one input, `--input DIR` binds all of the directory, even if one file has the input's name. */

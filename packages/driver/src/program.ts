@@ -1,12 +1,26 @@
 // The driver's view of the user's code, which may be loaded in another thread.
-import { outlineOf, runParser, withInput } from '@lisping/core';
+import { isLispingError, outlineOf, runParser, withInput } from '@lisping/core';
 import type { AnyJob, ByteRange, PassOutline, Reading } from '@lisping/core';
+import { firstRecords } from '@lisping/formats/first-records';
 import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 
 export interface Program {
   readonly passes: readonly PassOutline[];
   /** Calls the `planSplits` or `scanSplits` of the format of one input. */
   planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
+  /** Reads the headers of those files whose format takes its columns from them. */
+  readHeaders(request: HeaderRequest): Promise<readonly Header[]>;
+}
+
+export interface HeaderRequest {
+  readonly pass: number;
+  readonly files: readonly FileRef[];
+}
+
+/** The columns of a file, without the optional ones. */
+export interface Header {
+  readonly file: FileRef;
+  readonly names: readonly string[];
 }
 
 export interface SplitRequest {
@@ -26,6 +40,27 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
         file,
         input!.planSplits?.(file, splitBytes) ?? input!.scanSplits!(file, splitBytes),
       );
+    },
+    async readHeaders({ pass, files: given }) {
+      const headers: Header[] = [];
+      for (const file of given) {
+        const columns = withInput(jobs[pass]!, file.input).input?.columns;
+        if (columns === undefined) continue;
+        const first = firstRecords(
+          columns.rows(),
+          file,
+          { min: 1, max: 1, chunkBytes: 16_384 },
+          () => {},
+        );
+        try {
+          const [row] = (await runReading(files, file, first)) as string[][]; // see `InputFormat.columns`
+          if (row)
+            headers.push({ file, names: row.filter((name) => !columns.optional.includes(name)) });
+        } catch (error) {
+          if (!isLispingError(error)) throw error; // otherwise the file's task reports it
+        }
+      }
+      return headers;
     },
   };
 }

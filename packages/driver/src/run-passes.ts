@@ -15,9 +15,10 @@ import {
   type Warning,
 } from '@lisping/core';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
+import { sampleHeaders, withHeaderWarnings } from './headers.ts';
 import { outputParts, planPass, type PlanRequest } from './plan.ts';
 import { PassCursor } from './pass-cursor.ts';
-import type { Program } from './program.ts';
+import type { Header, Program } from './program.ts';
 
 export interface RunRequest extends PlanRequest {
   /** Makes any warning an error. */
@@ -65,6 +66,7 @@ interface FinishedPass {
   readonly wallMilliseconds: number;
   /** The records that earlier passes have given it. */
   readonly received: number;
+  readonly headers: readonly Header[];
 }
 
 /**
@@ -94,6 +96,7 @@ export async function runPasses(
     const began = performance.now();
     const run = async (): Promise<FinishedPass> => {
       const plan = await planPass(program, cursor, request, engine.parallelism);
+      const headers = await sampleHeaders(program, plan);
       const result = await engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: name, ...(pass && { pass }), ...progress }),
       );
@@ -101,7 +104,13 @@ export async function runPasses(
         (sum, { origin }) => sum + (origin?.pass === undefined ? 0 : cursor.recordsOf(origin)),
         0,
       );
-      return { plan, result, received, wallMilliseconds: Math.round(performance.now() - began) };
+      return {
+        plan,
+        result,
+        received,
+        headers,
+        wallMilliseconds: Math.round(performance.now() - began),
+      };
     };
     const { result } = (finished[step] = await run().catch((error: unknown) => {
       throw isLispingError(error) ? error.with({ pass }) : error;
@@ -140,7 +149,7 @@ function summarize(
   const isFlagUnused =
     request.reduces !== undefined &&
     program.passes.every(({ reduces, dataset }) => reduces !== null && dataset === undefined);
-  const passes = finished.map(({ plan, result, wallMilliseconds }) => {
+  const passes = finished.map(({ plan, result, headers, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
     if (plan.dataset?.ignoresSort && (plan.pass?.round ?? 1) === 1)
       addWarnings(plan, [
@@ -154,7 +163,13 @@ function summarize(
       const message = `--reduces ${request.reduces} was ignored: job "${plan.name}" sets \`reduces: ${plan.reduces}\``;
       addWarnings(plan, [createWarning('LISPING_W_REDUCES_IGNORED', message)]);
     }
-    addWarnings(plan, [...ofTasks, ...(result.warnings ?? [])]);
+    // The counters of a pass that ended early do not show whether it is a join.
+    const compared = withHeaderWarnings(
+      ofTasks,
+      result.parts === null ? [] : headers,
+      result.counters,
+    );
+    addWarnings(plan, [...compared, ...(result.warnings ?? [])]);
     return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds };
   });
   // Only a complete run shows that a parameter or side file is unused.

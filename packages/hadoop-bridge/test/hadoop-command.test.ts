@@ -76,6 +76,7 @@ function started(script: readonly string[], killExitCode = 0): Started {
     fileSystem: 'hdfs://localhost:8020',
     onSubmitted: () => void events.push('named'),
     onAccepted: () => void events.push('accepted'),
+    onTrackingUrl: (url) => void events.push(url),
     onProgress: () => undefined,
   });
   job.counters.catch(() => undefined); // each test awaits it later
@@ -113,6 +114,16 @@ test('reports an unexpected split count even if the job cannot be killed', async
     message:
       'Expected 1 splits, but the hadoop command created 5, and application_1_0001 may still be running',
   });
+});
+
+test('passes on the tracking URL', async () => {
+  const url = 'http://rm:8088/proxy/application_1_0001/';
+  const { job, events } = started([
+    SUBMITTED,
+    `echo "INFO mapreduce.Job: The url to track the job: ${url}"`,
+  ]);
+  await Promise.allSettled([job.counters]);
+  expect(events).toEqual(['accepted', url]);
 });
 
 const LOST = 'echo "Error Launching job : Call From a to b failed: Connection refused"; exit 5';

@@ -29,7 +29,13 @@ export {
   withoutKeys,
 } from './file-systems.ts';
 export { inParallel } from './in-parallel.ts';
-export { assertUnchanged, fileAt, findFiles, findPaths } from './input/find-files.ts';
+export {
+  assertUnchanged,
+  fileAt,
+  findFiles,
+  findPaths,
+  reachesOutput,
+} from './input/find-files.ts';
 export { readSplit } from './input/read-split.ts';
 export { createAtomicFile, discardTemporary } from './local/atomic-file.ts';
 export { localFile, localFileSystem } from './local/file-system.ts';
@@ -44,6 +50,7 @@ export { createPart, identityOf, type Part } from './local/part-file.ts';
 export {
   assertOutputExcludes,
   assertReplaceable,
+  canonical,
   CLAIM,
   createdMeanwhileError,
 } from './overwrite.ts';

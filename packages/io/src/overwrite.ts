@@ -1,6 +1,6 @@
 // The rules for an output directory that exists already, on any file system.
 import { realpathSync } from 'node:fs';
-import { posix, sep } from 'node:path';
+import { basename, dirname, posix, resolve, sep } from 'node:path';
 import { isUrl, LispingError } from '@lisping/core';
 import { isS3, type FileSystem } from './file-system.ts';
 
@@ -67,22 +67,21 @@ export function createdMeanwhileError(location: string, cause?: unknown): Lispin
 /** @throws `LISPING_E_FILE` if overwriting `output` would delete one of `locations`. */
 export function assertOutputExcludes(output: string, locations: readonly string[]): void {
   const target = canonical(output);
-  const inside = locations.find(
-    (location) => target !== null && canonical(location)?.startsWith(target),
-  );
+  const inside = locations.find((location) => canonical(location).startsWith(target));
   if (inside === undefined) return;
   const message = `--overwrite would delete ${inside}, which is inside the output directory ${output}`;
   throw new LispingError('LISPING_E_FILE', message, { hint: 'Choose another output directory.' });
 }
 
-/** Ends with a separator. One cluster has many URLs, so only their paths are compared. */
-function canonical(location: string): string | null {
+/** Resolves links, as far as the path exists, and appends a separator. One cluster has many URLs, so only their paths are compared. */
+export function canonical(location: string): string {
   if (isS3(location)) return posix.normalize(`${location}/`);
   if (isUrl(location)) return `:${posix.normalize(`${location.replace(/^.*?\/\/[^/]*/, '')}/`)}`;
   try {
-    const real = realpathSync(location);
+    const real = realpathSync.native(location);
     return real.endsWith(sep) ? real : real + sep;
   } catch {
-    return null;
+    const path = resolve(location);
+    return path === dirname(path) ? path : canonical(dirname(path)) + basename(path) + sep;
   }
 }

@@ -2,7 +2,12 @@
 // names must be local, and must have the recorded content.
 import { readFileSync } from 'node:fs';
 import { compressionOf, isUrl, LispingError, withInput, type PassOutline } from '@lisping/core';
-import { resolveInputs, type InputArgument, type Program } from '@lisping/driver';
+import {
+  resolveInputs,
+  type ResolvedInputs,
+  type InputArgument,
+  type Program,
+} from '@lisping/driver';
 import { decompressAll } from '@lisping/formats/decompress';
 import { readAll, withReadErrors, type FileRef, type FileSystems } from '@lisping/io';
 import type { InputBytes, SimulationOptions } from '@lisping/sim';
@@ -22,6 +27,7 @@ export interface SimInput extends InputBytes {
 
 export interface LoadedInputs {
   readonly inputs: readonly SimInput[];
+  readonly inputWarnings?: ResolvedInputs['warnings'];
   /** The side files by name, with their paths as given. */
   readonly sideFiles: Readonly<Record<string, HashedFile & { readonly file: FileRef }>>;
 }
@@ -104,7 +110,7 @@ export async function loadInputs(
     };
     if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
   }
-  return { inputs, sideFiles };
+  return { inputs, sideFiles, inputWarnings: resolved.warnings };
 }
 
 /** Reads a local file, and decompresses it. */

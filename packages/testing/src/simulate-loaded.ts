@@ -112,7 +112,11 @@ async function runSimulation(
     }),
   };
   const makespans = makespansOf(request);
-  const warnings = [...request.warnings, ...(loaded.warnings ?? [])];
+  const warnings = [
+    ...request.warnings,
+    ...(loaded.warnings ?? []),
+    ...(loaded.inputWarnings ?? []),
+  ];
   const driver = {
     environment: jobEnvironment(request.env, {}),
     strict: request.strict,

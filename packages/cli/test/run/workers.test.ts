@@ -34,6 +34,11 @@ const sandbox = createSandbox({
   'throws.ts': failOnB(`throw new Error('bad');`),
   'exits.ts': failOnB('process.exit(3);'),
   'hoards.ts': failOnB('for (const all = []; ; ) all.push(new Array(1e5).fill(1.5));'),
+  // The large group is not among the first of its task.
+  'large-group.ts': jobFile(
+    `map(line, emit) { for (let i = 0; i < 20_000; i++) emit(i < 1000 ? 'a' + i : 'large', i); },
+    reduce(key, values, emit) { emit(key, Array.from(values, (n) => new Array(1000).fill(n)).length); },`,
+  ),
   'both-throw.ts': jobFile(
     `map(line) { if (line === 'a') for (const end = Date.now() + 200; Date.now() < end; ); if (line !== 'header') throw new Error(line); },`,
   ),
@@ -109,7 +114,12 @@ test('tasks do not share global variables', async () => {
 test.each([
   ['throws.ts', 'LISPING_E_MAP_THREW', /bad \(map task 1 failed 4 times\)/],
   ['exits.ts', 'LISPING_E_TASK_DIED', /process\.exit\(3\)/],
-  ['hoards.ts', 'LISPING_E_TASK_DIED', /out of memory/],
+  [
+    'hoards.ts',
+    'LISPING_E_TASK_DIED',
+    /out of memory in map task \d, on the record at byte \d+ of in/,
+  ],
+  ['large-group.ts', 'LISPING_E_TASK_DIED', /memory in reduce task 0, on the key "large"$/],
   ['both-throw.ts', 'LISPING_E_MAP_THREW', /map task 0 failed/],
 ])('%s gives one error and leaves nothing', async (job, code, message) => {
   const before = sandbox.listFiles();

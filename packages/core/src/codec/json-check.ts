@@ -36,6 +36,12 @@ export function isPlainObject(object: object): boolean {
   return isObjectPrototype(prototypeOf(object));
 }
 
+/** Returns the prototype of an object, with `Object.prototype` for that of any realm, or a proxy of it. */
+export function classOf(object: object): object | null {
+  const prototype = prototypeOf(object);
+  return isObjectPrototype(prototype) ? Object.prototype : prototype;
+}
+
 function isJsonArray(array: readonly unknown[], depth: number): boolean {
   if (!isPlainArray(array)) return false;
   for (let i = 0; i < array.length; i++) if (!isJson(array[i], depth + 1)) return false;

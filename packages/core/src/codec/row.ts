@@ -6,7 +6,7 @@
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import type { BuiltInCodec } from './codec.ts';
-import { DEPTH_MAX, isPlainArray, isPlainObject } from './json-check.ts';
+import { classOf, DEPTH_MAX, isPlainArray, isPlainObject } from './json-check.ts';
 import { stringCodec } from './string-codec.ts';
 
 const TILDE = 0x7e;
@@ -34,9 +34,7 @@ export const ROW_CODEC: BuiltInCodec<unknown> = stringCodec('row', encodeRow, de
 export function isRowLike(value: unknown): boolean {
   if (typeof value !== 'object')
     return value !== undefined && typeof value !== 'function' && typeof value !== 'symbol';
-  return (
-    value === null || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
-  );
+  return value === null || Array.isArray(value) || classOf(value) === Object.prototype;
 }
 
 /** Writes what `JSON.stringify` would write for the tagged value, but faster. */

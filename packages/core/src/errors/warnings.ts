@@ -4,9 +4,21 @@ import type { PassRef } from './lisping-error.ts';
 
 /** All warning codes, in alphabetical order. A code has at most 40 characters, to fit a Hadoop counter. */
 export const WARNINGS = {
+  LISPING_W_BLANK_ROW: {
+    summary: 'A blank line in a CSV file with one column was skipped',
+    hint: 'If it is a missing value, write it as "", or read the file with lines(). Otherwise remove the line.',
+  },
   LISPING_W_CLUSTER_MISMATCH: {
     summary: 'The Hadoop configuration may belong to another cluster',
     hint: 'Check that the NameNode and the ResourceManager belong to the same cluster.',
+  },
+  LISPING_W_DELIMITER: {
+    summary: 'A CSV file seems to have another delimiter',
+    hint: 'Set `delimiter` in csv().',
+  },
+  LISPING_W_DUPLICATE_INPUT: {
+    summary: 'The input paths reach a file twice',
+    hint: 'Remove the link or the path, or narrow --input.',
   },
   LISPING_W_EMPTY_OUTPUT: {
     summary: 'The job wrote no output',
@@ -19,6 +31,14 @@ export const WARNINGS = {
   LISPING_W_ENVIRONMENT: {
     summary: 'The job read an environment variable that was not passed',
     hint: 'Pass it with `--env NAME=VALUE`.',
+  },
+  LISPING_W_HEADER_MISMATCH: {
+    summary: 'The CSV files of one input have different columns',
+    hint: 'Correct the header, or list the columns that files may lack in `optional` of csv().',
+  },
+  LISPING_W_HEADER_ROW: {
+    summary: 'The header of a CSV file was read as a row',
+    hint: 'If files were concatenated, pass the original files to --input.',
   },
   LISPING_W_IMPORT_ENCODING: {
     summary: 'The job file, or a file that it imports, is not UTF-8',
@@ -103,6 +123,10 @@ export const WARNINGS = {
   LISPING_W_UNTESTED_PASS: {
     summary: 'A pass received no rows, so it was not tested',
     hint: 'Check an input with records that reach this pass.',
+  },
+  LISPING_W_UNKNOWN_COLUMN: {
+    summary: 'The job read a column that the header of a CSV file lacks',
+    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
   },
   LISPING_W_UNUSED_FILE: {
     summary: 'The job never asked for a side file',

@@ -79,6 +79,8 @@ export interface InputFormat<R> {
   readonly encoding?: string;
   /** @internal The first record of each file names the columns. */
   readonly hasHeader?: boolean;
+  /** @internal Present if each file names its own columns. They are the first record of `rows()`. */
+  readonly columns?: { readonly optional: readonly string[]; rows(): InputFormat<unknown> };
   /** @internal The delimiter of CSV. */
   readonly delimiter?: string;
   /** A file has the same records with and without a final LF. */

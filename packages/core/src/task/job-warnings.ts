@@ -16,6 +16,8 @@ const TRACKED = {
   file: { prefix: 'lisping.files_read.', code: 'LISPING_W_UNUSED_FILE' },
 } as const;
 type TrackedFlag = keyof typeof TRACKED;
+/** Counts the map tasks that read `context.input` on files that name their own columns. */
+export const READS_FILE_NAME = 'lisping.reads_file_name';
 /** The mask of this many names fits the name of a Hadoop counter. */
 const MAX_TRACKED = 128;
 
@@ -71,7 +73,9 @@ export function createWarning(code: WarningCode, message: string, hint?: string)
 export function passWarnings(totals: Counters): { counters: Counters; warnings: Warning[] } {
   const split = splitWarnings(totals);
   const counters = Object.entries(split.counters).filter(
-    ([name]) => !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
+    ([name]) =>
+      name !== READS_FILE_NAME &&
+      !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
   );
   // Each task repeats such a warning, and the number of tasks means nothing to the user.
   const warnings = split.warnings.map((warning) =>

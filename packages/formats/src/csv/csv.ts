@@ -22,6 +22,9 @@ import { textFormat } from '../text/text-format.ts';
  * Reads CSV (RFC 4180). A record is an array of strings, or an object keyed by column name if
  * `header` or `columns` is set. Blank lines are skipped.
  *
+ * With `header` and no `schema`, it is a warning if the job reads a column that a file lacks, or if the
+ * files have different columns. List the columns that files may lack in `optional`.
+ *
  * With a `schema`, a record has those columns, with their types. A field that does not fit its column is
  * malformed, and a file that lacks a column without `?` is an error. The same format writes such rows.
  *
@@ -54,11 +57,12 @@ export function csv(options: {
 }): OutputFormat;
 export function csv<const C extends string = string>(
   options: CsvDialect & { readonly relaxColumnCount: true } & (
-      { readonly header: true } | { readonly columns: readonly C[] }
+      | { readonly header: true; readonly optional?: readonly string[] }
+      | { readonly columns: readonly C[] }
     ),
 ): InputFormat<Partial<Record<C, string>>>;
 export function csv(
-  options: CsvDialect & { readonly header: true },
+  options: CsvDialect & { readonly header: true; readonly optional?: readonly string[] },
 ): InputFormat<Record<string, string>> & OutputFormat;
 export function csv<const C extends string>(
   options: CsvDialect & { readonly columns: readonly C[] },
@@ -97,6 +101,13 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
     ...textFormat(utf8, options, !utf8.splittable),
     hasHeader: checked.header,
     ignoresFinalNewline: true,
+    ...(checked.header &&
+      checked.table === null && {
+        columns: {
+          optional: checked.optional,
+          rows: () => csvInput({ ...checked, header: false }, options),
+        },
+      }),
   };
   if (utf8.splittable || format.encoding !== undefined || !hasPairedQuotes(checked)) return format;
   return {

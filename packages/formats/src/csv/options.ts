@@ -67,6 +67,8 @@ export interface CheckedCsvOptions {
   readonly columns: readonly string[] | null;
   readonly skipLines: number;
   readonly nulls: readonly string[];
+  /** The columns that a header may lack. */
+  readonly optional: readonly string[];
   /** The columns of the schema, and those among them that the job reads. */
   readonly table: { readonly all: readonly Column[]; readonly read: readonly Column[] } | null;
 }
@@ -148,7 +150,9 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       '"skipLines" must be an integer of at least 0',
       'Use `skipLines: 1` to skip a title.',
     );
-  const all = columnsOf('csv', options);
+  const { optional = [] } = options;
+  const isByHeader = header && options.schema === undefined && isTexts(optional);
+  const all = isByHeader ? null : columnsOf('csv', options);
   if (all !== null && columns !== null)
     throw optionError('csv', '"schema" and "columns" cannot be combined', 'Remove `columns`.');
   if (options.nulls !== undefined && (all === null || !isTexts(nulls))) {
@@ -159,6 +163,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     ...flags,
     skipLines,
     nulls,
+    optional,
     table: all && { all, read: all },
     delimiter,
     quote,

@@ -16,7 +16,7 @@ const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were re
 export function* firstRecords<R>(
   format: InputFormat<R>,
   { path, size }: InputFile,
-  { min, max }: { min: number; max: number },
+  { min, max, chunkBytes = CHUNK_BYTES }: { min: number; max: number; chunkBytes?: number },
   warn: FormatContext['warn'],
 ): Reading<R[]> {
   const records: R[] = [];
@@ -33,8 +33,8 @@ export function* firstRecords<R>(
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {
-    for (let start = 0; ; start += CHUNK_BYTES) {
-      const next = start < size ? { start, length: Math.min(CHUNK_BYTES, size - start) } : null;
+    for (let start = 0; ; start += chunkBytes) {
+      const next = start < size ? { start, length: Math.min(chunkBytes, size - start) } : null;
       const range = parser.nextRange ? parser.nextRange() : next;
       if (range === null) break;
       if (bytesRead > SAMPLE_BYTES && records.length >= min) return records;

@@ -138,6 +138,7 @@ function run(
     input: readStream(inputFd),
     output: sink,
     onProgress: heartbeat.onProgress,
+    currentRecord: heartbeat.currentRecord,
     onLate: fail,
     onStatus,
     trackPosition: (where) => void (currentRecord = where),

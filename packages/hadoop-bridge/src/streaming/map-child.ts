@@ -12,6 +12,7 @@ import {
 import { inputFormatOf, NUMBERED_LINES } from '@lisping/formats';
 import type { ReadSplit } from './hdfs-access.ts';
 import type { ManifestLine } from './manifest.ts';
+import type { CurrentRecord } from '@lisping/bundle/current-record';
 import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';
@@ -34,6 +35,7 @@ export interface MapChild {
   readonly output: ByteOutput;
   /** Called before each record is mapped. */
   readonly onProgress: () => void;
+  readonly currentRecord?: CurrentRecord | undefined;
   /** Receives a function that returns the current record, for error reports. */
   readonly trackPosition: (where: () => RecordRef) => void;
 }
@@ -47,10 +49,15 @@ export interface ChildResult {
 
 /** Runs a mapper. It always drains standard input, because Hadoop silently drops unread input. */
 export function runMapChild(child: MapChild): ChildResult {
-  const { config, settings, input, output, onProgress } = child;
+  const { config, settings, input, output, onProgress, currentRecord } = child;
   const task = createStreamingMapTask(config, createPairOutput(settings, output));
   child.trackPosition(() => task.where());
-  const run = (bytes: MapInput | null): Counters => runMapTask(task, bytes, onProgress).counters;
+  currentRecord?.begin(config.file);
+  const onRecord = (offset: number | null): void => {
+    currentRecord?.at(offset);
+    onProgress();
+  };
+  const run = (bytes: MapInput | null): Counters => runMapTask(task, bytes, onRecord).counters;
   const { direct } = child;
   const split = splitOf(child);
   const counters =

@@ -9,13 +9,13 @@ import {
   type TaskConfig,
 } from '@lisping/core';
 import { createLfSplitter } from '@lisping/formats';
-import type { ChildResult } from './map-child.ts';
+import type { ChildResult, MapChild } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';
 import type { ByteOutput } from './standard-output.ts';
 
 /** The arguments of {@link runReduceChild}. */
-export interface ReduceChild {
+export interface ReduceChild extends Pick<MapChild, 'currentRecord'> {
   readonly config: TaskConfig;
   readonly settings: ChildSettings;
   readonly input: ByteStream;
@@ -34,6 +34,7 @@ export function runReduceChild({
   output,
   onProgress,
   trackPosition,
+  currentRecord,
 }: ReduceChild): ChildResult {
   const lines = new PairLineReader(settings.pairs === 'token');
   const job = withProgress(config.job, onProgress);
@@ -41,6 +42,7 @@ export function runReduceChild({
   const write = (chunk: Uint8Array): void => output.write(chunk);
   const { counters } = executeReduce({ ...config, job }, [source], write, {
     trackPosition,
+    onKey: currentRecord?.atKey,
   });
   output.flush();
   return { counters, recordsRead: lines.count };

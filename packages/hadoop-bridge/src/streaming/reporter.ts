@@ -25,6 +25,9 @@ const FAILURE_PREFIX = 'lisping:failure ';
 /** Starts the log line that describes a task's first occurrence of a warning. */
 export const WARNING_PREFIX = 'lisping:warning';
 
+/** Starts the log line with the record or key on which a task stalls. An empty one means that it moved on. */
+export const POSITION_PREFIX = 'lisping:position ';
+
 /** A task failure, as written to the task log. */
 export interface TaskFailure {
   readonly version: 1;

@@ -22,7 +22,7 @@ import { ByteOutput } from './standard-output.ts';
 export type TaskKind = 'map' | 'reduce';
 
 /** The arguments of {@link runTask}. */
-export interface Task extends Pick<MapChild, 'direct'> {
+export interface Task extends Pick<MapChild, 'direct' | 'currentRecord'> {
   readonly kind: TaskKind;
   readonly job: AnyJob;
   readonly settings: ChildSettings;
@@ -57,7 +57,14 @@ export function runTask(options: Task): ChildResult {
     onStatus: options.onStatus,
     onLate: options.onLate,
   };
-  const common = { settings, input, output, onProgress, trackPosition };
+  const common = {
+    settings,
+    input,
+    output,
+    onProgress,
+    trackPosition,
+    currentRecord: options.currentRecord,
+  };
   switch (kind) {
     case 'map': {
       const path = job.source === null ? file.path : SOURCE_FILE;

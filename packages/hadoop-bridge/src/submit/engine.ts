@@ -70,6 +70,7 @@ export interface EngineOptions {
   readonly onPass: (plan: PassPlan) => void;
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
+  readonly onTrackingUrl: (url: string) => void;
   readonly onNote: (text: string) => void;
 }
 
@@ -90,7 +91,7 @@ export class HadoopEngine implements Engine {
 
   async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
     const { jobs, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
-    const { onPass, onSubmitted, onAccepted, onNote } = this.#options;
+    const { onPass, onSubmitted, onAccepted, onTrackingUrl, onNote } = this.#options;
     const { index, step, directory, writesArchives } = plan;
     onPass(plan);
     const target =
@@ -99,6 +100,7 @@ export class HadoopEngine implements Engine {
         : [output, directory].filter(Boolean).join('/');
     const start = await launcher.prepare(await this.#streamingJob(plan, target), {
       onSubmitted,
+      onTrackingUrl,
       onAccepted: (application) => {
         this.applications.push(application);
         onAccepted(application);

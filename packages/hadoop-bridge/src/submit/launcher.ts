@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeName, isLispingError, LispingError } from '@lisping/core';
 import type { OnProgress } from '@lisping/driver';
-import { cancelToken, hdfsFileSystem, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
+import { cancelToken, hdfsFileSystem, redactUrl, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
 import { getApplicationToken } from './http/application-token.ts';
 import {
   fetchCounters,
@@ -45,6 +45,7 @@ export interface RunningPass {
 interface PassEvents {
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
+  readonly onTrackingUrl: (url: string) => void;
   readonly onProgress: OnProgress;
 }
 
@@ -148,6 +149,7 @@ function runThroughCommand(
     input,
     fileSystem: cluster.fileSystem,
     onSubmitted: events.onSubmitted,
+    onTrackingUrl: events.onTrackingUrl,
     onAccepted: (application) => {
       accepted = application;
       events.onAccepted(application);
@@ -200,6 +202,10 @@ function runOverHttp(
     if (isLispingError(first)) throw first;
     if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
     events.onAccepted(application.id);
+    // The same page as `trackingUrl`, but at an address that this machine is known to reach.
+    events.onTrackingUrl(
+      `${redactUrl(resourceManager.service.url).replace(/\/$/, '')}/proxy/${application.id}/`,
+    );
     const last = await waitUntilEnded(tracked);
     ended = true;
     return last;

@@ -340,6 +340,7 @@ class Submitter {
       splitPathList(list)
         .map((path) => (isS3(path) ? path : CLUSTER + toClusterPath(path, home)))
         .join();
+    const outputLocation = isS3(this.#options.output) ? this.#options.output : CLUSTER + output;
     const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes, user });
     try {
       await checkLists(
@@ -349,7 +350,11 @@ class Submitter {
       );
       const [, inputs] = await allInOrder([
         checkOutput({ hdfs, probe, output, staging, reduces }),
-        resolveInputs(program.passes, { ...this.#options, command: 'submit', locate }, fileSystems),
+        resolveInputs(
+          program.passes,
+          { ...this.#options, command: 'submit', locate, outputLocation },
+          fileSystems,
+        ),
         launcher.check(this.#options.queue),
       ]);
       for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
@@ -358,14 +363,7 @@ class Submitter {
           this.#options.output,
           allFilesOf(inputs).map(({ location }) => location),
         );
-      const enclosing = [...patternsOf(inputs, home).values()]
-        .flat()
-        .find((input) => output.startsWith(`${input}/`));
-      if (enclosing !== undefined)
-        this.#warn(
-          'LISPING_W_OUTPUT_IN_INPUT',
-          `Output ${output} is inside the input ${enclosing}, so later jobs on that input will read it too`,
-        );
+      for (const { message } of inputs.warnings ?? []) this.#onNote(message);
       return inputs;
     } finally {
       probe.close();
@@ -410,6 +408,7 @@ class Submitter {
         onEvent({ kind: 'pass', pass, total: program.passes.length }),
       onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
       onAccepted: (application) => onEvent({ kind: 'accepted', application }),
+      onTrackingUrl: (url) => this.#onNote(`Tracking URL: ${url}`),
       onNote: this.#onNote,
     }));
     const onProgress = (progress: RunProgress): void => onEvent({ kind: 'progress', progress });

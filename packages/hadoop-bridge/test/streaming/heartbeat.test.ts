@@ -42,3 +42,15 @@ test('beats rarely when the timeout is long', async () => {
   children = await prepareJob(busyFor(1000), job({ map() {} }));
   expect(beats(children.map('0\tx\n', { mapreduce_task_timeout: '600000' }).log)).toBe(1);
 });
+
+test('logs the record on which the heap fills up', async () => {
+  const source = `import { job } from 'lisping';
+    const all = [];
+    export default job({ map(line) { while (line === 'y') all.push({ n: all.length }); } });`;
+  children = await prepareJob(source, job({ map() {} }));
+  const env = { NODE_OPTIONS: '--max-old-space-size=128', mapreduce_map_input_file: '/in/f' };
+  const { log } = children.map('0\tx\n2\ty\n', env);
+  expect(log.findLast((line) => line.startsWith('lisping:position'))).toBe(
+    'lisping:position the record at byte 2 of /in/f',
+  );
+});

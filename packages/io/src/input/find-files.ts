@@ -13,6 +13,7 @@ import { inputChangedError } from '../errors.ts';
 import { isS3, type FileRef, type FileStatus, type FileSystem } from '../file-system.ts';
 import { splitOrigin } from '../file-systems.ts';
 import { inParallel } from '../in-parallel.ts';
+import { canonical } from '../overwrite.ts';
 
 type Listing = Pick<FileSystem, 'status' | 'list'>;
 
@@ -60,6 +61,33 @@ export async function findPaths(files: Listing, location: string): Promise<strin
   return paths.map((path) => origin + path);
 }
 
+/** Returns whether a path or glob would reach the parts in `output`, which need not exist yet. */
+export async function reachesOutput(given: string, output: string): Promise<boolean> {
+  const part = `${canonical(output)}part-00000/`;
+  const below = (location: string): string | null => {
+    const prefix = canonical(location);
+    return part.startsWith(prefix) ? part.slice(prefix.length) : null;
+  };
+  // Walk a file system that has only that part.
+  const files: Listing = {
+    async status(location) {
+      const rest = below(location);
+      return rest === null
+        ? null
+        : { kind: rest === '' ? 'file' : 'directory', size: 0, version: '' };
+    },
+    async list(location) {
+      const rest = below(location);
+      return rest ? [{ name: rest.slice(0, rest.indexOf('/')) }] : null;
+    },
+  };
+  const found = await findFiles(files, given, { recursive: true }).catch((error: unknown) => {
+    if (isLispingError(error)) return [];
+    throw error;
+  });
+  return found.length > 0;
+}
+
 /** Refers to the version of a file that `status` describes. */
 export function fileAt(location: string, { size, version, blockSize }: FileStatus): FileRef {
   const [, path] = splitOrigin(location);
@@ -89,6 +117,14 @@ function assertPlainTable(location: string, names: readonly string[]): void {
   }
 }
 
+/** Node decodes an invalid byte in a name as U+FFFD, and cannot find the file by that name. */
+function missing(origin: string, path: string): null {
+  if (origin !== '' || !path.includes('\uFFFD')) return null;
+  throw new LispingError('LISPING_E_FILE', `The name of ${path} is not valid UTF-8`, {
+    hint: 'Rename it, as with `convmv -f latin1 -t utf8 -r --notest DIRECTORY`.',
+  });
+}
+
 async function runWalk<T>(
   files: Listing,
   origin: string,
@@ -99,9 +135,10 @@ async function runWalk<T>(
   const respond = async ({ kind, path, ignoreErrors }: WalkRequest): Promise<WalkResponse> => {
     if (kind === 'entry') {
       if (!known.has(path)) known.set(path, await files.status(origin + path));
-      return known.get(path) ?? null;
+      return known.get(path) ?? missing(origin, path);
     }
     const entries = await files.list(origin + path);
+    if (entries === null) missing(origin, path);
     // Some S3 servers list a directory for a while after its last object was deleted.
     if (entries === null && ignoreErrors === 'nothing' && !(isS3(origin) && known.get(path)))
       throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);

@@ -15,6 +15,8 @@ export async function handleRequest(
       return programOf(await host.jobs(), files).passes;
     case 'plan-splits':
       return await programOf(await host.jobs(), files).planSplits(request);
+    case 'read-headers':
+      return await programOf(await host.jobs(), files).readHeaders(request);
     case 'task':
       return await host.run(request.settings, request.request, onEvent);
     case 'final':

@@ -8,7 +8,7 @@ import type { FileSystems } from '@lisping/io';
 import type { JobModule } from '../load/job-module.ts';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
-import { createSharedRecord, readSharedRecord } from './current-record.ts';
+import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
 import { handleRequest } from './handle-request.ts';
 import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
@@ -23,7 +23,7 @@ export interface TaskWorker {
   finish(): Promise<void>;
   /** Terminates a thread, even inside a loop. A request in progress then never settles. */
   stop(): Promise<void>;
-  /** Describes the input record that is being mapped, or returns null. */
+  /** Describes the record or key that the job is working on, or returns null. */
   currentRecord(): string | null;
 }
 
@@ -95,6 +95,7 @@ export function startThread(
     environment,
   };
   let listener: (event: WorkerEvent) => void = () => undefined;
+  let task: string | null = null; // the one that is running
   const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
     onProgress: (event) => listener(event),
     // Piping every worker to `jobOutput` itself would exceed its limit of listeners.
@@ -103,6 +104,10 @@ export function startThread(
     }),
     files,
     transferred: [workerPort],
+    describePlace() {
+      const record = describeSharedRecord(sharedRecord);
+      return task === null ? '' : ` in ${task}${record === null ? '' : `, on ${record}`}`;
+    },
   });
   // The next request reports a failure that occurs while the worker is idle.
   thread.result.catch(() => undefined);
@@ -111,6 +116,7 @@ export function startThread(
   const send = async (request: ToWorker['request']): Promise<void> => {
     const message: ToWorker = { request, module: isLoaded ? undefined : await module };
     isLoaded = true;
+    task = request.kind === 'task' ? `${request.request.kind} task ${request.request.task}` : null;
     port.postMessage(message);
   };
   const response = <T>(onEvent?: OnTaskEvent): Promise<T> =>
@@ -130,10 +136,7 @@ export function startThread(
       port.close();
       await thread.stop();
     },
-    currentRecord() {
-      const record = readSharedRecord(sharedRecord);
-      return record === null ? null : `the record at byte ${record.offset} of ${record.input}`;
-    },
+    currentRecord: () => describeSharedRecord(sharedRecord),
   };
 }
 

@@ -9,7 +9,7 @@ import type { JobModule } from '../load/job-module.ts';
 import { importJobModule } from '../load/load-job.ts';
 import type { TaskEvent, TaskResult, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
-import { createRecordWriter, type SharedRecord } from './current-record.ts';
+import { createRecordWriter, type SharedRecord } from '@lisping/bundle/current-record';
 import { handleRequest } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';

@@ -30,6 +30,8 @@ export interface SupervisorOptions<Progress> {
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
   readonly transferred?: readonly TransferListItem[];
+  /** Continues the sentence that the job ran out of memory. */
+  readonly describePlace?: () => string;
 }
 
 /** Starts the module `entry`, which must call `workerMain`, in a worker thread. */
@@ -42,6 +44,7 @@ export function supervise<Progress, Result>(
     files,
     resourceLimits = {},
     transferred = [],
+    describePlace = () => '',
   }: SupervisorOptions<Progress>,
 ): Supervised<Result> {
   const { client, server } = createFileChannel();
@@ -71,7 +74,7 @@ export function supervise<Progress, Result>(
       else respond(() => reject(deserializeWithStack(message)));
     });
     worker.on('error', (error: Error) => {
-      if (!stopped && !hasResponded) reject(workerError(error));
+      if (!stopped && !hasResponded) reject(workerError(error, describePlace()));
     });
     const { threadId } = worker; // unavailable after the worker exits
     worker.on('exit', (code) => {
@@ -107,10 +110,10 @@ function deserializeWithStack({
   return Object.assign(LispingError.from(error), { stack });
 }
 
-function workerError(error: Error): LispingError {
+function workerError(error: Error, place: string): LispingError {
   const outOfMemory = errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY';
   return outOfMemory
-    ? new LispingError('LISPING_E_TASK_DIED', 'The job ran out of memory', {
+    ? new LispingError('LISPING_E_TASK_DIED', `The job ran out of memory${place}`, {
         hint: 'Hold less data in map() and reduce(), or raise the heap limit with NODE_OPTIONS=--max-old-space-size=MB.',
         cause: error,
       })

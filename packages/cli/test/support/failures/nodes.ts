@@ -18,7 +18,7 @@ export const NODE_FAILURES: readonly FailureCase[] = [
     expected: {
       exit: 1,
       error: { code: 'LISPING_E_TASK_DIED' },
-      message: /Node ran out of memory; map task 0/,
+      message: /Node ran out of memory; map task 0 .* on the record at byte 0 of /,
       hint: /Use less memory.*mapreduce\.map\.memory\.mb/,
     },
   },

@@ -1,8 +1,8 @@
 // Resolves input paths to files by the rules of Hadoop's FileInputFormat: globs are expanded, names
 // that start with `_` or `.` are hidden, a directory means the files in it, and a subdirectory is an
 // error unless the walk is recursive. Unlike on Hadoop, `**` matches any depth, and wildcards do not
-// enter hidden directories. The walk is a generator that yields file system requests, so that this
-// module does no I/O.
+// enter hidden directories. As in Spark, `_name=value` is visible and `*._COPYING_` is hidden. The walk
+// is a generator that yields file system requests, so that this module does no I/O.
 import { isLispingError, LispingError } from '../../errors/lisping-error.ts';
 import { compressionOf } from '../compression.ts';
 import type { InputFile } from '../plan-splits.ts';
@@ -124,7 +124,7 @@ function* matchesOf(path: string, absolute: ResolvePath): Walk<string[]> {
     if ((yield* entryAt(path)) === null) throw notFoundError(path);
     if (isVisible(path)) return [path];
     throw new LispingError('LISPING_E_INPUT_MISSING', `Input has a hidden name: ${path}`, {
-      hint: 'As on Hadoop, names that start with _ or . are skipped. Rename it.',
+      hint: 'Names that start with _ or . are skipped, and so are unfinished uploads (._COPYING_). Rename it.',
     });
   }
   const matches = (yield* expandGlob(path, absolute, 'input')).filter(isVisible);
@@ -287,9 +287,10 @@ function inputFile(path: string, entry: Exclude<InputEntry, { kind: 'directory' 
   });
 }
 
-function isHidden(path: string): boolean {
+/** Returns whether the last name of a path is one that input paths skip. */
+export function isHidden(path: string): boolean {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return name.startsWith('_') || name.startsWith('.');
+  return /^\.|^_[^=]*$|\._COPYING_$/.test(name);
 }
 
 function childOf(directory: string, name: string): string {

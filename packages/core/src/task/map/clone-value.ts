@@ -1,6 +1,7 @@
 // Copies and measures the values that a fold retains. Copying matters for two reasons. A fold may
 // mutate a value that the job emits again. And V8 keeps the parent of a sliced string alive, so one
 // word could pin a whole chunk of input.
+import { classOf } from '../../codec/json-check.ts';
 import { dateAt, isDate } from '../../codec/row.ts';
 
 const SLICED_MIN = 13; // V8 copies shorter substrings instead of slicing
@@ -13,7 +14,7 @@ export function cloneValue(value: unknown, depth = 0): unknown {
   if (Array.isArray(value)) return isMatch(value) ? value : cloneArray(value, depth);
   // Buffer#slice would not copy
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
-  switch (Object.getPrototypeOf(value)) {
+  switch (classOf(value)) {
     case Object.prototype:
     case null:
       return cloneObject(value, depth);

@@ -10,6 +10,7 @@ import { CounterSet, type Counters } from '../counters.ts';
 import { createSortingCollector } from './sorting-collector.ts';
 import { createStreamingCollector } from './streaming-collector.ts';
 import type { StreamingOutput } from './streaming-output.ts';
+import { READS_FILE_NAME } from '../job-warnings.ts';
 import { recordAt, type Position } from '../position.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { MapConfig } from '../config.ts';
@@ -76,10 +77,11 @@ export function beginMapTask(
   const currentText = (): string => recordText(current);
   const position: Position = { input: file, offset: 0, text: currentText };
   const failures = new FailureTracker(position, config.onLate);
-  const context = createMapContext(config, counters, failures, () => ({
-    file,
-    offset: position.offset,
-  }));
+  let readsFileName = false;
+  const context = createMapContext(config, counters, failures, () => {
+    readsFileName = true;
+    return { file, offset: position.offset };
+  });
   const ranges = new RangeCopier();
   const collector = createCollector(config, { counters, position, failures, context, ranges });
   const { map, mapSetup, mapCleanup } = job;
@@ -148,6 +150,7 @@ export function beginMapTask(
       }
       const output = collector.finish();
       outputRecords += ranges.copied;
+      if (readsFileName && job.input?.columns) counters.add(READS_FILE_NAME, 1);
       counters.add('lisping.map_input_records', inputRecords);
       counters.add('lisping.map_output_records', outputRecords);
       return { ...output, counters: counters.snapshot(), records: outputRecords };

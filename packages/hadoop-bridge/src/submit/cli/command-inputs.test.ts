@@ -7,7 +7,7 @@ import type { StreamingInput } from '../streaming-job.ts';
 import { commandInput } from './command-inputs.ts';
 
 const { memory } = new FileSystems(() => expect.unreachable());
-for (const path of ['/t/_tmp/a', '/t/day/a', '/t/day/_SUCCESS'])
+for (const path of ['/t/_tmp/a', '/t/day/a', '/t/day/_SUCCESS', '/u/a', '/u/a._COPYING_'])
   await memory.create(path, contentOf());
 
 function inputOf(paths: readonly string[], changes?: Partial<StreamingInput>) {
@@ -29,6 +29,7 @@ test.each([
   ['/t/d*/*', false, '/t/d*/*'],
   ['/t/*/*', false, '/t/day/a'],
   ['/t/**/a', false, '/t/day/a'],
+  ['/u', false, '/t/day/a'],
   ['/t', true, '/t/day/a'],
 ])('%s, recursive: %s', async (path, recursive, expected) => {
   const input = await inputOf(['/t/day/a'], { paths: [path], recursive });
@@ -38,6 +39,7 @@ test.each([
 test('escapes the listed files, and gives no list that is empty or too long', async () => {
   expect((await inputOf(['/t/a[1],b']))?.paths).toEqual([String.raw`/t/a\[1\]{\,}b`]);
   expect(await inputOf([])).toBeNull();
+  expect(await inputOf(['/t/_a=1'])).toBeNull();
   expect(await inputOf(Array.from({ length: 1000 }, () => '/name'.repeat(120)))).toBeNull();
 });
 

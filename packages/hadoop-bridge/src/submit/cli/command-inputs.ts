@@ -5,6 +5,7 @@ import {
   BLOCK_BYTES_DEFAULT,
   compressionOf,
   escapeName,
+  isHidden,
   isPattern,
   matchesAnyDepth,
   planSplits,
@@ -16,6 +17,7 @@ import type { StreamingInput } from '../streaming-job.ts';
 const ARGUMENT_BYTES_MAX = 512 * 1024;
 /** `-input`, two terminators and two pointers. */
 const BYTES_PER_INPUT = 24;
+const HIDDEN_ON_HADOOP = /\/[_.][^/]*$/;
 
 export interface CommandInput {
   /** HDFS paths and patterns. */
@@ -42,7 +44,8 @@ export async function commandInput(
       splits,
     ),
   );
-  if (splitBytes === undefined) return null;
+  if (splitBytes === undefined || files.some(({ path }) => HIDDEN_ON_HADOOP.test(path)))
+    return null;
   if (input.paths !== null && !input.recursive && (await expandAlike(hdfs, input.paths)))
     return { paths: input.paths, splitBytes };
   const paths = files.map(({ path }) => escapeName(path));
@@ -50,12 +53,17 @@ export async function commandInput(
   return paths.length > 0 && bytes <= ARGUMENT_BYTES_MAX ? { paths, splitBytes } : null;
 }
 
-/** Hadoop treats `**` as `*`, and its wildcards enter hidden directories. */
+/**
+ * Hadoop treats `**` as `*`, and its wildcards enter hidden directories. It also hides `_name=value`,
+ * and reads unfinished uploads.
+ */
 async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<boolean> {
-  for (const pattern of paths.filter(isPattern)) {
+  const differs = (path: string): boolean => isHidden(path) !== HIDDEN_ON_HADOOP.test(path);
+  for (const pattern of paths) {
     if (matchesAnyDepth(pattern)) return false;
     const matches = await findPaths(hdfs, pattern);
-    if (matches.some((match) => /\/[_.][^/]*\//.test(match))) return false;
+    if (isPattern(pattern) && matches.some((match) => /\/[_.][^/]*\//.test(match))) return false;
+    if ([...matches, ...(await findPaths(hdfs, `${pattern}/*`))].some(differs)) return false;
   }
   return true;
 }

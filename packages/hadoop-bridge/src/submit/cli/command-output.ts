@@ -7,6 +7,7 @@ export interface OutputEvents {
   /** The application has an id and is about to be submitted to YARN. */
   readonly onApplicationId: (application: string) => void;
   readonly onAccepted: (application: string) => void;
+  readonly onTrackingUrl: (url: string) => void;
   /** In percent. */
   readonly onProgress: (map: number, reduce: number) => void;
 }
@@ -54,6 +55,8 @@ export function readCommandOutput(events: OutputEvents): CommandOutput {
       if (named !== null) events.onApplicationId(`application_${named[1]}`);
       const application = /Submitted application (application_\d+_\d+)/.exec(text);
       if (application !== null) events.onAccepted(application[1]!);
+      const url = /The url to track the job: (https?:\S+)/.exec(text);
+      if (url !== null) events.onTrackingUrl(url[1]!);
       const progress = / map (\d+)% reduce (\d+)%/.exec(text);
       if (progress !== null) events.onProgress(Number(progress[1]), Number(progress[2]));
       const reason =

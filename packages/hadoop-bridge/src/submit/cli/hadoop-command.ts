@@ -26,6 +26,7 @@ export interface CommandSubmission {
   /** The application is about to be submitted to YARN, and may be running from now on. */
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
+  readonly onTrackingUrl: (url: string) => void;
   /** In percent. */
   readonly onProgress: (map: number, reduce: number) => void;
 }
@@ -149,7 +150,7 @@ class RunningCommand {
   }
 
   async #runCommand(args: readonly string[]): Promise<HadoopCounter[]> {
-    const { onSubmitted, onAccepted, onProgress } = this.#submission;
+    const { onSubmitted, onAccepted, onTrackingUrl, onProgress } = this.#submission;
     const output = readCommandOutput({
       onSplits: (count) => void (this.#splits = count),
       onApplicationId: (application) => {
@@ -162,6 +163,7 @@ class RunningCommand {
         if (this.#splitCountError() !== null) this.kill().catch(() => this.#terminateCommand());
         else if (this.#killWhenAccepted) this.#killJob(application).catch(() => undefined);
       },
+      onTrackingUrl,
       onProgress,
     });
     const child = spawn(this.#command, args, {

@@ -3,7 +3,7 @@
 // error report, Hadoop's diagnostics of the attempt, the application master's log, and YARN's
 // diagnostics.
 import { ERRORS, isLispingError, LispingError } from '@lisping/core';
-import { parseFailureLine, type TaskFailure } from '../../streaming/reporter.ts';
+import { parseFailureLine, POSITION_PREFIX, type TaskFailure } from '../../streaming/reporter.ts';
 import { fetchLog } from '../../yarn/container-log.ts';
 import { endedJob, jobIdOf, pollHistory, type JobSource } from '../../yarn/mapreduce-job.ts';
 import {
@@ -95,7 +95,11 @@ async function diagnoseTask(
     const file = findInputFile(await fetchLog(attempts.at(-1)!, 'syslog', service)); // never empty
     return symptomError(found, file === null ? where : `${where} on ${file}`, task.kind);
   }
-  if (found !== null) return symptomError(found, where, task.kind);
+  const position = log
+    .findLast((line) => line.startsWith(POSITION_PREFIX.trim()))
+    ?.slice(POSITION_PREFIX.length);
+  if (found !== null)
+    return symptomError(found, position ? `${where} on ${position}` : where, task.kind);
   const quoted = [diagnostics, log].map(summarizeLog).find((each) => each !== '');
   return quoted === undefined ? null : hadoopJobError(`The ${where}: ${quoted}`, application);
 }

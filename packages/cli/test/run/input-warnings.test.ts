@@ -1,0 +1,139 @@
+// Input that would be misread, read twice or dropped, and correct input that looks alike.
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { expect, onTestFinished, test } from 'vitest';
+import { csv, job, read, run } from '../../src/index.ts';
+
+type Files = Record<string, string | Uint8Array>;
+type Row = Record<string, string>;
+
+/** Creates files below `in`, in a new working directory. `-> PATH` is a symbolic link. */
+function create(files: Files): void {
+  const [start, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'lisping-input-'))];
+  process.chdir(root);
+  onTestFinished(() => {
+    process.chdir(start);
+    rmSync(root, { recursive: true });
+  });
+  for (const [name, content] of Object.entries(files)) {
+    const path = join('in', name);
+    mkdirSync(dirname(path), { recursive: true });
+    if (typeof content === 'string' && content.startsWith('-> '))
+      symlinkSync(content.slice(3), path);
+    else writeFileSync(path, content);
+  }
+}
+
+async function outcome(program: Parameters<typeof run>[0], input = 'in', output = 'out') {
+  const { parts, warnings } = await run(program, { input, output, recursive: true });
+  const text = parts.map(({ name }) => readFileSync(join(output, name), 'utf8')).join('');
+  return {
+    lines: text.split('\n').slice(0, -1).sort(),
+    warnings: warnings.map(({ code, message }) => `${code.slice('LISPING_W_'.length)}: ${message}`),
+  };
+}
+
+const table = (use: (row: Row, file: () => string) => unknown, options = {}) =>
+  job({
+    input: csv({ header: true, ...options }),
+    map: (row, emit, context) => emit(JSON.stringify(use(row, () => context.input.file) ?? null)),
+  });
+const whole = table((row) => row);
+const stops = table((row) => row['stop']);
+const joined = table((row, file) => [row['name'], row['item'], file()]);
+const arrays = job({ input: csv(), map: (row, emit) => emit(row.length) });
+const dataset = read('in', csv({ header: true })).map((row) => row['stop'] ?? '');
+const typed = read('in', csv({ header: true, schema: { stop: 'string' } }));
+const byLine = { quotedNewlines: false };
+const [JAN, SHOP] = ['stop,n\nQuay,1\n', { a: 'id,name\n1,Ada\n', b: 'id,item\n1,axe\n' }];
+
+// prettier-ignore
+test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
+  ['a renamed column', stops, { a: JAN, b: 'Stop,n\nMill,2\n' }, [/^UNKNOWN_COLUMN: in.b has no column "stop"/, /^HEADER_MISMATCH: .*in.b lacks "stop", .*in.a/]],
+  ['an added column, compressed', whole, { a: JAN, 'b.gz': gzipSync('stop,n,x\nMill,2,3\n') }, [/^HEADER_MISMATCH: .*in.a lacks "x"/]],
+  ['a renamed column, in a job that labels rows', table((_, file) => file()), { a: JAN, b: 'stop,N\nMill,2\n' }, [/^HEADER_MISMATCH/]],
+  ['reordered columns', stops, { a: JAN, b: 'n,stop\n2,Mill\n', empty: '' }, []],
+  ['an optional column', table((row) => row['x'], { optional: ['x'] }), { a: JAN, b: 'stop,n,x\nMill,2,3\n' }, []],
+  ['a join', joined, SHOP, []],
+  ['a misspelled column', joined, { a: SHOP.a, b: SHOP.a }, [/^UNKNOWN_COLUMN: in.a has no column "item"/]],
+  ['a column that a dataset lacks', dataset, { a: 'halt,n\nQuay,1\n' }, [/^UNKNOWN_COLUMN/]],
+  ['a short row', table((row) => row['n'], { relaxColumnCount: true }), { a: 'stop,n\nQuay\n' }, []],
+  ['a row that is cloned and tested', table((row) => [structuredClone(row), 'x' in row]), { a: JAN }, []],
+  ['a dataset that shuffles its rows', read('in', csv({ header: true })).distinct(), { a: JAN }, []],
+  ['a repeated header', stops, { a: JAN + JAN }, [/^HEADER_ROW: .*in.a at byte 14/]],
+  ['a repeated header with a BOM', table((row) => row, byLine), { a: `${JAN}\uFEFF${JAN}` }, [/^HEADER_ROW/]],
+  ['a repeated header with a schema', typed, { a: JAN + JAN }, [/^HEADER_ROW/]],
+  ['a field that equals its name', stops, { a: `${JAN}stop,2\nMill,n\n` }, []],
+  ['semicolons', whole, { a: 'stop;n\nQuay;1\n' }, [/^DELIMITER: in.a .*";"/]],
+  ['tabs without a header', arrays, { a: 'Quay\t1\nMill\t2\n' }, [/^DELIMITER: .*"\\t"/]],
+  ['commas', table((row) => row, { delimiter: '|' }), { a: JAN }, [/^DELIMITER: .*","/]],
+  ['one column with semicolons', whole, { a: 'note\na;b\nc;d\n' }, []],
+  ['a blank row', stops, { a: 'stop\nQuay\n\nMill\n' }, [/^BLANK_ROW: .*byte 10 /]],
+  ['a blank row with CRLF', arrays, { a: 'Quay\r\n\r\nMill\r\n' }, [/^BLANK_ROW: .*byte 6 /]],
+  ['a blank row for csv-parse', table((row) => row, { ...byLine, trim: true }), { a: 'stop\n\nQuay\n' }, [/^BLANK_ROW: .*byte 5 /]],
+  ['no blank row', stops, { a: '\r\nstop\r\nQuay\r\n""\r\n', b: 'stop\nMill' }, []],
+  ['a blank line among two columns', stops, { a: `${JAN}\nMill,2\n\n` }, []],
+])('CSV: %s', async (_, program, files, expected) => {
+  create(files);
+  const { warnings } = await outcome(program);
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test.each([
+  [`Boardings\n${JAN}`, stops, 'skipLines'],
+  [`Boardings,,\n${JAN}`, stops, 'skipLines'],
+  [`Boardings\n${JAN}`, typed, 'skipLines'],
+  ['stop;fare\nQuay;1,5\n', stops, 'delimiter: ";"'],
+  ['"stop";"n"\n"Quay";"1"\n', stops, 'delimiter: ";"'],
+])('the error for %j names the remedy', async (a, program, remedy) => {
+  create({ a });
+  await expect(outcome(program)).rejects.toMatchObject({ hint: expect.stringContaining(remedy) });
+});
+
+const names = job({ map: (_line, emit, context) => emit(context.input.file) });
+const SKIPPED = /^DUPLICATE_INPUT: Skipped/;
+
+// prettier-ignore
+test.each<[string, Files, string, string[], RegExp?]>([
+  ['a partition with an underscore', { 'a=1/_b=2/f': 'x', '_tmp/f': 'x', '.c=3/f': 'x' }, 'in', ['in/a=1/_b=2/f']],
+  ['the same, in a glob', { '_b=2/f': 'x', '_tmp/f': 'x' }, 'in/*/f', ['in/_b=2/f']],
+  ['the same, by name', { '_b=2/f': 'x' }, 'in/_b=2', ['in/_b=2/f']],
+  ['an unfinished upload', { f: 'x', 'f._COPYING_': 'x', COPYING: 'x' }, 'in', ['in/COPYING', 'in/f']],
+  ['the same, in a glob', { f: 'x', 'f._COPYING_': 'x' }, 'in/f*', ['in/f']],
+  ['the same, of a directory', { f: 'x', 'd._COPYING_/f': 'x' }, 'in/**', ['in/f']],
+  ['a link to a sibling', { 'day/f': 'x', latest: '-> day' }, 'in', ['in/day/f'], SKIPPED],
+  ['a link before its file', { a: '-> b', b: 'x' }, 'in', ['in/b'], SKIPPED],
+  ['two links to one file', { _f: 'x', a: '-> _f', b: '-> _f' }, 'in/a,in/b', ['in/a'], SKIPPED],
+  ['one link, and an equal file', { _f: 'x', a: '-> _f', b: 'x' }, 'in', ['in/a', 'in/b']],
+  ['a path that is given twice', { f: 'x' }, 'in,in/f', ['in/f', 'in/f'], /more than once/],
+  ['a valid name with U+FFFD', { '\uFFFD': 'x' }, 'in', ['in/\uFFFD']],
+])('paths: %s', async (_, files, input, lines, warning) => {
+  create(files);
+  const warnings = warning ? [expect.stringMatching(warning)] : [];
+  expect(await outcome(names, input)).toEqual({ lines, warnings });
+});
+
+// Other systems refuse such names.
+test.runIf(process.platform === 'linux').each(['in', 'in/*/f', 'in/**/f'])(
+  '%s refuses a name that is not UTF-8',
+  async (input) => {
+    create({ 'd/f': 'x' });
+    mkdirSync(Buffer.from('in/caf\xe9', 'latin1'));
+    await expect(outcome(names, input)).rejects.toThrow(/in.caf\uFFFD.* is not valid UTF-8/);
+  },
+);
+
+test.each([
+  ['in', 'in/out', true],
+  ['in/*', 'in/new/out', true],
+  ['in/d', 'in/_link/out', true],
+  ['in', 'in/_out', false],
+  ['in/**/*.log', 'in/out', false],
+  ['in', 'input', false],
+])('--input %s --output %s warns: %s', async (input, output, warns) => {
+  create({ 'd/a.log': 'x', _link: '-> d' });
+  const { warnings } = await outcome(names, input, output);
+  expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
+});

@@ -1,0 +1,62 @@
+// Compares the headers of the CSV files of each input, which no single task can do (ADR 53).
+import {
+  createWarning,
+  READS_FILE_NAME,
+  shorten,
+  type Counters,
+  type Warning,
+} from '@lisping/core';
+import type { PassPlan } from './engine.ts';
+import type { Header, Program } from './program.ts';
+
+/** Bounds the requests to a remote file system. */
+const FILES_MAX = 256;
+
+/** Reads the headers of evenly spaced files of each input that has several. */
+export async function sampleHeaders(program: Program, plan: PassPlan): Promise<readonly Header[]> {
+  const files = plan.inputs.flatMap(({ origin }, input) => {
+    const all = plan.files.filter((file) => file.input === input);
+    if (origin?.input === undefined || all.length < 2) return [];
+    const stride = Math.ceil(all.length / FILES_MAX);
+    return all.filter((_, at) => at % stride === 0 || at === all.length - 1);
+  });
+  return files.length === 0 ? [] : await program.readHeaders({ pass: plan.index, files });
+}
+
+/**
+ * Adds a warning about differing headers to those of a pass's tasks. A job that reads `context.input`
+ * may join several tables, so its files are compared only if they share most of their columns.
+ */
+export function withHeaderWarnings(
+  ofTasks: readonly Warning[],
+  headers: readonly Header[],
+  counters: Counters,
+): readonly Warning[] {
+  const mayJoin = READS_FILE_NAME in counters;
+  const tables: Header[] = [];
+  for (const header of headers) {
+    const first = tables.find(
+      (table) => table.file.input === header.file.input && (!mayJoin || areAlike(table, header)),
+    );
+    if (first === undefined) tables.push(header);
+    const message = first && (describeLack(header, first) ?? describeLack(first, header));
+    if (message) return [...ofTasks, createWarning('LISPING_W_HEADER_MISMATCH', message)];
+  }
+  // A join reads the columns of all its tables from each row.
+  const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
+  return ofTasks.filter(({ code }) => !isJoin || code !== 'LISPING_W_UNKNOWN_COLUMN');
+}
+
+function areAlike(a: Header, b: Header): boolean {
+  const all = new Set([...a.names, ...b.names].map((name) => name.trim().toLowerCase()));
+  const shared = a.names.length + b.names.length - all.size;
+  return 2 * shared > Math.max(a.names.length, b.names.length);
+}
+
+function describeLack(header: Header, other: Header): string | null {
+  const names = new Set(header.names);
+  const lacked = other.names.filter((name) => !names.has(name));
+  if (lacked.length === 0) return null;
+  const list = shorten(lacked.map((name) => JSON.stringify(name)).join(', '), 200);
+  return `The header of ${header.file.path} lacks ${list}, which that of ${other.file.path} has`;
+}

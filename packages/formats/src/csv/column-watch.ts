@@ -1,0 +1,46 @@
+// Notices that the job reads a column that its file lacks (ADR 53).
+import type { FormatContext } from '@lisping/core';
+import { missingColumnError } from '../schema/read-row.ts';
+
+/** The first rows of a split are watched, and then one in this many. */
+const ROWS_WATCHED = 1_000;
+/** Libraries read such properties of any object, to find out what it is. */
+const PROBED = /^(toJSON|then|length|nodeType|inspect)$|^(__|\$\$|@@)/;
+
+type Emit = (row: Record<string, unknown>, offset: number) => void;
+
+/**
+ * Wraps `emit`. While the job has a watched row, the row's prototype is a proxy of `Object.prototype`,
+ * which sees only the reads that the row cannot answer.
+ */
+export function watchColumns(
+  emit: Emit,
+  {
+    input,
+    names,
+    optional,
+  }: { input: string; names: readonly string[]; optional: readonly string[] },
+  context: FormatContext,
+): Emit {
+  const known = new Set([...names, ...optional]);
+  const watcher = new Proxy(Object.prototype, {
+    get(target, name, row): unknown {
+      if (typeof name === 'string' && !(name in target || known.has(name) || PROBED.test(name))) {
+        known.add(name);
+        context.warn('LISPING_W_UNKNOWN_COLUMN', () => {
+          const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
+          const { message, hint } = missingColumnError(name, input, names, remedy);
+          return { message: `${message}, which the job reads`, hint };
+        });
+      }
+      return Reflect.get(target, name, row);
+    },
+  });
+  let rows = 0;
+  return (row, offset) => {
+    if (++rows > ROWS_WATCHED && rows % ROWS_WATCHED !== 0) return emit(row, offset);
+    Reflect.setPrototypeOf(row, watcher);
+    emit(row, offset);
+    Reflect.setPrototypeOf(row, Object.prototype);
+  };
+}
