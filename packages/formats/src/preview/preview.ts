@@ -152,7 +152,9 @@ function* csvContent(firstLine: string, read: Read): Reading<Content> {
   );
   const options = { ...(header && { header }), ...(delimiter !== ',' && { delimiter }) };
   // The names are distinct, so this reports any row of another length.
-  const rows = (yield* read(csv({ delimiter, columns: names }))).slice(header ? 1 : 0);
+  const rows = yield* read(
+    header ? csv({ delimiter, header }) : csv({ delimiter, columns: names }),
+  );
   const notes = [guessed('The header, the delimiter and the types are', sample)];
   return { format: 'csv', options, columns, rows, notes };
 }
