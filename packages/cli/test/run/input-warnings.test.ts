@@ -43,7 +43,7 @@ const table = (use: (row: Row, file: () => string) => unknown, options = {}) =>
 const whole = table((row) => row);
 const stops = table((row) => row['stop']);
 const joined = table((row, file) => [row['name'], row['item'], file()]);
-const arrays = job({ input: csv(), map: (row, emit) => emit(row.length) });
+const arrays = job({ input: csv(), map: (row, emit) => emit(row.join()) });
 const dataset = read('in', csv({ header: true })).map((row) => row['stop'] ?? '');
 const typed = read('in', csv({ header: true, schema: { stop: 'string' } }));
 const byLine = { quotedNewlines: false };
