@@ -16,9 +16,10 @@ const core = '^packages/core/dist/(index|strings)\\.';
 const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
-const formats = '^packages/formats/dist/(index|compression/decompress|preview/preview)\\.';
+const formats =
+  '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview))\\.';
 const bundle =
-  '^packages/bundle/dist/(index|environment|intercept|load-passes|native-code|pending-work|source-map|unbundled)\\.';
+  '^packages/bundle/dist/(index|current-record|environment|intercept|load-passes|native-code|pending-work|source-map|unbundled)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -103,6 +104,7 @@ module.exports = {
     only(
       'driver',
       'The driver plans for all engines, and imports none.',
+      formats,
       core,
       io,
       bundle,
