@@ -1,4 +1,4 @@
-// Compares the headers of the CSV files of each input, which no single task can do (ADR 53).
+// Compares the headers of the CSV files of each input, which no single task can do (ADR 54).
 import {
   createWarning,
   READS_FILE_NAME,

@@ -1,4 +1,4 @@
-// Notices that the job reads a column that its file lacks (ADR 53).
+// Notices that the job reads a column that its file lacks (ADR 54).
 import type { FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
