@@ -1,6 +1,7 @@
 // Detects timers and callbacks that a job left pending. Job functions are synchronous, so such work
 // would run after its task has ended. It ships with the job, so it must not import esbuild.
 import { createHook, executionAsyncId } from 'node:async_hooks';
+import fs from 'node:fs';
 import { LispingError } from '@lisping/core';
 
 /**
@@ -24,6 +25,25 @@ export function watchPendingWork(): () => LispingError | null {
     const noun = pending === 1 ? 'timer or callback' : 'timers or callbacks';
     return new LispingError('LISPING_E_ASYNC', `The job finished with ${pending} pending ${noun}`);
   };
+}
+
+/**
+ * Makes `fs.write` to stdout and stderr complete at once. A logger such as pino prints with it, which
+ * would count as pending work.
+ */
+export function printSynchronously(): void {
+  fs.write = new Proxy(fs.write, {
+    apply(write, self, args: unknown[]): void {
+      const done = args.at(-1);
+      if ((args[0] !== 1 && args[0] !== 2) || typeof done !== 'function')
+        return void Reflect.apply(write, self, args);
+      try {
+        process.nextTick(done, null, Reflect.apply(fs.writeSync, fs, args.slice(0, -1)), args[1]);
+      } catch (error) {
+        process.nextTick(done, error);
+      }
+    },
+  });
 }
 
 /** The kinds of asynchronous resources whose callbacks can fill a table. */

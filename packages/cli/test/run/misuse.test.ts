@@ -13,7 +13,7 @@ afterAll(() => sandbox.remove());
 
 const HEAD = `import * as fs from 'node:fs';
 import { int, job, json, lines, read, sortableNumber, sum, tuple } from 'lisping';
-const INPUT = ${JSON.stringify(sandbox.file('in.txt'))};
+const INPUT = '/dev/null';
 const pair = (line) => [line[0], Number(line.slice(2))];
 const totals = { map: (line, emit) => emit(...pair(line)), reduce: (key, values, emit) => emit(key, sum(values)) };
 const all = (key, values, emit) => emit(key, [...values].join());
@@ -52,7 +52,7 @@ test.each<[source: string, outcome: string]>([
   [withTotals('reduceSetup() { (async () => { await 0; })(); }'), ASYNC],
   [`fs.promises.readFile(INPUT).then(() => {}); ${withTotals('')}`, ASYNC],
   ['fs.createReadStream(INPUT).resume(); export default groups.aggregate((a) => ({ n: a.count() }));', ASYNC],
-  [`await fs.promises.readFile(INPUT); setInterval(() => {}, 1e6).unref(); ${withTotals('mapSetup() { fs.readFileSync(INPUT); clearTimeout(setTimeout(() => {})); console.error(); }')}`, TOTALS],
+  [`await fs.promises.readFile(INPUT); setInterval(() => {}, 1e6).unref(); ${withTotals('mapSetup() { fs.readFileSync(INPUT); clearTimeout(setTimeout(() => {})); console.error(); fs.write(2, "", () => {}); }')}`, TOTALS],
 
   [`const ZERO = { seen: [] }; ${withTotals('combine: { start: () => ({ ...ZERO }), add: (into, n) => (into.seen.push(n), into), merge: (left) => left }')}`, SHARED],
   ['const EMPTY = []; export default groups.aggregate((a) => ({ rows: a.fold({ start: () => EMPTY, add: (rows, row) => (rows.push(row), rows), merge: (left) => left }) }));', SHARED],
@@ -63,6 +63,7 @@ test.each<[source: string, outcome: string]>([
   [withTotals('reduce(key, values, emit) { for (const at in values) emit(key, at); }'), NOT_AN_ARRAY],
   [withTotals('reduce: (key, values, emit) => emit(key, values[0] ?? 0)'), NOT_AN_ARRAY],
   [withTotals('reduce: (key, values, emit) => emit(key, `${values}`)'), NOT_AN_ARRAY],
+  [withTotals('reduce: (key, values, emit) => emit(key, Object.keys(values).length)'), NOT_AN_ARRAY],
   ['export default groups.flatMapGroups((key, rows) => [rows[0] ?? null]);', 'LISPING_E_OPERATOR_THREW here'],
   [withTotals('reduce(key, [first], emit) { emit(key, first); }'), 'a 9 b 2'],
 
@@ -70,6 +71,7 @@ test.each<[source: string, outcome: string]>([
   [withTotals('combine: (key, values, emit) => [key, sum(values)]'), 'LISPING_E_COMBINE_RETURNED'],
   [withTotals('combine: (key, values, emit) => key === "a" && emit(key, sum(values))'), 'a 19'],
 
+  [withTotals('sortValues: true, map: (line, emit) => emit(line[0], JSON.stringify(pair(line))), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a ["a",10],["a",9] b ["b",2]'],
   [withTotals('sortValues: true, value: int(), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a 10,9 b 2'],
   [withTotals('sortValues: true, value: json(), map: (line, emit) => emit(line[0], ["x\\"", pair(line)[1]]), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a x",10,x",9 b x",2'],
   [withTotals('sortValues: true, value: json(), map: (line, emit) => emit(line[0], [`:${pair(line)[1]}`]), reduce: all'), 'a :10,:9 b :2'],

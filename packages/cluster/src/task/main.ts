@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
+import { printSynchronously } from '@lisping/bundle/pending-work';
 import { enterEnvironment } from '@lisping/bundle/environment';
 import { watchUnbundled } from '@lisping/bundle/unbundled';
 import {
@@ -55,6 +56,7 @@ export async function main(file: string, api: object): Promise<never> {
   // The permission model does not cover signals, which could stop the replica or start its debugger.
   for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
   redirectPrinting();
+  printSynchronously();
   watchUnbundled(null);
   const late = listenForAsyncErrors();
   const program = { file, url, evaluate, settled: () => late.settled() };

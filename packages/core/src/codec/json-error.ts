@@ -44,12 +44,12 @@ function hintFor(value: unknown): string {
   if (typeof value === 'bigint') return 'Convert it with `String(value)`.';
   if (value === undefined) return 'Omit the property, or use null.';
   if (typeof value === 'number') return 'Use null or a string for NaN and Infinity.';
-  if (value instanceof Map || value instanceof Set) return 'Convert it with `[...value]`.';
   const kind = Object.prototype.toString.call(value);
   if (kind === '[object Date]') return 'Convert it with `value.toISOString()`.';
   if (kind === '[object Promise]') {
     return 'Job functions must be synchronous. Compute the value before you emit it.';
   }
   if (value instanceof Uint8Array) return 'Set `value: bytes()` in the job.';
+  if (Symbol.iterator in Object(value)) return 'Convert it with `[...value]`.';
   return 'Convert it to a plain object with `{ ...value }`.';
 }

@@ -20,7 +20,8 @@ export function rejectArrayUse(prototype: object, what: string, name: string): v
     {
       ownKeys: () => reject('for...in'),
       get(target, key, receiver): unknown {
-        if (key === Symbol.toPrimitive || key === 'toJSON') reject('conversion');
+        if (key === Symbol.toPrimitive || key === 'toJSON')
+          reject('conversion to text or a number');
         if (typeof key === 'string' && /^-?\d+$/.test(key)) reject(`[${key}]`);
         const isOfArrays = typeof key === 'string' && key in Array.prototype && !(key in target);
         return isOfArrays || key === 'size'
@@ -30,6 +31,21 @@ export function rejectArrayUse(prototype: object, what: string, name: string): v
     },
   );
   Object.setPrototypeOf(prototype, last);
+}
+
+/** Also rejects `Object.keys` and `{ ...values }`. A proxy is slow, so only a task's first key gets one. */
+export function withoutKeys<T extends object>(values: T): T {
+  return new Proxy(values, {
+    ownKeys() {
+      throw new TypeError(
+        'The values of a key are not an array, and have no indexes. Loop with for...of, or copy them with [...values].',
+      );
+    },
+    get(target, key): unknown {
+      const member: unknown = Reflect.get(target, key);
+      return typeof member === 'function' && key !== 'constructor' ? member.bind(target) : member;
+    },
+  });
 }
 
 /** A single-pass iterable that is valid only while the function that received it runs. */

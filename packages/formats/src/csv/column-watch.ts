@@ -2,7 +2,7 @@
 import type { FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
-/** The first rows of a split are watched, and then one in this many. */
+/** This many rows at the start of a split are watched. It is also the stride after them. */
 const ROWS_WATCHED = 1_000;
 /** Libraries read such properties of any object, to find out what it is. */
 const PROBED = /^(toJSON|then|length|nodeType|inspect)$|^(__|\$\$|@@)/;
@@ -11,7 +11,7 @@ type Emit = (row: Record<string, unknown>, offset: number) => void;
 
 /**
  * Wraps `emit`. While the job has a watched row, the row's prototype is a proxy of `Object.prototype`,
- * which sees only the reads that the row cannot answer.
+ * which sees only the reads of missing properties.
  */
 export function watchColumns(
   emit: Emit,

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
 import { loadPasses } from '@lisping/bundle/load-passes';
-import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
+import { printSynchronously, waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import { explainUnbundled, reportUnbundled, watchUnbundled } from '@lisping/bundle/unbundled';
 import {
   isLispingError,
@@ -59,6 +59,7 @@ export function prepareChild(): void {
   // Standard output is the task's data, so send the job's prints to standard error. This also keeps
   // Node from creating its stdout stream, which would make the pipe non-blocking.
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
+  printSynchronously();
   settings = readSettings(readFileSync(program));
   reportReads = enterEnvironment(process, settings.environment);
   watchUnbundled(null);

@@ -15,6 +15,7 @@ export class FoldGuard {
   readonly #fold: FoldDefinition<unknown, unknown>;
   /** The encoding of each accumulator that is an object, as the fold last returned it. */
   readonly #encodings = new Map<unknown, string | null>();
+  /** The encoding of what `start` returns, or undefined before the first value. */
   #empty: string | null | undefined;
   #left = VALUES_CHECKED;
 

@@ -11,19 +11,22 @@ export function watchNumberOrder(
   job: AnyJob,
   counters: CounterSet,
 ): ((text: string, isFirst: boolean) => void) | null {
-  if (!job.sortValues || !['json', 'int'].includes(codecName(job.value))) return null;
+  const codec = codecName(job.value);
+  if (!job.sortValues || job.operators || !['json', 'int', 'text'].includes(codec)) return null;
   let previous = '';
   return (text, isFirst) => {
     const before = previous;
     previous = text;
-    if (isFirst || !isDescending(before, text)) return;
+    // A job may also call JSON.stringify itself.
+    const isJson = codec !== 'text' || text.startsWith('[') || text.startsWith('{');
+    if (isFirst || !isJson || !isDescending(before, text)) return;
     counters.warn('LISPING_W_SORTED_AS_TEXT', () => ({
-      message: `sortValues put ${shorten(before, 60)} before ${shorten(text, 60)}, because ${codecName(job.value)}() sorts numbers as text`,
+      message: `sortValues put ${shorten(before, 60)} before ${shorten(text, 60)}, because ${codec}() sorts numbers as text`,
     }));
   };
 }
 
-/** Whether two JSON texts first differ in a number, which is larger in `left`. */
+/** Whether two JSON texts first differ in a number, which is larger in `left`, as in `[1,10]` and `[1,9]`. */
 function isDescending(left: string, right: string): boolean {
   let [at, start, isQuoted] = [0, 0, false];
   for (; at < left.length && left[at] === right[at]; at++) {
