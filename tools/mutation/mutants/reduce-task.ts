@@ -11,12 +11,10 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'return () => pull;',
-        replacement: `return () => {
-          const last: unknown[] = [];
+        anchor: 'return pull;',
+        replacement: `const last: unknown[] = [];
           for (let value = pull(); value !== NO_VALUE; value = pull()) last[0] = value;
-          return () => (last.length > 0 ? last.pop() : NO_VALUE);
-        };`,
+          return () => (last.length > 0 ? last.pop() : NO_VALUE);`,
       },
     ],
   },
