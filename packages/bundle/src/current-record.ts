@@ -14,6 +14,7 @@ export interface CurrentRecord {
 const TEXT_BYTES = 512;
 const HEADER_BYTES = 16;
 const NO_RECORD = -1;
+/** Takes the place of the offset while the text is a key. */
 const KEY = -2;
 
 /** Two Float64 values (the offset and the text's length in bytes), followed by the path or key. */
@@ -32,7 +33,7 @@ export function createRecordWriter(shared: SharedRecord): CurrentRecord {
     header[1] = bytes.write(text);
   };
   return {
-    begin: (input) => set(NO_RECORD, input?.slice(-TEXT_BYTES / 4)), // the end says more
+    begin: (input) => set(NO_RECORD, input?.slice(-TEXT_BYTES / 4)), // keeps the file's name
     at: (byte) => void (header[0] = byte ?? NO_RECORD),
     atKey: (key) => (key === null ? set(NO_RECORD) : set(KEY, JSON.stringify(key.slice(0, 100)))),
   };

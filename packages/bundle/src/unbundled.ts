@@ -78,7 +78,7 @@ export function reportUnbundled(
 /** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
 export function explainUnbundled(error: LispingError, locate: Locate): LispingError {
   const cause = takeWarnings(locate, []).find(
-    // On this machine, the file was found.
+    // A local run finds an unbundled file, so only a portable bundle can fail for lack of one.
     ({ code }) => code === 'LISPING_W_UNBUNDLED_MODULE' || watch?.jobFile === null,
   );
   if (cause === undefined) return error;
@@ -97,7 +97,7 @@ function takeWarnings(locate: Locate, sideFiles: readonly string[]): Warning[] {
       const where = locate(error); // undefined if only a library is on the stack
       return [warningOf(kind, kind === 'file' ? basename(target) : target, where)];
     }
-    // It is undefined if Lisping itself was the caller, which never calls the hook.
+    // Lisping's own calls have no location in the job, and are not reported.
     const where = locate(call === REQUIRE_HOOK ? error : callerOf(error));
     if (where === undefined) return [];
     const caller = resolve(where.file);

@@ -25,10 +25,11 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
 
 /**
  * Adds a warning about differing headers to those of a pass's tasks. A job that reads `context.input`
- * may join several tables, so its files are compared only if they share most of their columns.
+ * may join several tables, so its files are compared only if they share most of their columns. If it
+ * does join tables, the warnings about unknown columns are removed.
  */
-export function withHeaderWarnings(
-  ofTasks: readonly Warning[],
+export function reconcileHeaderWarnings(
+  taskWarnings: readonly Warning[],
   headers: readonly Header[],
   counters: Counters,
 ): readonly Warning[] {
@@ -39,12 +40,13 @@ export function withHeaderWarnings(
       (table) => table.file.input === header.file.input && (!mayJoin || areAlike(table, header)),
     );
     if (first === undefined) tables.push(header);
-    const message = first && (describeLack(header, first) ?? describeLack(first, header));
-    if (message) return [...ofTasks, createWarning('LISPING_W_HEADER_MISMATCH', message)];
+    const message =
+      first && (describeMissingColumns(header, first) ?? describeMissingColumns(first, header));
+    if (message) return [...taskWarnings, createWarning('LISPING_W_HEADER_MISMATCH', message)];
   }
   // A join reads the columns of all its tables from each row.
   const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
-  return ofTasks.filter(({ code }) => !isJoin || code !== 'LISPING_W_UNKNOWN_COLUMN');
+  return taskWarnings.filter(({ code }) => !isJoin || code !== 'LISPING_W_UNKNOWN_COLUMN');
 }
 
 function areAlike(a: Header, b: Header): boolean {
@@ -53,10 +55,10 @@ function areAlike(a: Header, b: Header): boolean {
   return 2 * shared > Math.max(a.names.length, b.names.length);
 }
 
-function describeLack(header: Header, other: Header): string | null {
+function describeMissingColumns(header: Header, other: Header): string | null {
   const names = new Set(header.names);
-  const lacked = other.names.filter((name) => !names.has(name));
-  if (lacked.length === 0) return null;
-  const list = shorten(lacked.map((name) => JSON.stringify(name)).join(', '), 200);
-  return `The header of ${header.file.path} lacks ${list}, which that of ${other.file.path} has`;
+  const missing = other.names.filter((name) => !names.has(name));
+  if (missing.length === 0) return null;
+  const list = shorten(missing.map((name) => JSON.stringify(name)).join(', '), 200);
+  return `The header of ${header.file.path} lacks ${list}, which ${other.file.path} has`;
 }

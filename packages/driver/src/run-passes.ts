@@ -15,7 +15,7 @@ import {
   type Warning,
 } from '@lisping/core';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
-import { sampleHeaders, withHeaderWarnings } from './headers.ts';
+import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
 import { outputParts, planPass, type PlanRequest } from './plan.ts';
 import { PassCursor } from './pass-cursor.ts';
 import type { Header, Program } from './program.ts';
@@ -164,7 +164,7 @@ function summarize(
       addWarnings(plan, [createWarning('LISPING_W_REDUCES_IGNORED', message)]);
     }
     // The counters of a pass that ended early do not show whether it is a join.
-    const compared = withHeaderWarnings(
+    const compared = reconcileHeaderWarnings(
       ofTasks,
       result.parts === null ? [] : headers,
       result.counters,

@@ -34,7 +34,7 @@ export function credentialsFor(credentials: string | null, location: string): st
 }
 
 /** Removes the keys for S3 from a result of `delegate`. They cannot be revoked, so they must not be stored. */
-export function withoutKeys(credentials: string): string {
+export function withoutS3Keys(credentials: string): string {
   const entries = entriesOf(credentials);
   const others = entries.filter(([origin]) => !isS3(origin));
   return others.length === entries.length ? credentials : JSON.stringify(others);

@@ -26,7 +26,7 @@ export {
   type FileSystemSettings,
   FileSystems,
   splitOrigin,
-  withoutKeys,
+  withoutS3Keys,
 } from './file-systems.ts';
 export { inParallel } from './in-parallel.ts';
 export {

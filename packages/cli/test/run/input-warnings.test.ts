@@ -1,4 +1,4 @@
-// Input that would be misread, read twice or dropped, and correct input that looks alike.
+// Input that would be parsed wrongly, read twice or dropped, and correct input that looks alike.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

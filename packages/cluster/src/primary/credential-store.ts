@@ -4,7 +4,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type JobSpec } from '@lisping/core';
-import { withoutKeys } from '@lisping/io';
+import { withoutS3Keys } from '@lisping/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** Callers validate the job ids. */
@@ -18,7 +18,7 @@ export class CredentialStore {
 
   /** Need not be atomic: the client submits the job only after this has succeeded. */
   async put(job: string, credentials: string): Promise<void> {
-    const stored = withoutKeys(credentials);
+    const stored = withoutS3Keys(credentials);
     if (stored !== (await this.#read(job))) {
       await writeFile(join(this.#directory, job), stored, { mode: 0o600, flush: true });
       await syncDirectory(this.#directory);

@@ -34,7 +34,7 @@ export function rejectArrayUse(prototype: object, what: string, name: string): v
 }
 
 /** Also rejects `Object.keys` and `{ ...values }`. A proxy is slow, so only a task's first key gets one. */
-export function withoutKeys<T extends object>(values: T): T {
+export function rejectEnumeration<T extends object>(values: T): T {
   return new Proxy(values, {
     ownKeys() {
       throw new TypeError(

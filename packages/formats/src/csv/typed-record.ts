@@ -2,7 +2,7 @@
 import type { FormatContext } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
-import { mismatchOf, partitionValue, reportMissing } from '../schema/read-row.ts';
+import { locateColumn, mismatchOf } from '../schema/read-row.ts';
 import type { Column } from '../schema/schema.ts';
 import { FROM_TEXT } from '../schema/text-values.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -25,10 +25,8 @@ export function createToTypedRecord(
   onMalformed: OnMalformed,
 ): ToRecord {
   const readers = columns.map((column) => {
-    const index = names.indexOf(column.name);
-    const constant = index < 0 ? partitionValue(column, input) : null;
-    if (constant === undefined) reportMissing(column, input, names, context);
-    return { column, index, constant: constant ?? null, parse: FROM_TEXT[column.type] };
+    const { index, constant } = locateColumn(column, { input, names }, context);
+    return { column, index, constant, parse: FROM_TEXT[column.type] };
   });
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const values: unknown[] = columns.map(() => null);

@@ -20,6 +20,28 @@ export function partitionValue(column: Column, file: string): unknown {
 }
 
 /**
+ * Returns the index of a column in `names`. If that is -1, every row has the `constant` from the file's
+ * path, or null.
+ */
+export function locateColumn(
+  column: Column,
+  { input, names, all = names }: FileColumns,
+  context: FormatContext,
+): { index: number; constant: unknown } {
+  const index = names.indexOf(column.name);
+  const constant = index < 0 ? partitionValue(column, input) : null;
+  if (constant === undefined) reportMissing(column, input, all, context);
+  return { index, constant: constant ?? null };
+}
+
+/** `names` are the columns that are decoded from the file `input`, and `all` those that it has. */
+export interface FileColumns {
+  readonly input: string;
+  readonly names: readonly string[];
+  readonly all?: readonly string[];
+}
+
+/**
  * Reports a column that is neither in a file nor in its path. `found` are the file's columns.
  *
  * @throws `LISPING_E_RECORD` unless the column allows null.

@@ -2,7 +2,7 @@
 import { isDate, isValidUtf8, recordText, type FormatContext } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
-import { mismatchOf, partitionValue, reportMissing } from './read-row.ts';
+import { locateColumn, mismatchOf, type FileColumns } from './read-row.ts';
 import type { Column } from './schema.ts';
 import { FROM_TEXT } from './text-values.ts';
 
@@ -27,27 +27,18 @@ const FROM_VALUE: Readonly<Record<Column['type'], (value: unknown) => unknown>> 
 /** `fields` are the values of `names`. Returns undefined for a row that is skipped as malformed. */
 export type ToRow = (fields: readonly unknown[], offset: number) => object | undefined;
 
-/**
- * `names` are the columns that are decoded, and `all` those that the file has.
- *
- * @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path.
- */
+/** @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path. */
 export function createToRow(
   columns: readonly Column[],
-  {
-    input,
-    names,
-    all = names,
-  }: { input: string; names: readonly string[]; all?: readonly string[] },
+  file: FileColumns,
   context: FormatContext,
   onMalformed: OnMalformed,
 ): ToRow {
+  const { input, names } = file;
   const readers = columns.map((column) => {
-    const index = names.indexOf(column.name);
-    const constant = index < 0 ? partitionValue(column, input) : null;
-    if (constant === undefined) reportMissing(column, input, all, context);
+    const { index, constant } = locateColumn(column, file, context);
     const [parse, convert] = [FROM_TEXT[column.type], FROM_VALUE[column.type]];
-    return { column, index, constant: constant ?? null, parse, convert };
+    return { column, index, constant, parse, convert };
   });
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const values: unknown[] = columns.map(() => null);

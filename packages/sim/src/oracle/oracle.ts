@@ -6,7 +6,7 @@
  * Like the simulated cluster, it combines once per map task, and passes a key's values to reduce in
  * map task order and then in emit order. So the outputs must be equal even if the job depends on it.
  */
-import { cloneValue, rejectArrayUse, withoutKeys, isLispingError } from '@lisping/core';
+import { cloneValue, rejectArrayUse, rejectEnumeration, isLispingError } from '@lisping/core';
 import type { AnyJob } from '@lisping/core';
 import type { Expected, ExpectedFailure } from './expected.ts';
 import { messageOf } from '../workload/user-errors.ts';
@@ -248,7 +248,7 @@ function reduceTask(run: OracleInput, partition: number, groups: Map<string, Gro
     const { reduce } = job;
     atRecord({ input: position.file, offset: number }, () => {
       const once = onePass(job, group.values);
-      const values = number === 0 ? withoutKeys(once) : once;
+      const values = number === 0 ? rejectEnumeration(once) : once;
       requireSynchronous(reduce(decode(job.key, group.key), values, emit, context));
     });
   });
