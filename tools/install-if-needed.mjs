@@ -28,10 +28,12 @@ function isInstalled() {
 }
 
 if (!isInstalled()) {
+  console.error('Installing dependencies...');
   // Prefer the npm that started this script to the one on the PATH.
   const npm = process.env.npm_execpath;
   const [command, ...first] = npm ? [process.execPath, npm] : ['npm'];
-  const { status } = spawnSync(command, [...first, 'ci', '--include=dev'], {
+  // Without a log level, `npm run -s` would pass its own on and hide npm's progress.
+  const { status } = spawnSync(command, [...first, 'ci', '--include=dev', '--loglevel=notice'], {
     cwd: fileURLToPath(root),
     stdio: 'inherit',
   });

@@ -16,7 +16,7 @@ const tarball = join(home, 'lisping.tgz');
 const lisping = join(home, 'node_modules/.bin/lisping');
 const tsc = join(home, 'node_modules/.bin/tsc');
 const templates = readdirSync(TEMPLATES).filter((name) => name !== 'shared');
-const project = join(home, 'word-count');
+const project = join(home, 'dataset');
 
 /** Runs a command, which must succeed, and returns its stdout followed by its stderr. */
 function run(cwd: string, command: string, ...args: string[]): string {
@@ -114,7 +114,7 @@ describe('a new project', () => {
   test('runs its job, also with another copy of Lisping', () => {
     run(project, 'npm', 'start');
     const parts = partsIn(join(project, 'output'));
-    expect(parts.get('part-00000')).toMatch(/^the\t\d+$/m);
+    expect(parts.get('part-00000')).toContain('{"country":"SE","orders":4,"revenue":140.75}\n');
     lispingJson('run', ...job, '--output', join(project, 'other'));
     expect(partsIn(join(project, 'other'))).toEqual(parts);
   });

@@ -10,17 +10,16 @@ export class InitCommand extends BaseCommand {
   static override usage = 'init DIR [--template NAME] [FLAGS]';
   static override description = `The project depends on vendor/lisping.tgz, a copy of this Lisping, so anyone can install it with "npm install". The templates are:
 
-word-count: counts the words in text files
-csv: aggregates a CSV file, and writes CSV
-join: joins two tables that may be larger than memory
+dataset: a dataset program that joins, aggregates and sorts two CSV tables
+job: a word count with its own map and reduce functions
 
 Exit codes: 0 created, 2 invalid usage or DIR is not empty, 4 disk error, 130 interrupted.`;
 
   static override examples = [
-    { description: 'Create a word count in a new directory', command: 'lisping init my-job' },
+    { description: 'Create a dataset program in a new directory', command: 'lisping init my-job' },
     {
-      description: 'Create a join in the current directory, which must be empty',
-      command: 'lisping init . --template join',
+      description: 'Create a word count in the current directory, which must be empty',
+      command: 'lisping init . --template job',
     },
   ];
 
@@ -29,14 +28,14 @@ Exit codes: 0 created, 2 invalid usage or DIR is not empty, 4 disk error, 130 in
   };
 
   static override flags = {
-    template: Flags.option({ options: ['word-count', 'csv', 'join'] as const })({
-      summary: 'The job to start from [default: word-count]',
+    template: Flags.option({ options: ['dataset', 'job'] as const })({
+      summary: 'The job to start from [default: dataset]',
     }),
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(InitCommand);
     const { runInit } = await import('../handlers/init.ts');
-    return await runInit(args.dir, flags.template ?? 'word-count', io);
+    return await runInit(args.dir, flags.template ?? 'dataset', io);
   }
 }

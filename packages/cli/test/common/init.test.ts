@@ -14,13 +14,13 @@ function emptySandbox(): Sandbox {
 
 test('creates missing directories, derives a package name, and quotes the next steps', async () => {
   const sandbox = emptySandbox();
-  const result = await sandbox.lisping('init', 'jobs/_Café (2026)', '--template', 'join');
+  const result = await sandbox.lisping('init', 'jobs/_Café (2026)', '--template', 'job');
   expect(result).toMatchObject({ code: 0, stderr: '' });
   expect(result.stdout).toContain("cd 'jobs/_Café (2026)'\n    npm install\n");
   const read = (name: string) => readFileSync(sandbox.file(`jobs/_Café (2026)/${name}`), 'utf8');
   expect(JSON.parse(read('package.json'))).toMatchObject({ name: 'cafe-2026' });
   expect(read('README.md')).toMatch(/^# cafe-2026\n/);
-  expect(read('job.ts')).toContain('orders-with-customers');
+  expect(read('job.ts')).toContain("name: 'word-count'");
 });
 
 test('fills the current directory, and lists the files under --json', async () => {
@@ -29,7 +29,7 @@ test('fills the current directory, and lists the files under --json', async () =
   const files = sandbox.listFiles().filter((path) => path !== 'input' && path !== 'vendor');
   expect(json).toMatchObject({
     directory: sandbox.path,
-    template: 'word-count',
+    template: 'dataset',
     files,
     warnings: [],
   });
@@ -52,7 +52,7 @@ test.each([
   [['file'], '"file" is not a directory'],
   [['file/below'], 'Cannot write file/below (ENOTDIR)'],
   [[''], 'unset shell variable'],
-  [['new', '--template', 'wordcount'], 'word-count, csv, join'],
+  [['new', '--template', 'wordcount'], 'dataset, job'],
 ])('refuses %j and changes nothing', async (args, message) => {
   const result = await occupied.lisping('init', ...args);
   expect(result).toMatchObject({ code: 2, stdout: '' });

@@ -7,24 +7,19 @@ import { expect, test } from 'vitest';
 const job = 'job.ts';
 const input = 'input';
 
-test('joins each order with its customer', async () => {
-  const result = await run(job, { input });
+test('adds up the revenue of each country, without canceled orders', async () => {
   const rows: string[] = [];
-  for await (const pair of result) rows.push(pair.flat().join(' | '));
+  for await (const row of await run(job, { input })) rows.push(JSON.stringify(row));
   expect(rows).toMatchInlineSnapshot(`
     [
-      "1002 | 2026-01-05 | 26.00 | Ada Okafor | NG",
-      "1006 | 2026-01-23 | 89.00 | Ada Okafor | NG",
-      "1001 | 2026-01-05 | 34.90 | Berg & Sons, Ltd. | SE",
-      "1004 | 2026-01-12 | 30.50 | Berg & Sons, Ltd. | SE",
-      "1007 | 2026-01-30 | 32.00 | Berg & Sons, Ltd. | SE",
-      "1003 | 2026-01-09 | 22.00 | Chloé Martin | FR",
+      "{"country":"SE","orders":4,"revenue":140.75}",
+      "{"country":"NG","orders":3,"revenue":124.75}",
+      "{"country":"FR","orders":3,"revenue":54}",
     ]
   `);
-  expect(result.counters).toMatchObject({ 'orders of unknown customers': 1 });
 });
 
-test('does not depend on splits, retries or the order of values', async () => {
+test('does not depend on splits, retries or the order of rows', async () => {
   await expect(job).toPassCheck({ input, strict: true });
 });
 
