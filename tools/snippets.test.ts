@@ -28,7 +28,7 @@ const guide = Array.from(
 const pages = [
   'README.md',
   ...guide,
-  'docs/mrjob.md',
+  'docs/mrjob-and-spark.md',
   'docs/simulating-your-own-machine.md',
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
