@@ -292,8 +292,12 @@ async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case
   return runs;
 }
 
-/** A random program may produce no rows, or sort before an operator that ignores the order. */
-const EXPECTED_WARNINGS = new Set(['LISPING_W_EMPTY_OUTPUT', 'LISPING_W_SORT_IGNORED']);
+/** A random program may produce no rows, sort to no effect, or join keys of different types. */
+const EXPECTED_WARNINGS = new Set([
+  'LISPING_W_EMPTY_OUTPUT',
+  'LISPING_W_SORT_IGNORED',
+  'LISPING_W_JOIN_KEY_TYPES',
+]);
 
 async function check(given: Case): Promise<void> {
   let expected: ReturnType<typeof runModel>;

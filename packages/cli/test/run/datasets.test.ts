@@ -94,6 +94,9 @@ test.each([
   ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'shop', ['SORT_IGNORED']],
   ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', []],
   ['sales.sortBy("n").groupBy("id").aggregate((a) => ({ top: a.first(1, "n") }))', 'shop', []],
+  ['sales.leftJoin(items, "id", (item) => String(item.id))', 'shop', ['JOIN_KEY_TYPES']],
+  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, BigInt(item.id)], { broadcast: true })', 'shop', ['JOIN_KEY_TYPES']],
+  ['sales.fullJoin(items, "n", "n").fullJoin(items, () => null, "id")', 'shop', []],
   ['sales', 'mixed', ['MIXED_INPUT']],
   ['sales', 'sales=mixed', []],
 ])('%s on %s warns of %j', async (exported, input, codes) => {

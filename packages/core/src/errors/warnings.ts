@@ -44,6 +44,10 @@ export const WARNINGS = {
     summary: 'The job file, or a file that it imports, is not UTF-8',
     hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
   },
+  LISPING_W_JOIN_KEY_TYPES: {
+    summary: 'The two keys of a join have different types, which never match',
+    hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
+  },
   LISPING_W_LOCALE: {
     summary: 'The job ran in another locale than on a cluster',
     hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",

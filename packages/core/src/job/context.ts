@@ -1,4 +1,5 @@
 // The `context` argument of a job's functions.
+import type { WarningCode } from '../errors/warnings.ts';
 
 /** The location of the record being mapped. */
 export interface InputPosition {
@@ -52,6 +53,8 @@ export interface Context {
   file(name: string): string;
   /** @internal The task's budget for data that it holds, if the host has one. */
   readonly memoryBytes?: number | undefined;
+  /** @internal Counts a warning, if the host reports them. */
+  readonly warn?: ((code: WarningCode, message: string) => void) | undefined;
 }
 
 /** The last argument of `map`. */

@@ -40,6 +40,7 @@ function commonContext(
   return {
     task,
     memoryBytes: config.memoryBytes,
+    warn: (code, message) => counters.warn(code, () => ({ message })),
     counter(name, n = 1, surplus?: unknown) {
       rejectSurplus('counter(name, n)', surplus);
       if (counters.isClosed) throw failures.lateCall(kind, 'context.counter');

@@ -9,7 +9,7 @@ import {
   recordText,
 } from '@lisping/core';
 import { describeSelectors, encodeKey, getterOf, hashOf } from './keys.ts';
-import { nodeOf, type Node, type Shuffle, type Step } from './node.ts';
+import { nodeOf, type Node, type Shuffle, type Step, type Task } from './node.ts';
 import { show, type Operator, type Push } from './operator.ts';
 
 export interface Join {
@@ -49,6 +49,29 @@ function match({ kind }: Join, row: unknown, matches: readonly unknown[], push: 
   else if (kind !== 'inner') push([row, null]);
 }
 
+function typeOfKey(key: unknown): string {
+  if (Array.isArray(key)) return `[${key.map(typeOfKey).join(', ')}]`;
+  return typeof key === 'object' ? 'date' : typeof key;
+}
+
+/**
+ * Returns a function that takes the encoded keys of a task, with their sides. It warns if the first keys
+ * of the two sides differ in type, which TypeScript cannot see in a file without a schema.
+ */
+function keyTypeCheck(operator: Operator, task: Task): (isLeft: boolean, key: string) => void {
+  let left: string | undefined;
+  let other: string | undefined;
+  return (isLeft, key) => {
+    if ((isLeft ? left : other) !== undefined || key.startsWith(UNMATCHED)) return;
+    const type = typeOfKey(decodeOrdered(key));
+    if (isLeft) left = type;
+    else other = type;
+    if (left === undefined || other === undefined || left === other) return;
+    const message = `${operator.name}() compares a key of type ${left} with one of type ${other}, which never match`;
+    task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
+  };
+}
+
 const usesOnlyKeys = ({ kind }: Join): boolean => kind === 'semi' || kind === 'anti';
 
 export function shuffleJoin(operator: Operator, join: Join): Node {
@@ -80,16 +103,19 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
       inputOf(join.other, join.otherKey, OTHER, kind === 'full'),
     ],
     sortsValues: true,
-    open:
-      (push, { memoryBytes }) =>
-      (key, values: Iterable<string>) => {
+    open(push, task) {
+      const { memoryBytes } = task;
+      const checkType = keyTypeCheck(operator, task);
+      return (key, values: Iterable<string>) => {
         const matches: unknown[] = [];
         let [bytes, isMatched] = [0, false];
         for (const value of values) {
+          const isLeft = value.startsWith(LEFT);
+          checkType(isLeft, key);
           // The rest of the values are rows of the left side, and none has a match.
-          if (matches.length === 0 && !keepsLeft && value.startsWith(LEFT)) return;
+          if (matches.length === 0 && !keepsLeft && isLeft) return;
           const row = value.length === 1 ? null : decodeRow(value.slice(1));
-          if (value.startsWith(LEFT)) {
+          if (isLeft) {
             isMatched = true;
             match(join, row, matches, push);
           } else if (key.startsWith(UNMATCHED)) push([null, row]);
@@ -103,7 +129,8 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
           }
         }
         if (kind === 'full' && !isMatched) for (const other of matches) push([null, other]);
-      },
+      };
+    },
     showKey: (key) => recordText(key.startsWith(UNMATCHED) ? null : decodeOrdered(key)),
   };
   return nodeOf(operator, shuffle, `on ${describeSelectors([join.key])}`);
@@ -114,7 +141,9 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
   const [keyOf, otherKeyOf] = [join.key, join.otherKey].map((selector) =>
     keyGetter(operator, selector ?? []),
   );
-  const open: Step['open'] = (push, { sideRows, memoryBytes }) => {
+  const open: Step['open'] = (push, task) => {
+    const { sideRows, memoryBytes } = task;
+    const checkType = keyTypeCheck(operator, task);
     const table = new Map<string | null, unknown[]>();
     let [count, bytes] = [0, 0];
     for (const text of sideRows()) {
@@ -123,6 +152,7 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
       const matches = table.get(key);
       count++;
       if (key === null || (matches !== undefined && usesOnlyKeys(join))) continue;
+      checkType(false, key);
       const held = usesOnlyKeys(join) ? null : row;
       if (matches === undefined) table.set(key, [held]);
       else matches.push(held);
@@ -139,7 +169,11 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
         `${remedy}, raise --max-memory or lower --workers.`,
       );
     }
-    return (row) => match(join, row, table.get(keyOf!(row)) ?? NO_ROWS, push);
+    return (row) => {
+      const key = keyOf!(row);
+      if (key !== null) checkType(true, key);
+      match(join, row, table.get(key) ?? NO_ROWS, push);
+    };
   };
   const detail = join.key === undefined ? '' : `on ${describeSelectors([join.key])} (broadcast)`;
   return nodeOf(operator, { kind: 'step', parent: join.left, side: join.other, open }, detail);

@@ -1,5 +1,5 @@
 // The logical plan. A dataset is a node that refers to those it is computed from.
-import type { FoldDefinition, InputFormat } from '@lisping/core';
+import type { Context, FoldDefinition, InputFormat } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { Ordering } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
@@ -9,6 +9,7 @@ export interface Task {
   readonly context: RowContext;
   /** The budget for the rows that the operator holds. */
   readonly memoryBytes: number;
+  readonly warn: Context['warn'];
   /** Yields the encoded rows of the operator's `side`. */
   readonly sideRows: () => Iterable<string>;
 }

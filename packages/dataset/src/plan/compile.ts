@@ -263,6 +263,7 @@ function taskOf(
   return {
     context: forRows,
     memoryBytes: context.memoryBytes ?? compilation.host.memoryBytes,
+    warn: context.warn,
     sideRows: () => linesOf(side!, context, compilation),
   };
 }
