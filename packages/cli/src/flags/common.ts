@@ -44,7 +44,8 @@ export const jobFlags = {
     min: 0,
     max: MAX_PARTS,
     helpValue: 'R',
-    summary: 'Number of reduce tasks, unless the job sets its own [default: 1]',
+    summary:
+      'Number of reduce tasks, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB of input]',
   }),
   'split-bytes': sizeFlag({
     summary:

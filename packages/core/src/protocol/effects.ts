@@ -284,7 +284,6 @@ export type Effect =
   | StepDown
   | JobCompleted
   | StatusReceived;
-export type EffectKind = Effect['kind'];
 
 /** The result for one segment of a {@link Fetch}, in the order of its `locations`. */
 export type FetchStatus = 'ok' | 'missing' | 'corrupt';

@@ -20,7 +20,7 @@ export interface RunOptions {
   readonly overwrite?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. It requires an output directory. */
   readonly compress?: 'gzip' | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1] */
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB of input] */
   readonly reduces?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB] */
   readonly splitBytes?: number | undefined;

@@ -1,5 +1,6 @@
 // The options of `submit()`.
 import type { RunProgress } from '@lisping/driver';
+import type { RunOptions } from '@lisping/runtime';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {
@@ -24,15 +25,16 @@ export interface ClusterOptions {
 }
 
 /** The options of `submit()`. Relative HDFS paths start at the user's home directory. */
-export interface SubmitOptions extends ClusterOptions {
+export interface SubmitOptions
+  extends
+    ClusterOptions,
+    Pick<RunOptions, 'recursive' | 'reduces' | 'splitBytes' | 'parameters' | 'files' | 'strict'> {
   /**
    * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
    * program with named inputs, an object gives the paths of each.
    */
   readonly input?:
     string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
-  /** Reads the subdirectories of input directories, to any depth. [default: false] */
-  readonly recursive?: boolean | undefined;
   /** The output directory in HDFS or S3. It must not exist, unless `overwrite` is set. */
   readonly output: string;
   /** Replaces an output directory in S3 once the job has succeeded. It is an error for HDFS. [default: false] */
@@ -41,18 +43,8 @@ export interface SubmitOptions extends ClusterOptions {
   readonly fetch?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1] */
-  readonly reduces?: number | undefined;
-  /** The size of an input split in bytes. [default: the HDFS block size] */
-  readonly splitBytes?: number | undefined;
-  /** The values for `context.parameter()`. */
-  readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The side files for `context.file()`: a local path or a URL for each name. */
-  readonly files?: Readonly<Record<string, string>> | undefined;
   /** Environment variables for the tasks. [default: `{ TZ: 'UTC' }`] */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Fails with `LISPING_E_STRICT`, and leaves no output, if there are warnings. [default: false] */
-  readonly strict?: boolean | undefined;
   /** Kills the application and removes its files. Output that is already complete stays. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */
