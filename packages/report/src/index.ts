@@ -5,5 +5,11 @@ export { encodeRealRun } from './write/encode-real-run.ts';
 export type { RealAttempt, RealEvent, RealRun } from './write/encode-real-run.ts';
 export { encodeRun, type ReportRun } from './write/encode-run.ts';
 export type { ClusterSnapshot, ClusterView, ErrorView, JobView } from './format/cluster.ts';
-export type { EncodedRun, LabeledText, Report, ReportedProblem } from './format/report.ts';
+export type {
+  EncodedRun,
+  GraphNode,
+  LabeledText,
+  Report,
+  ReportedProblem,
+} from './format/report.ts';
 export { renderDashboard, renderReport, REPORT_SIGNATURE } from './write/html.ts';

@@ -26,6 +26,7 @@ const { events, result } = tracedRun({ replicas: 6, faults });
 const encoded = encodeRun({
   role: 'original',
   title: 'a run',
+  pass: 0,
   command: null,
   facts: null,
   slots: 2,

@@ -11,7 +11,7 @@ import type {
   TimelineLine,
   TaskProgress,
 } from '@lisping/sim';
-import type { ErrorReport, Warning } from '@lisping/core';
+import type { ErrorReport, PassOutline, Warning } from '@lisping/core';
 import type { EncodedRun } from '@lisping/report';
 import type { SimSubject } from './subject.ts';
 
@@ -200,6 +200,10 @@ export interface Recording {
   /** Short facts about the original schedule, such as `seed 7`. */
   readonly facts: readonly string[];
   readonly runs: readonly EncodedRun[];
+  /** All passes of the program, including those that did not run. */
+  readonly outlines: readonly PassOutline[];
+  /** The passes as they ran in the reported schedule. Their times are simulated. */
+  readonly steps: readonly PassSummary[];
   /** The input of every pass, in which the report looks up the line numbers of records. */
   readonly inputs: readonly InputBytes[];
 }

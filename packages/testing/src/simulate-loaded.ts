@@ -148,7 +148,8 @@ async function runSimulation(
     if (nondeterminism === null) assertSameTrace(request, run);
     writeTest(asTest, regressionTest(request, loaded, run, nondeterminism !== null));
   }
-  const finished = (last: SimReply): SimReply => recorder.withRecording(last, run);
+  const finished = (last: SimReply): SimReply =>
+    recorder.withRecording(last, run, loaded.program.passes);
   // A nondeterministic failure can be neither replayed nor shrunk.
   // It also voids the properties, which compare one run with another.
   if (nondeterminism !== null) {

@@ -1,5 +1,5 @@
 // Builds the HTML report of `lisping sim` and `lisping replay`.
-import { DEFAULT_TIMING } from '@lisping/core';
+import { DEFAULT_TIMING, type PassRef } from '@lisping/core';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
 import { describeStep, programOf, type Recording, type SimReply } from '@lisping/testing';
@@ -9,12 +9,13 @@ import { statusOf } from '../render/sim/checks.ts';
 import { reproduceCommands, simFailure } from '../render/sim/failure.ts';
 import type { Invocation } from '../render/sim/invocation.ts';
 import { lispingVersion } from '../version.ts';
+import { passGraph } from './pass-graph.ts';
 import { reportedProblem, reportedWarning } from './problem.ts';
 
 /** Returns the HTML. */
 export function simulationReport(
   reply: SimReply,
-  { replayCommands, facts, runs, inputs }: Recording,
+  { replayCommands, facts, runs, outlines, steps, inputs }: Recording,
   invocation: Invocation,
 ): string {
   const { title, verdict, checks, properties, warnings } = reply;
@@ -42,8 +43,14 @@ export function simulationReport(
       detail: check.detail ?? '',
     })),
     lease: DEFAULT_TIMING.leaseDuration,
+    graph: passGraph(outlines, steps, failedPass(reply)?.index),
     runs,
   });
+}
+
+/** A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards. */
+function failedPass({ verdict, divergence, passes }: SimReply): PassRef | undefined {
+  return verdict === 'passed' || divergence !== undefined ? undefined : passes.at(-1);
 }
 
 function reportedFailure(
@@ -57,8 +64,7 @@ function reportedFailure(
   const facts: LabeledText[] = [];
   const program = programOf(subject);
   if (failure.where === undefined && program.kind === 'job') facts.push(['Job', program.path]);
-  // A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards.
-  if (title.passes.length > 1 && divergence === undefined)
+  if (title.passes.length > 1 && failedPass(reply) !== undefined)
     facts.push(['Pass', describeStep(reply, passes.length - 1)]);
   return {
     ...problem,

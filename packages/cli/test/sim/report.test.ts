@@ -36,6 +36,18 @@ const THROWS = jobFile(`
   map(line, emit) { if (line.length > 5) throw new Error(${JSON.stringify(HOSTILE).replaceAll('</', '<\\/')} + line); },
   reduce(key, values, emit) { emit(key, 1); },`);
 
+/** A join, a loop of three rounds, and a last pass that fails with `--param fail=yes`. */
+const DATASET = `
+import { lines, read, type JobContext } from 'lisping';
+export default ({ parameter }: JobContext) => {
+  const fails = parameter('fail', 'no') === 'yes';
+  return read('left', lines())
+    .semiJoin(read('right', lines()), (line) => line, (line) => line)
+    .iterate((rows) => rows.distinct(), { times: 3 })
+    .map((line) => (fails ? JSON.parse(line) : line))
+    .aggregate((a) => ({ lines: a.count() }));
+};`;
+
 test.runIf(process.env['CI'] === 'true')('CI has a Chromium', () => {
   expect(executablePath).toBeDefined();
 });
@@ -54,6 +66,9 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       'first.ts': FIRST,
       'throws.ts': THROWS,
       'count.ts': WORD_COUNT,
+      'dataset.ts': DATASET,
+      'tables/left.txt': 'a\na\nb\nc\n',
+      'tables/right.txt': 'a\nb\nd\n',
       'in/a.txt': 'a b c\n'.repeat(200),
       'in/b.txt': `a b c\na b c\n${HOSTILE}\u200B\n`,
     });
@@ -110,11 +125,66 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
 
   test('steps through the events with the arrow keys', async () => {
     const { at, node } = JSON.parse(traceLines()[4000] ?? '');
-    const page = await open('passed.html', '#e=3999');
+    const page = await open('passed.html', '#e=3999&i=1');
     await press(page, 'ArrowRight');
     expect(await page.textContent('.moment')).toContain(`${(at / 1e6).toFixed(6)} s`);
     expect(await page.textContent('.description')).toMatch(new RegExp(`^${node} `));
     expect(await page.evaluate('location.hash')).toContain('e=4000');
+  });
+
+  test('hides internal events until asked, and says how many', async () => {
+    const page = await open('passed.html');
+    const listed = async (): Promise<number> =>
+      Number(await page.locator('.rows [role=option]').first().getAttribute('aria-setsize'));
+    const shown = await listed();
+    const hidden = (traceLines().length - shown).toLocaleString('en-US');
+    expect(await page.innerText('.rows')).not.toContain('journal');
+    await press(page, 'ArrowRight');
+    expect(await page.locator('.rows [aria-selected=true]').count()).toBe(1);
+    await page.getByLabel(`show ${hidden} internal events`).check();
+    await painted(page);
+    expect(await listed()).toBe(traceLines().length);
+    expect(await page.innerText('.rows')).toContain('journal');
+  });
+
+  test.each(['sim', 'run --output counted'])(
+    '%s starts with the graph of passes',
+    async (command) => {
+      await sandbox.lisping(
+        ...`${command} dataset.ts --input tables --report graph.html`.split(' '),
+      );
+      const page = await open('graph.html');
+      expect(await page.locator('.passes .data').allInnerTexts()).toEqual([
+        'left',
+        'right',
+        'output',
+      ]);
+      const passes = page.locator('.passes button');
+      expect(await passes.allInnerTexts()).toEqual([
+        expect.stringMatching(/^1: semiJoin.*\n7 → 3 records\n[\d.]+s$/),
+        expect.stringMatching(/^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/),
+        expect.stringMatching(/^3: aggregate\n2 → 1 record\n/),
+      ]);
+      await passes.nth(1).click();
+      await painted(page);
+      expect(await page.innerText('.passes [aria-pressed=true] b')).toBe('2: distinct');
+      expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
+        /^Pass 2 of 3: distinct \(round 3\)/,
+      );
+      await page.setViewportSize({ width: 360, height: 800 });
+      await painted(page);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    },
+  );
+
+  test('explains a failure before the graph, which marks the pass', async () => {
+    const flags = '--input tables --output none --param fail=yes --report stopped.html';
+    await sandbox.lisping('run', 'dataset.ts', ...flags.split(' '));
+    const page = await open('stopped.html');
+    expect(await page.innerText('.evidence dd')).toBe('3 of 3: aggregate');
+    expect(await page.isVisible('.passes')).toBe(false);
+    await press(page, '2');
+    expect(await page.innerText('.passes .failed b')).toBe('3: aggregate');
   });
 
   test('follows the state of one node', async () => {

@@ -22,8 +22,22 @@ export interface Report {
   /** The checks of all passes, as the terminal counts them. */
   readonly checks: readonly ReportedCheck[];
   readonly lease: number;
+  /** Empty for a single pass. */
+  readonly graph: readonly GraphNode[];
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
+}
+
+/** An input, a pass or an output of the program. */
+export interface GraphNode {
+  readonly title: string;
+  /** At most two lines, such as the records and the time. */
+  readonly facts: readonly string[];
+  /** The positions in `graph` of the nodes that it reads. They all come before it. */
+  readonly reads: readonly number[];
+  /** The index of the pass. Null for an input or an output, whose status is `data`. */
+  readonly pass: number | null;
+  readonly status: 'data' | 'ran' | 'repeated' | 'failed' | 'skipped';
 }
 
 /** A failure or a warning, as the terminal states it. Records and output lines are escaped. */
@@ -87,6 +101,8 @@ export interface EncodedRun {
   /** A `real` run is a pass of `lisping run`. It has no checks, faults or messages. */
   readonly role: 'original' | 'minimal' | 'real';
   readonly title: string;
+  /** The index of its pass, which the rounds of a loop share. */
+  readonly pass: number;
   /** Overrides the report's `command` for this run. */
   readonly command: string | null;
   /** Overrides the report's `facts` for this run. */

@@ -9,10 +9,12 @@ import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
 import { helpDialog, bindShortcuts } from './shortcuts.ts';
 import type { Shortcut } from './shortcuts.ts';
+import { listedRecords, type Listed } from './listed.ts';
 import { lowerBound } from './model.ts';
 import type { Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
+import { PassGraph } from './pass-graph.ts';
 import { nodePanel, realPanels, recordPanel } from './side-panel.ts';
 import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
@@ -34,16 +36,21 @@ export class App {
   private overview: Overview | null = null;
   private states: NodeStates | null = null;
   private matches: Uint32Array | null = null;
+  /** The records without and with the internal ones. */
+  private lists: readonly Listed[] = [];
   private searched = '';
   private isPaintScheduled = false;
 
   private readonly tabs: HTMLElement;
   private readonly banner = h('div', { class: 'banner' });
+  private readonly graph: PassGraph;
   private readonly main = h('main', {});
   private readonly side = h('aside', { 'aria-label': 'Selected event' });
   private readonly details = h('div', { class: 'details' });
   private readonly list: RecordList;
-  private readonly listBar = h('div', { class: 'listbar' });
+  private readonly filters = h('span', { class: 'filters' });
+  private readonly internal = h('input', { type: 'checkbox', name: 'internal' });
+  private readonly internalCount = h('span', {});
   private readonly input = h('input', {
     type: 'search',
     placeholder: 'Search: node, task, event, time',
@@ -62,6 +69,12 @@ export class App {
     const view = { ...firstView(first), run: index, tab: tabs[0] ?? 'timeline' };
     this.view = viewOfHash(location.hash, view, runs, tabs);
     this.list = new RecordList((record) => this.select(record));
+    this.graph = new PassGraph(report.graph, runs, (run) =>
+      this.change({ run, tab: this.view.tab === 'problems' ? 'timeline' : this.view.tab }),
+    );
+    this.internal.addEventListener('change', () =>
+      this.change({ showsInternal: this.internal.checked }),
+    );
     const keys = this.keys();
     this.help = helpDialog(keys);
     this.tabs = tabBar(report, tabs, (tab) => this.change({ tab }));
@@ -81,7 +94,9 @@ export class App {
   start(): void {
     const { report, help, tabs, input, found, side } = this;
     const picker = runPicker(this.runs, (run) => this.change({ run }));
-    side.append(this.details, this.listBar, this.list.element);
+    const toggle = this.isReal ? '' : h('label', {}, this.internal, this.internalCount);
+    const listBar = h('div', { class: 'listbar' }, this.filters, toggle);
+    side.append(this.details, listBar, this.list.element);
     document.body.append(
       header(
         report,
@@ -96,6 +111,7 @@ export class App {
         h('label', { class: 'search' }, input, found),
       ),
       this.banner,
+      this.graph.element,
       this.main,
       side,
       help,
@@ -115,13 +131,17 @@ export class App {
     return run;
   }
 
+  private get listed(): Listed {
+    return this.lists[Number(this.view.showsInternal)]!;
+  }
+
   /** Updates the view, and schedules one repaint for the next frame. */
   private change(change: Partial<View>): void {
     const before = this.run;
     this.view = { ...this.view, ...change };
     if (this.run !== before && change.from === undefined) {
-      const { run, tab, query } = this.view;
-      this.view = { ...firstView(this.run), run, tab, query };
+      const { run, tab, query, showsInternal } = this.view;
+      this.view = { ...firstView(this.run), run, tab, query, showsInternal };
     }
     if (this.isPaintScheduled) return;
     this.isPaintScheduled = true;
@@ -157,6 +177,7 @@ export class App {
     // These two tabs describe the whole report, not the selected run.
     updateHeader(this.report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
     this.paintMain();
+    this.graph.show(view.tab === 'problems' ? -1 : run.pass);
     this.paintSidePanel();
     this.paintPrintout();
     const hash = hashOf(this.view, run);
@@ -169,6 +190,7 @@ export class App {
     this.shownRun = run;
     this.searched = '';
     this.matches = null;
+    this.lists = [listedRecords(run, false), listedRecords(run, true)];
     this.states = new NodeStates(run, report.lease);
     const onSpan = (from: number, to: number): void => this.change(spanWithin(run, from, to));
     const label = `${run.title}: ${plural(run.count, 'event')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
@@ -290,14 +312,20 @@ export class App {
       this.matches === null
         ? []
         : [pick('matches', plural(this.matches.length, 'match', 'matches'))];
-    this.listBar.replaceChildren(
-      pick('all', 'All events'),
+    this.filters.replaceChildren(
+      pick('all', 'All nodes'),
       pick('node', `${run.nodes[node] ?? ''} only`),
       ...found,
     );
-    const only =
-      list === 'all' ? null : list === 'node' ? (run.ofNode[node] ?? null) : this.matches;
-    this.list.show(run, only, record);
+    // A search finds internal events too.
+    const recordsOf = ({ all, ofNode }: Listed): Uint32Array =>
+      ({ all, node: ofNode[node], matches: this.matches })[list] ?? all;
+    const [few = 0, every = 0] = this.lists.map((each) => recordsOf(each).length);
+    const count = plural(every - few, 'internal event');
+    this.internal.checked = view.showsInternal;
+    this.internalCount.textContent = `show ${count}`;
+    this.internal.parentElement?.toggleAttribute('hidden', list === 'matches');
+    this.list.show(run, recordsOf(this.listed), record);
   }
 
   private searchFor(query: string): void {
@@ -332,9 +360,8 @@ export class App {
     );
   }
 
-  private step(by: number): void {
-    const { run, view } = this;
-    this.select(Math.max(0, Math.min(run.count - 1, view.record + by)));
+  private step(by: 1 | -1, { shiftKey }: KeyboardEvent): void {
+    for (let left = shiftKey ? 10 : 1; left > 0; left--) this.stepIn(this.listed.all, by);
   }
 
   /** Selects the next or previous record of `list`, relative to the selection. */
@@ -384,18 +411,14 @@ export class App {
       about,
       run,
     });
-    const node = (): Uint32Array | undefined => this.run.ofNode[this.view.node];
+    const node = (): Uint32Array | undefined => this.listed.ofNode[this.view.node];
     const faultKeys = [
       key('f', 'f', 'next fault', () => this.stepFault(1)),
       key('F', 'F', 'previous fault', () => this.stepFault(-1)),
     ];
     return [
-      key('ArrowRight', '→', 'next event (Shift: ten)', (event) =>
-        this.step(event.shiftKey ? 10 : 1),
-      ),
-      key('ArrowLeft', '←', 'previous event (Shift: ten)', (event) =>
-        this.step(event.shiftKey ? -10 : -1),
-      ),
+      key('ArrowRight', '→', 'next event (Shift: ten)', (event) => this.step(1, event)),
+      key('ArrowLeft', '←', 'previous event (Shift: ten)', (event) => this.step(-1, event)),
       key('j', 'j', 'next event on this node', () => this.stepIn(node(), 1, this.view.node)),
       key('k', 'k', 'previous event on this node', () => this.stepIn(node(), -1, this.view.node)),
       key('ArrowDown', '↓', 'next node', () => this.stepNode(1)),

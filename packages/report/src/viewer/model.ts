@@ -17,7 +17,15 @@ export interface Bars {
 
 export interface Run extends Pick<
   EncodedRun,
-  'role' | 'title' | 'command' | 'facts' | 'timeline' | 'counters' | 'partitions' | 'details'
+  | 'role'
+  | 'title'
+  | 'pass'
+  | 'command'
+  | 'facts'
+  | 'timeline'
+  | 'counters'
+  | 'partitions'
+  | 'details'
 > {
   readonly nodes: readonly string[];
   readonly slots: number;

@@ -13,7 +13,7 @@ export class RecordList {
   private readonly inner = h('div', { class: 'rows' });
   private readonly onSelect: (record: number) => void;
   private run: Run | null = null;
-  private only: Uint32Array | null = null;
+  private records: Uint32Array = new Uint32Array();
   private selected = -1;
 
   constructor(onSelect: (record: number) => void) {
@@ -31,11 +31,11 @@ export class RecordList {
     });
   }
 
-  /** Shows the records in `only` (all if it is `null`), and scrolls to the selected one. */
-  show(run: Run, only: Uint32Array | null, selected: number): void {
-    const isOther = this.run !== run || this.only !== only;
+  /** Shows `records`, and scrolls to the selected one. */
+  show(run: Run, records: Uint32Array, selected: number): void {
+    const isOther = this.run !== run || this.records !== records;
     this.run = run;
-    this.only = only;
+    this.records = records;
     if (!isOther && this.selected === selected) return;
     this.selected = selected;
     this.inner.style.height = `${this.length() * ROW}px`;
@@ -44,12 +44,12 @@ export class RecordList {
   }
 
   private length(): number {
-    return Math.min(ROWS_MAX, this.only?.length ?? this.run?.count ?? 0);
+    return Math.min(ROWS_MAX, this.records.length);
   }
 
   private indexOf(record: number): number {
-    const { only } = this;
-    return only === null ? record : lowerBound(only.length, (index) => only[index] ?? 0, record);
+    const { records } = this;
+    return lowerBound(records.length, (index) => records[index] ?? 0, record);
   }
 
   private reveal(): void {
@@ -61,15 +61,14 @@ export class RecordList {
   }
 
   private fill(): void {
-    const { run, only } = this;
+    const { run, records } = this;
     if (run === null) return;
     const { scrollTop, clientHeight } = this.element;
     const first = Math.max(0, Math.floor(scrollTop / ROW) - 3);
     const last = Math.min(this.length(), Math.ceil((scrollTop + clientHeight) / ROW) + 3);
     const rows: HTMLElement[] = [];
     for (let index = first; index < last; index++) {
-      const record = only === null ? index : (only[index] ?? 0);
-      rows.push(this.row(run, record, index));
+      rows.push(this.row(run, records[index] ?? 0, index));
     }
     this.inner.replaceChildren(...(rows.length === 0 ? [h('p', {}, 'No matches')] : rows));
     const isShown = rows.some((row) => row.id === 'selected');

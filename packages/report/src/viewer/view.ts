@@ -37,6 +37,8 @@ export interface View {
   readonly isTall: boolean;
   /** The filter of the event list. */
   readonly list: 'all' | 'node' | 'matches';
+  /** Whether the event list and the keys that step through it include internal events. */
+  readonly showsInternal: boolean;
 }
 
 const LAYERS = ['tasks', 'messages', 'heartbeats', 'fetches'] as const;
@@ -50,6 +52,7 @@ export function hashOf(view: View, run: Run): string {
     ['z', `${Math.round(view.from)}-${Math.round(view.to)}`],
     ['s', LAYERS.filter((layer) => view.layers[layer]).join('.')],
   ];
+  if (view.showsInternal) fields.push(['i', '1']);
   if (view.query !== '') fields.push(['q', view.query]);
   return `#${fields.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&')}`;
 }
@@ -85,6 +88,7 @@ export function viewOfHash(
     node: node > 0 ? node : view.node,
     ...(hasSpan ? { from, to } : {}),
     query: fields.get('q') ?? view.query,
+    showsInternal: fields.get('i') === '1',
     layers:
       layers === undefined
         ? view.layers
@@ -136,6 +140,7 @@ export function firstView(run: Run): View {
     },
     isTall: false,
     list: 'all',
+    showsInternal: false,
   };
 }
 

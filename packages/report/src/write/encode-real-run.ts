@@ -20,7 +20,7 @@ export interface RealEvent {
   readonly text: string;
 }
 
-export interface RealRun extends Pick<EncodedRun, 'title' | 'counters' | 'partitions'> {
+export interface RealRun extends Pick<EncodedRun, 'title' | 'pass' | 'counters' | 'partitions'> {
   /** The lanes in order, each with what the side panel says about it. */
   readonly nodes: ReadonlyMap<string, readonly LabeledText[]>;
   readonly attempts: readonly RealAttempt[];

@@ -1,4 +1,5 @@
 // Routes trace events to the file of `--trace` and to the recording for `--report`.
+import type { PassOutline } from '@lisping/core';
 import type { ShrinkResult, SimulationOptions } from '@lisping/sim';
 import { RunCollector } from './recording.ts';
 import type { PipelineResult, TraceOfPass } from '../pipeline.ts';
@@ -34,8 +35,8 @@ export class Recorder {
     this.report?.addMinimal(options, shrunk, replay);
   }
 
-  withRecording(reply: SimReply, run: PipelineResult): SimReply {
+  withRecording(reply: SimReply, run: PipelineResult, outlines: readonly PassOutline[]): SimReply {
     const { report } = this;
-    return report === null ? reply : { ...reply, recording: report.finish(reply, run) };
+    return report === null ? reply : { ...reply, recording: report.finish(reply, run, outlines) };
   }
 }

@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { describePass, passWarnings, plural } from '@lisping/core';
+import { describePass, passWarnings, plural, type PassOutline } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
@@ -23,7 +23,7 @@ const ID_CHARACTERS_MAX = 2000;
 export class RunCollector {
   private readonly passes: TraceEvent[][] = [];
   private readonly request: SimRequest;
-  private minimal: ReportRun | null = null;
+  private minimal: Omit<ReportRun, 'pass'> | null = null;
 
   constructor(request: SimRequest) {
     this.request = request;
@@ -68,7 +68,7 @@ export class RunCollector {
     };
   }
 
-  finish(reply: SimReply, run: PipelineResult): Recording {
+  finish(reply: SimReply, run: PipelineResult, outlines: readonly PassOutline[]): Recording {
     const { request } = this;
     const { results, passOptions } = run;
     // Of a loop, the page shows only the last round.
@@ -78,6 +78,7 @@ export class RunCollector {
       .map((result, pass): ReportRun => ({
         role: 'original',
         title: this.titleOf(reply, pass),
+        pass: reply.passes[pass]!.index,
         command: null,
         facts: null,
         slots: SLOTS,
@@ -86,7 +87,7 @@ export class RunCollector {
         ...totalsOf(result),
       }))
       .filter((_, step) => isLast(step));
-    if (this.minimal !== null) runs.push(this.minimal);
+    if (this.minimal !== null) runs.push({ ...this.minimal, pass: runs.at(-1)!.pass });
     // An embedded input is shrunk, so its line numbers are not those of the user's file.
     const isEmbedded = embedsInput(request.subject);
     const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
@@ -97,6 +98,12 @@ export class RunCollector {
       },
       facts: [...factsOf(reply.title, this.passes), ...scheduleFact(request, reply)],
       runs: runs.map(encodeRun),
+      outlines,
+      steps: reply.passes.map((pass, step) => ({
+        ...pass,
+        counters: totalsOf(results[step]!).counters,
+        wallMilliseconds: (this.passes[step]?.at(-1)?.at ?? 0) / 1000,
+      })),
       inputs: hasProblem && !isEmbedded ? passOptions.flatMap(({ inputs }) => inputs) : [],
     };
   }

@@ -1,5 +1,5 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
-import { describePass, formatCount, plural, sumCounters, type Counters } from '@lisping/core';
+import { describePass, formatCount, plural, type Counters } from '@lisping/core';
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { RunResult } from '@lisping/runtime';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -7,6 +7,7 @@ import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
+import { passTotals } from './pass-totals.ts';
 
 const MAX_LISTED = 8;
 
@@ -49,25 +50,11 @@ export function formatJobSummary(
 }
 
 /** The rounds of a pass in a loop are summed. */
-function passRow(rounds: JobResult['passes'], output: Output): string {
-  const { index, name, round } = rounds[0]!;
-  const counters = sumCounters(rounds.map((each) => each.counters));
-  const wallMilliseconds = rounds.reduce((sum, each) => sum + each.wallMilliseconds, 0);
-  const read = counters['lisping.map_input_records'];
-  const written =
-    counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
-  const flow = read === undefined ? [] : [`${formatCount(read)} → ${plural(written, 'record')}`];
-  return row(
-    'Pass',
-    [
-      describePass({ index, name }),
-      ...(round === undefined ? [] : [plural(rounds.length, 'round')]),
-      ...flow,
-      formatDuration(wallMilliseconds),
-      ...shownCounters(counters),
-    ],
-    output,
-  );
+function passRow(steps: JobResult['passes'], output: Output): string {
+  const { index, name } = steps[0]!;
+  const { rounds, records, duration, counters } = passTotals(steps);
+  const facts = [...rounds, ...records, duration, ...shownCounters(counters)];
+  return row('Pass', [describePass({ index, name }), ...facts], output);
 }
 
 function abridged(items: readonly string[]): readonly string[] {

@@ -5,6 +5,7 @@ import {
   plural,
   toLispingError,
   type LispingError,
+  type PassOutline,
 } from '@lisping/core';
 import { isSource, nameOf } from '@lisping/driver';
 import { encodeRealRun, renderReport } from '@lisping/report';
@@ -14,6 +15,7 @@ import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';
 import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
 import { lispingVersion } from '../../version.ts';
+import { passGraph } from '../pass-graph.ts';
 import { reportedProblem, reportedWarning } from '../problem.ts';
 import { validateTraceFiles } from '../trace-files.ts';
 import { commandOf, withoutCredentials } from './command-line.ts';
@@ -31,8 +33,10 @@ interface Recording {
   readonly options: RunOptions;
   readonly began: Date;
   readonly passes: PassLog[];
-  /** The name of the program. */
-  job: string;
+  /** The size of each file of the program's input that a pass has read. */
+  readonly sizes: Map<string, number>;
+  /** All passes of the program, including those that did not run. */
+  outlines: readonly PassOutline[];
 }
 
 /**
@@ -46,16 +50,25 @@ export async function withReport<Result extends Finished>(
 ): Promise<Result> {
   validateReportTarget(path, options);
   const passes: PassLog[] = [];
-  const recording: Recording = { jobFile, options, began: new Date(), passes, job: '' };
+  const recording: Recording = {
+    jobFile,
+    options,
+    began: new Date(),
+    passes,
+    sizes: new Map(),
+    outlines: [],
+  };
   const observer: RunObserver = {
-    onPass({ name, pass, files: all }, program) {
+    onPass({ index, name, pass = { index, name }, inputs, files: all }, program) {
       const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
       if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
-      recording.job = nameOf(program);
-      const title = pass === undefined ? name : `Pass ${describePass(pass, program.length)}`;
-      passes.push({ title, files, start: performance.now(), events: [], notes: [], gaps: [] });
+      recording.outlines = program;
+      for (const file of files)
+        if (inputs[file.input]?.origin?.pass === undefined)
+          recording.sizes.set(file.path, file.size);
+      passes.push({ pass, files, start: performance.now(), events: [], notes: [], gaps: [] });
     },
     onAttempt: (event) => void passes.at(-1)?.events.push(event),
     onGap(reason) {
@@ -93,7 +106,7 @@ function write(path: string, recording: Recording, outcome: Finished | LispingEr
 }
 
 function reportOf(recording: Recording, outcome: Finished | LispingError): Report {
-  const { jobFile, options, began, passes, job } = recording;
+  const { jobFile, options, began, passes, sizes, outlines } = recording;
   const now = performance.now();
   const [error, warnings] = isLispingError(outcome) ? [outcome, []] : [null, outcome.warnings];
   const failed = error?.code === 'LISPING_E_INTERRUPTED' ? 'interrupted' : 'failed';
@@ -101,24 +114,34 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const runs = passes.map((log, index): RealRun => {
     const next = passes[index + 1];
     const ending = next === undefined ? verdict : 'succeeded';
-    return { ...realRunOf(log, next?.start ?? now), title: log.title, ending };
+    const { pass } = log;
+    const isOnly = outlines.length === 1 && pass.round === undefined;
+    const title = isOnly ? pass.name : `Pass ${describePass(pass, outlines.length)}`;
+    return { ...realRunOf(log, next?.start ?? now), title, pass: pass.index, ending };
   });
+  // A run that failed has no summary, so its totals are those of the recorded attempts.
+  const steps = isLispingError(outcome)
+    ? runs.map(({ counters, end }, step) => ({
+        ...passes[step]!.pass,
+        counters,
+        wallMilliseconds: end / 1000,
+      }))
+    : outcome.passes;
   const lanes = Math.max(...runs.map(({ nodes }) => nodes.size));
-  const files = passes[0]?.files ?? [];
-  const bytes = files.reduce((sum, { size }) => sum + size, 0);
+  const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
   const gaps = new Set(passes.flatMap((log) => log.gaps.map(({ reason }) => reason)));
   return {
     version: lispingVersion(),
-    job,
+    job: nameOf(outlines),
     verdict,
     command: jobFile === null ? '' : commandOf(jobFile, options),
     facts: [
       `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC`,
       formatDuration(Date.now() - began.getTime()),
       plural(lanes, options.on === undefined ? 'worker' : 'replica'),
-      ...(files.length === 0 ? [] : [`${formatBytes(bytes)} in ${plural(files.length, 'file')}`]),
+      ...(sizes.size === 0 ? [] : [`${formatBytes(bytes)} in ${plural(sizes.size, 'file')}`]),
     ],
-    failure: error && problemOf(error),
+    failure: error && problemOf(error, outlines.length),
     warnings: [
       ...warnings.map(reportedWarning),
       ...[...gaps].map((reason): ReportedProblem => ({
@@ -133,16 +156,23 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     ],
     checks: [],
     lease: 0,
+    graph: passGraph(outlines, steps, error?.pass?.index),
     runs: runs.map(encodeRealRun),
   };
 }
 
-function problemOf({ code, message, hint, where, record }: LispingError): ReportedProblem {
+function problemOf(
+  { code, message, hint, where, record, pass }: LispingError,
+  passes: number,
+): ReportedProblem {
   const texts = { message: withoutCredentials(message), hint: withoutCredentials(hint) };
   const problem = reportedProblem({ verdict: 'FAILED', code, where, ...texts }, []);
-  if (record === undefined) return problem;
-  // The input is not in memory, so the record is located by its offset instead of its line.
-  const [kind, text] = describeRecord({ ...record, input: withoutCredentials(record.input) });
-  const facts = [...(problem.facts ?? []), [kind === 'key' ? 'Key' : 'Record', text] as const];
+  const facts = [...(problem.facts ?? [])];
+  if (pass !== undefined) facts.unshift(['Pass', describePass(pass, passes)]);
+  if (record !== undefined) {
+    // The input is not in memory, so the record is located by its offset instead of its line.
+    const [kind, text] = describeRecord({ ...record, input: withoutCredentials(record.input) });
+    facts.push([kind === 'key' ? 'Key' : 'Record', text]);
+  }
   return { ...problem, facts };
 }

@@ -1,5 +1,12 @@
 // Turns the events of one pass of a run into the bars, details and totals of its report.
-import { formatCount, passWarnings, plural, sumCounters, type Counters } from '@lisping/core';
+import {
+  formatCount,
+  passWarnings,
+  plural,
+  sumCounters,
+  type Counters,
+  type PassRef,
+} from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
 import type { FileRef } from '@lisping/io';
 import type { AttemptEnded, AttemptEvent, AttemptStarted } from '@lisping/runtime';
@@ -8,7 +15,7 @@ import { withoutCredentials } from './command-line.ts';
 
 /** What has been observed of a pass. Times are readings of `performance.now()`. */
 export interface PassLog {
-  readonly title: string;
+  readonly pass: PassRef;
   readonly files: readonly FileRef[];
   readonly start: number;
   readonly events: AttemptEvent[];
@@ -18,7 +25,7 @@ export interface PassLog {
 }
 
 /** Describes a pass that ended at `end`. */
-export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'ending'> {
+export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'pass' | 'ending'> {
   const events = log.events.toSorted((a, b) => a.at - b.at);
   const origin = Math.min(log.start, events[0]?.at ?? Infinity);
   const timeOf = (at: number): number => Math.round(1000 * (at - origin));

@@ -1,0 +1,23 @@
+// Sums the rounds of one pass, for the summary of a run and for its report.
+import { formatCount, plural, sumCounters, type Counters } from '@lisping/core';
+import type { PassSummary } from '@lisping/driver';
+import { formatDuration } from '../terminal/numbers.ts';
+
+/** `rounds` is empty outside a loop, and `records` is empty if they were not counted. */
+export function passTotals(steps: readonly PassSummary[]): {
+  rounds: string[];
+  records: string[];
+  duration: string;
+  counters: Counters;
+} {
+  const counters = sumCounters(steps.map((step) => step.counters));
+  const read = counters['lisping.map_input_records'];
+  const written =
+    counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
+  return {
+    rounds: steps[0]?.round === undefined ? [] : [plural(steps.length, 'round')],
+    records: read === undefined ? [] : [`${formatCount(read)} → ${plural(written, 'record')}`],
+    duration: formatDuration(steps.reduce((sum, step) => sum + step.wallMilliseconds, 0)),
+    counters,
+  };
+}

@@ -1,0 +1,27 @@
+/** Chooses the records of the event list, which leaves out the protocol's bookkeeping until asked. */
+import type { Shape } from '../format/report.ts';
+import type { Run } from './model.ts';
+
+const INTERNAL_EVENTS = new Set(['journal', 'timer', 'epoch', 'scoreboard', 'executed']);
+/** Effects and messages that only keep the cluster running. */
+const INTERNAL_KINDS =
+  /^(journal|heartbeat|location|store|register-response|epoch-notice)|^fetch$|-ack$|job-status$/;
+
+function isInternal([event, what]: Shape): boolean {
+  // These two states are the consequences of a fault.
+  if (event === 'scoreboard' && (what === 'suspect' || what === 'lost')) return false;
+  return INTERNAL_EVENTS.has(event) || INTERNAL_KINDS.test(what);
+}
+
+export interface Listed {
+  readonly all: Uint32Array;
+  readonly ofNode: readonly Uint32Array[];
+}
+
+/** Returns the records of a run, in total and by node. */
+export function listedRecords(run: Run, showsInternal: boolean): Listed {
+  const isShown = run.shapes.map((shape) => showsInternal || !isInternal(shape));
+  const shown = (records: Uint32Array): Uint32Array =>
+    records.filter((record) => isShown[run.shape[record] ?? 0]);
+  return { all: shown(Uint32Array.from(run.shape.keys())), ofNode: run.ofNode.map(shown) };
+}

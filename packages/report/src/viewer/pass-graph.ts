@@ -1,0 +1,105 @@
+/** The graph of a program's inputs, passes and outputs, from left to right. It selects a pass. */
+import type { GraphNode } from '../format/report.ts';
+import { button, h } from '../page/dom.ts';
+import type { Run } from './model.ts';
+
+/** Sizes are in pixels. A lane carries a node's edges past a column, clear of its boxes. */
+const LANE = { width: 0, height: 0 };
+const GAP = { x: 40, y: 10 };
+const WIDTH_MAX = 300;
+
+interface Box {
+  readonly x: number;
+  /** The distance of its center below the graph's middle. */
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+export class PassGraph {
+  readonly element: HTMLElement = h('section', { class: 'passes', 'aria-label': 'Passes' });
+  private readonly buttons = new Map<number, HTMLElement>();
+
+  constructor(nodes: readonly GraphNode[], runs: readonly Run[], onRun: (run: number) => void) {
+    if (nodes.length === 0) return;
+    const { boxes, edges, middle } = layOut(nodes);
+    const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
+    svg.appendChild(document.createElementNS(svg.namespaceURI, 'path')).setAttribute('d', edges);
+    const sheet = h('div', {}, svg);
+    sheet.style.width = `${Math.max(...boxes.map(({ x, width }) => x + width))}px`;
+    sheet.style.height = `${2 * middle}px`;
+    nodes.forEach(({ title, facts, pass, status }, index) => {
+      // This is the last round of a loop, or the minimized schedule of a failure.
+      const run = runs.findLastIndex((each) => each.pass === pass);
+      const element = pass === null ? h('div', { title }) : button('', title, () => onRun(run));
+      element.append(h('b', {}, title), ...facts.map((fact) => h('span', {}, fact)));
+      element.className = status;
+      element.toggleAttribute('disabled', pass !== null && run < 0);
+      const { x, y, width, height } = boxes[index]!;
+      for (const [name, value] of Object.entries({
+        left: x,
+        top: middle + y - height / 2,
+        width,
+        height,
+      }))
+        element.style.setProperty(name, `${value}px`);
+      if (pass !== null) this.buttons.set(pass, element);
+      sheet.append(element);
+    });
+    this.element.append(sheet);
+  }
+
+  /** Marks a pass, and scrolls it into view. */
+  show(selected: number): void {
+    for (const [pass, element] of this.buttons) {
+      if (pass === selected && element.ariaPressed !== 'true')
+        element.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+      element.ariaPressed = String(pass === selected);
+    }
+  }
+}
+
+/** Estimates the width of the text. Whatever does not fit ends in an ellipsis. */
+function sizeOf({ title, facts, pass }: GraphNode): Pick<Box, 'width' | 'height'> {
+  const text = Math.max(8 * title.length, ...facts.map((fact) => 6.6 * fact.length));
+  return { width: Math.min(WIDTH_MAX, Math.ceil(text) + 26), height: pass === null ? 26 : 62 };
+}
+
+/**
+ * Puts each node in the column after those that it reads, and orders a column by their mean height,
+ * as in Sugiyama's layered drawing. Returns a box for each node, and the edges as one SVG path.
+ */
+function layOut(nodes: readonly GraphNode[]): { boxes: Box[]; edges: string; middle: number } {
+  const columns: number[] = [];
+  for (const { reads } of nodes) columns.push(Math.max(0, ...reads.map((at) => columns[at]! + 1)));
+  const boxes: Box[] = [];
+  /** The box or the lane from which the edges of each node continue. */
+  let ends = new Map<number, Box>();
+  let edges = '';
+  let middle = 0;
+  for (let column = 0, x = 0; columns.includes(column); column++) {
+    const items = nodes.flatMap((each, node) => {
+      const isHere = columns[node] === column;
+      const isReadLater = nodes.some((to, at) => columns[at]! > column && to.reads.includes(node));
+      if (!isHere && !(ends.has(node) && isReadLater)) return [];
+      const from = (isHere ? each.reads : [node]).map((at) => ends.get(at)!);
+      const wanted = from.reduce((sum, { y }) => sum + y / from.length, 0);
+      return [{ node, from, wanted, size: isHere ? sizeOf(each) : LANE }];
+    });
+    ends = new Map();
+    let top = -items.reduce((sum, { size }) => sum + size.height + GAP.y, -GAP.y) / 2;
+    middle = Math.max(middle, -top);
+    for (const { node, from, size } of items.sort((a, b) => a.wanted - b.wanted)) {
+      const box = { ...size, x, y: top + size.height / 2 };
+      top += size.height + GAP.y;
+      ends.set(node, box);
+      if (size !== LANE) boxes[node] = box;
+      const bend = x - GAP.x / 2;
+      for (const { x: left, y, width } of from)
+        edges += `M${left + width} ${y}H${x - GAP.x}C${bend} ${y} ${bend} ${box.y} ${x} ${box.y}`;
+      if (size !== LANE && from.length > 0) edges += 'm-6 -4l6 4l-6 4';
+    }
+    x += Math.max(...items.map(({ size }) => size.width)) + GAP.x;
+  }
+  return { boxes, edges, middle };
+}
