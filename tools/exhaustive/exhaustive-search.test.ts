@@ -1,5 +1,6 @@
 import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
+import { subsetOfCommit } from '../rotation.ts';
 import { exhaustiveSearch, searchSingleFaults } from './exhaustive-search.ts';
 import type { SearchStep } from './exhaustive-search.ts';
 import { VARIANTS } from './variants.ts';
@@ -18,9 +19,9 @@ test('every variant passes without faults', () => {
   );
 });
 
-test('no pair of faults violates an invariant in one shard, which changes daily', LONG, () => {
+test('no pair of faults violates an invariant in one shard, which the commit selects', LONG, () => {
   const shards = 320;
-  const shard = Math.floor(Date.now() / 86_400_000) % shards;
+  const shard = subsetOfCommit(shards);
   const steps = search({ depth: 2, variants: ['baseline'], shard, shards });
   for (const { failing } of steps) expect(failing, `shard ${shard} of ${shards}`).toBeNull();
   expect(steps.filter(({ branch }) => branch >= 0).length).toBeGreaterThan(1);

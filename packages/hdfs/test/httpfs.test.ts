@@ -32,9 +32,11 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
   }, STARTING_MS);
   afterAll(async () => await gateway.stop());
 
-  // By default, run only the cases that differ on a gateway.
+  // The full suite takes two minutes. Outside CI, run only the cases that differ on a gateway.
   const isSelected = (name: string): boolean =>
-    REPEATS_ALL_CASES || /rename|upload|without a length/.test(name);
+    process.env['CI'] === 'true' ||
+    REPEATS_ALL_CASES ||
+    /rename|upload|without a length/.test(name);
   for (const { name, run } of CONFORMANCE_CASES.filter((conformanceCase) =>
     isSelected(conformanceCase.name),
   )) {

@@ -1,5 +1,6 @@
 /** `npm run mutants`: runs the swarm against each mutant and prints the check that killed it. */
 import { parseArgs } from 'node:util';
+import { subsetOfCommit } from '../../rotation.ts';
 import { mutantNamed, MUTANTS } from '../mutants/index.ts';
 import type { Mutant } from './mutant.ts';
 import { findKill } from './search.ts';
@@ -11,9 +12,7 @@ Exits with 1 if a mutant survives that is not marked as a known survivor.
 
   --schedules N    Schedules per mutant [default: 1000]
   --seed TEXT      Seed of the schedules [default: mutants]
-  --rotate N       Run only every Nth mutant, a different subset each day, and skip known survivors`;
-
-const MILLISECONDS_PER_DAY = 86_400_000;
+  --rotate N       Run only every Nth mutant, a subset that the commit selects, and skip known survivors`;
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
@@ -24,11 +23,11 @@ function positiveInteger(flag: string, text: string): number {
   return Number(text);
 }
 
-function todaysSubset(mutants: readonly Mutant[], subsets: number): Mutant[] {
-  const today = Math.floor(Date.now() / MILLISECONDS_PER_DAY) % subsets;
+function rotated(mutants: readonly Mutant[], subsets: number): Mutant[] {
+  const subset = subsetOfCommit(subsets);
   return mutants
     .filter(({ knownSurvivor }) => knownSurvivor === undefined)
-    .filter((_, index) => index % subsets === today);
+    .filter((_, index) => index % subsets === subset);
 }
 
 function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; seed: string } {
@@ -49,7 +48,7 @@ function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; se
     }
     const named = positionals.length > 0 ? positionals.map(mutantNamed) : MUTANTS;
     const mutants =
-      rotate === undefined ? named : todaysSubset(named, positiveInteger('--rotate', rotate));
+      rotate === undefined ? named : rotated(named, positiveInteger('--rotate', rotate));
     return { mutants, schedules: positiveInteger('--schedules', values.schedules), seed };
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${USAGE}\n`);

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { checksTextForm } from '../support/daily-sample.ts';
+import { checksTextForm } from '../support/text-form.ts';
 import {
   BIN,
   parseJson,

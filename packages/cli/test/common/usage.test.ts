@@ -3,7 +3,7 @@
 // @module-tag long
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
-import { checksTextForm } from '../support/daily-sample.ts';
+import { checksTextForm } from '../support/text-form.ts';
 
 const sandbox: Sandbox = createSandbox({
   'faults.json': '[]',

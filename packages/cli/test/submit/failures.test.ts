@@ -1,5 +1,5 @@
 // Makes jobs fail on a real cluster and checks the error that `lisping submit` reports. The cases
-// are in test/support/failures. CI runs a few each day, and all in two weeks. LISPING_FAILURES=all
+// are in test/support/failures. CI runs a fifth, which the commit selects. LISPING_FAILURES=all
 // runs every case and prints its error; LISPING_FAILURES=TEXT runs those whose name contains TEXT.
 import type { ErrorReport } from '@lisping/core';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -9,20 +9,21 @@ import {
   STARTING_MS,
   type HadoopCluster,
 } from '../../../../tools/hadoop/src/index.ts';
+import { subsetOfCommit } from '../../../../tools/rotation.ts';
 import { FAILURE_CASES } from '../support/failures/catalog.ts';
 import type { FailureCase } from '../support/failures/failure-case.ts';
 import { runCase, type CaseResult } from '../support/failures/run-case.ts';
-import { runsToday } from '../support/daily-sample.ts';
 import { formatError } from '../../src/render/diagnostics/error.ts';
 import { createOutput } from '../../src/render/terminal/output.ts';
 
 const CASE_TIMEOUT_MS = 480_000; // Some cases wait for a Hadoop timeout of several minutes.
-const ROTATION_DAYS = 14;
+const SUBSETS = 5;
 
+const subset = subsetOfCommit(SUBSETS);
 const filter = process.env['LISPING_FAILURES'];
 const selected = FAILURE_CASES.filter(({ name }, index) => {
   if (filter !== undefined) return filter === 'all' || name.includes(filter);
-  return process.env['CI'] === 'true' && runsToday(index, ROTATION_DAYS);
+  return process.env['CI'] === 'true' && index % SUBSETS === subset;
 });
 
 test('the catalog has at least 25 cases, with unique names', () => {

@@ -17,6 +17,6 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
 
 /**
  * Whether to repeat every case over TLS and through HttpFS, and to confirm the npm package's known
- * failures. This takes several minutes, so only `npm run soak -- webhdfs` does it.
+ * failures. This takes several minutes, so only `npm run soak -- webhdfs` does all of it.
  */
 export const REPEATS_ALL_CASES: boolean = process.env['LISPING_CONFORMANCE'] === 'all';
