@@ -6,7 +6,7 @@ import type { Fault, WorkloadSize } from '@lisping/sim';
 import { readFaultsFile } from './files/faults.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimRequest } from './messages.ts';
-import type { FaultsOfPass, KnobsOfPass } from './pipeline.ts';
+import type { FaultsOfPass, KnobsOfPass } from './engine.ts';
 import { parseKnobs } from './replay/record.ts';
 import { replayOf } from './subject.ts';
 

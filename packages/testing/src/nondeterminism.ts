@@ -4,7 +4,7 @@ import { propertiesOf, propertyError, type Subject, type PropertyResult } from '
 import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import { checkDeterminism, describeDivergence, type SimulationResult } from '@lisping/sim';
 import { failedProperty, sampleInput } from './job-properties.ts';
-import type { PipelineResult } from './pipeline.ts';
+import type { PassesResult } from './engine.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimRequest } from './messages.ts';
 
@@ -25,7 +25,7 @@ type OnRerun = (done: number, total: number) => void;
  * the two events at which a rerun of the schedule diverges.
  */
 export async function findNondeterminism(
-  run: PipelineResult,
+  run: PassesResult,
   loaded: LoadedSimulation,
   sample: SimRequest['sample'],
   shouldRerun: boolean,
@@ -43,7 +43,7 @@ const TESTED: ReadonlySet<string> = new Set(['purity', 'retry', 'state']);
 
 /** Reports the first pass that lacks one of these properties on its sample. */
 async function findFailedProperty(
-  { passOptions, results, summary }: PipelineResult,
+  { passOptions, results, summary }: PassesResult,
   { loadAnew }: LoadedSimulation,
   onRerun: OnRerun,
   sample: SimRequest['sample'],
@@ -91,7 +91,7 @@ function subjectOf(...args: Parameters<typeof sampleInput>): Subject | null {
 
 /** Reruns the reported schedule, and reports where the two executions diverge. */
 async function findDivergence(
-  { passOptions, results }: PipelineResult,
+  { passOptions, results }: PassesResult,
   onRerun: OnRerun,
 ): Promise<Nondeterminism | null> {
   const result = results.at(-1);

@@ -1,6 +1,6 @@
 // Turns the simulator's callbacks into progress messages.
 import type { SimProgress } from './messages.ts';
-import type { SharedOptions } from './pipeline.ts';
+import type { SharedOptions } from './engine.ts';
 
 const PROGRESS_INTERVAL_MS = 50;
 const LONG_SCHEDULE_MS = 1_000;

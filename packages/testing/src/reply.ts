@@ -6,7 +6,7 @@ import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
 import type { LoadedProgram, LoadedSimulation } from './load.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
-import type { PipelineResult } from './pipeline.ts';
+import type { PassesResult } from './engine.ts';
 import { encodeReplayId } from './replay/id.ts';
 import { recordOf } from './replay/record-run.ts';
 import { embedsInput, replayOf } from './subject.ts';
@@ -39,7 +39,7 @@ export function replyOf(
   request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  { results, total, model, properties, sample, summary, outputs, passOptions }: PipelineResult,
+  { results, total, model, properties, sample, summary, outputs, passOptions }: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { output, error, resolved: _, ...figures } = total;
   const named = error === undefined ? null : located(error, loaded);

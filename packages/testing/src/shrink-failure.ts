@@ -13,14 +13,14 @@ import {
 } from '@lisping/sim';
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
-import type { PipelineResult } from './pipeline.ts';
+import type { PassesResult } from './engine.ts';
 import { inputsAlone } from './inputs.ts';
 import { inputRecord } from './replay/record-run.ts';
 import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
 import type { ShrunkReply } from './messages.ts';
 
 interface ShrinkRun {
-  readonly run: PipelineResult;
+  readonly run: PassesResult;
   /** The replay record of the original failing schedule. */
   readonly record: ReplayRecord;
   readonly onShare: (share: number) => void;
@@ -207,7 +207,7 @@ const LF = 0x0a;
 
 function inputOf(
   { inputs }: ShrinkResult,
-  { passOptions }: PipelineResult,
+  { passOptions }: PassesResult,
 ): NonNullable<ShrunkReply['input']> {
   const shown: { path: string; text: string }[] = [];
   for (const { path, bytes, input } of inputs) {

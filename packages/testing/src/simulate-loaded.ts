@@ -12,7 +12,7 @@ import { testProperties } from './job-properties.ts';
 import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findNondeterminism } from './nondeterminism.ts';
-import { simulatePipeline, simulateWorkload, type SharedOptions } from './pipeline.ts';
+import { simulatePasses, simulateWorkload, type SharedOptions } from './engine.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -125,7 +125,7 @@ async function runSimulation(
   };
   const run =
     workload === null
-      ? await simulatePipeline(loaded, shared, driver, makespans, recorder.traceOf)
+      ? await simulatePasses(loaded, shared, driver, makespans, recorder.traceOf)
       : simulateWorkload(workload.model, shared, makespans, recorder.traceOf);
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();

@@ -2,7 +2,7 @@
 import type { PassOutline } from '@lisping/core';
 import type { ShrinkResult, SimulationOptions } from '@lisping/sim';
 import { RunCollector } from './recording.ts';
-import type { PipelineResult, TraceOfPass } from '../pipeline.ts';
+import type { PassesResult, TraceOfPass } from '../engine.ts';
 import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
 
@@ -35,7 +35,7 @@ export class Recorder {
     this.report?.addMinimal(options, shrunk, replay);
   }
 
-  withRecording(reply: SimReply, run: PipelineResult, outlines: readonly PassOutline[]): SimReply {
+  withRecording(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): SimReply {
     const { report } = this;
     return report === null ? reply : { ...reply, recording: report.finish(reply, run, outlines) };
   }

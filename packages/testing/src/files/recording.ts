@@ -9,7 +9,7 @@ import {
   type TraceEvent,
 } from '@lisping/sim';
 import type { Recording, SimReply, SimRequest } from '../messages.ts';
-import type { PipelineResult } from '../pipeline.ts';
+import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
 import { printableReplayId } from '../replay/id.ts';
 import { embedsInput } from '../subject.ts';
@@ -68,7 +68,7 @@ export class RunCollector {
     };
   }
 
-  finish(reply: SimReply, run: PipelineResult, outlines: readonly PassOutline[]): Recording {
+  finish(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): Recording {
     const { request } = this;
     const { results, passOptions } = run;
     // Of a loop, the page shows only the last round.

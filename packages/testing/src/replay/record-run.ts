@@ -6,7 +6,7 @@ import { contentHash } from '../files/content-hash.ts';
 import type { SimInput } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
-import type { PipelineResult } from '../pipeline.ts';
+import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
 import type { ReplayRecord } from './record.ts';
 
@@ -91,7 +91,7 @@ function traceHashOf(results: readonly SimulationResult[]): string {
 }
 
 /** Rejects a replay that diverged, because its verdict says nothing about the original run. */
-export function assertSameTrace({ subject }: SimRequest, { results }: PipelineResult): void {
+export function assertSameTrace({ subject }: SimRequest, { results }: PassesResult): void {
   if (subject.kind !== 'replay' || subject.anyway) return;
   const before = subject.record.traceHash;
   const now = traceHashOf(results);

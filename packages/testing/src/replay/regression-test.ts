@@ -7,14 +7,14 @@ import { isRegularFile } from '../files/regular-file.ts';
 import { inputsAlone, readWhole } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
-import type { PipelineResult } from '../pipeline.ts';
+import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
 import type { JobTest } from './test-file.ts';
 
 export function regressionTest(
   request: SimRequest,
   loaded: LoadedSimulation,
-  { total, passOptions }: PipelineResult,
+  { total, passOptions }: PassesResult,
   isNondeterministic: boolean,
 ): JobTest {
   const program = programOf(request.subject);

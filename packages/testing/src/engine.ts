@@ -52,7 +52,7 @@ export type FaultsOfPass = (pass: number) => SimulationOptions['faults'];
 
 export type KnobsOfPass = (pass: number) => NonNullable<SimulationOptions['knobs']>;
 
-export interface PipelineResult {
+export interface PassesResult {
   /** One result per pass that ran. A pipeline stops at the first pass that fails. */
   readonly results: readonly SimulationResult[];
   /** The sum of `results`. */
@@ -82,13 +82,13 @@ interface DriverOptions extends Pick<RunRequest, 'environment' | 'strict' | 'war
 }
 
 /** Simulates the passes in order, until one fails or produces no output. */
-export async function simulatePipeline(
+export async function simulatePasses(
   loaded: LoadedSimulation,
   { faultsOf, knobsOf, withPool = withoutPool, propertiesOf, ...shared }: SharedOptions,
   { directory, ...request }: DriverOptions,
   makespans: readonly number[],
   traceOf: TraceOfPass,
-): Promise<PipelineResult> {
+): Promise<PassesResult> {
   const { jobs, program, fileSystems, reduces, splitBytes, locator } = loaded;
   const results: SimulationResult[] = [];
   const passOptions: SimulationOptions[] = [];
@@ -205,7 +205,7 @@ export function simulateWorkload(
   shared: SharedOptions,
   [makespan]: readonly number[],
   traceOf: TraceOfPass,
-): PipelineResult {
+): PassesResult {
   const { replicas, slots, failRate, seed, schedules, keepGoing, faultsOf } = shared;
   const { onSchedule, onTasks, withPool = withoutPool } = shared;
   const trace = traceOf(0) ?? null;

@@ -3,7 +3,7 @@ import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import { NO_KNOBS, parseFaults, type FaultGenerator } from '@lisping/sim';
 import { expect, test } from 'vitest';
-import { simulatePipeline } from './pipeline.ts';
+import { simulatePasses } from './engine.ts';
 
 const counting = (name: string): AnyJob =>
   job({
@@ -64,7 +64,7 @@ test('sums canceled and failed jobs over all passes', async () => {
     knobsOf: () => NO_KNOBS,
     faultsOf: (pass: number) => firstScheduleOnly(pass === 1 ? full : cancelled),
   };
-  const { total, results } = await simulatePipeline(loaded, shared, request, [], () => null);
+  const { total, results } = await simulatePasses(loaded, shared, request, [], () => null);
   expect(results).toHaveLength(3);
   expect(total).toMatchObject({ verdict: 'passed', cancelled: 2, failedJobs: 1 });
 });
