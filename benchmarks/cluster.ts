@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { run } from 'lisping';
-import { WORKLOADS, writeLines } from './compare/workloads.ts';
+import { writeText } from './compare/workloads.ts';
 import { measure } from './measure.ts';
 import { median } from './median.ts';
 
@@ -48,7 +48,7 @@ for (const name of ['a', 'b'])
   await start('replica', `--join=${on}`, `--data-dir=${name}`, '--slots=1');
 
 writeFileSync('small', 'a b a\n');
-writeLines('large', WORKLOADS[0]!.inputs(megabytes * 1e6)['text']!);
+writeText('large', megabytes * 1e6);
 for (const [input, label] of [
   ['small', 'One line'],
   ['large', `${megabytes} MB`],

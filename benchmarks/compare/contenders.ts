@@ -1,27 +1,14 @@
 // The programs that take part in the comparison, as bash commands.
-import { spawnSync } from 'node:child_process';
-import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Workload } from './workloads.ts';
 
 export interface Contender {
   readonly name: string;
-  /** Reads the inputs `$@`, and writes sorted lines to `$OUT/part-00000`. */
+  /** Reads the inputs `$@`, and writes its answer to `$OUT/part-00000`. */
   readonly command: string;
   /** A command that fails if the contender is not installed. */
   readonly probe?: string;
 }
-
-/** Lisping runs with its defaults for the limits that are not set. */
-export interface Limits {
-  readonly workers: readonly number[] | undefined;
-  readonly memoryMegabytes: number | undefined;
-}
-
-/** The contender that the others are measured against. */
-export const BASELINE = 'DuckDB';
-
-const DEFAULT_MEMORY_MEGABYTES = 512; // that of `lisping run`
 
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
@@ -33,53 +20,45 @@ function path(relative: string): string {
 }
 
 const NODE = quoted(process.execPath);
-const PYTHON = quoted(process.env['LISPING_BENCH_PYTHON'] ?? 'python3');
 const LISPING = `${NODE} ${path('../../../packages/cli/bin/lisping.js')}`;
 
-function python(script: string): string {
-  return `${PYTHON} ${path(`../../compare/peers/${script}`)}`;
+/** `module` is the package that the script needs. */
+function python(name: string, module: string, script: string, args: string): Contender {
+  const command = `python3 -B ${path(`../../compare/peers/${script}`)} ${args}`;
+  return peer(name, `python3 -c 'import ${module}'`, command);
 }
 
 function peer(name: string, probe: string, command: string): Contender {
   return { name, probe, command: `mkdir "$OUT"; { ${command}; } > "$OUT/part-00000"` };
 }
 
-/** Lists the contenders of a workload. Peers that use threads get as many as Lisping's most. */
-export function contendersOf({ name, coreutils }: Workload, limits: Limits): Contender[] {
-  const { workers, memoryMegabytes } = limits;
-  const threads = Math.max(...(workers ?? [availableParallelism()]));
-  const memory = memoryMegabytes === undefined ? '' : ` --max-memory ${memoryMegabytes}`;
-  const lisping = (label: string, job: string): Contender[] => {
-    const command = `${LISPING} run ${path(`jobs/${job}.js`)} --input "$1" \${2:+--input "$2"} --output "$OUT"${memory}`;
-    if (workers === undefined) return [{ name: label, command }];
-    return workers.map((n) => ({
-      name: `${label}, ${n} ${n === 1 ? 'worker' : 'workers'}`,
-      command: `${command} --workers ${n}`,
-    }));
-  };
-  const sort = `SORT='sort -S ${memoryMegabytes ?? DEFAULT_MEMORY_MEGABYTES}M --parallel ${threads}'`;
+function lisping(name: string, job: string, flags = '--input "$1"'): Contender {
+  return { name, command: `${LISPING} run ${path(`jobs/${job}.js`)} ${flags} --output "$OUT"` };
+}
+
+/** Lists the contenders of a workload. The first one's answer is the reference. */
+export function contendersOf({ program, format, coreutils }: Workload): Contender[] {
+  const args = `${program} "$@"`;
+  const duckDb = python('DuckDB', 'duckdb', 'with_duckdb.py', args);
+  if (format !== undefined) {
+    return [
+      duckDb,
+      lisping('Lisping', program, `--input "\${1%/*}" --param format=${format}`),
+      python('Spark DataFrames', 'pyspark', 'with_spark.py', `dataframe ${args}`),
+      python('Spark RDDs', 'pyspark', 'with_spark.py', `rdd ${args}`),
+    ];
+  }
+  const sort = `SORT='sort -S 512M'`;
   return [
-    peer('Node', 'true', `${NODE} --max-old-space-size=8192 ${path('peers/node.js')} ${name} "$@"`),
-    ...lisping('Lisping', name),
-    ...(name === 'word-count' ? lisping('Lisping byte API', 'word-count-bytes') : []),
-    peer('Python', `${PYTHON} -c pass`, `${python('plain.py')} ${name} "$@"`),
+    duckDb,
+    lisping('Lisping', program),
+    ...(program === 'word-count' ? [lisping('Lisping byte API', 'word-count-bytes')] : []),
+    peer('Node', 'true', `${NODE} --max-old-space-size=8192 ${path('peers/node.js')} ${args}`),
+    python('Python', 'sys', 'plain.py', args),
     ...(coreutils === undefined
       ? []
       : [peer('coreutils', `${sort}; $SORT /dev/null && type awk`, `${sort}; ${coreutils}`)]),
-    peer(
-      BASELINE,
-      `${PYTHON} -c 'import duckdb'`,
-      `${python('with_duckdb.py')} ${threads} ${name} "$@"`,
-    ),
     // mrjob prints its parts one after another.
-    peer(
-      'mrjob',
-      `${PYTHON} -c 'import mrjob.job'`,
-      `WORKLOAD=${name} ${python('with_mrjob.py')} -r inline --no-conf --quiet "$@" | sort`,
-    ),
+    python('mrjob', 'mrjob.job', 'with_mrjob.py', `${args} -r inline --no-conf --quiet | sort`),
   ];
-}
-
-export function isInstalled({ probe }: Contender): boolean {
-  return probe === undefined || spawnSync('bash', ['-c', probe]).status === 0;
 }

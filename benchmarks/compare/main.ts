@@ -1,37 +1,34 @@
-// Times `lisping run` and its peers on the same input in interleaved rounds, and checks that they all
-// write the same bytes. benchmarks/README.md lists the options.
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { createReadStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+// Times `lisping run` and its peers on the same input in interleaved rounds, and checks that their
+// answers agree. benchmarks/README.md lists the options.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { availableParallelism, cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { contendersOf, isInstalled, type Contender } from './contenders.ts';
-import { formatChart, formatTable, type Result } from './report.ts';
-import { WORKLOADS, writeLines, type Workload } from './workloads.ts';
+import { isSameTable } from './answers.ts';
+import { contendersOf, type Contender } from './contenders.ts';
+import { formatChart, formatTable, type Comparison, type Report, type Result } from './report.ts';
+import { WORKLOADS, type Workload } from './workloads.ts';
 
 const TIMED_OUT = 124; // the exit code of `timeout`
+/** A program runs again only if its last run was shorter than this. */
+const SLOW_SECONDS = 10;
 
 const { values: options } = parseArgs({
   options: {
-    mb: { type: 'string', default: '64' },
-    rounds: { type: 'string', default: '5' },
-    workers: { type: 'string' },
-    'max-memory': { type: 'string' },
-    timeout: { type: 'string', default: '120' },
+    mb: { type: 'string', default: '256' },
+    rounds: { type: 'string', default: '3' },
+    timeout: { type: 'string', default: '90' },
     skip: { type: 'string', default: '' },
     output: { type: 'string', default: 'benchmarks/results' },
+    redraw: { type: 'boolean', default: false },
   },
 });
 const megabytes = positive(options.mb);
 const rounds = positive(options.rounds);
 const timeout = positive(options.timeout);
-const { workers, 'max-memory': memory } = options;
-const limits = {
-  workers: workers === undefined ? undefined : [...new Set(workers.split(',').map(positive))],
-  memoryMegabytes: memory === undefined ? undefined : positive(memory),
-};
-const skipped = options.skip.toLowerCase().split(',');
+const skipped = options.skip.toLowerCase().split(',').filter(Boolean);
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));
 const out = join(scratch, 'out');
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
@@ -42,10 +39,25 @@ function positive(text: string): number {
   throw new Error(`Expected a positive number, got "${text}"`);
 }
 
+/** Tests whether a workload or contender takes part. `probe` fails if it lacks a tool. */
+function isIncluded(name: string, probe = 'true'): boolean {
+  if (skipped.some((part) => name.toLowerCase().includes(part))) return false;
+  if (spawnSync('bash', ['-c', probe]).status === 0) return true;
+  console.error(`Skipping ${name}, because \`${probe}\` failed. See benchmarks/README.md.`);
+  return false;
+}
+
+/** The CPU time of the whole machine. That of child processes would miss Spark's JVM and workers. */
+function busySeconds(): number {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1000;
+}
+
 /** Runs a contender once, and adds its times or its problem to `result`. */
 function time({ command }: Contender, inputs: readonly string[], result: Result): void {
   rmSync(out, { recursive: true, force: true });
-  const script = `set -eo pipefail; TIMEFORMAT='%R %U %S'; time { ${command}; }`;
+  execFileSync('sync'); // so that the run does not wait for earlier writes
+  const script = `set -eo pipefail; TIMEFORMAT='wall seconds: %R'; time { ${command}; }`;
+  const busy = busySeconds();
   const { status, stderr, error } = spawnSync(
     'timeout',
     [String(timeout), 'bash', '-c', script, 'bash', ...inputs],
@@ -57,11 +69,12 @@ function time({ command }: Contender, inputs: readonly string[], result: Result)
   );
   if (error !== undefined) throw error;
   if (status === TIMED_OUT) {
-    result.problem = `over ${timeout}`;
+    result.problem = `over ${timeout} s`;
   } else if (status === 0) {
-    const [wall, user, system] = stderr.trimEnd().split(/\s/).slice(-3).map(Number);
-    result.wallSeconds.push(wall!);
-    result.cpuSeconds.push(user! + system!);
+    const reported = (name: string): number =>
+      Number(new RegExp(`${name} seconds: (.+)`).exec(stderr)?.[1] ?? 0);
+    const cpu = Number((busySeconds() - busy).toFixed(2));
+    result.runs.push({ wall: reported('wall'), startUp: reported('start-up'), cpu });
   } else {
     console.error(stderr);
     fail(result, 'failed');
@@ -73,52 +86,55 @@ function fail(result: Result, problem: string): void {
   process.exitCode = 1;
 }
 
-async function outputHash(): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(join(out, 'part-00000'))) hash.update(chunk as Buffer);
-  return hash.digest('hex');
-}
-
-async function compare(workload: Workload): Promise<Result[]> {
-  const inputs = Object.entries(workload.inputs(megabytes * 1e6)).map(([name, lines]) =>
-    writeLines(join(scratch, name), lines),
-  );
-  const contenders = contendersOf(workload, limits).filter(
-    ({ name }) => !skipped.includes(name.toLowerCase()),
-  );
-  const results = contenders.map((contender): Result => ({
-    workload: workload.name,
-    contender: contender.name,
-    wallSeconds: [],
-    cpuSeconds: [],
-    ...(isInstalled(contender) ? {} : { problem: 'not installed' }),
-  }));
-  let expected: { readonly hash: string; readonly contender: string } | undefined;
+async function compare(workload: Workload): Promise<Comparison> {
+  const inputs = workload.generate(scratch, megabytes * 1e6);
+  const contenders = contendersOf(workload).filter(({ name, probe }) => isIncluded(name, probe));
+  const results = contenders.map(({ name }): Result => ({ contender: name, runs: [] }));
+  const isSame = (a: Buffer, b: Buffer): boolean =>
+    workload.format === undefined ? a.equals(b) : isSameTable(a.toString(), b.toString());
+  let expected: { readonly answer: Buffer; readonly contender: string } | undefined;
   for (let round = 0; round < rounds; round++) {
     for (let turn = 0; turn < contenders.length; turn++) {
       const index = (round + turn) % contenders.length; // each round starts with the next contender
       const result = results[index]!;
-      if (result.problem !== undefined) continue;
+      if (result.problem !== undefined || (result.runs.at(-1)?.wall ?? 0) > SLOW_SECONDS) continue;
       time(contenders[index]!, inputs, result);
+      await setImmediate(); // handles Ctrl-C
       if (result.problem === undefined) {
-        const hash = await outputHash();
-        expected ??= { hash, contender: result.contender };
-        if (hash !== expected.hash) fail(result, `output differs from ${expected.contender}`);
+        const answer = execFileSync('bash', ['-c', 'cat part-*'], {
+          cwd: out,
+          maxBuffer: Infinity,
+        });
+        expected ??= { answer, contender: result.contender };
+        if (!isSame(expected.answer, answer)) fail(result, `differs from ${expected.contender}`);
       }
-      const outcome = result.problem ?? `${result.wallSeconds.at(-1)} s`;
+      const outcome = result.problem ?? `${result.runs.at(-1)?.wall} s`;
       console.error(`${workload.name}, round ${round + 1}: ${result.contender}: ${outcome}`);
     }
   }
-  return results;
+  const bytes = inputs.reduce((sum, path) => sum + statSync(path).size, 0);
+  return { workload: workload.name, bytes, results };
 }
 
-const results: Result[] = [];
-for (const workload of WORKLOADS) {
-  if (!skipped.includes(workload.name)) results.push(...(await compare(workload)));
+const fileOf = (extension: string): string => join(options.output, `compare.${extension}`);
+
+function save(report: Report): void {
+  mkdirSync(options.output, { recursive: true });
+  writeFileSync(fileOf('json'), `${JSON.stringify(report)}\n`);
+  writeFileSync(fileOf('md'), formatTable(report));
+  writeFileSync(fileOf('svg'), formatChart(report));
 }
-const caption = `Input: ${megabytes} MB. Rounds: ${rounds} (medians). Cores: ${availableParallelism()}. Node ${process.versions.node}. Less time is better.`;
-const table = `${caption}\n\n${formatTable(results)}`;
-mkdirSync(options.output, { recursive: true });
-writeFileSync(join(options.output, 'compare.md'), table);
-writeFileSync(join(options.output, 'compare.svg'), formatChart(results, caption));
-console.log(table);
+
+if (options.redraw) {
+  save(JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report);
+} else {
+  const machine = `${availableParallelism()} cores, Node ${process.versions.node}`;
+  const caption = `Wall time with start-up and default settings on ${machine}. Median of up to ${rounds} runs; one run if over ${SLOW_SECONDS} s.`;
+  const comparisons: Comparison[] = [];
+  for (const workload of WORKLOADS) {
+    if (!isIncluded(workload.name, workload.format && 'type tpchgen-cli')) continue;
+    comparisons.push(await compare(workload));
+    save({ caption, comparisons });
+  }
+  console.log(formatTable({ caption, comparisons }));
+}

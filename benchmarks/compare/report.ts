@@ -1,77 +1,124 @@
 // Formats the results of the comparison as a Markdown table and an SVG bar chart.
 import { median } from '../median.ts';
-import { BASELINE } from './contenders.ts';
 
-/** One contender on one workload. The arrays have one entry per round. */
+/** The times of one run, in seconds. `startUp` is the part of `wall` before Spark has a session. */
+type Run = Readonly<Record<'wall' | 'cpu' | 'startUp', number>>;
+
 export interface Result {
-  readonly workload: string;
   readonly contender: string;
-  readonly wallSeconds: number[];
-  readonly cpuSeconds: number[];
+  readonly runs: Run[];
   /** The reason why it has no time. */
   problem?: string;
 }
 
-const MEASURES = ['wallSeconds', 'cpuSeconds'] as const;
+export interface Comparison {
+  readonly workload: string;
+  readonly bytes: number;
+  readonly results: readonly Result[];
+}
 
-/** Returns the median of the ratios to the baseline in the same round, which cancels drift. */
-function ratio(
-  result: Result,
-  measure: (typeof MEASURES)[number],
-  results: readonly Result[],
-): string {
-  const baseline = results.find(
-    (each) => each.workload === result.workload && each.contender === BASELINE,
+export interface Report {
+  readonly caption: string;
+  readonly comparisons: readonly Comparison[];
+}
+
+/** Returns the median, or NaN if there is no valid result. */
+function seconds(result: Result | undefined, measure: keyof Run = 'wall'): number {
+  if (result === undefined || result.problem !== undefined) return Number.NaN;
+  return median(result.runs.map((run) => run[measure]));
+}
+
+function resultOf({ results }: Comparison, name: string): Result | undefined {
+  return results.find(({ contender }) => contender === name);
+}
+
+const megabytesOf = ({ bytes }: Comparison): string => `${Math.round(bytes / 1e6)} MB`;
+
+export function formatTable({ caption, comparisons }: Report): string {
+  const figure = (value: number): string => (value > 0 ? value.toFixed(2) : '');
+  const rows = comparisons.flatMap((comparison) =>
+    comparison.results.map((result) => [
+      comparison.workload,
+      megabytesOf(comparison),
+      result.contender,
+      result.problem ?? figure(seconds(result)),
+      figure(seconds(result, 'startUp')),
+      figure(seconds(result, 'cpu')),
+      figure(seconds(result) / seconds(resultOf(comparison, 'Lisping'))),
+    ]),
   );
-  if (baseline === undefined || baseline.problem !== undefined) return '';
-  return median(result[measure].map((time, round) => time / baseline[measure][round]!)).toFixed(2);
+  const times = ['seconds', "Spark's start-up", 'CPU seconds', 'time against Lisping'];
+  const header = ['workload', 'input', 'program', ...times];
+  const lines = [header, ['---', '--:', '---', ...times.map(() => '--:')], ...rows];
+  return `${caption}\n\n${lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}`;
 }
 
-export function formatTable(results: readonly Result[]): string {
-  const rows = results.map((result) => {
-    const { workload, contender, problem } = result;
-    if (problem !== undefined) return [workload, contender, problem, '', '', ''];
-    const times = MEASURES.map((measure) => median(result[measure]).toFixed(2));
-    const ratios = MEASURES.map((measure) => ratio(result, measure, results));
-    return [workload, contender, ...times, ...ratios];
-  });
-  const against = [`time against ${BASELINE}`, `CPU against ${BASELINE}`];
-  const header = ['workload', 'program', 'seconds', 'CPU seconds', ...against];
-  const lines = [header, ['---', '---', '--:', '--:', '--:', '--:'], ...rows];
-  return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
-}
-
-const WIDTH = 720;
+const COLUMNS = 3;
+const LABELS_WIDTH = 136;
+const PANEL_WIDTH = 224;
+const BAR_WIDTH = 150;
 const ROW = 20;
-const BAR_X = 210;
-const BAR_MAX = 420;
+const COLORS = { lisping: '#0969da', faster: '#bc4c00', slower: '#8c959f' };
 
-/** Draws one panel per workload. A bar over five times the panel's median is cut off. */
-export function formatChart(results: readonly Result[], caption: string): string {
-  const shapes: string[] = [];
-  let y = 0;
-  for (const workload of new Set(results.map((result) => result.workload))) {
-    const bars = results
-      .filter((result) => result.workload === workload && result.problem === undefined)
-      .map(({ contender, wallSeconds }) => ({ contender, seconds: median(wallSeconds) }))
-      .sort((a, b) => a.seconds - b.seconds);
-    const times = bars.map(({ seconds }) => seconds);
-    const full = Math.max(...times.filter((seconds) => seconds <= 5 * median(times)));
-    shapes.push(`<text x="12" y="${(y += 1.5 * ROW)}" font-weight="bold">${workload}</text>`);
-    for (const { contender, seconds } of bars) {
-      const width = Math.round(BAR_MAX * Math.min(1, seconds / full));
-      const fill = contender.startsWith('Lisping') ? '#0969da' : '#afb8c1';
-      y += ROW;
-      shapes.push(
-        `<text x="${BAR_X - 8}" y="${y}" text-anchor="end">${contender}</text>`,
-        `<rect x="${BAR_X}" y="${y - 12}" width="${width}" height="15" fill="${fill}"/>`,
-        `<text x="${BAR_X + width + 6}" y="${y}">${seconds > full ? '… ' : ''}${seconds.toFixed(2)} s</text>`,
-      );
+function text(x: number, y: number, content: string, attributes = ''): string {
+  return `<text x="${x}" y="${y}" ${attributes}>${content}</text>`;
+}
+
+function bar(x: number, y: number, width: number, fill: string): string {
+  return `<rect x="${x}" y="${y - 12}" width="${Math.max(1, Math.round(width))}" height="15" fill="${fill}"/>`;
+}
+
+/** Draws the bar of a result. Each panel has its own linear scale, which ends at its longest time. */
+function drawResult(x: number, y: number, result: Result, comparison: Comparison): string {
+  if (result.problem !== undefined) return text(x, y, result.problem, 'font-style="italic"');
+  const scale = BAR_WIDTH / Math.max(...comparison.results.map((each) => seconds(each) || 0));
+  const time = seconds(result);
+  const speedup = seconds(resultOf(comparison, 'Lisping')) / time;
+  const peer = speedup > 1 ? 'faster' : 'slower';
+  const kind = result.contender.startsWith('Lisping') ? 'lisping' : peer;
+  const startUp = seconds(result, 'startUp');
+  const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">, ${speedup.toFixed(1)}× as fast</tspan>`;
+  return [
+    bar(x, y, time * scale, COLORS[kind]),
+    startUp > 0 ? bar(x, y, startUp * scale, '#ffffffa0') : '',
+    text(
+      x + Math.round(time * scale) + 5,
+      y,
+      `${time.toFixed(1)} s${kind === 'faster' ? loss : ''}`,
+    ),
+  ].join('');
+}
+
+/** Draws a grid with one panel per workload. Its own background keeps it legible on a dark page. */
+export function formatChart({ caption, comparisons }: Report): string {
+  const shapes = [
+    bar(12, 26, 15, COLORS.lisping) + text(32, 26, 'Lisping'),
+    bar(102, 26, 15, COLORS.faster) + text(122, 26, 'faster than Lisping'),
+    bar(262, 26, 15, COLORS.slower) + text(282, 26, 'slower than Lisping'),
+    bar(427, 26, 15, `${COLORS.slower}5f`) + text(447, 26, "Spark's start-up"),
+  ];
+  let y = 30;
+  for (let first = 0; first < comparisons.length; first += COLUMNS) {
+    const panels = comparisons.slice(first, first + COLUMNS);
+    const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
+    y += 1.7 * ROW;
+    for (const [column, panel] of panels.entries()) {
+      const title = `<tspan font-weight="bold">${panel.workload}</tspan> · ${megabytesOf(panel)}`;
+      shapes.push(text(xOf(column), y, title));
+    }
+    const names = panels.flatMap(({ results }) => results.map(({ contender }) => contender));
+    for (const name of new Set(names)) {
+      shapes.push(text(LABELS_WIDTH - 8, (y += ROW), name, 'text-anchor="end"'));
+      for (const [column, panel] of panels.entries()) {
+        const result = resultOf(panel, name);
+        if (result !== undefined) shapes.push(drawResult(xOf(column), y, result, panel));
+      }
     }
   }
-  shapes.push(`<text x="12" y="${(y += 1.5 * ROW)}" font-size="11">${caption}</text>`);
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${y + ROW}" font-family="sans-serif" font-size="13">
-<rect width="100%" height="100%" fill="white"/>
+  shapes.push(text(12, (y += 1.7 * ROW), caption, 'font-size="12"'));
+  const [width, height] = [LABELS_WIDTH + COLUMNS * PANEL_WIDTH, y + 14];
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="13">
+<rect width="100%" height="100%" rx="6" fill="white"/>
 ${shapes.join('\n')}
 </svg>
 `;

@@ -1,16 +1,23 @@
-// The workloads of the comparison: their deterministic input, their jobs and their shell pipelines.
+// The workloads of the comparison, and their deterministic input.
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { hash } from '../measure.ts';
 
 export interface Workload {
-  /** Also the name of its job file, and the argument that selects it in the peers. */
   readonly name: string;
-  /** Returns the lines of each input file, for about `bytes` in total. */
-  readonly inputs: (bytes: number) => Readonly<Record<string, Iterable<string>>>;
-  /** A bash pipeline that reads the inputs `$1` and `$2`. `$SORT` is `sort` with its limits. */
+  /** The name of its job file, and the argument that selects it in the peers. */
+  readonly program: string;
+  /** The format of the tables. Only TPC-H has one. */
+  readonly format?: 'csv' | 'parquet';
+  /** Writes at least `bytes` of input, and returns the paths. Parquet has the rows of that much CSV. */
+  readonly generate: (directory: string, bytes: number) => string[];
+  /** A bash pipeline that reads the input `$1`. `$SORT` is `sort` with Lisping's memory limit. */
   readonly coreutils?: string;
 }
 
+/** The size of lineitem.csv at scale factor 1, rounded down. Every query reads that table. */
+const LINEITEM_BYTES = 750e6;
 const VOCABULARY = 50_000;
 
 /** Returns a distinct key for each number: multiplying by an odd factor is a bijection. */
@@ -22,23 +29,29 @@ function letters(seed: number, length: number): string {
   return String.fromCharCode(...Array.from({ length }, (_, i) => 0x61 + (hash(seed, i) % 26)));
 }
 
-function* rows(count: number, rowOf: (row: number) => string): Iterable<string> {
-  for (let row = 0; row < count; row++) yield rowOf(row);
+/** Writes lines to `path` until it has at least `bytes`, and returns the path. */
+function writeLines(path: string, bytes: number, lineOf: (row: number) => string): string {
+  rmSync(path, { force: true });
+  for (let row = 0, left = bytes; left > 0;) {
+    let text = '';
+    while (text.length < Math.min(left, 1e6)) text += `${lineOf(row++)}\n`;
+    appendFileSync(path, text);
+    left -= text.length;
+  }
+  return path;
 }
 
-/** Lines of 5 to 15 words whose frequencies follow Zipf's law. Frequent words are shorter. */
-function* text(bytes: number): Iterable<string> {
+/** Writes lines of 5 to 15 words whose frequencies follow Zipf's law. Frequent words are shorter. */
+export function writeText(path: string, bytes: number): string {
   const words = Array.from({ length: VOCABULARY }, (_, rank) =>
     letters(rank, 2 + Math.floor(Math.log10(rank + 1)) + (rank % 5)),
   );
-  for (let row = 0, written = 0; written < bytes; row++) {
-    const line = Array.from(
+  return writeLines(path, bytes, (row) =>
+    Array.from(
       { length: 5 + (hash(row, 99) % 11) },
       (_, i) => words[Math.floor(VOCABULARY ** (hash(row, i) / 2 ** 32)) - 1],
-    ).join(' ');
-    written += line.length + 1;
-    yield line;
-  }
+    ).join(' '),
+  );
 }
 
 const CITIES = Array.from({ length: 1000 }, (_, seed) => letters(seed, 5 + (seed % 9)));
@@ -58,77 +71,48 @@ function order(row: number): Record<string, string | number> {
   };
 }
 
-function csvLine(values: readonly (string | number)[]): string {
-  return values
-    .map(String)
-    .map((field) => (/[",]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
-    .join(',');
-}
-
-/** Writes an input file, and returns its path. */
-export function writeLines(path: string, lines: Iterable<string>): string {
-  rmSync(path, { force: true });
-  let text = '';
-  for (const line of lines) {
-    text += `${line}\n`;
-    if (text.length < 1e6) continue;
-    appendFileSync(path, text);
-    text = '';
-  }
-  appendFileSync(path, text);
-  return path;
+function tpch(query: number, format: 'csv' | 'parquet', tables: readonly string[]): Workload {
+  return {
+    name: `tpch-${query}-${format}`,
+    program: `tpch-${query}`,
+    format,
+    generate(directory, bytes) {
+      const output = join(directory, format);
+      const flags = ['--scale-factor', `${bytes / LINEITEM_BYTES}`, '--tables', tables.join()];
+      // The generator keeps the tables that an earlier query wrote.
+      execFileSync('tpchgen-cli', [format, ...flags, '--output-dir', output, '--quiet']);
+      return tables.map((table) => join(output, `${table}.${format}`));
+    },
+  };
 }
 
 export const WORKLOADS: readonly Workload[] = [
+  ...(['csv', 'parquet'] as const).flatMap((format) => [
+    tpch(1, format, ['lineitem']),
+    ...[3, 18].map((query) => tpch(query, format, ['lineitem', 'orders', 'customer'])),
+  ]),
   {
     name: 'word-count',
-    inputs: (bytes) => ({ text: text(bytes) }),
+    program: 'word-count',
+    generate: (directory, bytes) => [writeText(join(directory, 'text'), bytes)],
     coreutils: `tr -s ' ' '\\n' < "$1" | $SORT | uniq -c | awk '{ print $2 "\\t" $1 }'`,
   },
   {
-    name: 'group-by',
-    inputs(bytes) {
-      const keys = Math.ceil(bytes / 80); // five rows of 16 bytes per key
-      const rowOf = (row: number): string =>
-        `k${keyOf(hash(row, 0) % keys)},${(hash(row, 1) % 1_999_999) - 999_999}`;
-      return { rows: rows(bytes / 16, rowOf) };
-    },
-    coreutils: `$SORT -t, -k1,1 -k2,2nr "$1" | awk -F, '$1 != key { key = $1; print $1 "\\t" $2 }'`,
-  },
-  {
     name: 'sort',
-    inputs(bytes) {
+    program: 'sort',
+    generate(directory, bytes) {
       const payloads = Array.from({ length: 4096 }, (_, seed) => letters(seed, 88));
-      const rowOf = (row: number): string =>
+      const lineOf = (row: number): string =>
         `${keyOf(row).padEnd(10, '_')}\t${payloads[hash(row, 0) % payloads.length]}`;
-      return { rows: rows(bytes / 100, rowOf) };
+      return [writeLines(join(directory, 'rows'), bytes, lineOf)];
     },
     coreutils: '$SORT "$1"',
   },
   {
-    name: 'join',
-    inputs(bytes) {
-      const users = Math.ceil(bytes / 176); // a row of 21 bytes, and ten orders of 15.5 bytes
-      // One order in eleven has no user.
-      const orderOf = (row: number): string =>
-        `u${keyOf(hash(row, 0) % Math.ceil(users * 1.1))}\t${hash(row, 1) % 1_000_000}`;
-      return {
-        users: rows(users, (user) => `u${keyOf(user)}\t${letters(user, 11)}`),
-        orders: rows(users * 10, orderOf),
-      };
-    },
-    coreutils: `join -t $'\\t' <($SORT "$1") <($SORT "$2")`,
-  },
-  {
-    name: 'csv',
-    inputs(bytes) {
-      const rowOf = (row: number): string =>
-        csvLine(row === 0 ? Object.keys(order(row)) : Object.values(order(row)));
-      return { 'orders.csv': rows(bytes / 75, rowOf) };
-    },
-  },
-  {
     name: 'json-lines',
-    inputs: (bytes) => ({ 'orders.jsonl': rows(bytes / 149, (row) => JSON.stringify(order(row))) }),
+    program: 'json-lines',
+    generate: (directory, bytes) => [
+      writeLines(join(directory, 'orders.jsonl'), bytes, (row) => JSON.stringify(order(row))),
+    ],
   },
 ];

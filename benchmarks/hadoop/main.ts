@@ -8,7 +8,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { webHdfs } from '@lisping/hdfs';
-import { WORKLOADS, writeLines } from '../compare/workloads.ts';
+import { writeText } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 
 const [megabytes = 256, rounds = 3] = process.argv.slice(2).map(Number);
@@ -126,10 +126,7 @@ try {
     join(SOURCES, 'WordCount.java'),
   ]);
   execFileSync('jar', ['cf', 'word-count.jar', 'WordCount.class'], { cwd: scratch });
-  const { text = [] } = WORKLOADS.find(({ name }) => name === 'word-count')!.inputs(
-    megabytes * 1e6,
-  );
-  await hdfs.create(input, readFileSync(writeLines(join(scratch, 'text'), text)));
+  await hdfs.create(input, readFileSync(writeText(join(scratch, 'text'), megabytes * 1e6)));
 
   const programs = Object.entries(commands).map(([name, command]) => ({
     name,

@@ -1,13 +1,13 @@
 // The workloads as most people would write them in Node: on one core, in memory, for ASCII input.
-// Usage: node node.js WORKLOAD INPUT...
+// Usage: node node.js WORKLOAD INPUT
 import { createReadStream, writeFileSync } from 'node:fs';
 
-const [workload, first = '', second = ''] = process.argv.slice(2);
+const [workload, input = ''] = process.argv.slice(2);
 
 /** Splitting whole chunks is several times faster than `readline`. Every line must end in LF. */
-async function forEachLine(path: string, onLine: (line: string) => void): Promise<void> {
+async function forEachLine(onLine: (line: string) => void): Promise<void> {
   let rest = '';
-  for await (const chunk of createReadStream(path, 'utf8') as AsyncIterable<string>) {
+  for await (const chunk of createReadStream(input, 'utf8') as AsyncIterable<string>) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop()!;
     for (const line of lines) onLine(line);
@@ -33,36 +33,15 @@ function add(key: string, number: number): void {
 }
 
 if (workload === 'word-count') {
-  await forEachLine(first, (line) => {
+  await forEachLine((line) => {
     for (const word of line.split(' ')) if (word) add(word, 1);
   });
-} else if (workload === 'group-by') {
-  await forEachLine(first, (line) => {
-    const comma = line.indexOf(',');
-    const key = line.slice(0, comma);
-    const number = Number(line.slice(comma + 1));
-    if (number > (numbers.get(key) ?? -Infinity)) numbers.set(key, number);
-  });
 } else if (workload === 'sort') {
-  await forEachLine(first, (line) => void rows.push(line));
-} else if (workload === 'csv') {
-  // This is not a CSV parser: it relies on only the last column being quoted.
-  await forEachLine(first, (line) => {
-    const fields = line.split(',');
-    if (fields[0] !== 'id') add(fields[3]!, Number(fields[6]));
-  });
-} else if (workload === 'json-lines') {
-  await forEachLine(first, (line) => {
+  await forEachLine((line) => void rows.push(line));
+} else {
+  await forEachLine((line) => {
     const { city, cents } = JSON.parse(line) as { city: string; cents: number };
     add(city, cents);
-  });
-} else {
-  const users = new Map<string, string>();
-  await forEachLine(first, (line) => void users.set(line.slice(0, line.indexOf('\t')), line));
-  await forEachLine(second, (line) => {
-    const tab = line.indexOf('\t');
-    const user = users.get(line.slice(0, tab));
-    if (user !== undefined) rows.push(user + line.slice(tab));
   });
 }
 if (numbers.size > 0) printSorted([...numbers.keys()], (key) => `${key}\t${numbers.get(key)}`);
