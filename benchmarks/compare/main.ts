@@ -129,7 +129,7 @@ if (options.redraw) {
   save(JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report);
 } else {
   const machine = `${availableParallelism()} cores, Node ${process.versions.node}`;
-  const caption = `Wall time with start-up and default settings on ${machine}. Median of up to ${rounds} runs; one run if over ${SLOW_SECONDS} s.`;
+  const caption = `Wall time with start-up and default settings. ${machine}. Medians of up to ${rounds} runs. Parquet has the rows of the CSV.`;
   const comparisons: Comparison[] = [];
   for (const workload of WORKLOADS) {
     if (!isIncluded(workload.name, workload.format && 'type tpchgen-cli')) continue;

@@ -56,7 +56,6 @@ export function formatTable({ caption, comparisons }: Report): string {
 const COLUMNS = 3;
 const LABELS_WIDTH = 136;
 const PANEL_WIDTH = 224;
-const BAR_WIDTH = 150;
 const ROW = 20;
 const COLORS = { lisping: '#0969da', faster: '#bc4c00', slower: '#8c959f' };
 
@@ -68,12 +67,14 @@ function bar(x: number, y: number, width: number, fill: string): string {
   return `<rect x="${x}" y="${y - 12}" width="${Math.max(1, Math.round(width))}" height="15" fill="${fill}"/>`;
 }
 
-/** Draws the bar of a result. Each panel has its own linear scale, which ends at its longest time. */
+/** Draws the bar of a result. Each panel has its own linear scale, the largest at which all labels fit. */
 function drawResult(x: number, y: number, result: Result, comparison: Comparison): string {
   if (result.problem !== undefined) return text(x, y, result.problem, 'font-style="italic"');
-  const scale = BAR_WIDTH / Math.max(...comparison.results.map((each) => seconds(each) || 0));
+  const ours = seconds(resultOf(comparison, 'Lisping'));
+  const times = comparison.results.map((each) => seconds(each)).filter(Boolean);
+  const scale = Math.min(...times.map((each) => (PANEL_WIDTH - (each < ours ? 150 : 60)) / each));
   const time = seconds(result);
-  const speedup = seconds(resultOf(comparison, 'Lisping')) / time;
+  const speedup = ours / time;
   const peer = speedup > 1 ? 'faster' : 'slower';
   const kind = result.contender.startsWith('Lisping') ? 'lisping' : peer;
   const startUp = seconds(result, 'startUp');

@@ -16,8 +16,8 @@ export interface Workload {
   readonly coreutils?: string;
 }
 
-/** The size of lineitem.csv at scale factor 1, rounded down. Every query reads that table. */
-const LINEITEM_BYTES = 750e6;
+/** A lower bound on the size of lineitem.csv per unit of scale factor. Every query reads that table. */
+const LINEITEM_BYTES = 725e6;
 const VOCABULARY = 50_000;
 
 /** Returns a distinct key for each number: multiplying by an odd factor is a bijection. */

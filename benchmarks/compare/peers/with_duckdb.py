@@ -24,4 +24,4 @@ else:
     query = f"with {tables} from ({QUERIES[workload]})"
 
 duckdb.execute("set enable_progress_bar = false")
-duckdb.execute(f"copy ({query}) to '/dev/stdout' (header false, delimiter '\t', use_tmp_file false)")
+duckdb.execute(f"copy ({query}) to '/dev/stdout' (header false, delimiter '\t', quote '', use_tmp_file false)")

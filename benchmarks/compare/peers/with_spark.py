@@ -82,7 +82,7 @@ if api == "rdd":
     answer = {"tpch-1": tpch_1, "tpch-3": tpch_3, "tpch-18": tpch_18}[query]()
 else:
     for table in paths:
-        frame(table).createTempView(table)
+        frame(table).createOrReplaceTempView(table)
     answer = spark.sql(QUERIES[query]).collect()
 for row in answer:
     print(*row, sep="\t")
