@@ -6,6 +6,7 @@ export type { RunProgress } from '@lisping/driver';
 export type { RunOptions, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
 export { check, type CheckOptions } from './check/check.ts';
+export { withHdfsCopy } from './hdfs-copy.ts';
 export { run } from './run.ts';
 export { submit } from './submit/submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
