@@ -1,4 +1,4 @@
-// Copies the files of a GTFS feed out of a directory or a zip archive, and checks their columns.
+// Copies the files of a GTFS feed out of a directory or a zip archive.
 import { createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
@@ -6,16 +6,10 @@ import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
 import yauzl from 'yauzl';
 
-const REQUIRED_COLUMNS = {
-  'stops.txt': ['stop_id'],
-  'routes.txt': ['route_id'],
-  'trips.txt': ['trip_id', 'route_id'],
-  'stop_times.txt': ['trip_id', 'stop_id', 'stop_sequence'],
-};
-export const FILES = Object.keys(REQUIRED_COLUMNS);
+export const FILES = ['stops.txt', 'routes.txt', 'trips.txt', 'stop_times.txt'];
 
 /** Creates `directory` with a copy of the feed, which can then change while the pipeline runs. */
-export async function copyFeed(feed: string, directory: string, signal: AbortSignal) {
+export async function copyFeed(feed: string, directory: string, signal?: AbortSignal) {
   if (!existsSync(feed)) throw new Error(`${feed} does not exist.`);
   await mkdir(directory);
   if (statSync(feed).isDirectory()) {
@@ -29,22 +23,12 @@ export async function copyFeed(feed: string, directory: string, signal: AbortSig
       throw new Error(`Cannot read ${feed} as a zip archive: ${cause.message}`, { cause });
     });
   }
-  for (const [file, required] of Object.entries(REQUIRED_COLUMNS)) {
-    if (!existsSync(join(directory, file))) {
-      throw new Error(`${feed} has no ${file}. A GTFS feed needs ${FILES.join(', ')}.`);
-    }
-    const columns = await readHeader(join(directory, file));
-    const missing = required.find((column) => !columns.includes(column));
-    if (missing !== undefined) {
-      throw new Error(
-        `${file} has no column "${missing}". Its columns are: ${columns.join(', ') || 'none'}.`,
-      );
-    }
-  }
+  const missing = FILES.find((file) => !existsSync(join(directory, file)));
+  if (missing) throw new Error(`${feed} has no ${missing}. A GTFS feed needs ${FILES.join(', ')}.`);
 }
 
 /** Extracts the feed's files from whichever folder of the archive holds them. */
-async function unzip(archive: string, directory: string, signal: AbortSignal) {
+async function unzip(archive: string, directory: string, signal?: AbortSignal) {
   const zip = await yauzl.openPromise(archive);
   for await (const entry of zip.eachEntry()) {
     const file = posix.basename(entry.fileName);
@@ -56,14 +40,4 @@ async function unzip(archive: string, directory: string, signal: AbortSignal) {
     await pipeline(content, createWriteStream(join(directory, file)), { signal });
     if (checksum !== entry.crc32) throw new Error(`${file} is corrupt.`);
   }
-}
-
-async function readHeader(path: string): Promise<string[]> {
-  for await (const chunk of createReadStream(path)) {
-    const [line = ''] = String(chunk)
-      .trim() // also removes a byte order mark
-      .split(/[\r\n]/, 1);
-    return line.split(',').map((name) => name.replaceAll('"', '').trim());
-  }
-  return [];
 }

@@ -1,165 +1,91 @@
-// The pipeline. It turns a GTFS feed into the stops, routes and transfers of a network:
-//   by trip            joins trips.txt with stop_times.txt, and puts each trip's stops in order
-//   by stop and route  joins those with stops.txt and routes.txt, and pairs the routes at each stop
-// Both passes write one JSON object per line. The first forwards the stops and routes to the second.
-import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
-import { parse } from 'csv-parse/sync';
-import { csv, job, json, jsonLines, pipeline, type Emit } from 'lisping/job';
+// The pipeline. It turns four tables of a GTFS feed into the stops, routes and transfers of a network.
+import { csv, outputs, read, type Dataset, type RowContext } from 'lisping/job';
 
-export type Stop = {
-  kind: 'stop';
-  id: string;
-  name: string;
-  position: [lat: number, lon: number] | null;
-  routes: string[];
-};
-/** A pattern is a sequence of stops that at least one trip of the route follows. */
-export type Route = {
-  kind: 'route';
-  id: string;
-  name: string;
-  description: string;
-  color: string | null;
-  patterns: string[][];
-};
-type Transfer = { kind: 'transfer'; routes: [string, string]; stop: string };
-export type Output = Stop | Route | Transfer;
+const DIALECT = { header: true, trim: true, relaxQuotes: true, relaxColumnCount: true } as const;
+/** Reads columns of a table as text. A feed should have the `keys`, and may lack the `rest`. */
+function table<K extends string, R extends string = never>(name: string, keys: K[], ...rest: R[]) {
+  const columns = [...keys, ...rest].map((column) => [column, 'string?']);
+  const schema = Object.fromEntries(columns) as Record<K | R, 'string?'>;
+  return read(name, csv({ ...DIALECT, schema, optional: rest }));
+}
 
-type Trip = { kind: 'trip'; route: string };
-type StopTime = { kind: 'stop-time'; sequence: number; stop: string };
-type Pattern = { kind: 'pattern'; route: string; stops: string[] };
-type Service = { kind: 'service'; route: string }; // the route serves the stop in the key
-type Row = Partial<Record<string, string>>;
+const stops = table('stops', ['stop_id'], 'stop_name', 'stop_lat', 'stop_lon', 'parent_station');
+const routes = table('routes', ['route_id'], 'route_short_name', 'route_long_name', 'route_color');
+const trips = table('trips', ['trip_id', 'route_id']);
+const stopTimes = table('stop_times', ['trip_id', 'stop_id', 'stop_sequence']);
 
-/** Maps each stop to its topmost parent: a boarding area is in a platform, which is in a station. */
-let stations = new Map<string, string>();
-
-function readStations(path: string): Map<string, string> {
-  // csv-parse cannot combine `trim` with `relax_quotes`, so the ends of fields are trimmed here.
-  const rows = parse<Row>(readFileSync(path, 'utf8').replaceAll(/"[ \t]+(?=,|$)/gm, '"'), {
-    bom: true,
-    columns: (names) => names.map((name) => name.trim()),
-    ltrim: true,
-    relax_quotes: true,
-    relax_column_count: true,
-    skip_records_with_error: true, // csv() reports them, with their file and offset
-    record_delimiter: ['\r\n', '\n', '\r'],
+// A station represents its platforms, and their boarding areas.
+const stations = stops
+  .leftJoin(stops, 'parent_station', 'stop_id', { broadcast: true })
+  .leftJoin(stops, ([, parent]) => parent?.parent_station ?? null, 'stop_id', { broadcast: true })
+  .map(([[stop, parent], grandparent], { counter }) => {
+    const station = grandparent ?? parent ?? stop;
+    if (station.parent_station) counter('Stops with an unknown or circular parent_station');
+    return { ...station, id: station.stop_id ?? '', member: stop.stop_id };
   });
-  const parents = new Map(
-    rows.map((row) => [row.stop_id?.trim() ?? '', row.parent_station?.trim() ?? '']),
-  );
-  parents.delete('');
-  const topmost = (id: string, below: string[]): string | undefined => {
-    const parent = parents.get(id)!;
-    if (!parents.has(parent)) return id;
-    return below.includes(id) ? undefined : topmost(parent, [...below, id]);
-  };
-  // A stop whose parents form a cycle stands for itself.
-  return new Map([...parents.keys()].map((id) => [id, topmost(id, []) ?? id]));
-}
 
-const byTrip = job({
-  name: 'join-trips',
-  input: csv({ header: true, trim: true, relaxQuotes: true, relaxColumnCount: true }),
-  value: json<Stop | Route | Trip | StopTime>(),
-  // A map-side join: stops.txt is small, so every task loads it as a side file.
-  mapSetup(context) {
-    stations = readStations(context.file('stops'));
-  },
-  map(row, emit, context) {
-    const { trip_id: trip = '', route_id: route = '' } = row;
-    const id = row.stop_id?.trim() ?? '';
-    const stop = stations.get(id);
-    switch (basename(context.input.file)) {
-      case 'stop_times.txt': {
-        const sequence = Number(row.stop_sequence || NaN);
-        if (!stop) return context.counter('stop times skipped for an unknown stop_id');
-        if (!Number.isFinite(sequence))
-          return context.counter('stop times skipped for an invalid stop_sequence');
-        return emit(`trip:${trip}`, { kind: 'stop-time', sequence, stop });
-      }
-      case 'trips.txt':
-        return emit(`trip:${trip}`, { kind: 'trip', route });
-      case 'routes.txt':
-        return emit(`route:${route}`, toRoute(route, row));
-      case 'stops.txt':
-        if (stop !== id) return; // its station represents it
-        if (row.parent_station) context.counter('stops with an unknown or circular parent_station');
-        return emit(`stop:${id}`, toStop(id, row));
-    }
-  },
-  reduce(_key, values, emit: Emit<Stop | Route | Pattern, undefined>, context) {
-    const records = [...values];
-    const [row, conflict] = distinct(records.filter((record) => record.kind !== 'stop-time'));
-    if (!row) return context.counter('trips skipped because trips.txt lacks them');
-    if (conflict) context.counter(`${row.kind}s with conflicting rows (one row is used)`);
-    if (row.kind !== 'trip') return emit(row);
-    const times = records
-      .filter((record) => record.kind === 'stop-time')
-      .sort((a, b) => a.sequence - b.sequence)
-      .filter((a, i, all) => a.sequence !== all[i - 1]?.sequence || a.stop !== all[i - 1]?.stop);
-    if (times.some((time, i) => time.sequence === times[i - 1]?.sequence)) {
-      return context.counter('trips skipped for two stops with the same stop_sequence');
-    }
-    const stops = times.map((time) => time.stop);
-    if (stops.length > 1) emit({ kind: 'pattern', route: row.route, stops });
-  },
-});
+// A pattern is a sequence of stops that at least one trip of a route follows.
+const patterns = stopTimes
+  .leftJoin(stations, 'stop_id', 'member', { broadcast: true })
+  .flatMap(([{ trip_id, stop_sequence }, station], { counter }) => {
+    const sequence = Number(stop_sequence ?? NaN);
+    if (station && Number.isFinite(sequence)) return [{ trip_id, sequence, stop: station.id }];
+    counter(`Stop times skipped for an ${station ? 'invalid stop_sequence' : 'unknown stop_id'}`);
+    return [];
+  })
+  .leftJoin(trips, 'trip_id', 'trip_id')
+  .groupBy(([time]) => time.trip_id)
+  .sortBy(([time]) => time.sequence)
+  .flatMapGroups(function* (_, group, context) {
+    const [rows, trip] = unzip(group, 'Trips', context);
+    const calls = new Map(rows.map(({ sequence, stop }) => [sequence, stop]));
+    if (!trip?.route_id) context.counter('Trips skipped because trips.txt lacks them');
+    else if (rows.some(({ sequence, stop }) => calls.get(sequence) !== stop))
+      context.counter('Trips skipped for two stops with the same stop_sequence');
+    else if (calls.size > 1) yield { route: trip.route_id, stops: [...calls.values()] };
+  })
+  .distinct();
 
-const seenPatterns = new Set<string>();
+const routesWithPatterns = patterns
+  .leftJoin(routes, 'route', 'route_id')
+  .groupBy(([pattern]) => pattern.route)
+  .flatMapGroups(function* (id, group, context) {
+    const [rows, row] = unzip(group, 'Routes', context);
+    if (!row) context.counter('Routes named by their id because routes.txt lacks them');
+    const [short, long] = [row?.route_short_name, row?.route_long_name ?? ''];
+    const [name, description] = short ? [short, long] : [long || id, ''];
+    const color = /^[\da-f]{6}$/i.test(row?.route_color ?? '') ? `#${row?.route_color}` : null;
+    const ways = rows.map((pattern) => pattern.stops);
+    yield { kind: 'route', id, name, description, color, patterns: ways } as const;
+  });
 
-const byStopAndRoute = job({
-  name: 'routes-at-stops',
-  input: jsonLines<Stop | Route | Pattern>(),
-  key: json<[kind: 'stop' | 'route', id: string]>(),
-  value: json<Stop | Route | Pattern | Service>(),
-  mapSetup: () => seenPatterns.clear(),
-  map(record, emit) {
-    if (record.kind !== 'pattern') return emit([record.kind, record.id], record);
-    // Hundreds of trips follow the same pattern. Dropping them here removes most of the shuffle.
-    const text = JSON.stringify(record);
-    if (seenPatterns.has(text)) return;
-    seenPatterns.add(text);
-    emit(['route', record.route], record);
-    for (const stop of record.stops) emit(['stop', stop], { kind: 'service', route: record.route });
-  },
-  reduce([kind, id], values, emit: Emit<Output, undefined>, context) {
-    const records = distinct(values);
-    const routes = records.flatMap((record) => (record.kind === 'service' ? record.route : []));
-    const patterns = records.flatMap((record) => (record.kind === 'pattern' ? [record.stops] : []));
-    if (routes.length + patterns.length === 0) return; // no trip uses it
-    let row = records.find((record) => record.kind === 'stop' || record.kind === 'route');
-    if (!row) context.counter(`${kind}s named by their id because ${kind}s.txt lacks them`);
-    row ??= kind === 'stop' ? toStop(id, {}) : toRoute(id, {});
-    emit(row.kind === 'stop' ? { ...row, routes } : { ...row, patterns });
+const stopsAndTransfers = patterns
+  .flatMap((pattern) => pattern.stops.map((stop) => ({ stop, route: pattern.route })))
+  .join(stations, 'stop', 'member', { broadcast: true })
+  .groupBy(([{ stop }]) => stop)
+  .flatMapGroups(function* (id, group, context) {
+    const [rows, row] = unzip(group, 'Stops', context);
+    const served = [...new Set(rows.map(({ route }) => route))];
+    const name = (row.stop_name ?? id).replaceAll(/\s+/g, ' ');
+    const [lat, lon] = [Number(row.stop_lat ?? NaN), Number(row.stop_lon ?? NaN)];
+    // Some feeds write 0,0 for a position that they do not know.
+    const isPlaced = Math.abs(lat) <= 90 && Math.abs(lon) <= 180 && (lat !== 0 || lon !== 0);
+    const position = isPlaced ? [lat, lon] : null;
+    yield { kind: 'stop', id, name, position, routes: served } as const;
     // A route is also paired with itself, since a rider can change between its branches.
-    for (const a of routes) {
-      for (const b of routes) if (a <= b) emit({ kind: 'transfer', routes: [a, b], stop: id });
-    }
-  },
-});
+    for (const a of served)
+      for (const b of served)
+        if (a <= b) yield { kind: 'transfer', routes: [a, b], stop: id } as const;
+  });
 
-export default pipeline([byTrip, byStopAndRoute]);
+export default outputs({ routes: routesWithPatterns, stops: stopsAndTransfers });
+type RowIn<D> = D extends Dataset<infer Row> ? Row : never;
+export type Output = RowIn<typeof routesWithPatterns | typeof stopsAndTransfers>;
 
-function toStop(id: string, row: Row): Stop {
-  const [lat, lon] = [Number(row.stop_lat || NaN), Number(row.stop_lon || NaN)];
-  // Some feeds write 0,0 for a position that they do not know.
-  const isPlaced = Math.abs(lat) <= 90 && Math.abs(lon) <= 180 && (lat !== 0 || lon !== 0);
-  const name = (row.stop_name || id).replaceAll(/\s+/g, ' ');
-  return { kind: 'stop', id, name, position: isPlaced ? [lat, lon] : null, routes: [] };
-}
-
-function toRoute(id: string, row: Row): Route {
-  const { route_short_name: short, route_long_name: long = '', route_color: hex = '' } = row;
-  const [name, description] = short ? [short, long] : [long || id, ''];
-  const color = /^[\da-f]{6}$/i.test(hex) ? `#${hex}` : null;
-  return { kind: 'route', id, name, description, color, patterns: [] };
-}
-
-/** Removes duplicates, and sorts, because the values of a key arrive in no guaranteed order. */
-function distinct<T>(values: Iterable<T>): T[] {
-  const byText = new Map<string, T>();
-  for (const value of values) byText.set(JSON.stringify(value), value);
-  return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
+/** Splits joined pairs into their left rows and their one right row, which a feed may repeat. */
+function unzip<L, R>(group: Iterable<[L, R]>, name: string, { counter }: RowContext): [L[], R] {
+  const pairs = [...group];
+  const versions = new Set(pairs.map(([, right]) => JSON.stringify(right)));
+  if (versions.size > 1) counter(`${name} with conflicting rows (one row is used)`);
+  return [pairs.map(([left]) => left), pairs[0]![1]];
 }

@@ -1,5 +1,8 @@
 // The pipeline's output in memory, and the query that finds connections in it.
-import type { Output, Route, Stop } from './job.ts';
+import type { Output } from './job.ts';
+
+type Stop = Extract<Output, { kind: 'stop' }>;
+type Route = Extract<Output, { kind: 'route' }>;
 
 /** A ride on one route. `stops` runs from where the rider boards to where they get off. */
 export interface Leg {

@@ -184,7 +184,7 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
   test('keeps serving the previous result after a failed or canceled build', async () => {
     const page = await open();
     const { 'trips.txt': _, ...withoutTrips } = city;
-    const withoutColumn = { ...city, 'stop_times.txt': 'trip_id,stop,stop_sequence\n' };
+    const withoutColumn = { ...city, 'stop_times.txt': 'trip_id,stop,stop_sequence\nM1-0,0-9,1\n' };
     const failures: [write: () => unknown, error: string][] = [
       [() => writeZip(withoutTrips), 'feed.zip has no trips.txt'],
       [() => writeZip(withoutColumn), 'stop_times.txt has no column "stop_id"'],
@@ -208,7 +208,7 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     // The page itself clicks at the first progress event, so that the build cannot finish first.
     await writeZip(quirky);
     await page.evaluate(`new MutationObserver(([{ target }]) => {
-      if (target.textContent.startsWith('Pass 1 of 2')) document.getElementById('cancel').click();
+      if (target.textContent.startsWith('Pass 1,')) document.getElementById('cancel').click();
     }).observe(document.getElementById('status'), { childList: true })`);
     await page.click('#rebuild');
     await textOf(page, '#status').toBe('Canceled. Showing the previous result.');
@@ -226,7 +226,7 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     feed['trips.txt'] += 'ghost,daily,haunted\nzoo,daily,twice\n';
     feed['stop_times.txt'] +=
       'haunted,1,zoo\nhaunted,2,gone\nhaunted,x,harbor\nhaunted,3,a\tb\nlost,1,zoo\ntwice,1,zoo\ntwice,1,airport\n';
-    feed['stop_times.txt'] += 'haunted,4,egg\n';
+    feed['stop_times.txt'] += 'haunted,4,egg\nhaunted,5\n';
     for (const file of FILES) feed[file] = feed[file]!.replaceAll('\n', '\r\n');
     await writeZip(feed);
     await page.click('#rebuild');
@@ -235,7 +235,7 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
       expect.stringMatching(/^A quote makes the record in routes.txt at byte \d+ span/),
       'Routes named by their id because routes.txt lacks them: 1',
       'Stop times skipped for an invalid stop_sequence: 1',
-      'Stop times skipped for an unknown stop_id: 1',
+      'Stop times skipped for an unknown stop_id: 2',
       'Stops with an unknown or circular parent_station: 3',
       'Trips skipped because trips.txt lacks them: 1',
       'Trips skipped for two stops with the same stop_sequence: 1',

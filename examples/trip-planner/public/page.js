@@ -4,7 +4,6 @@ import { drawJourney, drawNetwork } from './map.js';
 
 const $ = (id) => document.getElementById(id);
 const count = (n, noun) => `${n.toLocaleString('en-US')} ${noun}${n === 1 ? '' : 's'}`;
-const PASSES = ['join-trips', 'routes-at-stops'];
 const [from, to] = [$('from'), $('to')];
 const fold = (text) => text.normalize().toLowerCase().trim();
 let [stops, routes, byName, byLabel] = [new Map(), new Map(), new Map(), new Map()];
@@ -114,7 +113,7 @@ function showStatus({ state, progress, error = '', on = 'this machine' }) {
   const fallback = builtAt ? ' Showing the previous result.' : '';
   $('status').textContent = {
     building: progress
-      ? `Pass ${PASSES.indexOf(progress.job) + 1} of ${PASSES.length}, ${progress.phase}: ${progress.tasks.done} of ${count(progress.tasks.total, 'task')}`
+      ? `${progress.pass ? `Pass ${progress.pass.index + 1}, ` : ''}${progress.phase}: ${progress.tasks.done} of ${count(progress.tasks.total, 'task')}`
       : 'Reading the feed…',
     ready: `Indexed by Lisping on ${on}`,
     canceled: `Canceled.${fallback}`,

@@ -117,8 +117,7 @@ test.each(RIGHT)('right/%s passes', async (job, options, warnings = []) => {
 
 test.each(EXAMPLES)('examples/%s passes', async (name) => {
   const input = example(name, 'input');
-  const files = name === 'trip-planner' ? { stops: join(input, 'stops.txt') } : {};
-  const result = await check(example(name, 'job.ts'), { input, files, seed });
+  const result = await check(example(name, 'job.ts'), { input, seed });
   expect(result.error).toBeUndefined();
   expect(result.verdict).toBe('passed');
 });
