@@ -16,7 +16,7 @@ import {
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
-const { submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { submit, withHdfsCopy } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const EXAMPLES = join(import.meta.dirname, '../../../../examples');
 const JOB_TIMEOUT_MS = 300_000;
@@ -86,14 +86,13 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   }
 
   test(
-    'runs a pipeline over HTTP',
+    'runs an example over HTTP',
     async () => {
-      const input = join(EXAMPLES, 'trip-planner/input');
+      const input = join(EXAMPLES, 'sessions/input');
       for (const name of readdirSync(input)) {
-        await hdfs.create(`${root}/feed/${name}`, readFileSync(join(input, name)));
+        await hdfs.create(`${root}/logs/${name}`, readFileSync(join(input, name)));
       }
-      const stops = `--file=stops=${join(input, 'stops.txt')}`;
-      await expectSameResult('http', 'trip-planner', ['feed'], stops);
+      await expectSameResult('http', 'sessions', ['logs']);
     },
     JOB_TIMEOUT_MS,
   );
@@ -196,6 +195,23 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
     },
     JOB_TIMEOUT_MS,
   );
+
+  test('withHdfsCopy() uploads a directory, and deletes it after success and failure', async () => {
+    const input = join(EXAMPLES, 'pagerank/input');
+    const options = { nameNode: cluster.nameNode };
+    const directories: string[] = [];
+    const list = (directory: string) => {
+      directories.push(directory);
+      return hdfs.list(`${directory}/input`);
+    };
+    const files = await withHdfsCopy(input, list, options);
+    expect(files).toMatchObject([{ length: readFileSync(join(input, 'links.csv')).length }]);
+    const error = new Error('from the callback');
+    const fail = (directory: string) => list(directory).then(() => Promise.reject(error));
+    await expect(withHdfsCopy(input, fail, options)).rejects.toBe(error);
+    const left = (await hdfs.list('/tmp')).map(({ path }) => path);
+    for (const directory of directories) expect(left).not.toContain(directory);
+  });
 
   test('leaves only the output in HDFS', async () => {
     expect(await hdfs.list(`${home}/.staging`)).toEqual([]);
