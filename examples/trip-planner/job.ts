@@ -65,7 +65,7 @@ const stopsAndTransfers = patterns
   .groupBy(([{ stop }]) => stop)
   .flatMapGroups(function* (id, group, context) {
     const [rows, row] = unzip(group, 'Stops', context);
-    const served = [...new Set(rows.map(({ route }) => route))];
+    const served = rows.map(({ route }) => route);
     const name = (row.stop_name ?? id).replaceAll(/\s+/g, ' ');
     const [lat, lon] = [Number(row.stop_lat ?? NaN), Number(row.stop_lon ?? NaN)];
     // Some feeds write 0,0 for a position that they do not know.
@@ -82,10 +82,11 @@ export default outputs({ routes: routesWithPatterns, stops: stopsAndTransfers })
 type RowIn<D> = D extends Dataset<infer Row> ? Row : never;
 export type Output = RowIn<typeof routesWithPatterns | typeof stopsAndTransfers>;
 
-/** Splits joined pairs into their left rows and their one right row, which a feed may repeat. */
+/** Splits joined pairs into their distinct left rows and one right row. A feed may repeat rows. */
 function unzip<L, R>(group: Iterable<[L, R]>, name: string, { counter }: RowContext): [L[], R] {
   const pairs = [...group];
+  const lefts = new Map(pairs.map(([left]) => [JSON.stringify(left), left]));
   const versions = new Set(pairs.map(([, right]) => JSON.stringify(right)));
   if (versions.size > 1) counter(`${name} with conflicting rows (one row is used)`);
-  return [pairs.map(([left]) => left), pairs[0]![1]];
+  return [[...lefts.values()], pairs[0]![1]];
 }
