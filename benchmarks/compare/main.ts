@@ -39,10 +39,13 @@ function positive(text: string): number {
   throw new Error(`Expected a positive number, got "${text}"`);
 }
 
+/** If its stdin is a socket, as under Node, bash may read ~/.bashrc, which can change the PATH. */
+const BASH_FLAGS = ['--norc', '-c'];
+
 /** Tests whether a workload or contender takes part. `probe` fails if it lacks a tool. */
 function isIncluded(name: string, probe = 'true'): boolean {
   if (skipped.some((part) => name.toLowerCase().includes(part))) return false;
-  if (spawnSync('bash', ['-c', probe]).status === 0) return true;
+  if (spawnSync('bash', [...BASH_FLAGS, probe]).status === 0) return true;
   console.error(`Skipping ${name}, because \`${probe}\` failed. See benchmarks/README.md.`);
   return false;
 }
@@ -60,7 +63,7 @@ function time({ command }: Contender, inputs: readonly string[], result: Result)
   const busy = busySeconds();
   const { status, stderr, error } = spawnSync(
     'timeout',
-    [String(timeout), 'bash', '-c', script, 'bash', ...inputs],
+    [String(timeout), 'bash', ...BASH_FLAGS, script, 'bash', ...inputs],
     {
       cwd: scratch,
       env: { ...process.env, OUT: out, TMPDIR: scratch, LC_ALL: 'C' },
