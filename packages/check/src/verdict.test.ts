@@ -1,4 +1,5 @@
 // Tests that a verdict says no more, and no less, than the check has found.
+// @module-tag long
 import { job, pipeline, sortableInt, sum, type AnyJob, type Emit } from '@lisping/core';
 import { keyValue } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';

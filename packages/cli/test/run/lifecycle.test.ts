@@ -1,4 +1,5 @@
 // Setup and cleanup functions, and side files, give the same output in the local engine and in the simulator.
+// @module-tag long
 import { writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';

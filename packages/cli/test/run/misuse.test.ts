@@ -1,4 +1,5 @@
 // Mistakes in the use of the API that would give a wrong answer, and their correct look-alikes.
+// @module-tag long
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';

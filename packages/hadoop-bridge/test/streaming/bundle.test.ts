@@ -1,4 +1,5 @@
 // A bundle is identified by its hash, so it must depend only on the sources.
+// @module-tag long
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

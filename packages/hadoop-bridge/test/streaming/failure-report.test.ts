@@ -1,5 +1,6 @@
 // A failed child must exit with a non-zero code and log the error, the record and the user's source
 // line, because Hadoop keeps only the log.
+// @module-tag long
 import { job } from '@lisping/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { prepareJob, type PreparedJob } from '../support/children.ts';

@@ -1,5 +1,6 @@
 // A fold that keeps a substring of a record must not retain the whole input chunk behind it. A
 // typical mapper has a 256 MB heap and reads a 128 MB block.
+// @module-tag long
 import { job } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { prepareJob } from '../support/children.ts';

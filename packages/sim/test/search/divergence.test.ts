@@ -1,5 +1,6 @@
 // Each leak patches a source of nondeterminism into a copy of the simulator. The determinism check
 // must detect it at the expected event.
+// @module-tag long
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { job, sum } from '@lisping/core';
