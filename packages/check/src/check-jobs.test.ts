@@ -1,10 +1,14 @@
 // Tests how a check samples its input, and what it reports when the job does not run.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join as joinPath } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { job, pipeline, type AnyJob, type Emit } from '@lisping/core';
-import { csv, keyValue } from '@lisping/formats';
+import { job, pipeline, type AnyJob, type Emit, type InputFormat } from '@lisping/core';
+import { csv, keyValue, parquet } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { duckdb } from '../../../tools/duckdb.ts';
 import { checkJobs } from './check-jobs.ts';
 import { createSubject } from './harness.ts';
 import { runs } from './properties/runs.ts';
@@ -46,6 +50,24 @@ describe('reading', () => {
     expect(ids('small')).toHaveLength(100);
     expect(ids('large')).toHaveLength(900);
     expect(ids('large').at(-1)).toBeGreaterThan(40_000);
+  });
+
+  it('reads CSV with quoted line breaks, and the row groups of Parquet, at several places', async () => {
+    const path = joinPath(mkdtempSync(joinPath(tmpdir(), 'lisping-sample-')), 'table');
+    onTestFinished(() => rmSync(dirname(path), { recursive: true }));
+    const table = `SELECT range::INT AS id, chr(10) || md5(range::TEXT) AS name FROM range(50000)`;
+    for (const [input, options] of [
+      [csv({ header: true }), 'FORMAT csv'],
+      [parquet(), 'FORMAT parquet, ROW_GROUP_SIZE 2048'],
+    ] as const) {
+      await duckdb(`COPY (${table}) TO '${path}' (${options})`);
+      const file = { path, bytes: readFileSync(path) };
+      const reader = { job: job({ input: input as InputFormat<unknown>, map: () => {} }) };
+      const { records } = readRecords(reader, [file], budget, () => {});
+      const ids = records.map(({ value }) => Number(Object(value).id));
+      expect(new Set(ids.map((id) => Math.floor(id / 12_500)))).toEqual(new Set([0, 1, 2, 3]));
+      expect(new Set(ids).size).toBe(ids.length);
+    }
   });
 
   it('thins out and then stops in a compressed file and in an endless source', () => {

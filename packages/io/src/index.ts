@@ -36,7 +36,7 @@ export {
   findPaths,
   reachesOutput,
 } from './input/find-files.ts';
-export { readSplit } from './input/read-split.ts';
+export { readRange, readSplit } from './input/read-split.ts';
 export { createAtomicFile, discardTemporary } from './local/atomic-file.ts';
 export { localFile, localFileSystem } from './local/file-system.ts';
 export {

@@ -8,6 +8,7 @@ import {
   readSource,
   recordText,
   feedParser,
+  runParser,
   SOURCE_FILE,
   sumCounters,
   warningCodeOf,
@@ -17,7 +18,7 @@ import {
   type MapInput,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
-import { localFileSystem, readSplit, type FileRef, type OpenFile } from '@lisping/io';
+import { localFileSystem, readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { snapshot, type InputRecord } from '../records.ts';
@@ -53,6 +54,8 @@ const WINDOWS = 16;
 const WINDOW_BYTES_MIN = 16 * 1024;
 /** Input that can be read only from its start is read for up to this many times its share. */
 const STRIDE_MAX = 8;
+/** CSV that may have quoted line breaks is scanned for places to start, but only this far. */
+const SCAN_BYTES_MAX = 2 ** 30;
 /** Records are dropped in blocks, because neighbors often share a key. */
 const BLOCK_RECORDS = 32;
 
@@ -142,25 +145,47 @@ function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
     );
   const size = fileSize(file);
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  const format = inputFormatOf(job);
-  if (!format.splittable || format.planSplits !== undefined || compressionOf(file.path) !== null)
-    return readRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
-  const head = readRange(reader, file, 0, size, share);
+  const { splittable, planSplits, scanSplits } = inputFormatOf(job);
+  if ((!splittable && scanSplits === undefined) || compressionOf(file.path) !== null)
+    return sampleRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
+  const head = sampleRange(reader, file, 0, size, share);
   // A window could start inside a record that spans lines.
   const spansLines = Object.keys(head.counters).some(
     (name) => warningCodeOf(name) === 'LISPING_W_MULTILINE_RECORD',
   );
-  if (head.isWhole || spansLines || windows < 2) return head;
-  const startOf = (window: number): number => Math.floor((window * size) / windows);
-  const starts = Array.from({ length: windows }, (_, window) => window);
+  const startsAnywhere = splittable && planSplits === undefined;
+  if (head.isWhole || (startsAnywhere && (spansLines || windows < 2))) return head;
+  const starts = startsAnywhere
+    ? Array.from({ length: windows }, (_, window) => Math.floor((window * size) / windows))
+    : plannedStarts(reader, file, Math.max(1, windows));
+  // A file may have few places to start at, such as one row group. Each is then read further.
+  const strideMax = startsAnywhere ? 1 : STRIDE_MAX / starts.length;
   return concatenate(
-    divide(share, starts, (window, quota) =>
-      readRange(reader, file, startOf(window), startOf(window + 1), quota),
+    divide(share, [...starts.entries()], ([window, start], quota) =>
+      sampleRange(reader, file, start, starts[window + 1] ?? size, { ...quota, strideMax }),
     ),
   );
 }
 
-function readRange(
+/** Asks the format for up to about `count` offsets at which a parser can start. */
+function plannedStarts({ job, open }: Reader, file: SampledFile, count: number): number[] {
+  const format = inputFormatOf(job);
+  const size = format.planSplits ? fileSize(file) : Math.min(fileSize(file), SCAN_BYTES_MAX);
+  const [input, splitBytes] = [{ path: file.path, size }, Math.ceil(size / count)];
+  const plan = format.planSplits?.(input, splitBytes) ?? format.scanSplits!(input, splitBytes);
+  let step = runParser(file.path, () => plan.next());
+  while (step.done !== true) {
+    const { start, length } = step.value;
+    const bytes =
+      'bytes' in file
+        ? file.bytes.subarray(start, start + length)
+        : readRange(open, file, step.value);
+    step = runParser(file.path, () => plan.next(bytes));
+  }
+  return step.value.map(({ start }) => start);
+}
+
+function sampleRange(
   { job, open }: Reader,
   file: SampledFile,
   start: number,

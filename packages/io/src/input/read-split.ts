@@ -78,7 +78,8 @@ function readHeader(
   return runParser(file.path, () => headerOf(format, file.path, head));
 }
 
-function readRange(open: OpenFile, file: FileRef, range: ByteRange): Uint8Array {
+/** Reads all bytes of a range. */
+export function readRange(open: OpenFile, file: FileRef, range: ByteRange): Uint8Array {
   const bytes = new Uint8Array(range.length);
   const input = open(file, range);
   try {
