@@ -57,6 +57,7 @@ function sourceOf(value: unknown, indent: string): string {
   if (typeof value === 'string')
     return `'${escapeLine(value.replace(/['\\]/g, '\\$&').replaceAll('\r', '\\r').replaceAll('\t', '\\t'))}'`;
   if (typeof value !== 'object' || value === null) return String(value);
+  if (Array.isArray(value)) return `[${value.map((each) => sourceOf(each, '')).join(', ')}]`;
   const properties = Object.entries(value).map(([name, each]) => {
     const key = /^[a-z_$][\w$]*$/i.test(name) ? name : sourceOf(name, '');
     // Unless it is computed, this key sets the prototype.

@@ -14,6 +14,8 @@ const sandbox = createSandbox({
   ),
   'csv/year=__HIVE_DEFAULT_PARTITION__/b.csv': `zip;it's\\;__proto__;n;day\n`,
   'bare.tsv': '1\ta\n2\tb\n',
+  'delays.csv': 'delay,gate\nNA,A\n-3,B\n',
+  'regions.csv': 'id,region\n1,NA\n2,EU\n',
   'events.jsonl':
     '{"id":9007199254740993,"code":"12","tags":[]}\n{"id":1,"at":"2026-03-02T08:30:00Z"}\n',
   'avro/a-empty': '',
@@ -46,6 +48,8 @@ test.concurrent.for([
     /a guess from the first 2 rows/,
     String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02T00:00:00.000Z","year":2026}`,
   ],
+  ['delays.csv', { delay: 'int?', gate: 'string' }, /a guess/, '{"delay":null,"gate":"A"}'],
+  ['regions.csv', { id: 'int', region: 'string' }, /a guess/, '{"id":1,"region":"NA"}'],
   ['bare.tsv', { column1: 'int', column2: 'string' }, /a guess/, '{"column1":1,"column2":"a"}'],
   [
     'events.jsonl',

@@ -3,6 +3,7 @@ import type { Column, Schema } from '../schema/schema.ts';
 import { FROM_TEXT } from '../schema/text-values.ts';
 
 const DELIMITERS = [',', '\t', ';', '|', '\x01'];
+const NULLS = ['NA', 'N/A', 'NULL', 'null', '\\N'];
 /** Text that a type would accept, but not preserve: a leading zero, or parts of a millisecond. */
 const LOSSY = /^[+-]?0\d+$|^\+\d+$|:\d\d\.\d{3}0*[1-9]/;
 /** A number may round this many digits. */
@@ -41,6 +42,16 @@ export function guessFromJson(
   if (kind === 'string') return guessFromText(texts, ['date']);
   const type = guessFromText(texts);
   return kind === 'number' && type.startsWith('string') ? null : type;
+}
+
+/** Returns the usual spellings of null that keep a column of these rows from having a type other than string. */
+export function guessNulls(rows: readonly (readonly string[])[]): string[] {
+  const columns = (rows[0] ?? []).map((_, at) => rows.map((fields) => fields[at] ?? ''));
+  const typed = columns.filter((fields) => {
+    const values = fields.filter((field) => field !== '' && !NULLS.includes(field));
+    return !guessFromText(values).startsWith('string');
+  });
+  return NULLS.filter((text) => typed.some((fields) => fields.includes(text)));
 }
 
 /** Returns the delimiter that is most frequent in a line, outside quotes. */

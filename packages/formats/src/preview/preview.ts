@@ -13,7 +13,13 @@ import { isRow } from '../schema/write-row.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { AVRO, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 import { firstRecords } from './first-records.ts';
-import { guessDelimiter, guessFromJson, guessFromText, looksLikeHeader } from './guess.ts';
+import {
+  guessDelimiter,
+  guessFromJson,
+  guessFromText,
+  guessNulls,
+  looksLikeHeader,
+} from './guess.ts';
 
 /** The number of rows from which types are guessed, unless more are shown. */
 const SAMPLE_ROWS = 1000;
@@ -147,10 +153,16 @@ function* csvContent(firstLine: string, read: Read): Reading<Content> {
   const header = looksLikeHeader(first);
   const names = header ? first : first.map((_, at) => `column${at + 1}`);
   const sample = header ? others : [first, ...others];
+  const nulls = ['', ...guessNulls(sample)];
+  const orNull = (field = ''): string | null => (nulls.includes(field) ? null : field);
   const columns: Columns = new Map(
-    names.map((name, at) => [name, guessFromText(sample.map((fields) => fields[at] || null))]),
+    names.map((name, at) => [name, guessFromText(sample.map((fields) => orNull(fields[at])))]),
   );
-  const options = { ...(header && { header }), ...(delimiter !== ',' && { delimiter }) };
+  const options = {
+    ...(header && { header }),
+    ...(delimiter !== ',' && { delimiter }),
+    ...(nulls.length > 1 && { nulls }),
+  };
   // The names are distinct, so this reports any row of another length.
   const rows = yield* read(
     header ? csv({ delimiter, header }) : csv({ delimiter, columns: names }),
