@@ -219,7 +219,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       throw operator.error(
         'LISPING_E_JOB_SHAPE',
         'limit() must directly follow sortBy()',
-        'Rows have no order of their own, so say which are first.',
+        "Write it as in `sortBy(desc('n')).limit(10)`. Put a filter() before sortBy(), and a map() after limit().",
       );
     const { ordering } = sorted;
     const parent = limit(operator, sorted.parent, ordering, asCount(operator, n));

@@ -49,6 +49,7 @@ function match({ kind }: Join, row: unknown, matches: readonly unknown[], push: 
   else if (kind !== 'inner') push([row, null]);
 }
 
+/** The key has no null, so an object is an array or a Date. */
 function typeOfKey(key: unknown): string {
   if (Array.isArray(key)) return `[${key.map(typeOfKey).join(', ')}]`;
   return typeof key === 'object' ? 'date' : typeof key;
@@ -58,14 +59,15 @@ function typeOfKey(key: unknown): string {
  * Returns a function that takes the encoded keys of a task, with their sides. It warns if the first keys
  * of the two sides differ in type, which TypeScript cannot see in a file without a schema.
  */
-function keyTypeCheck(operator: Operator, task: Task): (isLeft: boolean, key: string) => void {
-  let left: string | undefined;
-  let other: string | undefined;
-  return (isLeft, key) => {
-    if ((isLeft ? left : other) !== undefined || key.startsWith(UNMATCHED)) return;
-    const type = typeOfKey(decodeOrdered(key));
-    if (isLeft) left = type;
-    else other = type;
+function keyTypeCheck(
+  operator: Operator,
+  task: Task,
+): (side: 'left' | 'other', key: string) => void {
+  const types: { left?: string; other?: string } = {};
+  return (side, key) => {
+    if (types[side] !== undefined || key.startsWith(UNMATCHED)) return;
+    types[side] = typeOfKey(decodeOrdered(key));
+    const { left, other } = types;
     if (left === undefined || other === undefined || left === other) return;
     const message = `${operator.name}() compares a key of type ${left} with one of type ${other}, which never match`;
     task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
@@ -111,7 +113,7 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
         let [bytes, isMatched] = [0, false];
         for (const value of values) {
           const isLeft = value.startsWith(LEFT);
-          checkType(isLeft, key);
+          checkType(isLeft ? 'left' : 'other', key);
           // The rest of the values are rows of the left side, and none has a match.
           if (matches.length === 0 && !keepsLeft && isLeft) return;
           const row = value.length === 1 ? null : decodeRow(value.slice(1));
@@ -152,7 +154,7 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
       const matches = table.get(key);
       count++;
       if (key === null || (matches !== undefined && usesOnlyKeys(join))) continue;
-      checkType(false, key);
+      checkType('other', key);
       const held = usesOnlyKeys(join) ? null : row;
       if (matches === undefined) table.set(key, [held]);
       else matches.push(held);
@@ -171,7 +173,7 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
     }
     return (row) => {
       const key = keyOf!(row);
-      if (key !== null) checkType(true, key);
+      if (key !== null) checkType('left', key);
       match(join, row, table.get(key) ?? NO_ROWS, push);
     };
   };

@@ -44,7 +44,7 @@ export function getterOf(operator: Operator, selector: unknown): Getter {
       'LISPING_E_ROW',
       message,
       Array.isArray(row)
-        ? `The rows of a join are pairs. Merge them with \`map(([left, right]) => ({ ...left, ...right }))\`, or pass a function.`
+        ? `The rows of a join are pairs. Say which side you mean, as in \`([left, right]) => left.${name}\`, or first pick columns with map().`
         : 'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
     );
   };

@@ -35,7 +35,8 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   union: 'other',
   distinct: '',
   groupBy: "'shop', 'day'",
-  aggregate: "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price') })",
+  aggregate:
+    "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price'), top: a.first(3, desc('price')) })",
   flatMapGroups: '(key, rows) => [...rows].slice(0, 3)',
   crossJoin: 'totals',
   sortBy: "desc('price'), 'shop'",
