@@ -101,7 +101,7 @@ describe('a new project', () => {
   });
 
   test('passes `sim`, whose schedule the workspace can replay', () => {
-    const options = ['--faults', 'swarm', '--report', 'run.html', '--json', '--quiet'];
+    const options = ['--fail-rate', '0.3', '--report', 'run.html', '--json', '--quiet'];
     const output = run(project, lisping, 'sim', ...job, ...options);
     const { replay, traceHash } = JSON.parse(output) as { replay: string; traceHash: string };
     expect(readFileSync(join(project, 'run.html'), 'utf8')).toContain('<script');
