@@ -1,5 +1,5 @@
 // Chooses which subset of a slow suite runs. The commit decides, so that running it again repeats
-// its result, and successive commits cover the whole suite.
+// its result. Different commits pick their subsets at random, and so cover the suite over time.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -3,7 +3,8 @@ import { lines, parquet, read, type RowOf } from 'lisping';
 
 const TIMEOUT_MS = 30 * 60_000; // a longer pause ends a session
 
-// The common log format. The combined format adds the referrer and the user agent.
+// The combined log format. The common format ends before the referrer and the user agent:
+// 10.0.0.7 - ann [01/Mar/2026:09:00:00 +0100] "GET /cart HTTP/1.1" 200 512 "-" "Firefox"
 const LOG_LINE =
   /^(\S+) \S+ .+? \[(\S+?):(\S+ [+-]\d{4})\] "\S+ (\S+) HTTP\S+" \d{3} (\d+|-)(?: ".*?" "(.*)")?$/;
 

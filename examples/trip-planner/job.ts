@@ -3,16 +3,20 @@ import { csv, outputs, read, type Dataset, type RowContext } from 'lisping/job';
 
 const DIALECT = { header: true, trim: true, relaxQuotes: true, relaxColumnCount: true } as const;
 /** Reads columns of a table as text. A feed should have the `keys`, and may lack the `rest`. */
-function table<K extends string, R extends string = never>(name: string, keys: K[], ...rest: R[]) {
+function table<K extends string, R extends string>(name: string, keys: K[], rest: R[]) {
   const columns = [...keys, ...rest].map((column) => [column, 'string?']);
   const schema = Object.fromEntries(columns) as Record<K | R, 'string?'>;
   return read(name, csv({ ...DIALECT, schema, optional: rest }));
 }
 
-const stops = table('stops', ['stop_id'], 'stop_name', 'stop_lat', 'stop_lon', 'parent_station');
-const routes = table('routes', ['route_id'], 'route_short_name', 'route_long_name', 'route_color');
-const trips = table('trips', ['trip_id', 'route_id']);
-const stopTimes = table('stop_times', ['trip_id', 'stop_id', 'stop_sequence']);
+const stops = table('stops', ['stop_id'], ['stop_name', 'stop_lat', 'stop_lon', 'parent_station']);
+const routes = table(
+  'routes',
+  ['route_id'],
+  ['route_short_name', 'route_long_name', 'route_color'],
+);
+const trips = table('trips', ['trip_id', 'route_id'], []);
+const stopTimes = table('stop_times', ['trip_id', 'stop_id', 'stop_sequence'], []);
 
 // A station represents its platforms, and their boarding areas.
 const stations = stops
@@ -30,14 +34,15 @@ const patterns = stopTimes
   .flatMap(([{ trip_id, stop_sequence }, station], { counter }) => {
     const sequence = Number(stop_sequence ?? NaN);
     if (station && Number.isFinite(sequence)) return [{ trip_id, sequence, stop: station.id }];
-    counter(`Stop times skipped for an ${station ? 'invalid stop_sequence' : 'unknown stop_id'}`);
+    if (station) counter('Stop times skipped for an invalid stop_sequence');
+    else counter('Stop times skipped for an unknown stop_id');
     return [];
   })
   .leftJoin(trips, 'trip_id', 'trip_id')
   .groupBy(([time]) => time.trip_id)
   .sortBy(([time]) => time.sequence)
   .flatMapGroups(function* (_, group, context) {
-    const [rows, trip] = unzip(group, 'Trips', context);
+    const [rows, trip] = dedupe(group, 'Trips', context);
     const calls = new Map(rows.map(({ sequence, stop }) => [sequence, stop]));
     if (!trip?.route_id) context.counter('Trips skipped because trips.txt lacks them');
     else if (rows.some(({ sequence, stop }) => calls.get(sequence) !== stop))
@@ -50,13 +55,13 @@ const routesWithPatterns = patterns
   .leftJoin(routes, 'route', 'route_id')
   .groupBy(([pattern]) => pattern.route)
   .flatMapGroups(function* (id, group, context) {
-    const [rows, row] = unzip(group, 'Routes', context);
+    const [rows, row] = dedupe(group, 'Routes', context);
     if (!row) context.counter('Routes named by their id because routes.txt lacks them');
-    const [short, long] = [row?.route_short_name, row?.route_long_name ?? ''];
-    const [name, description] = short ? [short, long] : [long || id, ''];
+    const name = row?.route_short_name ?? row?.route_long_name ?? id;
+    const description = (row?.route_short_name && row.route_long_name) ?? '';
     const color = /^[\da-f]{6}$/i.test(row?.route_color ?? '') ? `#${row?.route_color}` : null;
-    const ways = rows.map((pattern) => pattern.stops);
-    yield { kind: 'route', id, name, description, color, patterns: ways } as const;
+    const stopLists = rows.map((pattern) => pattern.stops);
+    yield { kind: 'route', id, name, description, color, patterns: stopLists } as const;
   });
 
 const stopsAndTransfers = patterns
@@ -64,7 +69,7 @@ const stopsAndTransfers = patterns
   .join(stations, 'stop', 'member', { broadcast: true })
   .groupBy(([{ stop }]) => stop)
   .flatMapGroups(function* (id, group, context) {
-    const [rows, row] = unzip(group, 'Stops', context);
+    const [rows, row] = dedupe(group, 'Stops', context);
     const served = rows.map(({ route }) => route);
     const name = (row.stop_name ?? id).replaceAll(/\s+/g, ' ');
     const [lat, lon] = [Number(row.stop_lat ?? NaN), Number(row.stop_lon ?? NaN)];
@@ -83,7 +88,7 @@ type RowIn<D> = D extends Dataset<infer Row> ? Row : never;
 export type Output = RowIn<typeof routesWithPatterns | typeof stopsAndTransfers>;
 
 /** Splits joined pairs into their distinct left rows and one right row. A feed may repeat rows. */
-function unzip<L, R>(group: Iterable<[L, R]>, name: string, { counter }: RowContext): [L[], R] {
+function dedupe<L, R>(group: Iterable<[L, R]>, name: string, { counter }: RowContext): [L[], R] {
   const pairs = [...group];
   const lefts = new Map(pairs.map(([left]) => [JSON.stringify(left), left]));
   const versions = new Set(pairs.map(([, right]) => JSON.stringify(right)));

@@ -34,12 +34,14 @@ export async function withHdfsCopy<T>(
     const remove = () => hdfs.delete(path, { recursive: true });
     try {
       await hdfs.mkdirs(path, '700');
-      const result = await upload(hdfs, source, path, { overwrite: false, stop: signal })
-        .then(() => use(path))
-        .catch(async (error: unknown) => {
-          await remove().catch(() => {}); // the first error is the one to report
-          throw error;
-        });
+      let result: T;
+      try {
+        await upload(hdfs, source, path, { overwrite: false, stop: signal });
+        result = await use(path);
+      } catch (error) {
+        await remove().catch(() => {}); // the first error is the one to report
+        throw error;
+      }
       await remove();
       return result;
     } finally {

@@ -4,13 +4,18 @@ import type { Run } from './model.ts';
 
 const INTERNAL_EVENTS = new Set(['journal', 'timer', 'epoch', 'scoreboard', 'executed']);
 /** Effects and messages that only keep the cluster running. */
-const INTERNAL_KINDS =
-  /^(journal|heartbeat|location|store|register-response|epoch-notice)|^fetch$|-ack$|job-status$/;
+const INTERNAL_PREFIXES = ['journal', 'heartbeat', 'location', 'store', 'register', 'epoch-notice'];
+const INTERNAL_SUFFIXES = ['-ack', 'job-status'];
 
 function isInternal([event, what]: Shape): boolean {
   // These two states are the consequences of a fault.
   if (event === 'scoreboard' && (what === 'suspect' || what === 'lost')) return false;
-  return INTERNAL_EVENTS.has(event) || INTERNAL_KINDS.test(what);
+  return (
+    INTERNAL_EVENTS.has(event) ||
+    what === 'fetch' ||
+    INTERNAL_PREFIXES.some((prefix) => what.startsWith(prefix)) ||
+    INTERNAL_SUFFIXES.some((suffix) => what.endsWith(suffix))
+  );
 }
 
 export interface Listed {

@@ -7,6 +7,9 @@ import type { Run } from './model.ts';
 const LANE = { width: 0, height: 0 };
 const GAP = { x: 40, y: 10 };
 const WIDTH_MAX = 300;
+const PADDING = 26;
+const HEIGHT = { data: 26, pass: 62 };
+const CHARACTER_WIDTH = { title: 8, fact: 6.6 };
 
 interface Box {
   readonly x: number;
@@ -61,8 +64,14 @@ export class PassGraph {
 
 /** Estimates the width of the text. Whatever does not fit ends in an ellipsis. */
 function sizeOf({ title, facts, pass }: GraphNode): Pick<Box, 'width' | 'height'> {
-  const text = Math.max(8 * title.length, ...facts.map((fact) => 6.6 * fact.length));
-  return { width: Math.min(WIDTH_MAX, Math.ceil(text) + 26), height: pass === null ? 26 : 62 };
+  const text = Math.max(
+    CHARACTER_WIDTH.title * title.length,
+    ...facts.map((fact) => CHARACTER_WIDTH.fact * fact.length),
+  );
+  return {
+    width: Math.min(WIDTH_MAX, Math.ceil(text) + PADDING),
+    height: pass === null ? HEIGHT.data : HEIGHT.pass,
+  };
 }
 
 /**
