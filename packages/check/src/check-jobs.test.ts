@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join as joinPath } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { job, pipeline, type AnyJob, type Emit, type InputFormat } from '@lisping/core';
+import { job, pipeline, type AnyJob, type Emit } from '@lisping/core';
 import { csv, keyValue, parquet } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
@@ -62,7 +62,7 @@ describe('reading', () => {
     ] as const) {
       await duckdb(`COPY (${table}) TO '${path}' (${options})`);
       const file = { path, bytes: readFileSync(path) };
-      const reader = { job: job({ input: input as InputFormat<unknown>, map: () => {} }) };
+      const reader = { job: job({ input, map: () => {} }) };
       const { records } = readRecords(reader, [file], budget, () => {});
       const ids = records.map(({ value }) => Number(Object(value).id));
       expect(new Set(ids.map((id) => Math.floor(id / 12_500)))).toEqual(new Set([0, 1, 2, 3]));

@@ -145,15 +145,15 @@ function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
     );
   const size = fileSize(file);
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  const { splittable, planSplits, scanSplits } = inputFormatOf(job);
-  if ((!splittable && scanSplits === undefined) || compressionOf(file.path) !== null)
+  const format = inputFormatOf(job);
+  if ((!format.splittable && format.scanSplits === undefined) || compressionOf(file.path) !== null)
     return sampleRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
   const head = sampleRange(reader, file, 0, size, share);
   // A window could start inside a record that spans lines.
   const spansLines = Object.keys(head.counters).some(
     (name) => warningCodeOf(name) === 'LISPING_W_MULTILINE_RECORD',
   );
-  const startsAnywhere = splittable && planSplits === undefined;
+  const startsAnywhere = format.splittable && format.planSplits === undefined;
   if (head.isWhole || (startsAnywhere && (spansLines || windows < 2))) return head;
   const starts = startsAnywhere
     ? Array.from({ length: windows }, (_, window) => Math.floor((window * size) / windows))
