@@ -1,5 +1,6 @@
 // `lisping replay` reproduces a schedule event for event. Without --anyway, it refuses if the
 // protocol, the job or the input has changed.
+// @module-tag long
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';

@@ -1,4 +1,5 @@
 // The result of `lisping sim`: its JSON fields, exit codes, output and summary.
+// @module-tag long
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';

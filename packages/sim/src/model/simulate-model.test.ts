@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { buildMutant } from '../../../../tools/mutation/engine/build.ts';
 import { mutantNamed } from '../../../../tools/mutation/mutants/index.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { encodeUtf8, job, sum } from '@lisping/core';
 import type { AnyJob, MapContext } from '@lisping/core';
 import { csv } from '@lisping/formats';
