@@ -30,6 +30,10 @@ export default defineConfig({
         replacement: source('formats/src/compression/decompress'),
       },
       { find: /^@lisping\/formats\/preview$/, replacement: source('formats/src/preview/preview') },
+      {
+        find: /^@lisping\/formats\/partitions$/,
+        replacement: source('formats/src/schema/partitions'),
+      },
       { find: /^lisping$/, replacement: source('cli/src/index') },
       { find: /^lisping\/(job|sim)$/, replacement: source('cli/src/$1') },
     ],

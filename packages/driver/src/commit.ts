@@ -3,12 +3,20 @@
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { assert, compareStrings, listArchive, partName, type ByteRange } from '@lisping/core';
+import {
+  assert,
+  compareStrings,
+  listArchive,
+  partName,
+  type ByteRange,
+  type PassOutline,
+} from '@lisping/core';
 import {
   inParallel,
   type FileRef,
   type FileSystem,
   type OutputCommitter,
+  type OutputLayout,
   type Part,
 } from '@lisping/io';
 import type { TaskPart } from './engine.ts';
@@ -26,6 +34,13 @@ export interface CommitOptions {
   readonly compress?: 'gzip' | undefined;
   /** Stops the copying, which then throws its reason. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** Describes the directories that the passes of a program write. */
+export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
+  return passes.flatMap(({ directory, partitionBy = [] }) =>
+    directory === null ? [] : [{ directory, partitionBy }],
+  );
 }
 
 /** Commits the files of every task, and describes them in the order of their directories. */

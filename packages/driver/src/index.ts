@@ -37,4 +37,4 @@ export {
   type RunRequest,
   type RunSummary,
 } from './run-passes.ts';
-export { commitOutputs, commitPart } from './commit.ts';
+export { commitOutputs, commitPart, outputLayouts } from './commit.ts';

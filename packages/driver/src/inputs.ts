@@ -20,8 +20,8 @@ import {
 import {
   canonical,
   fileAt,
-  findFiles,
   findPaths,
+  InputFinder,
   localFile,
   reachesOutput,
   type FileRef,
@@ -71,7 +71,7 @@ export interface ResolvedInputs {
  * Finds the input files and side files of a run, and notes their versions.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
- * the errors of `findFiles`.
+ * the errors of `InputFinder`.
  */
 export async function resolveInputs(
   passes: readonly PassOutline[],
@@ -84,6 +84,7 @@ export async function resolveInputs(
   );
   const warnings: Warning[] = [];
   const files = new Map<string, FileRef[]>();
+  const finder = new InputFinder(fileSystems);
   for (const [name, paths] of bound) {
     const found: FileRef[][] = [];
     const readers = passes.flatMap(({ inputs }) =>
@@ -93,11 +94,12 @@ export async function resolveInputs(
       recursive === true || (readers.some(({ hasPartitions }) => hasPartitions) && 'partitions');
     for (const path of paths) {
       if (typeof path === 'string')
-        found.push(await findFiles(fileSystems, locate(path), { recursive: depth }));
+        found.push(await finder.find(locate(path), { recursive: depth }));
       else found.push(['bytes' in path ? fileSystems.memory.add(path.path, path.bytes) : path]);
     }
     files.set(name, withoutLinkedCopies(found.flat(), fileSystems, warnings));
   }
+  await finder.assertReadable();
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.files ?? {}).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)

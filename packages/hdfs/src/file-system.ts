@@ -3,9 +3,10 @@ import { errorCode } from '@lisping/core';
 import { inputChangedError, splitOrigin, type FileStatus, type FileSystem } from '@lisping/io';
 import { nullIfMissing } from './client/exists.ts';
 import type { FileStatus as HdfsStatus, FileVersion, Hdfs } from './client/hdfs.ts';
-import { normalizePath } from './client/hdfs-path.ts';
-import { hdfsCommitter } from './committer.ts';
+import { normalizePath, parentOf } from './client/hdfs-path.ts';
+import { temporaryPathIn } from './client/temporary-path.ts';
 import { assertNoToken } from './conf/redact-url.ts';
+import { hdfsStaging } from './staging.ts';
 
 /** Presents a client as a file system. It ignores the origin of a location. */
 export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
@@ -43,9 +44,28 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
 
     create: async (location, content) =>
       void (await hdfs.create(pathOf(location), content, { overwrite: true })),
+
+    async createExclusive(location, bytes) {
+      try {
+        await hdfs.create(pathOf(location), bytes);
+        return true;
+      } catch (error) {
+        if (errorCode(error) === 'LISPING_E_HDFS_EXISTS') return false;
+        throw error;
+      }
+    },
+
+    move: (source, target) => hdfs.rename(pathOf(source), pathOf(target)),
     delete: async (location) => void (await hdfs.delete(pathOf(location), { recursive: true })),
-    committer: (location, overwrite) =>
-      hdfsCommitter({ hdfs, files, location, target: pathOf(location), overwrite }),
+
+    async deleteAtMostOnce(location) {
+      // The client repeats a rename only while the source is still the same file.
+      const aside = temporaryPathIn(parentOf(pathOf(location)));
+      await hdfs.rename(pathOf(location), aside);
+      await hdfs.delete(aside);
+    },
+
+    stage: (location) => hdfsStaging(hdfs, files, location),
     close: () => hdfs.close(),
   };
   return files;

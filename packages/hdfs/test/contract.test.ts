@@ -1,6 +1,7 @@
 import { beforeAll, describe } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
-import { testCommitter, testFileSystem } from '../../io/test/support/contract.ts';
+import { testCommitter } from '../../io/test/support/committer-contract.ts';
+import { testFileSystem } from '../../io/test/support/contract.ts';
 import type { WithFileSystem } from '../../io/test/support/contract.ts';
 import { hdfsFileSystem, webHdfs } from '../src/index.ts';
 import { withFixture } from './support/fixture.ts';

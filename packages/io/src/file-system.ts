@@ -1,7 +1,7 @@
-// The interface to every place that holds input or output, after Hadoop's FileSystem and
-// OutputCommitter. A location is a local path or a URL. The contract suites in test/support state
-// the same rules as tests.
+// The interface to every place that holds input or output, after Hadoop's FileSystem. A location is
+// a local path or a URL. The contract suites in test/support state the same rules as tests.
 import type { ByteRange, InputFile } from '@lisping/core';
+import { splitOrigin } from './location.ts';
 
 export interface FileStatus {
   /** `other` is neither a regular file nor a directory. */
@@ -60,16 +60,25 @@ export interface FileSystem {
   readonly open?: OpenFile;
   /** Creates or replaces a file, and creates its parents. The file appears whole or not at all. */
   create(location: string, content: Content): Promise<void>;
+  /**
+   * Like `create`, but returns false if the file exists. Of concurrent calls, one creates the file.
+   * After a lost response, that call may also return false, so the content must identify the caller.
+   */
+  createExclusive(location: string, bytes: Uint8Array): Promise<boolean>;
+  /**
+   * Moves a file or a directory to an unused location whose parent exists. This is atomic, except in
+   * S3. A failed move there leaves each file in at least one place, and a move back restores them.
+   */
+  move(source: string, target: string): Promise<void>;
   /** Deletes a file, or a directory with its contents, if it exists. This is not atomic. */
   delete(location: string): Promise<void>;
   /**
-   * Returns the committer of an output directory. It creates nothing yet.
-   *
-   * @param overwrite - Null if the command has no `--overwrite` flag, so that no hint suggests it.
-   * @throws `LISPING_E_OUTPUT_EXISTS` if the location exists, unless `overwrite` is set and it holds
-   * only the output of a job.
+   * Deletes a file that exists. Unlike `delete`, it does not repeat a request whose response was lost,
+   * which could delete a new file that another client has created meanwhile.
    */
-  committer(location: string, overwrite: boolean | null): Promise<OutputCommitter>;
+  deleteAtMostOnce(location: string): Promise<void>;
+  /** Creates a staging area for the output directory `location`, which need not exist. */
+  stage(location: string): Promise<StagingArea>;
   /** Returns secret credentials with which another machine can act as this user, if it needs any. */
   delegate?(): Promise<string | null>;
   /** Invalidates a result of `delegate`. */
@@ -78,8 +87,13 @@ export interface FileSystem {
   close?(): Promise<void>;
 }
 
-export function isS3(location: string): boolean {
-  return location.startsWith('s3://');
+/** The part of a file system that finds files. */
+export type Listing = Pick<FileSystem, 'status' | 'list'>;
+
+/** Refers to the version of a file that `status` describes. */
+export function fileAt(location: string, { size, version, blockSize }: FileStatus): FileRef {
+  const [, path] = splitOrigin(location);
+  return { path, location, size, version, ...(blockSize !== undefined && { blockSize }) };
 }
 
 /** Reads a range of a file into memory, as far as it lies within the file. [default: all of it] */
@@ -97,51 +111,51 @@ export async function readAll(
   return bytes;
 }
 
+/** Returns bytes or UTF-8 text as the content of a file. */
+export function contentOf(data: string | Uint8Array): Content {
+  return async function* () {
+    yield typeof data === 'string' ? Buffer.from(data) : data;
+  };
+}
+
+/** A file below some directory. */
+export interface ListedFile {
+  /** Relative to that directory. */
+  readonly path: string;
+  /** In bytes. */
+  readonly size: number;
+}
+
 export interface OutputFile {
   /** The path within the output, such as `day=1/part-00000`. */
   readonly name: string;
   readonly content: Content;
-  /** A file that has the content. If it is in the committer's `workspace`, it may be moved. */
+  /** A file that has the content. If it is in the `workspace` of the staging area, it may be moved. */
   readonly location?: string | undefined;
 }
 
-/**
- * Writes one output directory. Call `setupJob`, then `commitTask` any number of times, also
- * concurrently, and then `commitJob`. After any failure, call `abortJob` once no other call is running.
- *
- * Only `commitJob` changes what a reader sees, and it is atomic: the directory appears with all its
- * files and `_SUCCESS`. An old output that it replaces is absent for a moment, but is never mixed
- * with the new one. If the process dies in that moment, the next committer restores the old output.
- *
- * S3 promises less: a claim is visible from `setupJob` on, and `commitJob` publishes one whole file
- * after the other, with `_SUCCESS` last. It has no `workspace` or `staging` to write to (ADR 52).
- */
-export interface OutputCommitter {
-  /** A hidden directory for temporary files. It exists from `setupJob` until the job has ended. */
+/** Holds the files of an output until they are committed. Readers of the output cannot see them. */
+export interface StagingArea {
+  /** A hidden directory for temporary files. S3 has none, and gives the output directory. */
   readonly workspace: string;
-  /** The directory in the workspace that becomes the output. An engine may write to it directly. */
-  readonly staging: string;
-  setupJob(): Promise<void>;
-  /** Adds the files of a task's successful attempt. */
-  commitTask(files: readonly OutputFile[]): Promise<void>;
-  /** @throws `LISPING_E_OUTPUT_EXISTS` if another process has created the directory meanwhile. */
-  commitJob(): Promise<void>;
-  /** Removes what the job has created. It never throws, and may be called at any point. */
-  abortJob(): Promise<void>;
-}
-
-/** Runs `action` between `setupJob` and `commitJob`, and aborts the job if anything fails. */
-export async function committing<T>(
-  committer: Pick<OutputCommitter, 'setupJob' | 'commitJob' | 'abortJob'>,
-  action: () => Promise<T>,
-): Promise<T> {
-  try {
-    await committer.setupJob();
-    const result = await action();
-    await committer.commitJob();
-    return result;
-  } catch (error) {
-    await committer.abortJob();
-    throw error;
-  }
+  /** The directory with the staged files. An engine may write to it directly, except in S3. */
+  readonly directory: string;
+  /** Whether `publish` is one atomic rename. */
+  readonly isAtomic: boolean;
+  /** Stages a file. Calls may be concurrent. */
+  add(file: OutputFile): Promise<void>;
+  /** Lists the staged files, in any order. */
+  list(): Promise<ListedFile[]>;
+  /**
+   * Moves a staged file or directory to the same path in the output, where nothing must be. The path
+   * '' stands for the whole output.
+   */
+  publish(path: string): Promise<void>;
+  /** Removes the workspace and all files that are not published. It never throws. */
+  discard(): Promise<void>;
+  /**
+   * Present if killed runs and failed attempts leave staged files that `discard` cannot find. Removes
+   * those of any run for which `isObsolete` returns true. It never throws.
+   */
+  sweep?(isObsolete: (path: string) => boolean): Promise<void>;
 }

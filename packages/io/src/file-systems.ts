@@ -1,13 +1,14 @@
 // Selects the file system of a location by its URL scheme, and connects to it on first use.
-import { assert, isUrl, parseJson, type ByteRange } from '@lisping/core';
+import { assert, parseJson, type ByteRange } from '@lisping/core';
 import {
-  isS3,
   type Content,
   type FileRef,
   type FileSystem,
   type RandomAccessFile,
+  type StagingArea,
 } from './file-system.ts';
 import { localFileSystem } from './local/file-system.ts';
+import { isS3, splitOrigin } from './location.ts';
 import { MEMORY, MemoryFileSystem } from './memory.ts';
 
 /**
@@ -20,13 +21,6 @@ export type Connect = (origin: string, credentials: string | null) => Promise<Fi
 
 /** How to reach remote file systems, by URL scheme. It holds no secrets. */
 export type FileSystemSettings = Readonly<Record<string, Readonly<Record<string, string>>>>;
-
-/** Splits `hdfs://prod/a/b` into `hdfs://prod` and `/a/b`. A local path has the origin ''. */
-export function splitOrigin(location: string): [origin: string, path: string] {
-  if (!isUrl(location)) return ['', location];
-  const end = `${location}/`.indexOf('/', location.indexOf('://') + '://'.length);
-  return [location.slice(0, end), location.slice(end) || '/'];
-}
 
 /** Returns what a result of `delegate` has for the origin of `location`. */
 export function credentialsFor(credentials: string | null, location: string): string | null {
@@ -83,15 +77,24 @@ export class FileSystems implements Required<FileSystem> {
     await (await this.#of(location)).create(location, content);
   }
 
+  async createExclusive(location: string, bytes: Uint8Array): Promise<boolean> {
+    return await (await this.#of(location)).createExclusive(location, bytes);
+  }
+
+  async move(source: string, target: string): Promise<void> {
+    await (await this.#of(source)).move(source, target);
+  }
+
   async delete(location: string): Promise<void> {
     await (await this.#of(location)).delete(location);
   }
 
-  async committer(
-    location: string,
-    overwrite: boolean | null,
-  ): ReturnType<FileSystem['committer']> {
-    return await (await this.#of(location)).committer(location, overwrite);
+  async deleteAtMostOnce(location: string): Promise<void> {
+    await (await this.#of(location)).deleteAtMostOnce(location);
+  }
+
+  async stage(location: string): Promise<StagingArea> {
+    return await (await this.#of(location)).stage(location);
   }
 
   /** Covers the origins of `locations`, and keeps what an `earlier` result has for other origins. */

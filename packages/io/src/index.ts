@@ -7,8 +7,8 @@ export {
   writeError,
 } from './errors.ts';
 export {
-  committing,
-  isS3,
+  contentOf,
+  fileAt,
   readAll,
   type Content,
   type DirectoryEntry,
@@ -16,24 +16,23 @@ export {
   type FileStatus,
   type FileSystem,
   type OpenFile,
-  type OutputCommitter,
   type OutputFile,
   type RandomAccessFile,
+  type StagingArea,
 } from './file-system.ts';
 export {
   type Connect,
   credentialsFor,
   type FileSystemSettings,
   FileSystems,
-  splitOrigin,
   withoutS3Keys,
 } from './file-systems.ts';
 export { inParallel } from './in-parallel.ts';
 export {
   assertUnchanged,
-  fileAt,
   findFiles,
   findPaths,
+  InputFinder,
   reachesOutput,
 } from './input/find-files.ts';
 export { readRange, readSplit } from './input/read-split.ts';
@@ -47,13 +46,20 @@ export {
 } from './local/file-writer.ts';
 export { hostId, isAlive } from './local/owner.ts';
 export { createPart, identityOf, type Part } from './local/part-file.ts';
+export { canonical, childOf, isS3, isWithin, splitOrigin } from './location.ts';
+export type { PartitionChanges, ReplacedDirectory } from './output/changes.ts';
 export {
-  assertOutputExcludes,
-  assertReplaceable,
-  canonical,
-  CLAIM,
-  createdMeanwhileError,
-} from './overwrite.ts';
+  committing,
+  describeRecovery,
+  OutputCommitter,
+  repairTable,
+  type CommitterOptions,
+  type JobSetup,
+} from './output/committer.ts';
+export { directoryStaging } from './output/directory-staging.ts';
+export { assertWritable, overwriteModeOf, type OverwriteOptions } from './output/overwrite.ts';
+export type { OutputLayout } from './output/partitions.ts';
+export type { RepairFlags } from './output/table.ts';
 export { connectToThread } from './thread/client.ts';
 export { streamedFile } from './thread/streamed-file.ts';
 export type { FileChannel } from './thread/messages.ts';

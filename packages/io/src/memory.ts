@@ -1,16 +1,21 @@
 // Files in memory, for the input of tests and the intermediate output of simulations.
-import type { ByteRange } from '@lisping/core';
+import { assert, type ByteRange } from '@lisping/core';
 import { inputChangedError } from './errors.ts';
 import type { Content, DirectoryEntry, FileRef, FileStatus, FileSystem } from './file-system.ts';
-import type { OutputCommitter, RandomAccessFile } from './file-system.ts';
-import { assertReplaceable, createdMeanwhileError } from './overwrite.ts';
+import type { RandomAccessFile, StagingArea } from './file-system.ts';
+import { directoryStaging } from './output/directory-staging.ts';
 
 /** The origin of every location in memory. */
 export const MEMORY = 'lisping-memory://';
 
+interface StoredFile {
+  readonly bytes: Uint8Array;
+  readonly version: string;
+}
+
 /** A directory exists while it has a file. */
 export class MemoryFileSystem implements FileSystem {
-  readonly #files = new Map<string, { readonly bytes: Uint8Array; readonly version: string }>();
+  readonly #files = new Map<string, StoredFile>();
   #created = 0;
 
   /** Stores a new file that the job sees as `path`. */
@@ -61,31 +66,30 @@ export class MemoryFileSystem implements FileSystem {
     this.#put(location, Buffer.concat(chunks));
   }
 
-  async delete(location: string): Promise<void> {
-    this.#remove(location);
+  async createExclusive(location: string, bytes: Uint8Array): Promise<boolean> {
+    if (this.#files.has(location)) return false;
+    this.#put(location, bytes);
+    return true;
   }
 
-  async committer(location: string, overwrite: boolean | null): Promise<OutputCommitter> {
-    await assertReplaceable(this, location, overwrite);
-    const workspace = `${MEMORY}/.workspace-${this.#created++}`;
-    const staging = `${workspace}/output`;
-    return {
-      workspace,
-      staging,
-      async setupJob() {},
-      commitTask: async (files) => {
-        for (const { name, content } of files) await this.create(`${staging}/${name}`, content);
-      },
-      commitJob: async () => {
-        if (!overwrite && this.#below(location).length > 0) throw createdMeanwhileError(location);
-        this.#remove(location);
-        this.#put(`${staging}/_SUCCESS`, new Uint8Array(0));
-        for (const name of this.#below(staging))
-          this.#put(`${location}/${name}`, this.#files.get(`${staging}/${name}`)!.bytes);
-        this.#remove(workspace);
-      },
-      abortJob: () => this.delete(workspace),
-    };
+  async move(source: string, target: string): Promise<void> {
+    assert(this.#filesAt(target).length === 0, 'the target of a move is unused');
+    for (const [location, { bytes }] of this.#filesAt(source)) {
+      this.#put(target + location.slice(source.length), bytes);
+      this.#files.delete(location);
+    }
+  }
+
+  async delete(location: string): Promise<void> {
+    for (const [each] of this.#filesAt(location)) this.#files.delete(each);
+  }
+
+  async deleteAtMostOnce(location: string): Promise<void> {
+    this.#files.delete(location);
+  }
+
+  async stage(location: string): Promise<StagingArea> {
+    return directoryStaging(this, location, `${MEMORY}/.workspace-${this.#created++}`);
   }
 
   #put(location: string, bytes: Uint8Array): string {
@@ -94,9 +98,9 @@ export class MemoryFileSystem implements FileSystem {
     return version;
   }
 
-  #remove(location: string): void {
-    this.#files.delete(location);
-    for (const name of this.#below(location)) this.#files.delete(`${location}/${name}`);
+  /** The file at a location, or the files below it. */
+  #filesAt(location: string): [location: string, file: StoredFile][] {
+    return [...this.#files].filter(([each]) => `${each}/`.startsWith(`${location}/`));
   }
 
   /** The relative paths of the files below a directory. */

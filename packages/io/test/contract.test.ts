@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { describe } from 'vitest';
 import { localFileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
-import { testCommitter, testFileSystem, type WithFileSystem } from './support/contract.ts';
+import { testCommitter } from './support/committer-contract.ts';
+import { testFileSystem, type WithFileSystem } from './support/contract.ts';
 
 const local: WithFileSystem = (use) => {
   const root = mkdtempSync(join(tmpdir(), 'lisping-contract-'));

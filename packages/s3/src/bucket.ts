@@ -20,6 +20,8 @@ export interface UploadId {
 /** An object that is uploaded, but invisible until its upload is completed. It is plain data. */
 export interface PendingUpload extends UploadId {
   readonly etags: readonly string[];
+  /** In bytes. */
+  readonly size: number;
   /** Also in the object's metadata, so that the object can be recognized after a lost response. */
   readonly token: string;
 }
@@ -30,6 +32,8 @@ const TOKEN_HEADER = 'x-amz-meta-lisping-upload';
 /** The size of a part doubles at intervals, because an upload may have only 10,000 parts. */
 const FIRST_PART_BYTES = 8 * 1024 * 1024;
 const PARTS_PER_SIZE = 2000;
+/** The limit of CopyObject. */
+const COPY_BYTES_MAX = 5 * 1024 ** 3;
 
 const unquote = (etag = ''): string => etag.replace(/^(W\/)?"|"$/g, '');
 const listOf = <T extends v.ObjectEntries>(entries: T) =>
@@ -125,8 +129,14 @@ export class Bucket {
     await this.client.send({ method: 'DELETE', key, accept: [404] });
   }
 
-  /** Deletes `keys`, and then their directories below `prefix`, which some servers would still list. */
-  async deleteAll(prefix: string, keys: readonly string[]): Promise<void> {
+  /** Makes only one attempt. */
+  async deleteAtMostOnce(key: string): Promise<void> {
+    await this.client.send({ method: 'DELETE', key, accept: [404], attempts: 1 });
+  }
+
+  /** Deletes `objects`, and then their directories below `prefix`, which some servers would still list. */
+  async deleteAll(prefix: string, objects: readonly StoredObject[]): Promise<void> {
+    const keys = objects.map(({ key }) => key);
     const directories = new Set<string>();
     for (const key of keys)
       for (let at = key.indexOf('/', prefix.length); at >= 0; at = key.indexOf('/', at + 1))
@@ -142,6 +152,30 @@ export class Bucket {
     }
   }
 
+  /** Creates or replaces an object. */
+  async create(key: string, content: Content): Promise<void> {
+    await this.complete(await this.upload(key, content), true);
+  }
+
+  /** Returns false if the object exists. */
+  async createExclusive(key: string, body: Uint8Array): Promise<boolean> {
+    // This keeps an existing object safe from a server that ignores If-None-Match.
+    if ((await this.head(key)) !== null) return false;
+    const headers = { 'if-none-match': '*' };
+    const { status } = await this.client.send({ method: 'PUT', key, headers, body, accept: [412] });
+    return status !== 412;
+  }
+
+  /** Copies an object on the server, or through this client if it is too large for that. */
+  async copy(source: StoredObject, key: string): Promise<void> {
+    const { size: length, etag } = source;
+    if (length > COPY_BYTES_MAX)
+      return await this.create(key, () => this.read(source.key, etag, { start: 0, length }));
+    const headers = { 'x-amz-copy-source': this.client.pathOf(source.key) };
+    const request = { method: 'PUT', key, headers, body: new Uint8Array(0) } as const;
+    await this.#parse(request, 'CopyObjectResult', v.object({ ETag: v.string() }));
+  }
+
   /** Uploads an object with one part in memory at a time. A failure aborts the upload. */
   async upload(key: string, content: Content): Promise<PendingUpload> {
     const token = randomUUID();
@@ -151,6 +185,7 @@ export class Bucket {
       v.object({ UploadId: v.string() }),
     );
     const etags: string[] = [];
+    let size = 0;
     try {
       for await (const body of partsOf(content())) {
         const query = { partNumber: String(etags.length + 1), uploadId };
@@ -158,12 +193,13 @@ export class Bucket {
         const { status, headers } = await this.client.send(request);
         if (status === 404) throw this.#takenError(key);
         etags.push(unquote(headers.etag));
+        size += body.length;
       }
     } catch (error) {
       await this.abort({ key, uploadId }).catch(() => undefined);
       throw error;
     }
-    return { key, uploadId, etags, token };
+    return { key, uploadId, etags, size, token };
   }
 
   /** Makes the object appear. Unless it `replaces`, there must be none with its key. */

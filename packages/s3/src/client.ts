@@ -20,6 +20,8 @@ export interface Request {
   readonly body?: Uint8Array;
   /** The statuses besides 2xx that the caller handles. */
   readonly accept?: readonly number[];
+  /** [default: 6] */
+  readonly attempts?: number;
 }
 
 export interface Response {
@@ -56,6 +58,14 @@ export function parseXml<T>(
   }
 }
 
+function encode(text: string): string {
+  return encodeURIComponent(text).replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16)}`);
+}
+
+function encodeKey(key: string): string {
+  return key.split('/').map(encode).join('/');
+}
+
 /** A failure that another attempt may not have. */
 class TransientError extends LispingError {}
 
@@ -79,6 +89,11 @@ export class Client {
     return `s3://${this.#bucket}/${key}`;
   }
 
+  /** Names an object as the source of a copy. */
+  pathOf(key: string): string {
+    return `/${this.#bucket}/${encodeKey(key)}`;
+  }
+
   /** Sends a request until it has the whole response. The request must be safe to repeat. */
   async send(request: Request): Promise<Response> {
     for (let attempt = 1; ; attempt++) {
@@ -86,8 +101,8 @@ export class Client {
         const response = await this.open(request);
         const { statusCode: status = 0, headers } = response;
         const whole = { status, headers, text: (await buffer(response)).toString() };
-        // The completion of an upload can fail after the server has sent the status 200.
-        if (request.method === 'POST' && status === 200 && whole.text.includes('<Error>'))
+        // A copy, or the completion of an upload, can fail after the server has sent the status 200.
+        if (request.method !== 'GET' && status === 200 && whole.text.includes('<Error>'))
           throw await this.#errorOf(request, whole);
         return whole;
       } catch (error) {
@@ -140,7 +155,7 @@ export class Client {
           `Cannot ${this.#describe(request)}: the connection to ${endpoint} failed (${errorCode(error)})`,
           { hint: 'Check AWS_ENDPOINT_URL and AWS_REGION, and that the server is running.' },
         );
-    if (attempt >= ATTEMPTS_MAX || this.#isClosed) throw failure;
+    if (attempt >= (request.attempts ?? ATTEMPTS_MAX) || this.#isClosed) throw failure;
     // The first retry is immediate, because a server may close an idle connection at any time.
     if (attempt === 1) return;
     const backoffMs = BACKOFF_MS * 2 ** (attempt - 1);
@@ -163,8 +178,6 @@ export class Client {
   }
 
   #urlOf({ key, query = {} }: Request, region: string, endpoint: string | undefined): string {
-    const encode = (text: string): string =>
-      encodeURIComponent(text).replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16)}`);
     const amazon = `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
     // Amazon's certificate does not cover a bucket with a dot as a host name.
     const base =
@@ -172,7 +185,7 @@ export class Client {
         ? `https://${this.#bucket}.${amazon}`
         : `${endpoint?.replace(/\/+$/, '') ?? `https://${amazon}`}/${this.#bucket}`;
     const search = Object.entries(query).map((pair) => pair.map(encode).join('='));
-    return `${base}/${key.split('/').map(encode).join('/')}?${search.join('&')}`;
+    return `${base}/${encodeKey(key)}?${search.join('&')}`;
   }
 
   #exchange(

@@ -1,16 +1,16 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
 import { errorCode, LispingError, parseJson } from '@lisping/core';
-import { splitOrigin } from '@lisping/io';
+import { inParallel, splitOrigin } from '@lisping/io';
 import type { Content, FileStatus, FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
-import { Bucket, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
+import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
-import { s3Committer, type S3Committer } from './committer.ts';
+import { s3Staging, type S3Staging } from './staging.ts';
 
 export interface S3FileSystem extends FileSystem {
-  /** Uploads a file without making it visible, for the `addUpload` of a committer on another machine. */
+  /** Uploads a file without making it visible, for the `addUpload` of a staging area on another machine. */
   upload(location: string, content: Content): Promise<PendingUpload>;
-  committer(location: string, overwrite: boolean | null): Promise<S3Committer>;
+  stage(location: string): Promise<S3Staging>;
 }
 
 interface ConnectorOptions {
@@ -52,7 +52,13 @@ export function s3Connector({
 }
 
 function s3FileSystem(bucket: Bucket): S3FileSystem {
-  const files: S3FileSystem = {
+  /** Returns the object with this key, and those below it. */
+  const objectsAt = async (key: string): Promise<StoredObject[]> => {
+    const { objects } = await bucket.list(prefixOf(key), 'deep');
+    const object = key === '' ? null : await bucket.head(key);
+    return object === null ? objects : [...objects, object];
+  };
+  return {
     async status(location) {
       const key = keyOf(location);
       const hasChildren = async (): Promise<boolean> =>
@@ -88,24 +94,29 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
 
     read: (file, range) => bucket.read(keyOf(file.location), file.version, range),
     upload: (location, content) => bucket.upload(keyOf(location), content),
-    create: async (location, content) =>
-      await bucket.complete(await files.upload(location, content), true),
+    create: async (location, content) => await bucket.create(keyOf(location), content),
+    createExclusive: async (location, bytes) =>
+      await bucket.createExclusive(keyOf(location), bytes),
+
+    async move(source, target) {
+      const [from, to] = [keyOf(source), keyOf(target)];
+      const objects = await objectsAt(from);
+      const stored = objects.filter(({ key }) => !key.endsWith('/'));
+      await inParallel(CONCURRENCY, stored, (object) =>
+        bucket.copy(object, to + object.key.slice(from.length)),
+      );
+      await bucket.deleteAll(from, objects);
+    },
 
     async delete(location) {
       const key = keyOf(location);
-      const { objects } = await bucket.list(prefixOf(key), 'deep');
-      await bucket.deleteAll(
-        key,
-        objects.map((object) => object.key),
-      );
-      if (key !== '') await bucket.delete(key);
+      await bucket.deleteAll(key, await objectsAt(key));
     },
 
-    committer: (location, overwrite) =>
-      s3Committer({ bucket, files, prefix: prefixOf(keyOf(location)), overwrite }),
+    deleteAtMostOnce: async (location) => await bucket.deleteAtMostOnce(keyOf(location)),
+    stage: async (location) => s3Staging(bucket, prefixOf(keyOf(location))),
     close: async () => bucket.client.close(),
   };
-  return files;
 }
 
 /** A URL cannot express a key with the segment `.` or `..`. */

@@ -3,19 +3,26 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { committing, fileAt, findFiles, inParallel, readAll, type FileRef } from '@lisping/io';
+import {
+  committing,
+  fileAt,
+  findFiles,
+  inParallel,
+  OutputCommitter,
+  readAll,
+  type FileRef,
+} from '@lisping/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { testCommitter } from '../../io/test/support/committer-contract.ts';
 import {
   contentOf,
-  testCommitter,
+  hasCode,
   testFileSystem,
   treeOf,
   type WithFileSystem,
 } from '../../io/test/support/contract.ts';
 import { s3Connector, type S3FileSystem } from '../src/index.ts';
 import { lacksSeaweedFs, startProxy, startSeaweedFs, type S3Server } from './support/seaweedfs.ts';
-
-const hasCode = (code: string): unknown => expect.objectContaining({ code });
 
 describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   let server: S3Server;
@@ -30,9 +37,9 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect((await server.fetch(`${key}/${name}`, { method: 'PUT', body, headers })).ok).toBe(true);
   const fileOf = async (name: string): Promise<FileRef> =>
     fileAt(`${root}/${name}`, (await files.status(`${root}/${name}`))!);
-  const stage = async (text: string, overwrite: boolean, through = files) => {
-    const committer = await through.committer(root, overwrite);
-    await committer.setupJob();
+  const stage = async (text: string, through = files) => {
+    const committer = await OutputCommitter.open(through, root, { mode: 'written' });
+    await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
     await committer.commitTask([{ name: `day=${text}/part-00000`, content: contentOf(text) }]);
     return committer;
   };
@@ -47,7 +54,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
 
   const withFileSystem: WithFileSystem = (use) => use(files, root);
   describe('file system', () => testFileSystem(withFileSystem));
-  describe('committer', () => testCommitter(withFileSystem, ['_STARTED']));
+  describe('committer', () => testCommitter(withFileSystem));
 
   test('expands a glob over several pages of a listing', async () => {
     const names = Array.from({ length: 1010 }, (_, n) => `${1000 + n} <&'(>.csv`);
@@ -148,7 +155,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
             .end('<Error><Code>SlowDown</Code></Error>');
         return null;
       });
-      await (await stage('a', false, await connect(env))).commitJob();
+      await (await stage('a', await connect(env))).commitJob();
       expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=a/part-00000': 'a' });
       expect(await server.pending(key)).toEqual([]);
     },
@@ -156,7 +163,9 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
 
   test('of jobs that race for a directory, exactly one commits', async () => {
     const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const committers = await Promise.all(texts.map(() => files.committer(root, false)));
+    const committers = await Promise.all(
+      texts.map(() => OutputCommitter.open(files, root, { mode: 'nothing' })),
+    );
     const commit = (at: number): Promise<void> =>
       committing(committers[at]!, () =>
         committers[at]!.commitTask([{ name: `part-0000${at}`, content: contentOf(texts[at]!) }]),
@@ -174,37 +183,18 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     });
   });
 
-  test('a job that loses its claim during the commit writes no _SUCCESS', async () => {
-    let second: Awaited<ReturnType<typeof stage>> | undefined;
-    const { env } = await startProxy(server, async ({ line }, forward) => {
-      const reply = await forward();
-      if (/^POST .*uploadId/.test(line)) second = await stage('b', true);
-      return reply;
-    });
-    const first = await stage('a', false, await connect(env));
-    await expect(first.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
-    await first.abortJob();
-    expect(await files.status(`${root}/_SUCCESS`)).toBeNull();
-    await second!.commitJob();
-    expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=b/part-00000': 'b' });
-  });
-
-  test('a commit that fails removes the files that it has published', async () => {
-    const { env } = await startProxy(server, async ({ line, response }, forward) => {
-      if (!/^PUT .*_SUCCESS/.test(line)) return await forward();
-      response.writeHead(403).end();
-      return null;
-    });
-    const committer = await stage('a', false, await connect(env));
-    await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_S3_DENIED'));
-    await committer.abortJob();
-    expect(await files.status(root)).toBeNull();
+  test('restores the old partition if the uploads were aborted, as by a lifecycle rule', async () => {
+    await put('day=a/part-00000', 'old');
+    const committer = await stage('a');
+    await (await files.stage(root)).sweep(() => true);
+    await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
+    expect(await treeOf(files, root)).toEqual({ 'day=a/part-00000': 'old' });
   });
 
   test('publishes only the uploads that were added, and aborts the others', async () => {
-    const committer = await files.committer(root, false);
-    await committer.setupJob();
-    committer.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
+    const committer = await OutputCommitter.open(files, root, { mode: 'nothing' });
+    const staging = await committer.setupJob();
+    staging.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
     await files.upload(`${root}/part-00000`, contentOf('lost'));
     expect(await server.pending(key)).toHaveLength(2);
     await committer.commitJob();

@@ -13,6 +13,7 @@ import { HeadCommand } from './head.ts';
 import { InitCommand } from './init.ts';
 import { LogsCommand } from './logs.ts';
 import { PrimaryCommand } from './primary.ts';
+import { RepairCommand } from './repair.ts';
 import { ReplayCommand } from './replay.ts';
 import { ReplicaCommand } from './replica.ts';
 import { RunCommand } from './run.ts';
@@ -29,6 +30,7 @@ export const COMMANDS = {
   sim: SimCommand,
   replay: ReplayCommand,
   run: RunCommand,
+  repair: RepairCommand,
   primary: PrimaryCommand,
   replica: ReplicaCommand,
   status: StatusCommand,

@@ -8,6 +8,7 @@ import {
   jobArg,
   jobFlags,
   namenodeFlag,
+  overwriteFlags,
   recursiveFlag,
   toTaskOptions,
 } from '../flags/common.ts';
@@ -32,6 +33,11 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     {
       description: 'Count the words in local files',
       command: "lisping run word-count.ts --input 'books/*.txt' --output counts",
+    },
+    {
+      description: 'Add a day to a partitioned table, or correct it',
+      command:
+        'lisping run load.ts --input today.csv --output sales --overwrite-partitions written',
     },
     {
       description: 'Read the input from HDFS',
@@ -64,9 +70,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       summary:
         'Directory to create for the part files and _SUCCESS; local, hdfs:// or s3://; - for stdout',
     }),
-    overwrite: Flags.boolean({
-      summary: 'Replace an existing output directory once the job has succeeded',
-    }),
+    ...overwriteFlags,
     compress: compressFlag(),
     ...jobFlags,
     workers: integerFlag({
@@ -115,6 +119,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       output: flags.output,
       compress: flags.compress,
       overwrite: flags.overwrite,
+      overwritePartitions: flags['overwrite-partitions'],
       reduces: flags.reduces,
       splitBytes: flags['split-bytes'],
       workers: flags.workers,

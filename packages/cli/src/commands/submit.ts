@@ -1,5 +1,4 @@
 // `lisping submit`: runs a job on a Hadoop cluster.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import {
   clusterFlags,
@@ -8,6 +7,7 @@ import {
   inputFlag,
   jobArg,
   jobFlags,
+  overwriteFlags,
   recursiveFlag,
   toClusterOptions,
   toTaskOptions,
@@ -52,9 +52,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       helpValue: 'PATH',
       summary: 'Directory to create for the part files and _SUCCESS, in HDFS or s3://',
     }),
-    overwrite: Flags.boolean({
-      summary: 'Replace an output directory in S3 once the job has succeeded',
-    }),
+    ...overwriteFlags,
     fetch: nonEmptyFlag({
       helpValue: 'DIR',
       summary: 'Also download the output to this new local directory',
@@ -72,6 +70,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       recursive: flags.recursive,
       output: flags.output,
       overwrite: flags.overwrite,
+      overwritePartitions: flags['overwrite-partitions'],
       compress: flags.compress,
       reduces: flags.reduces,
       splitBytes: flags['split-bytes'],

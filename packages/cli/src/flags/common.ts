@@ -32,6 +32,18 @@ export const compressFlag = Flags.option({
   summary: 'Compress the part files of text, as part-00000.gz and so on',
 });
 
+/** The flags for an output that exists. */
+export const overwriteFlags = {
+  overwrite: Flags.boolean({
+    summary: 'Replace an existing output directory without partitions, once the job has succeeded',
+  }),
+  'overwrite-partitions': Flags.option({ options: ['written', 'all'] as const })({
+    helpValue: 'written|all',
+    summary:
+      'Write into a partitioned table. written: add or replace the partitions that get rows, and keep the others; all: replace the whole table',
+  }),
+};
+
 export const sampleFlag = Flags.option({
   options: ['all'] as const,
   helpValue: 'all',

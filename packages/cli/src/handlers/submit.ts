@@ -1,6 +1,5 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
 import { isLispingError } from '@lisping/core';
-import { isS3 } from '@lisping/io';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -23,9 +22,7 @@ export async function submitJob(
   });
   const outcome = awaitOutcome(submission, io);
   let interruption: Promise<Outcome> | undefined;
-  io.onInterrupt(
-    (reason) => (interruption ??= interrupt(submission, options, outcome, kill, reason)),
-  );
+  io.onInterrupt((reason) => (interruption ??= interrupt(submission, outcome, kill, reason)));
   const ended = await outcome;
   // An open prompt must close before the outcome is printed.
   return (await interruption) ?? ended;
@@ -46,7 +43,6 @@ async function awaitOutcome(submission: JobSubmission, { stdout }: CommandIO): P
 /** Asks whether to kill a running job, then kills it or leaves it running. */
 async function interrupt(
   submission: JobSubmission,
-  { output }: SubmitOptions,
   outcome: Promise<Outcome>,
   kill: AbortController,
   reason: StopReason,
@@ -63,15 +59,20 @@ async function interrupt(
     if (!shouldKill) {
       // The job ended during the prompt. Let --fetch finish.
       if (!submission.isRunning()) return await outcome;
-      const hint = isS3(output)
-        ? 'Its output will not be committed to S3. Submit again with `--overwrite`.'
-        : submission.hasMorePasses
-          ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
-          : 'Its output directory will contain _SUCCESS once it has succeeded.';
+      const hint = detachedHint(submission);
       await submission.detach();
       return interrupted(`and left ${application} running`, { application }, hint);
     }
   }
   kill.abort();
   return await outcome;
+}
+
+/** Says what becomes of the output of a job that is left running. */
+function detachedHint(submission: JobSubmission): string {
+  if (!submission.commitsInPlace())
+    return 'Only this client could commit its output, which stays unchanged. Submit the job again.';
+  return submission.hasMorePasses
+    ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
+    : 'Its output directory will contain _SUCCESS once it has succeeded.';
 }

@@ -245,16 +245,4 @@ describe('lisping run', () => {
     expect(existsSync(sandbox.file('out/part-00001'))).toBe(false);
     expect(sandbox.listFiles().filter((name) => name.includes('.lisping-'))).toEqual([]);
   });
-
-  it('restores the previous output after a crash in the middle of --overwrite', async () => {
-    sandbox = createSandbox({
-      'wc.ts': WORD_COUNT,
-      'in.txt': 'a\n',
-      '.out.lisping-old/part-00000': 'old\n',
-    });
-    const refused = await sandbox.lisping('run', 'wc.ts', '--input', 'in.txt', '--output', 'out');
-    expect(refused.code).toBe(2);
-    expect(part(0)).toBe('old\n');
-    expect(sandbox.listFiles()).not.toContain('.out.lisping-old');
-  });
 });

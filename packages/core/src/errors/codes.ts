@@ -278,6 +278,21 @@ export const ERRORS = {
     title: 'Another writer used the output directory',
     hint: 'Give each job its own output directory.',
   },
+  LISPING_E_TABLE_LOCKED: {
+    exit: 4,
+    title: 'Another process is committing to the table',
+    hint: 'Wait for it. If it has ended, run the `lisping repair` command that the error prints.',
+  },
+  LISPING_E_TABLE_INCOMPLETE: {
+    exit: 4,
+    title: 'A commit to the table has not ended',
+    hint: 'Run `lisping repair TABLE`, which completes or undoes an interrupted commit.',
+  },
+  LISPING_E_TABLE_FORMAT: {
+    exit: 2,
+    title: 'The path is in a Delta Lake, Iceberg or Hudi table',
+    hint: "Export or load the data with the table's own tools. Lisping reads and writes only plain files.",
+  },
   LISPING_E_OUTPUT_DELETED: {
     exit: 4,
     title: 'The output was deleted while the job ran',

@@ -77,6 +77,12 @@ interface DatasetPass {
   readonly declared: readonly string[];
 }
 
+export interface PartitionColumn {
+  readonly name: string;
+  /** Its type, if the schema of the output has the column. */
+  readonly type?: string | undefined;
+}
+
 /** The place of a job in a graph of passes. */
 export interface PassLinks {
   readonly index: number;
@@ -86,6 +92,8 @@ export interface PassLinks {
   readonly sideFiles: Readonly<Record<string, number>>;
   /** Where the parts go within the run's output: '' is the top. Null for an intermediate pass. */
   readonly directory: string | null;
+  /** The columns whose `column=value` directories divide `directory`, outermost first. */
+  readonly partitionBy?: readonly PartitionColumn[] | undefined;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;
   readonly dataset?: DatasetPass | undefined;

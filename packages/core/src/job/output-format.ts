@@ -33,6 +33,8 @@ export interface OutputFormat<R = unknown> {
   readonly delimiter?: string;
   /** @internal For a format with a schema: returns one that leaves out these columns. */
   without?(columns: readonly string[]): OutputFormat;
+  /** @internal For a format with a schema: returns the type of a column, if it has that column. */
+  typeOf?(column: string): string | undefined;
   /** @internal Present if the format is not text. */
   readonly binary?: {
     /** The extension of its files, with the dot. */

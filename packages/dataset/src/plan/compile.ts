@@ -143,6 +143,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       sides.flatMap((side) => (side ? [[sideName(indexOf(side)), indexOf(side)]] : [])),
     ),
     directory: output?.directory ?? null,
+    partitionBy: output?.partitionBy,
     dataset: {
       inputs: inputs.map((_, at) => described[at] ?? []),
       shuffle: shuffle && refOf({ node: shuffle, side: sample }),

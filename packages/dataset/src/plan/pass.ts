@@ -1,5 +1,5 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows.
-import type { OutputFormat } from '@lisping/core';
+import type { OutputFormat, PartitionColumn } from '@lisping/core';
 import type { Node, Shuffle, Step } from '../operators/node.ts';
 
 export interface FusedStep {
@@ -36,6 +36,7 @@ export interface Pass {
   /** Absent if the pass is intermediate. */
   readonly output?: {
     readonly directory: string;
+    readonly partitionBy: readonly PartitionColumn[];
     readonly format: OutputFormat;
     readonly text: string;
   };

@@ -47,6 +47,7 @@ export function planSinks(sinks: readonly Sink[]): Block {
     const written = partitionBy.length > 0 ? partitioned(sink) : format;
     const output = {
       directory,
+      partitionBy: partitionBy.map((name) => ({ name, type: format.typeOf?.(name) })),
       format: withErrorsAt(operator, written),
       text: format.builtIn ?? 'custom',
     };

@@ -1,5 +1,6 @@
 // Hive's `column=value` directories, which hold the columns that a table's files leave out.
-import { describeValue, InvalidValueError, isDate } from '@lisping/core';
+import { describeValue, InvalidValueError, isDate, type PartitionColumn } from '@lisping/core';
+import { FROM_TEXT } from './text-values.ts';
 
 const NULL = '__HIVE_DEFAULT_PARTITION__';
 // The characters that Hive's FileUtils.escapePathName escapes.
@@ -11,11 +12,31 @@ const NAME_BYTES_MAX = 255;
 export function partitionsOf(path: string): Map<string, string | null> {
   const values = new Map<string, string | null>();
   for (const name of path.split('/').slice(0, -1)) {
-    const [, column, text] = /^([^=]+)=(.*)$/s.exec(name) ?? [];
-    if (text !== undefined)
-      values.set(unescape(column!), text === NULL || text === '' ? null : unescape(text));
+    const partition = parsePartitionName(name);
+    if (partition !== null) values.set(partition.column, partition.value);
   }
   return values;
+}
+
+/** Returns the column and the value, as text, of a directory. Returns null if it is not a partition. */
+export function parsePartitionName(name: string): { column: string; value: string | null } | null {
+  const [, column, text] = /^([^=]+)=(.*)$/s.exec(name) ?? [];
+  if (column === undefined || text === undefined) return null;
+  return { column: unescape(column), value: text === NULL || text === '' ? null : unescape(text) };
+}
+
+/**
+ * Returns the name that Lisping would give to a directory that another program has written. That may
+ * escape other characters, and write a typed value differently, such as `03` or `3.0` for 3.
+ */
+export function normalizePartitionName(name: string, columns: readonly PartitionColumn[]): string {
+  const partition = parsePartitionName(name);
+  if (partition === null) return name;
+  const { column, value } = partition;
+  const type = columns.find((each) => each.name === column)?.type;
+  const parse = Object.entries(FROM_TEXT).find(([known]) => known === type)?.[1];
+  const typed = value === null ? null : (parse?.(value) ?? value);
+  return `${escape(column)}=${textOf(typed)}`;
 }
 
 /** Returns the name of the directory for the rows that have this value in this column. */

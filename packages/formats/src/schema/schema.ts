@@ -111,6 +111,7 @@ export function outputOf(
 ): OutputFormat {
   return {
     ...writer(columns),
+    typeOf: (column) => columns.find(({ name }) => name === column)?.type,
     without: (names) => writer(columns.filter(({ name }) => !names.includes(name))),
   };
 }

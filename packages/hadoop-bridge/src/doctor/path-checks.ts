@@ -7,9 +7,10 @@ import {
   type Hdfs,
   type HdfsOptions,
 } from '@lisping/hdfs';
-import { findFiles } from '@lisping/io';
+import { assertWritable, findFiles } from '@lisping/io';
 import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
+import { inHdfs } from '../submit/output/job-output.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
 
@@ -51,7 +52,8 @@ export async function checkOutputPath(
   const path = toClusterPath(output, paths);
   const probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
   try {
-    await checkOutput({ hdfs, probe, output: path, staging, reduces: 1 });
+    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, 'unsupported').catch(inHdfs);
+    await checkOutput({ probe, output: path, staging, reduces: 1 });
     await checkWritable(hdfs, parentOf(path));
   } finally {
     probe.close();

@@ -6,7 +6,6 @@ import {
   statusOrNull,
   type Access,
   type Configuration,
-  type FileStatus,
   type Hdfs,
   type WriteProbe,
 } from '@lisping/hdfs';
@@ -15,11 +14,9 @@ import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
 import { requestedMemory } from './memory.ts';
-import { isUnfinished } from './output/directory.ts';
 
-/** The paths that a job writes to, and the clients to check them with. */
+/** The paths that a job writes to, and the client to check them with. */
 interface OutputCheck {
-  readonly hdfs: Hdfs;
   readonly probe: WriteProbe;
   /** An absolute HDFS path. */
   readonly output: string;
@@ -50,13 +47,12 @@ export function assertNoVariables(what: 'input' | 'output', path: string): void 
 }
 
 /**
- * @throws LISPING_E_HDFS_EXISTS, LISPING_E_HDFS_QUOTA, LISPING_E_HDFS_DENIED or another HDFS error.
+ * @throws LISPING_E_HDFS_QUOTA, LISPING_E_HDFS_DENIED or another HDFS error.
  */
 export async function checkOutput(check: OutputCheck): Promise<void> {
-  const { hdfs, output, staging, reduces } = check;
+  const { output, staging, reduces } = check;
   assertNoVariables('output', output);
   await allInOrder([
-    assertOutputMissing(hdfs, output),
     checkAccess(check),
     // The parts, plus the output directory, _SUCCESS and _temporary.
     checkQuota(check, output, reduces + 3),
@@ -64,29 +60,10 @@ export async function checkOutput(check: OutputCheck): Promise<void> {
   ]);
 }
 
-async function assertOutputMissing(hdfs: Hdfs, output: string): Promise<void> {
-  const existing = await statusOrNull(hdfs, output);
-  if (existing === null) return;
-  const text = `Output directory ${output} already exists in HDFS`;
-  throw new LispingError('LISPING_E_HDFS_EXISTS', text, {
-    hint: await existingOutputHint(hdfs, existing),
-  });
-}
-
-async function existingOutputHint(hdfs: Hdfs, existing: FileStatus): Promise<string> {
-  const { kind, path } = existing;
-  if (path === '/') return 'Choose a directory that does not exist yet.';
-  // Do not suggest removing a directory that a running job may be writing to.
-  if (await isUnfinished(hdfs, existing))
-    return 'Choose another directory. This one has no _SUCCESS file, so a job may still be writing to it.';
-  const command = `lisping hdfs rm ${path}${kind === 'directory' ? ' --recursive' : ''}`;
-  return `Choose another directory, or remove it: ${command}`;
-}
-
-/** Checks write access to the nearest existing ancestor of the output. */
+/** Checks write access to the output, or to its nearest existing ancestor. */
 async function checkAccess({ probe, output }: OutputCheck): Promise<void> {
   let nearest: Access = 'missing';
-  for (const directory of ancestors(output).reverse()) {
+  for (const directory of [output, ...ancestors(output).reverse()]) {
     nearest = await probe.accessTo(directory);
     if (nearest !== 'missing') break;
   }

@@ -1,11 +1,9 @@
 // S3 in a submission. Tasks read and upload its objects themselves, so the cluster needs no S3 library.
 import { LispingError } from '@lisping/core';
 import type { InputArgument } from '@lisping/driver';
-import { inParallel, isS3, readAll, type FileRef, type FileSystem } from '@lisping/io';
-import type { PendingUpload, S3Committer, S3FileSystem } from '@lisping/s3';
+import { isS3 } from '@lisping/io';
+import type { S3FileSystem } from '@lisping/s3';
 import type { Via } from './route.ts';
-
-const CONCURRENCY = 8;
 
 interface Paths {
   readonly inputs: readonly InputArgument[];
@@ -45,17 +43,4 @@ export function lazyS3(
       );
     return buckets.get(origin)!;
   };
-}
-
-/** Commits the uploads that `receipts` describe. Hadoop has kept only those of successful attempts. */
-export async function commitUploads(
-  committer: S3Committer,
-  files: FileSystem,
-  receipts: readonly FileRef[],
-): Promise<void> {
-  await inParallel(CONCURRENCY, receipts, async (file) => {
-    const text = Buffer.from(await readAll(files, file)).toString();
-    committer.addUpload(JSON.parse(text) as PendingUpload); // written by uploadPart
-  });
-  await committer.commitJob();
 }

@@ -17,6 +17,7 @@ import {
 } from '@lisping/core';
 import {
   allFilesOf,
+  outputLayouts,
   programOf,
   reducesOf,
   resolveInputs,
@@ -35,22 +36,22 @@ import {
   defaultAuthority,
   hdfsFileSystem,
   nameNodeUrls,
-  parentOf,
   temporaryPathIn,
   webHdfs,
   type Hdfs,
   type HdfsOptions,
 } from '@lisping/hdfs';
 import {
-  assertOutputExcludes,
-  committing,
   FileSystems,
   isS3,
   localFileSystem,
+  OutputCommitter,
+  overwriteModeOf,
   splitOrigin,
-  type OutputCommitter,
+  type OverwriteOptions,
+  type PartitionChanges,
 } from '@lisping/io';
-import type { S3Committer } from '@lisping/s3';
+import type { S3FileSystem } from '@lisping/s3';
 import type { HdfsSettings } from '../streaming/plan.ts';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import { allInOrder } from './all-in-order.ts';
@@ -60,7 +61,9 @@ import { isKerberized } from './http/application-token.ts';
 import { createLauncher, type Launcher } from './launcher.ts';
 import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
-import { claimOutput, removeFailedOutput, removeQuietly } from './output/directory.ts';
+import { removeQuietly } from './output/directory.ts';
+import { openHdfsOutput, openS3Output } from './output/job-output.ts';
+import type { CommittedOutput, JobOutput, JobProgress, OpenOutput } from './output/job-output.ts';
 import { findParts, readParts, type HdfsPart } from './output/parts.ts';
 import { assertNoVariables, checkLists, checkOutput } from './preflight.ts';
 import { assertNotReserved } from './reserved-properties.ts';
@@ -71,10 +74,10 @@ import {
   type RouteOptions,
   type Via,
 } from './route.ts';
-import { assertRouteServesS3, commitUploads, lazyS3 } from './s3.ts';
+import { assertRouteServesS3, lazyS3 } from './s3.ts';
 
 /** Options of {@link submit}. */
-export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
+export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
   /** The job, or the passes of a pipeline. */
   readonly jobs: readonly AnyJob[];
   /** The value of `--reduces`. */
@@ -86,8 +89,6 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'> {
   /** Reads the subdirectories of input directories, to any depth. Default: false. */
   readonly recursive?: boolean;
   readonly output: string;
-  /** Replaces an output in S3. */
-  readonly overwrite?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /** Null to split at the block boundaries of the input files. */
@@ -134,6 +135,8 @@ export interface SubmitResult extends Omit<RunSummary, 'inputRecords'> {
   readonly inputRecords: number | null;
   /** The files of the output, in order. */
   readonly parts: readonly HdfsPart[];
+  /** Present if the output has partitions, or if `overwritePartitions` is set. */
+  readonly partitions?: PartitionChanges | undefined;
 }
 
 export interface Submission {
@@ -147,6 +150,8 @@ export interface Submission {
   detach(): Promise<void>;
   /** The current state of the job on the cluster. */
   state(): SubmissionState;
+  /** Whether Hadoop commits the output, so that the client need not outlive the job. */
+  commitsInPlace(): boolean;
 }
 
 /**
@@ -176,6 +181,7 @@ export function submit(options: SubmitOptions): Submission {
     kill: () => submitter.kill(),
     detach: () => submitter.detach(),
     state: () => submitter.state(),
+    commitsInPlace: () => submitter.commitsInPlace(),
   };
 }
 
@@ -189,12 +195,9 @@ interface Context {
   readonly program: Program;
   /** An absolute HDFS path. For an output in S3, it is in a temporary directory. */
   readonly output: string;
-  /** The committer of an output in S3. */
-  readonly s3: S3Committer | null;
+  /** The bucket of an output in S3. */
+  readonly bucket: S3FileSystem | null;
 }
-
-/** The tasks write to `staging` themselves. */
-type JobCommitter = Omit<OutputCommitter, 'workspace' | 'commitTask'>;
 
 class Submitter {
   readonly #options: SubmitOptions;
@@ -204,6 +207,7 @@ class Submitter {
   #hdfs: Hdfs | null = null;
   #fileSystems: FileSystems | null = null;
   #engine: HadoopEngine | null = null;
+  #output: JobOutput | null = null;
   #hasSucceeded = false;
   #isOver = false;
 
@@ -213,7 +217,7 @@ class Submitter {
   }
 
   async run(): Promise<SubmitResult> {
-    const { output, compress, properties, environment = process.env } = this.#options;
+    const { output, properties, environment = process.env } = this.#options;
     const stop = this.#stop.signal;
     assertNotReserved(properties);
     assertRouteServesS3(this.#options.via, this.#options);
@@ -233,10 +237,12 @@ class Submitter {
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     try {
       const context = await this.#createContext(route);
-      const location = context.s3?.staging ?? CLUSTER + context.output;
-      const summary = await this.#runPasses(context, await this.#check(context));
+      const opened = await this.#openOutput(context);
+      const inputs = await this.#check(context);
+      const { summary, parts, partitions } = await this.#runPasses(context, opened, inputs);
       this.#hasSucceeded = true;
-      const { applications, outputs } = this.#engine!;
+      const { applications } = this.#engine!;
+      const location = context.bucket === null ? CLUSTER + context.output : output;
       const isCounted = summary.warnings.every(({ code }) => code !== 'LISPING_W_NO_COUNTERS');
       return {
         ...summary,
@@ -245,7 +251,8 @@ class Submitter {
         output,
         via: route.via,
         applications,
-        parts: await readParts(context.fileSystems, location, { outputs, compress, fetch, stop }),
+        parts: await readParts(context.fileSystems, parts, { output: location, fetch, stop }),
+        ...(partitions && { partitions }),
       };
     } finally {
       await this.detach();
@@ -268,6 +275,10 @@ class Submitter {
     return this.#engine?.applications[0] === undefined ? 'pending' : 'ended';
   }
 
+  commitsInPlace(): boolean {
+    return this.#output?.isInPlace ?? false;
+  }
+
   /** While a pass may be running, its files must not be deleted. */
   #mayRun(): boolean {
     return this.#engine?.running?.mayRun() ?? false;
@@ -288,7 +299,7 @@ class Submitter {
   async #openFetch(): Promise<OutputCommitter | null> {
     const { fetch } = this.#options;
     if (fetch === null) return null;
-    const committer = await localFileSystem.committer(fetch, null);
+    const committer = await OutputCommitter.open(localFileSystem, fetch, { mode: 'unsupported' });
     try {
       await committer.setupJob();
     } finally {
@@ -298,7 +309,7 @@ class Submitter {
   }
 
   async #createContext(route: Context['route']): Promise<Context> {
-    const { output: given, overwrite = false, environment = process.env } = this.#options;
+    const { output: given, environment = process.env } = this.#options;
     const { user, nameNodes, cluster } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
     const output = isS3(given)
@@ -319,9 +330,30 @@ class Submitter {
       fileSystems,
       home,
       output,
-      s3: (await bucket?.committer(given, overwrite)) ?? null,
+      bucket,
       program: programOf(this.#options.jobs, fileSystems),
     };
+  }
+
+  /** This comes before the inputs are resolved, since it may repair a table that the job also reads. */
+  async #openOutput(context: Context): Promise<OpenOutput> {
+    const { route, launcher, hdfs, fileSystems: files, output, bucket } = context;
+    const options = {
+      mode: overwriteModeOf(this.#options),
+      nameNode: route.nameNodes.join(),
+      onNotice: this.#onNote,
+      signal: this.#stop.signal,
+    };
+    if (bucket !== null) {
+      const location = this.#options.output;
+      return await openS3Output({ bucket, files, location, receipts: output }, options);
+    }
+    const { configuration } = route;
+    const launcherCreatesOutput = launcher.createsOutput;
+    return await openHdfsOutput(
+      { hdfs, files, path: output, configuration, launcherCreatesOutput },
+      options,
+    );
   }
 
   async #check({
@@ -349,7 +381,7 @@ class Submitter {
         home,
       );
       const [, inputs] = await allInOrder([
-        checkOutput({ hdfs, probe, output, staging, reduces }),
+        checkOutput({ probe, output, staging, reduces }),
         resolveInputs(
           program.passes,
           { ...this.#options, command: 'submit', locate, outputLocation },
@@ -358,11 +390,6 @@ class Submitter {
         launcher.check(this.#options.queue),
       ]);
       for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
-      if (this.#options.overwrite === true)
-        assertOutputExcludes(
-          this.#options.output,
-          allFilesOf(inputs).map(({ location }) => location),
-        );
       for (const { message } of inputs.warnings ?? []) this.#onNote(message);
       return inputs;
     } finally {
@@ -370,24 +397,20 @@ class Submitter {
     }
   }
 
-  async #runPasses(context: Context, inputs: ResolvedInputs): Promise<RunSummary> {
-    const { route, launcher, hdfs, fileSystems, home, program, output, s3 } = context;
+  async #runPasses(
+    context: Context,
+    opened: OpenOutput,
+    inputs: ResolvedInputs,
+  ): Promise<CommittedOutput & { readonly summary: RunSummary }> {
+    const { route, launcher, hdfs, fileSystems, home, program } = context;
     const { reduces, splitBytes, parameters, compress, strict = false, onEvent } = this.#options;
     const { environment: variables = process.env, recursive = false } = this.#options;
     const environment = jobEnvironment(this.#options.env, variables);
     const stop = this.#stop.signal;
-    const work = s3 === null ? temporaryPathIn(parentOf(output)) : parentOf(output);
-    // If only the last pass writes output, Hadoop commits it, and the client need not outlive the job.
-    const isInPlace =
-      s3 === null &&
-      program.passes.every(
-        ({ directory }, index, { length }) => directory === (index === length - 1 ? '' : null),
-      );
-    const committer = isInPlace
-      ? this.#inPlace(context, work)
-      : s3 !== null
-        ? this.#inS3(context, s3)
-        : await fileSystems.committer(CLUSTER + output, null);
+    const node = this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null;
+    const memory = taskMemory(route.configuration, launcher.memoryMax);
+    const layouts = outputLayouts(program.passes);
+    const output = (this.#output = await opened.setUp({ layouts, inputs: allFilesOf(inputs) }));
     const engine = (this.#engine = new HadoopEngine({
       ...this.#options,
       launcher,
@@ -395,13 +418,13 @@ class Submitter {
       fileSystems,
       patterns: patternsOf(inputs, home),
       recursive,
-      output: splitOrigin(committer.staging)[1],
-      s3Output: s3?.staging,
-      marksSuccess: isInPlace,
-      work,
+      output: output.directory,
+      s3Output: output.s3Output,
+      marksSuccess: output.isInPlace,
+      work: output.work,
       compress,
-      memory: taskMemory(route.configuration, launcher.memoryMax),
-      node: this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null,
+      memory,
+      node,
       taskHdfs: taskHdfsOf(route, variables),
       stop,
       onPass: ({ name, index, pass = { name, index } }) =>
@@ -422,54 +445,25 @@ class Submitter {
       warnings: this.#warnings,
       onProgress,
     };
-    const abortJob = async (): Promise<void> =>
-      this.#mayRun() ? undefined : await committer.abortJob();
     try {
-      return (
-        await committing({ ...committer, abortJob }, () => runPasses(program, request, engine))
-      ).summary;
+      const { summary } = await runPasses(program, request, engine);
+      // Hadoop has committed an output in place, and a later failure must not remove it.
+      this.#hasSucceeded = output.isInPlace;
+      const { outputs } = engine;
+      const parts = await findParts(fileSystems, CLUSTER + output.directory, outputs, compress);
+      return { summary, ...(await output.commit(parts)) };
+    } catch (error) {
+      if (!this.#mayRun() && !this.#hasSucceeded) await output.abort(progressOf(engine, program));
+      throw error;
     } finally {
-      if ((engine.usesWork || s3 !== null) && !this.#mayRun()) await removeQuietly(hdfs, work);
+      if (engine.usesWork && !this.#mayRun()) await removeQuietly(hdfs, output.work);
     }
   }
+}
 
-  /** Tasks upload the files, and leave receipts for them in HDFS (ADR 52). */
-  #inS3({ fileSystems, output }: Context, s3: S3Committer): JobCommitter {
-    return {
-      ...s3,
-      staging: output,
-      commitJob: async () => {
-        const written = { outputs: this.#engine!.outputs, compress: this.#options.compress };
-        const receipts = await findParts(fileSystems, CLUSTER + output, written);
-        await commitUploads(
-          s3,
-          fileSystems,
-          receipts.map(({ file }) => file),
-        );
-      },
-    };
-  }
-
-  /** Leaves the commit to Hadoop's own committer, which writes `_SUCCESS` last. */
-  #inPlace({ route, launcher, hdfs, program, output }: Context, work: string): JobCommitter {
-    let isClaimed = false;
-    return {
-      staging: output,
-      async setupJob() {
-        if (launcher.createsOutput) return;
-        await claimOutput(hdfs, output, `${work}-output`, route.configuration);
-        isClaimed = true;
-      },
-      async commitJob() {},
-      abortJob: async () => {
-        const { outputs = [], applications = [] } = this.#engine ?? {};
-        // Hadoop may have succeeded with an output that is wrong, or that `strict` rejects.
-        if (outputs.length > 0) await removeQuietly(hdfs, output);
-        else if (isClaimed || applications.length === program.passes.length)
-          await removeFailedOutput(hdfs, output);
-      },
-    };
-  }
+function progressOf({ outputs, applications }: HadoopEngine, { passes }: Program): JobProgress {
+  if (outputs.length > 0) return 'succeeded';
+  return applications.length === passes.length ? 'accepted' : 'not accepted';
 }
 
 /** Returns the absolute paths and patterns of each input in HDFS. */

@@ -36,19 +36,6 @@ async function resolved(...patterns: readonly string[]): Promise<string[]> {
   return (await findFiles(localFileSystem, list)).map((file) => file.path.slice(root.length + 1));
 }
 
-it.each([
-  ['_delta_log', 'is a Delta Lake table'],
-  ['.hoodie', 'is a Hudi table'],
-  ['_STARTED', 'is incomplete'],
-])('refuses a directory with %s', async (marker, message) => {
-  const table = mkdtempSync(join(tmpdir(), 'lisping-table-'));
-  onTestFinished(() => rmSync(table, { recursive: true }));
-  for (const name of [marker, 'part-0']) writeFileSync(join(table, name), '');
-  for (const path of [table, `${table}/part-*`])
-    await expect(findFiles(localFileSystem, path)).rejects.toThrow(message);
-  expect(await findFiles(localFileSystem, `${table}/part-0`)).toHaveLength(1);
-});
-
 describe('input paths', () => {
   it.each([
     ['a', ['a/x1', 'a/x2', 'a/y1']],

@@ -1,6 +1,7 @@
 // Expands input paths and globs on any file system, with core's walk.
 import { resolve } from 'node:path';
 import {
+  errorCode,
   inputWalk,
   isLispingError,
   isUrl,
@@ -10,58 +11,109 @@ import {
 } from '@lisping/core';
 import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
-import { isS3, type FileRef, type FileStatus, type FileSystem } from '../file-system.ts';
-import { splitOrigin } from '../file-systems.ts';
+import {
+  fileAt,
+  type FileRef,
+  type FileStatus,
+  type FileSystem,
+  type Listing,
+} from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
-import { canonical } from '../overwrite.ts';
-
-type Listing = Pick<FileSystem, 'status' | 'list'>;
+import { canonical, isS3, splitOrigin } from '../location.ts';
+import { assertReadable, type Findings } from './readable.ts';
 
 const CONCURRENCY = 8;
+const ERRORS_OF_LAYOUT = ['LISPING_E_INPUT_MISSING', 'LISPING_E_INPUT_IS_DIRECTORY'];
 
-/**
- * Resolves a path, a glob or a comma-separated list by Hadoop's rules. A list may mix local paths
- * and URLs. The `path` of a remote file has no origin, as on Hadoop.
- *
- * @throws The errors of `inputWalk`. A missing input in HDFS is `LISPING_E_HDFS_MISSING`.
- */
+type Files = Pick<FileSystem, 'status' | 'list' | 'read'>;
+
+/** Finds the files of several inputs, and then checks each directory around them once. */
+export class InputFinder {
+  readonly #files: Files;
+  readonly #findingsByOrigin = new Map<string, Findings>();
+
+  constructor(files: Files) {
+    this.#files = files;
+  }
+
+  /**
+   * Resolves a path, a glob or a comma-separated list by Hadoop's rules. A list may mix local paths
+   * and URLs. The `path` of a remote file has no origin, as on Hadoop.
+   *
+   * @throws The errors of `inputWalk`. A missing input in HDFS is `LISPING_E_HDFS_MISSING`.
+   */
+  async find(given: string, options?: WalkOptions): Promise<FileRef[]> {
+    const list = splitPathList(given);
+    const found: FileRef[][] = [];
+    // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
+    for (const location of list.some(isUrl) ? list : [given]) {
+      const [origin] = splitOrigin(location);
+      const findings = this.#findingsByOrigin.get(origin) ?? noFindings();
+      this.#findingsByOrigin.set(origin, findings);
+      try {
+        found.push(await walkInput(this.#files, location, findings, options));
+      } catch (error) {
+        // A commit may have moved the input aside, and a table format has subdirectories.
+        if (ERRORS_OF_LAYOUT.includes(errorCode(error))) await this.assertReadable();
+        throw inFileSystem(location, error);
+      }
+    }
+    return found.flat();
+  }
+
+  /**
+   * Call this after the last `find`, so that it also notices a commit that has begun meanwhile.
+   *
+   * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_TABLE_INCOMPLETE`.
+   */
+  async assertReadable(): Promise<void> {
+    for (const [origin, findings] of this.#findingsByOrigin)
+      await assertReadable(this.#files, origin, findings);
+  }
+}
+
+/** Finds and checks the files of one input with an `InputFinder`. */
 export async function findFiles(
-  files: Listing,
+  files: Files,
   given: string,
   options?: WalkOptions,
 ): Promise<FileRef[]> {
-  const list = splitPathList(given);
-  const found: FileRef[][] = [];
-  // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
-  for (const location of list.some(isUrl) ? list : [given]) {
-    const [origin, pattern] = splitOrigin(location);
-    const known = new Map<string, FileStatus | null>();
-    const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
-    const matches = await runWalk(files, origin, walk, known, assertPlainTable).catch(
-      (error: unknown) => {
-        if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
-          throw error;
-        const { code, message, hint } = error;
-        if (isS3(origin)) throw new LispingError(code, `${message} in ${origin}`, { hint });
-        throw new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, {
-          hint,
-          cause: error,
-        });
-      },
-    );
-    found.push(matches.map(({ path }) => fileAt(origin + path, known.get(path)!)));
-  }
-  return found.flat();
+  const finder = new InputFinder(files);
+  const found = await finder.find(given, options);
+  await finder.assertReadable();
+  return found;
+}
+
+async function walkInput(
+  files: Listing,
+  location: string,
+  findings: Findings,
+  options?: WalkOptions,
+): Promise<FileRef[]> {
+  const [origin, pattern] = splitOrigin(location);
+  const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
+  const matches = await runWalk(files, origin, walk, findings);
+  return matches.map(({ path }) => fileAt(origin + path, findings.statuses.get(path)!));
+}
+
+/** Names the remote file system in the error about a missing input. */
+function inFileSystem(location: string, error: unknown): unknown {
+  const [origin] = splitOrigin(location);
+  if (origin === '' || !isLispingError(error) || error.code !== 'LISPING_E_INPUT_MISSING')
+    return error;
+  const { code, message, hint } = error;
+  if (isS3(origin)) return new LispingError(code, `${message} in ${origin}`, { hint });
+  return new LispingError('LISPING_E_HDFS_MISSING', `${message} in HDFS`, { hint, cause: error });
 }
 
 /** Expands a glob into locations, in Hadoop's order, including hidden files. */
 export async function findPaths(files: Listing, location: string): Promise<string[]> {
   const [origin, pattern] = splitOrigin(location);
-  const paths = await runWalk(files, origin, patternWalk(pattern), new Map());
+  const paths = await runWalk(files, origin, patternWalk(pattern), noFindings());
   return paths.map((path) => origin + path);
 }
 
-/** Returns whether a path or glob would reach the parts in `output`, which need not exist yet. */
+/** Returns whether one path or glob would reach the parts in `output`, which need not exist yet. */
 export async function reachesOutput(given: string, output: string): Promise<boolean> {
   const part = `${canonical(output)}part-00000/`;
   const below = (location: string): string | null => {
@@ -81,17 +133,13 @@ export async function reachesOutput(given: string, output: string): Promise<bool
       return rest ? [{ name: rest.slice(0, rest.indexOf('/')) }] : null;
     },
   };
-  const found = await findFiles(files, given, { recursive: true }).catch((error: unknown) => {
-    if (isLispingError(error)) return [];
-    throw error;
-  });
+  const found = await walkInput(files, given, noFindings(), { recursive: true }).catch(
+    (error: unknown) => {
+      if (isLispingError(error)) return [];
+      throw error;
+    },
+  );
   return found.length > 0;
-}
-
-/** Refers to the version of a file that `status` describes. */
-export function fileAt(location: string, { size, version, blockSize }: FileStatus): FileRef {
-  const [, path] = splitOrigin(location);
-  return { path, location, size, version, ...(blockSize !== undefined && { blockSize }) };
 }
 
 /** @throws `LISPING_E_INPUT_CHANGED` if one of the files was modified, replaced or deleted. */
@@ -102,21 +150,6 @@ export async function assertUnchanged(files: Listing, all: readonly FileRef[]): 
   });
 }
 
-/** Refuses a directory whose hidden files show that its data files are not the rows of its table. */
-function assertPlainTable(location: string, names: readonly string[]): void {
-  const log = names.find((name) => name === '_delta_log' || name === '.hoodie');
-  if (log !== undefined) {
-    const message = `${location} is a ${log === '.hoodie' ? 'Hudi' : 'Delta Lake'} table, whose files can hold deleted rows`;
-    const hint = 'Export the table as plain Parquet, or list its current files in --input.';
-    throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
-  }
-  if (names.includes('_STARTED') && !names.includes('_SUCCESS')) {
-    const message = `${location} is incomplete: it has _STARTED, but no _SUCCESS`;
-    const hint = 'Wait for the job that writes it, or run that job again with --overwrite.';
-    throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
-  }
-}
-
 /** Node decodes an invalid byte in a name as U+FFFD, and cannot find the file by that name. */
 function missing(origin: string, path: string): null {
   if (origin !== '' || !path.includes('\uFFFD')) return null;
@@ -125,12 +158,15 @@ function missing(origin: string, path: string): null {
   });
 }
 
+function noFindings(): Findings {
+  return { statuses: new Map(), listings: new Map() };
+}
+
 async function runWalk<T>(
   files: Listing,
   origin: string,
   walk: Generator<WalkRequest, T, WalkResponse>,
-  known: Map<string, FileStatus | null>,
-  onList?: (location: string, names: readonly string[]) => void,
+  { statuses: known, listings }: Findings,
 ): Promise<T> {
   const respond = async ({ kind, path, ignoreErrors }: WalkRequest): Promise<WalkResponse> => {
     if (kind === 'entry') {
@@ -145,7 +181,7 @@ async function runWalk<T>(
     for (const { name, status } of entries ?? [])
       if (status !== undefined) known.set(`${path === '/' ? '' : path}/${name}`, status);
     const names = entries?.map(({ name }) => name) ?? [];
-    onList?.(origin + path, names);
+    listings.set(path, names);
     return names;
   };
   let step = walk.next(null);

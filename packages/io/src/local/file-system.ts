@@ -1,14 +1,21 @@
 // The local disk as a `FileSystem`. Its calls block, which is faster than Node's thread pool.
-import { randomBytes } from 'node:crypto';
 import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
-import { renameSync, rmSync, statSync } from 'node:fs';
+import { constants, copyFileSync, linkSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { errorCode } from '@lisping/core';
 import { inputChangedError, withReadErrors, withWriteErrors } from '../errors.ts';
-import type { FileRef, FileStatus, FileSystem, RandomAccessFile } from '../file-system.ts';
-import { localCommitter } from './committer.ts';
-import { writeContent } from './file-writer.ts';
+import {
+  contentOf,
+  type Content,
+  type FileRef,
+  type FileStatus,
+  type FileSystem,
+  type RandomAccessFile,
+} from '../file-system.ts';
+import { syncDirectory, writeContent } from './file-writer.ts';
+import { temporaryName } from './owner.ts';
+import { localStaging } from './staging.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -34,21 +41,67 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
     if ((await this.status(file.location))?.version !== file.version) throw inputChangedError(file);
   },
 
-  async create(path, content) {
-    const temporary = join(dirname(path), `.lisping-${randomBytes(8).toString('hex')}`);
-    withWriteErrors(path, () => mkdirSync(dirname(path), { recursive: true }));
-    try {
-      await writeContent(temporary, path, content);
-      withWriteErrors(path, () => renameSync(temporary, path));
-    } finally {
-      rmSync(temporary, { force: true });
-    }
+  create: (path, content) => createThrough(path, content, renameSync),
+
+  async createExclusive(path, bytes) {
+    let isCreated = false;
+    await createThrough(path, contentOf(bytes), (temporary) => {
+      isCreated = linkUnlessTaken(temporary, path);
+    });
+    return isCreated;
   },
 
+  move: async (source, target) =>
+    withWriteErrors(target, () => {
+      renameSync(source, target);
+      syncDirectory(dirname(target));
+      syncDirectory(dirname(source));
+    }),
+
   delete: async (path) =>
-    withWriteErrors(path, () => rmSync(path, { recursive: true, force: true })),
-  committer: (path, overwrite) => localCommitter(localFileSystem, path, overwrite),
+    withWriteErrors(path, () => {
+      rmSync(path, { recursive: true, force: true });
+      syncDirectory(dirname(path));
+    }),
+
+  deleteAtMostOnce: (path) => localFileSystem.delete(path),
+  stage: async (path) => localStaging(localFileSystem, path),
 };
+
+/** Writes a temporary file, to which `install` gives its final name. */
+async function createThrough(
+  path: string,
+  content: Content,
+  install: (temporary: string, path: string) => void,
+): Promise<void> {
+  const directory = dirname(path);
+  const temporary = join(directory, temporaryName());
+  withWriteErrors(path, () => mkdirSync(directory, { recursive: true }));
+  try {
+    await writeContent(temporary, path, content);
+    withWriteErrors(path, () => {
+      install(temporary, path);
+      syncDirectory(directory);
+    });
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+/** Unlike a rename, a link fails if the name is taken. A disk without hard links gets a copy. */
+function linkUnlessTaken(temporary: string, path: string): boolean {
+  try {
+    try {
+      linkSync(temporary, path);
+    } catch {
+      copyFileSync(temporary, path, constants.COPYFILE_EXCL);
+    }
+    return true;
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') return false;
+    throw error;
+  }
+}
 
 /** Describes a local file that this run has written. The job sees it as `path`. */
 export function localFile(location: string, path: string): FileRef {

@@ -1,5 +1,6 @@
 // Writes a file through a buffer, and converts the errors.
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
+import { errorCode } from '@lisping/core';
 import { withWriteErrors } from '../errors.ts';
 import type { Content } from '../file-system.ts';
 
@@ -48,6 +49,23 @@ export async function writeContent(
     file.finish({ sync: true });
   } finally {
     file.close();
+  }
+}
+
+/**
+ * Makes the changes to a directory's entries durable. Tolerates a missing or write-only directory, and
+ * a file system that cannot sync directories.
+ */
+export function syncDirectory(path: string): void {
+  try {
+    const fd = openSync(path, 'r');
+    try {
+      fsyncSync(fd);
+    } finally {
+      closeSync(fd);
+    }
+  } catch (error) {
+    if (!['ENOENT', 'EACCES', 'EPERM', 'EINVAL'].includes(errorCode(error))) throw error;
   }
 }
 

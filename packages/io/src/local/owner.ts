@@ -1,6 +1,7 @@
-// Identifies the owner of a temporary file. Its name contains a host id and a process id, so a later
-// run can tell the leftovers of a crash from files that are in use.
-import { createHash } from 'node:crypto';
+// Identifies the process that owns a temporary file or a lock, so that a later run can tell the
+// leftovers of a crash from files that are in use.
+import { createHash, randomBytes } from 'node:crypto';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { errorCode } from '@lisping/core';
 
@@ -18,4 +19,28 @@ export function isAlive(pid: number): boolean {
 /** A short hash of the host name. On a shared disk, another host's process ids are meaningless. */
 export function hostId(): string {
   return createHash('sha256').update(hostname()).digest('hex').slice(0, 6);
+}
+
+/**
+ * Names the set of processes to which this one's process ids refer. The host name is not enough:
+ * containers and cloned machines can share it.
+ */
+export function pidNamespace(): string {
+  try {
+    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+    return `${boot} ${readlinkSync('/proc/self/ns/pid')}`;
+  } catch {
+    return hostname(); // not Linux
+  }
+}
+
+/** Returns a hidden name of the form `.lisping-HOST-PID-RANDOM`. */
+export function temporaryName(): string {
+  return `.lisping-${hostId()}-${process.pid}-${randomBytes(4).toString('hex')}`;
+}
+
+/** Returns whether a process of this machine got `name` from `temporaryName`, and has ended. */
+export function isAbandoned(name: string): boolean {
+  const [, host, pid] = /^\.lisping-(\w+)-(\d+)-\w+$/.exec(name) ?? [];
+  return host !== undefined && host === hostId() && !isAlive(Number(pid));
 }

@@ -35,8 +35,11 @@ export function connectToThread(channel: FileChannel): FileSystem {
       }
     },
     create: readOnly,
+    createExclusive: readOnly,
+    move: readOnly,
     delete: readOnly,
-    committer: readOnly,
+    deleteAtMostOnce: readOnly,
+    stage: readOnly,
   };
 }
 

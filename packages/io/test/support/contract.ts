@@ -1,4 +1,4 @@
-// The contracts of `FileSystem` and `OutputCommitter`, as tests for every implementation.
+// The contract of `FileSystem`, as tests for every implementation.
 import { compareStrings } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { fileAt, readAll, type Content, type FileSystem } from '../../src/index.ts';
@@ -13,12 +13,12 @@ export const contentOf = (...chunks: string[]): Content =>
     for (const chunk of chunks) yield Buffer.from(chunk);
   };
 
-const failing: Content = async function* () {
+export const failing: Content = async function* () {
   yield Buffer.from('half');
   throw new Error('The source failed');
 };
 
-const hasCode = (code: string): unknown => expect.objectContaining({ code });
+export const hasCode = (code: string): unknown => expect.objectContaining({ code });
 
 /** Returns the text of every file below a directory, including hidden ones. */
 export async function treeOf(files: FileSystem, root: string): Promise<Record<string, string>> {
@@ -96,68 +96,29 @@ export function testFileSystem(withFileSystem: WithFileSystem): void {
     await files.delete(`${root}/a`);
     expect(await treeOf(files, root)).toEqual({ 'ab/c': '' });
   });
-}
 
-/** `claims` are the files that may be visible before the commit. */
-export function testCommitter(withFileSystem: WithFileSystem, claims: string[] = []): void {
-  const it = (name: string, run: Parameters<WithFileSystem>[0]): void =>
-    test(name, () => withFileSystem(run));
-  const OLD = { 'out/_SUCCESS': '', 'out/part-00000': 'old', 'out/part-00001': 'old' };
-  const NEW = { 'out/_SUCCESS': '', 'out/part-00000': 'new', 'out/a=1/b=2/part-00001': 'deep' };
-  const createOld = async (files: FileSystem, root: string): Promise<void> => {
-    for (const [name, text] of Object.entries(OLD))
-      await files.create(`${root}/${name}`, contentOf(text));
-  };
-  const stage = async (files: FileSystem, root: string, overwrite = false) => {
-    const committer = await files.committer(`${root}/out`, overwrite);
-    await committer.setupJob();
-    await Promise.all([
-      committer.commitTask([{ name: 'part-00000', content: contentOf('new') }]),
-      committer.commitTask([{ name: 'a=1/b=2/part-00001', content: contentOf('deep') }]),
-    ]);
-    return committer;
-  };
-
-  it('shows nothing before the commit, and only the output after it', async (files, root) => {
-    const committer = await stage(files, root);
-    expect(Object.keys(await treeOf(files, `${root}/out`))).toEqual(claims);
-    await committer.commitJob();
-    expect(await treeOf(files, root)).toEqual(NEW);
+  it('lets one of several concurrent calls create a file exclusively', async (files, root) => {
+    const texts = ['a', 'b', 'c', 'd'];
+    const create = (text: string): Promise<boolean> =>
+      files.createExclusive(`${root}/x/lock`, Buffer.from(text));
+    const results = await Promise.all(texts.map(create));
+    expect(results.filter(Boolean)).toHaveLength(1);
+    expect(await treeOf(files, root)).toEqual({ 'x/lock': texts[results.indexOf(true)] });
+    await files.deleteAtMostOnce(`${root}/x/lock`);
+    expect(await create('e')).toBe(true);
+    expect(await treeOf(files, root)).toEqual({ 'x/lock': 'e' });
   });
 
-  it('leaves the old output alone when it aborts', async (files, root) => {
-    await createOld(files, root);
-    const committer = await stage(files, root, true);
-    await expect(
-      committer.commitTask([{ name: 'part-00002', content: failing }]),
-    ).rejects.toThrow();
-    await committer.abortJob();
-    await committer.abortJob();
-    expect(await treeOf(files, root)).toEqual(OLD);
-  });
-
-  it('replaces old output as a whole, and only with overwrite', async (files, root) => {
-    await createOld(files, root);
-    await expect(stage(files, root)).rejects.toEqual(hasCode('LISPING_E_OUTPUT_EXISTS'));
-    const committer = await stage(files, root, true);
-    expect(await treeOf(files, root)).toMatchObject(OLD);
-    await committer.commitJob();
-    expect(await treeOf(files, root)).toEqual(NEW);
-    await (await stage(files, root, true)).commitJob();
-    expect(await treeOf(files, root)).toEqual(NEW);
-  });
-
-  it("never replaces a directory that is not a job's output", async (files, root) => {
-    await files.create(`${root}/out/thesis.tex`, contentOf('mine'));
-    await expect(stage(files, root, true)).rejects.toEqual(hasCode('LISPING_E_OUTPUT_EXISTS'));
-    expect(await treeOf(files, root)).toEqual({ 'out/thesis.tex': 'mine' });
-  });
-
-  it('does not replace output that was committed meanwhile', async (files, root) => {
-    const committer = await stage(files, root);
-    await createOld(files, root);
-    await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_EXISTS'));
-    await committer.abortJob();
-    expect(await treeOf(files, root)).toEqual(OLD);
+  it('moves files and directories, under any name', async (files, root) => {
+    for (const name of ['a/b c+%20é/d', 'a/e', 'ab', 'to/x'])
+      await files.create(`${root}/${name}`, contentOf(name));
+    await files.move(`${root}/a`, `${root}/to/0`);
+    await files.move(`${root}/to/x`, `${root}/y=1`);
+    expect(await treeOf(files, root)).toEqual({
+      'to/0/b c+%20é/d': 'a/b c+%20é/d',
+      'to/0/e': 'a/e',
+      ab: 'ab',
+      'y=1': 'to/x',
+    });
   });
 }

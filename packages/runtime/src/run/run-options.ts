@@ -1,8 +1,9 @@
 // The options of `run()`.
 import type { RunProgress } from '@lisping/driver';
+import type { OverwriteOptions } from '@lisping/io';
 
 /** The options of `run()`. */
-export interface RunOptions {
+export interface RunOptions extends OverwriteOptions {
   /**
    * Files, directories, globs or comma-separated lists, local, in HDFS or in S3. `-` reads stdin. Omit it
    * for a job with a `source`. For a program with named inputs, an object gives the paths of each.
@@ -12,12 +13,10 @@ export interface RunOptions {
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /**
-   * The output directory, local, in HDFS or in S3. It must not exist, unless `overwrite` is set. `-` writes the output to
+   * The output directory, local, in HDFS or in S3. It must not exist, unless `overwrite` or `overwritePartitions` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.
    */
   readonly output?: string | undefined;
-  /** Replaces an existing output directory if it holds only job output. [default: false] */
-  readonly overwrite?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. It requires an output directory. */
   readonly compress?: 'gzip' | undefined;
   /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB of input] */

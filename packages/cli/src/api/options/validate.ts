@@ -35,6 +35,12 @@ export function validateRun(job: unknown, options: RunOptions): void {
       'Pass `--output DIR`, or pipe the output through gzip.',
     );
   }
+  if (options.overwritePartitions !== undefined && output === '-') {
+    throw usageError(
+      '--overwrite-partitions requires an output directory',
+      "Pass the table's directory with `--output DIR`.",
+    );
+  }
   if (options.on !== undefined) return validateClusterRun(job, options);
   for (const name of ['secretFile', 'attach', 'reconnectTimeout'] as const) {
     if (options[name] === undefined) continue;
@@ -68,12 +74,6 @@ export function validateSubmit(job: unknown, options: SubmitOptions | undefined)
     });
   }
   validateCall('submit', job, options ?? {}, SUBMIT);
-  if (options?.overwrite === true && options.output?.startsWith('s3://') === false) {
-    throw usageError(
-      'On Hadoop, --overwrite requires an output in S3',
-      `Remove it, and delete the old output first: lisping hdfs rm ${options.output} --recursive`,
-    );
-  }
   if (options?.output !== undefined) return;
   throw usageError(
     'The submit() option "output" is required',

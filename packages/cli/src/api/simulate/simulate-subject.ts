@@ -7,7 +7,7 @@ import {
   committing,
   discardTemporary,
   type FileSystems,
-  type OutputCommitter,
+  OutputCommitter,
   type Part,
 } from '@lisping/io';
 import { processWarnings } from '@lisping/runtime';
@@ -51,7 +51,10 @@ export async function simulateSubject(
     warnings,
   );
   return await withFileSystems(options, async (files) => {
-    const committer = output === undefined ? undefined : await files.committer(output, null);
+    const committer =
+      output === undefined
+        ? undefined
+        : await OutputCommitter.open(files, output, { mode: 'unsupported' });
     try {
       const { outputs, ...reply } = await untilStopped<SimProgress, SimReply>(
         options,

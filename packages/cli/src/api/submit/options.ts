@@ -1,5 +1,6 @@
 // The options of `submit()`.
 import type { RunProgress } from '@lisping/driver';
+import type { OverwriteOptions } from '@lisping/io';
 import type { RunOptions } from '@lisping/runtime';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
@@ -28,6 +29,7 @@ export interface ClusterOptions {
 export interface SubmitOptions
   extends
     ClusterOptions,
+    OverwriteOptions,
     Pick<RunOptions, 'recursive' | 'reduces' | 'splitBytes' | 'parameters' | 'files' | 'strict'> {
   /**
    * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
@@ -35,11 +37,9 @@ export interface SubmitOptions
    */
   readonly input?:
     string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
-  /** The output directory in HDFS or S3. It must not exist, unless `overwrite` is set. */
+  /** The output directory in HDFS or S3. It must not exist, unless `overwrite` or `overwritePartitions` is set. */
   readonly output: string;
-  /** Replaces an output directory in S3 once the job has succeeded. It is an error for HDFS. [default: false] */
-  readonly overwrite?: boolean | undefined;
-  /** Also downloads the output to this local directory, which must not exist. */
+  /** Also downloads the files that the job has written to this local directory, which must not exist. */
   readonly fetch?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;

@@ -74,6 +74,7 @@ export class JobSubmission {
       recursive: options.recursive ?? false,
       output: options.output,
       overwrite: options.overwrite,
+      overwritePartitions: options.overwritePartitions,
       compress: options.compress,
       splitBytes: options.splitBytes ?? null,
       parameters: options.parameters ?? {},
@@ -129,6 +130,11 @@ export class JobSubmission {
         return this.#interrupted(`and killed ${this.application}`, hint);
       }
     }
+  }
+
+  /** Whether Hadoop commits the output, so that the client need not outlive the job. */
+  commitsInPlace(): boolean {
+    return this.#submission?.commitsInPlace() ?? false;
   }
 
   #killFailed(reason: string): LispingError {

@@ -1,6 +1,7 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
 import { describePass, formatCount, plural, type Counters } from '@lisping/core';
 import type { SubmitResult } from '@lisping/hadoop-bridge';
+import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
@@ -25,6 +26,7 @@ export function formatJobSummary(
     '',
     row('Input', inputTotals(result), output),
     row('Output', outputTotals(parts), output),
+    ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
   const indexes = new Set(passes.map(({ index }) => index));
   if (passes.length > 1) {
@@ -47,6 +49,25 @@ export function formatJobSummary(
   return (
     header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output) + lines.join('\n')
   );
+}
+
+function partitionRows(changes: PartitionChanges, output: Output): string[] {
+  const counts = (['added', 'replaced', 'removed', 'kept'] as const).map(
+    (change) => `${formatCount(changes[change])} ${change}`,
+  );
+  // A directory that has lost much of its data is the one to notice, so those come first.
+  const replaced = changes.replacedDirectories.toSorted((a, b) => keptShare(a) - keptShare(b));
+  const rows = replaced.slice(0, MAX_LISTED).map(({ directory, bytesBefore, bytesAfter }) => {
+    const sizes = `${formatBytes(bytesBefore)} → ${formatBytes(bytesAfter)}`;
+    return row('Replaced', [escapeControls(directory), sizes], output);
+  });
+  const unlisted = replaced.length - rows.length;
+  if (unlisted > 0) rows.push(row('Replaced', `${formatCount(unlisted)} more; see --json`, output));
+  return [row('Partitions', counts, output), ...rows];
+}
+
+function keptShare({ bytesBefore, bytesAfter }: ReplacedDirectory): number {
+  return bytesAfter / Math.max(1, bytesBefore);
 }
 
 /** The rounds of a pass in a loop are summed. */

@@ -23,6 +23,7 @@ export function commandOf(jobFile: string, options: RunOptions): string {
     ...flag('recursive', options.recursive),
     ...flag('output', options.output),
     ...flag('overwrite', options.overwrite),
+    ...flag('overwrite-partitions', options.overwritePartitions),
     ...flag('compress', options.compress),
     ...flag('reduces', options.reduces),
     ...flag('split-bytes', options.splitBytes),

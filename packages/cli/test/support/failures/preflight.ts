@@ -49,8 +49,8 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
     expected: {
       exit: 4,
       error: { code: 'LISPING_E_HDFS_EXISTS' },
-      message: /Output directory \/lisping-.*\/out already exists/,
-      hint: /lisping hdfs rm \/lisping-.*\/out --recursive$/,
+      message: /Output directory hdfs:\/\/\/lisping-.*\/out already exists/,
+      hint: /pass `--overwrite`, which deletes/,
       beforeSubmission: true,
     },
     output: 'foreign',
@@ -64,8 +64,8 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
     expected: {
       exit: 4,
       error: { code: 'LISPING_E_HDFS_EXISTS' },
-      message: /Output directory \/lisping-.*\/out already exists/,
-      hint: /^Choose another directory\. .*a job may still be writing/,
+      message: /Output directory hdfs:\/\/\/lisping-.*\/out already exists/,
+      hint: /^It has no _SUCCESS, so a job may still be writing/,
       beforeSubmission: true,
     },
     output: 'foreign',

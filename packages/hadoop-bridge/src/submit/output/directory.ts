@@ -41,7 +41,7 @@ export function permissionFromUmask(umask = '022'): string {
 }
 
 /** Whether this is a directory without _SUCCESS, whose job is still running or has failed. */
-export async function isUnfinished(hdfs: Hdfs, { kind, path }: FileStatus): Promise<boolean> {
+async function isUnfinished(hdfs: Hdfs, { kind, path }: FileStatus): Promise<boolean> {
   return kind === 'directory' && !(await exists(hdfs, childOf(path, '_SUCCESS')));
 }
 

@@ -6,15 +6,17 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
-import { localFileSystem, type FileRef } from '@lisping/io';
+import { localFileSystem, OutputCommitter, type FileRef } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
-import { readParts } from './parts.ts';
+import { findParts, readParts } from './parts.ts';
 
 const here = mkdtempSync(join(tmpdir(), 'lisping-fetch-'));
 afterAll(() => rmSync(here, { recursive: true }));
 
+type Files = Parameters<typeof readParts>[0];
+
 /** A fake HDFS with slow files in /out. Reading the file named `broken` fails. */
-function hdfsWith(names: readonly string[], broken?: string): Parameters<typeof readParts>[0] {
+function hdfsWith(names: readonly string[], broken?: string): Files {
   const status = { kind: 'file', size: 1, version: '1' } as const;
   const read = async function* ({ path }: FileRef): AsyncGenerator<Buffer> {
     for (let chunk = 0; chunk < 20; chunk++) {
@@ -31,20 +33,31 @@ function hdfsWith(names: readonly string[], broken?: string): Parameters<typeof 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
 const outputs = [{ directory: '', count: PARTS.length, format: null }];
 const fetching = async () => ({
-  outputs,
-  fetch: await localFileSystem.committer(join(here, 'out'), null),
+  fetch: await OutputCommitter.open(localFileSystem, join(here, 'out'), { mode: 'unsupported' }),
 });
+
+async function readOutput(
+  files: Files,
+  output: string,
+  options: { fetch: OutputCommitter | null; stop: AbortSignal; compress?: 'gzip' },
+): ReturnType<typeof readParts> {
+  const parts = await findParts(files, output, outputs, options.compress);
+  return await readParts(files, parts, { ...options, output });
+}
 
 test('leaves no files if one part cannot be read', async () => {
   const stop = new AbortController().signal;
-  const failing = readParts(hdfsWith(PARTS, 'part-00004'), '/out', { ...(await fetching()), stop });
+  const failing = readOutput(hdfsWith(PARTS, 'part-00004'), '/out', {
+    ...(await fetching()),
+    stop,
+  });
   await expect(failing).rejects.toMatchObject({ code: 'LISPING_E_HDFS_DENIED' });
   expect(readdirSync(here)).toEqual([]);
 });
 
 test('leaves no files if it is interrupted', async () => {
   const interruption = new AbortController();
-  const fetched = readParts(hdfsWith(PARTS), '/out', {
+  const fetched = readOutput(hdfsWith(PARTS), '/out', {
     ...(await fetching()),
     stop: interruption.signal,
   });
@@ -56,13 +69,13 @@ test('leaves no files if it is interrupted', async () => {
 test('counts the decompressed lines of gzip parts, and rejects plain ones in their place', async () => {
   const names = PARTS.map((name) => `${name}.gz`);
   const stop = new AbortController().signal;
-  const options = { outputs, fetch: null, stop, compress: 'gzip' } as const;
-  const parts = await readParts(hdfsWith(names), '/out', options);
+  const options = { fetch: null, stop, compress: 'gzip' } as const;
+  const parts = await readOutput(hdfsWith(names), '/out', options);
   expect(parts.map(({ name, records }) => [name, records])).toEqual(
     names.map((name) => [name, 20]),
   );
-  await expect(readParts(hdfsWith(PARTS), '/out', options)).rejects.toThrow('overrode');
-  await expect(readParts(hdfsWith(names, names[1]), '/out', options)).rejects.toMatchObject({
+  await expect(readOutput(hdfsWith(PARTS), '/out', options)).rejects.toThrow('overrode');
+  await expect(readOutput(hdfsWith(names, names[1]), '/out', options)).rejects.toMatchObject({
     code: 'LISPING_E_HDFS_DENIED',
   });
 });
@@ -70,7 +83,7 @@ test('counts the decompressed lines of gzip parts, and rejects plain ones in the
 test('rejects compressed parts', async () => {
   const compressed = PARTS.map((name) => `${name}.deflate`);
   const stop = new AbortController().signal;
-  const read = readParts(hdfsWith(compressed), '/out', { outputs, fetch: null, stop });
+  const read = readOutput(hdfsWith(compressed), '/out', { fetch: null, stop });
   await expect(read).rejects.toMatchObject({
     message: expect.stringMatching(/part-00000.deflate/),
   });
@@ -78,7 +91,7 @@ test('rejects compressed parts', async () => {
 
 test('copies every part and writes _SUCCESS', async () => {
   const stop = new AbortController().signal;
-  const parts = await readParts(hdfsWith(PARTS), '/out', { ...(await fetching()), stop });
+  const parts = await readOutput(hdfsWith(PARTS), '/out', { ...(await fetching()), stop });
   expect(parts.map(({ name, records }) => [name, records])).toEqual(
     PARTS.map((name) => [name, 20]),
   );

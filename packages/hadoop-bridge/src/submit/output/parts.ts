@@ -44,26 +44,25 @@ export interface WrittenOutput {
 }
 
 interface ReadPartsOptions {
-  readonly outputs: readonly WrittenOutput[];
-  /** The expected compression of the parts. */
-  readonly compress?: 'gzip' | undefined;
+  /** The URL of the output directory. */
+  readonly output: string;
   /** Receives a copy of the parts. */
   readonly fetch: OutputCommitter | null;
   /** Aborts the download and removes the partial copy. */
   readonly stop: AbortSignal;
 }
 
-/** Reads the parts of a finished job, and returns them in order. `output` is a URL. */
+/** Reads the parts of a finished job, and describes them in the same order. */
 export async function readParts(
   files: Files,
-  output: string,
+  parts: readonly StoredPart[],
   reading: ReadPartsOptions,
 ): Promise<HdfsPart[]> {
   try {
-    return await readAllParts(files, output, reading);
+    return await readAllParts(files, parts, reading);
   } catch (error) {
     throw isLispingError(error) && !UNWRAPPED_CODES.includes(error.code)
-      ? fetchError(error, output)
+      ? fetchError(error, reading.output)
       : error;
   }
 }
@@ -81,16 +80,17 @@ function fetchError(error: LispingError, output: string): LispingError {
   return new LispingError(code, text, { hint, cause: error });
 }
 
-interface StoredPart extends Pick<WrittenOutput, 'format'> {
+export interface StoredPart extends Pick<WrittenOutput, 'format'> {
   readonly name: string;
   readonly file: FileRef;
 }
 
-/** Lists the parts in order, and checks their number and names. `output` is a URL. */
+/** Lists the parts in order, and checks their number and names. `output` is a URL in HDFS. */
 export async function findParts(
   files: Files,
   output: string,
-  { outputs, compress }: Pick<ReadPartsOptions, 'outputs' | 'compress'>,
+  outputs: readonly WrittenOutput[],
+  compress: 'gzip' | undefined,
 ): Promise<StoredPart[]> {
   const parts: StoredPart[] = [];
   for (const { directory, count, format } of outputs) {
@@ -98,7 +98,7 @@ export async function findParts(
     const found = await listParts(files, path, count === null);
     // Tasks that write archives name and compress their files themselves.
     if (count !== null) {
-      assertPartCount(isS3(path) ? path : splitOrigin(path)[1], found.length, count);
+      assertPartCount(splitOrigin(path)[1], found.length, count);
       assertCompression(found, compress);
     }
     const inner = isOutputFormat(format) ? (format.archived ?? format) : format;
@@ -110,11 +110,10 @@ export async function findParts(
 
 async function readAllParts(
   files: Files,
-  output: string,
+  parts: readonly StoredPart[],
   reading: ReadPartsOptions,
 ): Promise<HdfsPart[]> {
-  const { fetch, stop } = reading;
-  const parts = await findParts(files, output, reading);
+  const { output, fetch, stop } = reading;
   const readAll = async (): Promise<HdfsPart[]> => {
     const read = await inParallel(CONCURRENCY, parts, (part, failed) =>
       readPart(files, part, fetch, AbortSignal.any([stop, failed])),
@@ -134,11 +133,10 @@ async function readAllParts(
 
 async function listParts(files: Files, directory: string, recursive: boolean): Promise<FileRef[]> {
   const entries = await files.list(directory);
-  // In S3, a directory without files does not exist.
-  if (entries === null && !isS3(directory))
+  if (entries === null)
     throw new LispingError('LISPING_E_HDFS_MISSING', `${splitOrigin(directory)[1]} was deleted`);
   const found: FileRef[][] = [];
-  for (const { name, status } of entries ?? []) {
+  for (const { name, status } of entries) {
     const location = `${directory}/${name}`;
     if (status?.kind === 'file' && name.startsWith('part-')) found.push([fileAt(location, status)]);
     if (status?.kind === 'directory' && recursive)

@@ -1,0 +1,53 @@
+// Checks that no input lies in a table that Lisping cannot read correctly.
+import { posix } from 'node:path';
+import type { FileStatus, FileSystem } from '../file-system.ts';
+import { inParallel } from '../in-parallel.ts';
+import { ancestorsOf } from '../location.ts';
+import { assertNoCommit, assertNoTableFormat } from '../output/table-checks.ts';
+import { INTENT } from '../output/table.ts';
+
+const CONCURRENCY = 8;
+
+/** What the walks in one file system have found out, by path. */
+export interface Findings {
+  readonly statuses: Map<string, FileStatus | null>;
+  /** The names in each directory that was listed. */
+  readonly listings: Map<string, readonly string[]>;
+}
+
+/**
+ * Checks the directories that the walks have listed, and all those above the paths that they have visited.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_TABLE_INCOMPLETE`.
+ */
+export async function assertReadable(
+  files: Pick<FileSystem, 'status' | 'list' | 'read'>,
+  origin: string,
+  findings: Findings,
+): Promise<void> {
+  await inParallel(CONCURRENCY, [...findings.listings], async ([path, names]) => {
+    await assertNoTableFormat(files, origin + path, 'read', names);
+    if (names.includes(INTENT)) await assertNoCommit(files, origin + path, [''], INTENT);
+  });
+  await inParallel(CONCURRENCY, [...pathsByAncestor(origin, findings)], async (entry) => {
+    const [directory, paths] = entry;
+    await assertNoTableFormat(files, directory, 'read');
+    await assertNoCommit(files, directory, paths, INTENT);
+  });
+}
+
+/** For each directory above a path that no listing has led to, returns those paths, relative to it. */
+function pathsByAncestor(origin: string, { statuses, listings }: Findings): Map<string, string[]> {
+  const result = new Map<string, string[]>();
+  for (const visited of new Set([...statuses.keys(), ...listings.keys()])) {
+    const parent = posix.dirname(visited);
+    if (parent !== visited && listings.has(parent)) continue;
+    const isDirectory = listings.has(visited) || statuses.get(visited)?.kind === 'directory';
+    for (const { directory, path } of ancestorsOf(origin + visited).slice(isDirectory ? 0 : 1)) {
+      const paths = result.get(directory) ?? [];
+      paths.push(path);
+      result.set(directory, paths);
+    }
+  }
+  return result;
+}

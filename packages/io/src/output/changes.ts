@@ -1,0 +1,236 @@
+// Compares the staged files with the existing output, and decides what a commit removes and adds.
+import { compareStrings } from '@lisping/core';
+import type { ListedFile, Listing } from '../file-system.ts';
+import { inParallel } from '../in-parallel.ts';
+import { childOf, isWithin } from '../location.ts';
+import type { Changes } from './journal.ts';
+import { createdMeanwhileError, existsError, listReplaceable } from './overwrite.ts';
+import type { OverwriteMode } from './overwrite.ts';
+import { assertHoldsMembers, columnsError, listPartitions } from './partitions.ts';
+import { partitionKey, partitionOfFile, type OutputLayout } from './partitions.ts';
+import { SUCCESS } from './table.ts';
+import { CONCURRENCY, readDirectory } from './tree.ts';
+
+/** How a run has changed the partitions of its output. */
+export interface PartitionChanges {
+  /** The number of partitions that are new. */
+  readonly added: number;
+  /** The number of partitions whose old rows the run has replaced. */
+  readonly replaced: number;
+  /** The number of partitions that `overwritePartitions: 'all'` has deleted. */
+  readonly removed: number;
+  /** The number of partitions that are unchanged. */
+  readonly kept: number;
+  /** The replaced partitions, and the replaced members of `outputs()` that have none, in order. */
+  readonly replacedDirectories: readonly ReplacedDirectory[];
+}
+
+/** A directory whose files a run has replaced. */
+export interface ReplacedDirectory {
+  /** The path within the output, such as `day=2026-03-02`. */
+  readonly directory: string;
+  /** The size of its old files. */
+  readonly bytesBefore: number;
+  /** The size of its new files. */
+  readonly bytesAfter: number;
+}
+
+/** An output directory, and what a run wants to commit to it. */
+export interface CommitRequest {
+  readonly location: string;
+  readonly mode: OverwriteMode;
+  readonly layouts: readonly OutputLayout[];
+  readonly staged: readonly ListedFile[];
+}
+
+/** The part of an existing output that a commit replaces. */
+interface Replacement {
+  /** The files and directories to remove. */
+  readonly removed: readonly string[];
+  /** The files in those. */
+  readonly oldFiles: readonly ListedFile[];
+  /** The number of partitions outside them. */
+  readonly kept: number;
+}
+
+const NO_REPLACEMENT: Replacement = { removed: [], oldFiles: [], kept: 0 };
+
+/**
+ * The caller holds the table's lock, so that the result stays valid.
+ *
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the mode does not allow the commit.
+ */
+export async function planChanges(
+  files: Listing,
+  request: CommitRequest,
+): Promise<{ changes: Changes; summary: PartitionChanges }> {
+  const replacement = await findReplacement(files, request);
+  const changes = {
+    removed: replacement.removed,
+    added: await findAdded(files, request, replacement.removed),
+    files: [...replacement.oldFiles, ...request.staged].map(({ path }) => path),
+  };
+  return { changes, summary: summarize(request, replacement) };
+}
+
+/** Describes a commit that has created its output directory. */
+export function summarizeCreation(request: CommitRequest): PartitionChanges {
+  return summarize(request, NO_REPLACEMENT);
+}
+
+/** With no staged files, this only checks that the output fits the program. */
+export async function findReplacement(
+  files: Listing,
+  request: CommitRequest,
+): Promise<Replacement> {
+  const { location, mode, layouts } = request;
+  switch (mode) {
+    case 'unsupported':
+    case 'nothing': {
+      const top = await readDirectory(files, location);
+      if (top.files.length > 0 || top.subdirectories.length > 0)
+        throw createdMeanwhileError(location);
+      return NO_REPLACEMENT;
+    }
+    case 'files':
+      return await replaceWhole(files, location, '', 'refuse');
+    case 'all':
+      return await replaceWhole(files, location, '', 'list');
+    case 'written': {
+      await assertHoldsMembers(files, location, layouts);
+      const replacements: Replacement[] = [];
+      for (const layout of layouts) replacements.push(await replaceWritten(files, request, layout));
+      return combine(replacements);
+    }
+  }
+}
+
+async function replaceWritten(
+  files: Listing,
+  request: CommitRequest,
+  layout: OutputLayout,
+): Promise<Replacement> {
+  const { location, layouts, staged } = request;
+  const existing = await listPartitions(files, location, layout);
+  if (layout.partitionBy.length === 0)
+    return await replaceWhole(files, location, layout.directory, 'refuse');
+  const written = sizesByPartition(staged, layouts);
+  const replaced = existing.filter((path) => written.has(partitionKey(path, layouts)));
+  const replacements = await inParallel(CONCURRENCY, replaced, async (partition) => {
+    const oldFiles = await listReplaceable(files, location, partition, 'list');
+    const deeper = oldFiles.find(({ path }) => partitionOfFile(path) !== partition);
+    if (deeper !== undefined) throw columnsError(location, layout, deeper.path);
+    return { removed: [partition], oldFiles, kept: 0 };
+  });
+  return { ...combine(replacements), kept: existing.length - replaced.length };
+}
+
+/** The output directory itself may hold the lock, so only its entries are removed. */
+async function replaceWhole(
+  files: Listing,
+  location: string,
+  directory: string,
+  partitions: 'refuse' | 'list',
+): Promise<Replacement> {
+  const oldFiles = await listReplaceable(files, location, directory, partitions);
+  if (directory !== '') {
+    const status = await files.status(childOf(location, directory));
+    return { removed: status?.kind === 'directory' ? [directory] : [], oldFiles, kept: 0 };
+  }
+  const top = await readDirectory(files, location);
+  const entries = [...top.files.map(({ path }) => path), ...top.subdirectories];
+  return { removed: entries.filter((path) => path !== SUCCESS), oldFiles, kept: 0 };
+}
+
+function combine(replacements: readonly Replacement[]): Replacement {
+  return {
+    removed: replacements.flatMap(({ removed }) => removed),
+    oldFiles: replacements.flatMap(({ oldFiles }) => oldFiles),
+    kept: replacements.reduce((sum, { kept }) => sum + kept, 0),
+  };
+}
+
+/**
+ * Returns the outermost paths of the staged files that are unused once `removed` is gone. It asks the
+ * file system, because an undo deletes these paths, and a disk may ignore the case of names.
+ */
+async function findAdded(
+  files: Listing,
+  { location, staged }: CommitRequest,
+  removed: readonly string[],
+): Promise<string[]> {
+  const gone = new Set(removed);
+  const partitions = new Set(staged.map(({ path }) => partitionOfFile(path)));
+  const added: string[] = [];
+  let unplaced = staged.map(({ path }) => path);
+  for (let depth = 1; unplaced.length > 0; depth++) {
+    const prefixOf = (path: string): string => path.split('/').slice(0, depth).join('/');
+    const inUse = new Set<string>();
+    await inParallel(CONCURRENCY, [...new Set(unplaced.map(prefixOf))], async (path) => {
+      const status = gone.has(path) ? null : await files.status(childOf(location, path));
+      if (status === null) added.push(path);
+      else if (status.kind === 'directory' && !partitions.has(path)) inUse.add(path);
+      else throw nameInUseError(location, path);
+    });
+    const file = unplaced.find((path) => inUse.has(path));
+    if (file !== undefined) throw nameInUseError(location, file);
+    unplaced = unplaced.filter((path) => inUse.has(prefixOf(path)));
+  }
+  return added.sort(compareStrings);
+}
+
+function nameInUseError(location: string, path: string): Error {
+  return existsError(
+    `Cannot write ${path} in ${location}: something else has that name`,
+    'Rename or remove it. On a disk that ignores case, partitions must differ in more than case.',
+  );
+}
+
+function summarize(
+  { layouts, staged }: CommitRequest,
+  { oldFiles, kept }: Replacement,
+): PartitionChanges {
+  const before = sizesByPartition(oldFiles, layouts);
+  const after = sizesByPartition(staged, layouts);
+  const replaced = [...after].flatMap(([key, { directory, bytes }]) => {
+    const old = before.get(key);
+    return old === undefined ? [] : [{ directory, bytesBefore: old.bytes, bytesAfter: bytes }];
+  });
+  const members = layouts
+    .filter(({ directory, partitionBy }) => directory !== '' && partitionBy.length === 0)
+    .filter(({ directory }) => oldFiles.some(({ path }) => isWithin(path, directory)))
+    .map(({ directory }) => ({
+      directory,
+      bytesBefore: sizeOf(oldFiles, directory),
+      bytesAfter: sizeOf(staged, directory),
+    }));
+  return {
+    added: after.size - replaced.length,
+    replaced: replaced.length,
+    removed: before.size - replaced.length,
+    kept,
+    replacedDirectories: [...replaced, ...members].sort((a, b) =>
+      compareStrings(a.directory, b.directory),
+    ),
+  };
+}
+
+function sizeOf(files: readonly ListedFile[], directory: string): number {
+  const inside = files.filter(({ path }) => isWithin(path, directory));
+  return inside.reduce((sum, { size }) => sum + size, 0);
+}
+
+/** Returns the directory and the size of each partition that has files, by its `partitionKey`. */
+function sizesByPartition(
+  files: readonly ListedFile[],
+  layouts: readonly OutputLayout[],
+): Map<string, { directory: string; bytes: number }> {
+  const sizes = new Map<string, { directory: string; bytes: number }>();
+  for (const { path, size } of files) {
+    const directory = partitionOfFile(path);
+    if (directory === null) continue;
+    const key = partitionKey(directory, layouts);
+    sizes.set(key, { directory, bytes: (sizes.get(key)?.bytes ?? 0) + size });
+  }
+  return sizes;
+}

@@ -1,0 +1,210 @@
+// Changes several directories of a table as one transaction, with an undo journal (ADR 55). The caller
+// holds the table's lock. A commit takes these steps:
+//
+//   1. Record the intent.
+//   2. Move `_SUCCESS` into the backup, and then everything that the commit removes or replaces.
+//   3. Create the marker `backed-up`. From now on, all files in the changed paths are new.
+//   4. Publish the staged files.
+//   5. Create the marker `committed`.
+//   6. Delete the backup, create `_SUCCESS`, and delete the intent.
+//
+// Recovery repeats step 6 if `committed` exists, and otherwise restores the backup. It needs no staged
+// file, and can itself be interrupted at any point.
+import { randomBytes } from 'node:crypto';
+import { isLispingError, LispingError } from '@lisping/core';
+import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
+import { inParallel } from '../in-parallel.ts';
+import { childOf } from '../location.ts';
+import type { TableLock } from './lock.ts';
+import { COMMIT_PREFIX, INTENT, readRecord, repairCommand, SUCCESS } from './table.ts';
+import { CONCURRENCY, listFiles } from './tree.ts';
+
+/** The changes to an output directory. All paths are relative to it, and exclude its `_SUCCESS`. */
+export interface Changes {
+  /** The files and directories to remove, including those that are replaced. */
+  readonly removed: readonly string[];
+  /** The files and directories to publish. Once `removed` is gone, they are unused, and their parents exist. */
+  readonly added: readonly string[];
+  /** Every old and new file in those. */
+  readonly files: readonly string[];
+}
+
+interface Intent extends Changes {
+  readonly id: string;
+  /** The path of the output directory within the table. */
+  readonly output: string;
+}
+
+/** What recovery has done about an interrupted commit. */
+export type Recovery = 'completed' | 'undone' | 'nothing';
+
+export class Journal {
+  readonly #files: FileSystem;
+  readonly #table: string;
+  readonly #repairCommand: string;
+
+  constructor(files: FileSystem, table: string, nameNode?: string) {
+    this.#files = files;
+    this.#table = table;
+    this.#repairCommand = repairCommand(table, { nameNode });
+  }
+
+  /**
+   * Applies `changes` to the directory `output` of the table. After a failure, it recovers at once.
+   *
+   * @throws The error of the file system if the commit was undone, or `LISPING_E_TABLE_INCOMPLETE` if
+   * the recovery has failed too.
+   */
+  async commit(
+    output: string,
+    changes: Changes,
+    staging: StagingArea,
+    lock: TableLock,
+  ): Promise<void> {
+    const intent = { id: randomBytes(6).toString('hex'), output, ...changes };
+    let isCommitted = false;
+    try {
+      await this.#files.create(childOf(this.#table, INTENT), contentOf(JSON.stringify(intent)));
+      await this.#backUp(intent);
+      await lock.assertHeld();
+      await inParallel(CONCURRENCY, intent.added, (path) => staging.publish(path));
+      await lock.assertHeld();
+      await this.#mark(intent, 'committed');
+      isCommitted = true;
+      await this.#complete(intent);
+    } catch (error) {
+      // A request to publish that has timed out must not take effect after the undo.
+      await staging.discard();
+      const recovery = await lock
+        .assertHeld()
+        .then(() => this.recover())
+        .catch((cause: unknown) => {
+          throw this.#incompleteError(error, cause);
+        });
+      if (!isCommitted && recovery !== 'completed') throw error;
+    }
+  }
+
+  /** Completes or undoes an interrupted commit, if there is one. */
+  async recover(): Promise<Recovery> {
+    const intent = await this.#readIntent();
+    if (intent === null) return 'nothing';
+    if (await this.#isMarked(intent, 'committed')) {
+      await this.#complete(intent);
+      return 'completed';
+    }
+    await this.#undo(intent);
+    return 'undone';
+  }
+
+  async #backUp(intent: Intent): Promise<void> {
+    // This creates the backup's directory. Recovery deletes it, so that a late move fails.
+    await this.#mark(intent, 'backup/started');
+    await this.#moveIfExists(this.#inOutput(intent, SUCCESS), this.#backupOf(intent, 'success'));
+    await inParallel(CONCURRENCY, [...intent.removed.entries()], ([index, path]) =>
+      this.#files.move(this.#inOutput(intent, path), this.#backupOf(intent, index)),
+    );
+    await this.#mark(intent, 'backed-up');
+  }
+
+  async #complete(intent: Intent): Promise<void> {
+    await this.#files.delete(this.#inCommit(intent, 'backup'));
+    await this.#files.create(this.#inOutput(intent, SUCCESS), contentOf(''));
+    await this.#end(intent);
+  }
+
+  async #undo(intent: Intent): Promise<void> {
+    await this.#assertNoOtherFiles(intent);
+    if (await this.#isMarked(intent, 'backed-up')) {
+      await inParallel(CONCURRENCY, intent.added, (path) =>
+        this.#files.delete(this.#inOutput(intent, path)),
+      );
+      // Old files are about to return, and a second recovery must not take them for new ones.
+      await this.#files.delete(this.#inCommit(intent, 'backed-up'));
+    }
+    await inParallel(CONCURRENCY, [...intent.removed.entries()], ([index, path]) =>
+      this.#moveIfExists(this.#backupOf(intent, index), this.#inOutput(intent, path)),
+    );
+    await this.#moveIfExists(this.#backupOf(intent, 'success'), this.#inOutput(intent, SUCCESS));
+    await this.#end(intent);
+  }
+
+  /** The markers go last, since an intent without them would be undone. */
+  async #end(intent: Intent): Promise<void> {
+    await this.#files.delete(childOf(this.#table, INTENT));
+    await this.#files.delete(this.#inCommit(intent, ''));
+  }
+
+  /** Other programs ignore the lock, and may have written to the table since the crash. */
+  async #assertNoOtherFiles(intent: Intent): Promise<void> {
+    const known = new Set(intent.files);
+    const paths = new Set([...intent.removed, ...intent.added]);
+    const directories = [...paths].filter((path) => !known.has(path));
+    const found = await listFiles(this.#files, this.#inOutput(intent, ''), directories);
+    const other = found.find(({ path }) => !known.has(path));
+    if (other === undefined) return;
+    const message = `Cannot undo the interrupted commit to ${this.#table}: another program has since written ${this.#inOutput(intent, other.path)}`;
+    throw new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
+      hint: `Move that program's files out of the table, and run ${this.#repairCommand}, which restores the old files.`,
+    });
+  }
+
+  async #readIntent(): Promise<Intent | null> {
+    const location = childOf(this.#table, INTENT);
+    const record = await readRecord(this.#files, location);
+    if (record === null) return null;
+    const { id, output, removed, added, files } = record;
+    const isValid = isRelative(id) && (output === '' || isRelative(output));
+    if (isValid && arePaths(removed) && arePaths(added) && arePaths(files))
+      return { id, output, removed, added, files };
+    throw new LispingError('LISPING_E_TABLE_INCOMPLETE', `${location} is corrupt`, {
+      hint: `Check the table by hand, and then delete that file. The files that the commit has replaced are in ${childOf(this.#table, COMMIT_PREFIX)}*/backup.`,
+    });
+  }
+
+  #incompleteError(error: unknown, cause: unknown): unknown {
+    if (!isLispingError(error) || !isLispingError(cause)) return error;
+    if (cause.code === 'LISPING_E_OUTPUT_TAKEN') return cause;
+    const message = `The commit to ${this.#table} was interrupted: ${error.message}`;
+    return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
+      hint: `No data is lost. Fix the cause, and run the job again. To only make the table readable, run ${this.#repairCommand}.`,
+      cause,
+    });
+  }
+
+  async #mark(intent: Intent, marker: Marker): Promise<void> {
+    await this.#files.create(this.#inCommit(intent, marker), contentOf(''));
+  }
+
+  async #isMarked(intent: Intent, marker: Marker): Promise<boolean> {
+    return (await this.#files.status(this.#inCommit(intent, marker))) !== null;
+  }
+
+  async #moveIfExists(source: string, target: string): Promise<void> {
+    if ((await this.#files.status(source)) !== null) await this.#files.move(source, target);
+  }
+
+  #inOutput({ output }: Intent, path: string): string {
+    return childOf(this.#table, childOf(output, path));
+  }
+
+  #inCommit({ id }: Intent, path: string): string {
+    return childOf(this.#table, childOf(COMMIT_PREFIX + id, path));
+  }
+
+  /** A backup is named after its index in `removed`, so that no reader takes it for a partition. */
+  #backupOf(intent: Intent, index: number | 'success'): string {
+    return this.#inCommit(intent, `backup/${index}`);
+  }
+}
+
+type Marker = 'backup/started' | 'backed-up' | 'committed';
+
+/** Recovery deletes what the intent names, so no path in it may lead out of the table. */
+function isRelative(path: unknown): path is string {
+  return typeof path === 'string' && path.split('/').every((name) => !/^\.{0,2}$/.test(name));
+}
+
+function arePaths(paths: unknown): paths is string[] {
+  return Array.isArray(paths) && paths.every(isRelative);
+}

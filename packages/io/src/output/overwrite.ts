@@ -1,0 +1,179 @@
+// The rules for an output directory that exists already, on any file system.
+import { LispingError } from '@lisping/core';
+import type { ListedFile, Listing } from '../file-system.ts';
+import { canonical, childOf } from '../location.ts';
+import { assertNoTableFormat, unfinishedCommitError } from './table-checks.ts';
+import { INTENT, isInternal, isPartition, LOCK, nameOf, SUCCESS } from './table.ts';
+import { readDirectory, walkTree, type Directory } from './tree.ts';
+
+/**
+ * What a commit may replace:
+ *
+ * - `unsupported`: nothing, and the command has no flag for it that a hint could suggest;
+ * - `nothing`: the output must not exist;
+ * - `files`: all of an output that has no partitions;
+ * - `written`: the partitions that get rows, and each output without partitions;
+ * - `all`: everything.
+ */
+export type OverwriteMode = 'unsupported' | 'nothing' | 'files' | 'written' | 'all';
+
+/** The options of `run()` and `submit()` for an output that exists. */
+export interface OverwriteOptions {
+  /**
+   * Replaces an existing output directory once the job has succeeded. The directory must hold only job
+   * output, and no partitions. [default: false]
+   */
+  readonly overwrite?: boolean | undefined;
+  /**
+   * Writes into a partitioned table, which may exist. `written` adds or replaces each partition that gets
+   * rows, and keeps the others. It never appends to a partition, and it replaces an output without
+   * partitions whole. `all` replaces the whole table. Either takes precedence over `overwrite`.
+   */
+  readonly overwritePartitions?: 'written' | 'all' | undefined;
+}
+
+export function overwriteModeOf(options: OverwriteOptions): OverwriteMode {
+  return options.overwritePartitions ?? (options.overwrite === true ? 'files' : 'nothing');
+}
+
+/** The data files of Lisping, Hadoop, Spark and Hive. */
+const PART = /^(part-([mr]-)?\d{5,}(-[\da-f-]{36}\S*|(\.\w+)*)|\d{6}_\d+(_copy_\d+)?(\.\w+)*)$/;
+/** The files that they write beside those. */
+const METADATA = /^(_SUCCESS|_metadata|_common_metadata|\..+\.crc|.+_\$folder\$)$/;
+const HADOOP_DIRECTORY = /^(_temporary|_logs)$/;
+
+const PARTITIONS_HINT =
+  'Pass `--overwrite-partitions written` to add or replace only the partitions that this run writes rows to. A replaced partition loses its old rows: nothing is appended. To delete every old partition instead, pass `--overwrite-partitions all`.';
+
+export function isPart(path: string): boolean {
+  return PART.test(nameOf(path));
+}
+
+/**
+ * Checks as much as is known before the job file is loaded.
+ *
+ * @throws `LISPING_E_OUTPUT_EXISTS` if `mode` does not allow a commit to `location`.
+ */
+export async function assertWritable(
+  files: Listing,
+  location: string,
+  mode: OverwriteMode,
+): Promise<void> {
+  const status = await files.status(location);
+  if (status === null) return;
+  if (status.kind !== 'directory')
+    throw existsError(
+      `Output path ${location} exists and is not a directory`,
+      'Choose another path.',
+    );
+  if (mode === 'written') return;
+  if (mode === 'files' || mode === 'all') {
+    await listReplaceable(files, location, '', mode === 'all' ? 'skip' : 'refuse');
+    return;
+  }
+  const top = await readDirectory(files, location);
+  // An undone commit in S3 can leave its temporary files, and nothing else.
+  if (top.names.length > 0 && top.names.every(isInternal)) return;
+  const hint = mode === 'nothing' ? await overwriteHint(files, location, top) : undefined;
+  throw existsError(`Output directory ${location} already exists`, hint);
+}
+
+async function overwriteHint(files: Listing, location: string, top: Directory): Promise<string> {
+  const isComplete = top.names.includes(SUCCESS);
+  let hasPartitions = false;
+  await walkTree(files, location, [''], ({ subdirectories }) => {
+    hasPartitions ||= subdirectories.some((path) => isPartition(nameOf(path)));
+    return isComplete && !hasPartitions ? subdirectories : [];
+  });
+  if (hasPartitions) return PARTITIONS_HINT;
+  const hint = 'Choose another directory, or pass `--overwrite`, which deletes the old files.';
+  return isComplete ? hint : `It has no _SUCCESS, so a job may still be writing to it. ${hint}`;
+}
+
+/**
+ * Lists the files in the directory `top` of an output, which a commit is to replace whole. A partition
+ * may hold any files. All others must be job output, so that a mistyped path deletes nothing.
+ *
+ * @param partitions - Whether to refuse the partitions below `top`, to list them, or to skip them.
+ * @throws `LISPING_E_OUTPUT_EXISTS`, or the errors of `assertNotNested`.
+ */
+export async function listReplaceable(
+  files: Listing,
+  location: string,
+  top: string,
+  partitions: 'refuse' | 'list' | 'skip',
+): Promise<ListedFile[]> {
+  const found: (readonly ListedFile[])[] = [];
+  await walkTree(files, location, [top], async (directory) => {
+    await assertNotNested(files, location, directory);
+    found.push(directory.files);
+    const names = directory.path.split('/');
+    if (names.some((name) => isPartition(name) || HADOOP_DIRECTORY.test(name)))
+      return directory.subdirectories;
+    const partition = directory.subdirectories.find((path) => isPartition(nameOf(path)));
+    if (partition !== undefined && partitions === 'refuse') {
+      const message = `Cannot overwrite ${location}: it holds partitions, such as ${partition}`;
+      throw existsError(message, PARTITIONS_HINT);
+    }
+    assertJobOutput(location, directory, directory.path === top);
+    return directory.subdirectories.filter(
+      (path) => partitions === 'list' || !isPartition(nameOf(path)),
+    );
+  });
+  return found.flat();
+}
+
+/**
+ * Other subdirectories than partitions belong to the output only if it has a `_SUCCESS` and they have
+ * none. Otherwise, a directory that holds the outputs of several runs could be deleted.
+ */
+function assertJobOutput(location: string, directory: Directory, isTop: boolean): void {
+  const refuse = (reason: string): never => {
+    const hint = 'Choose another output directory, or delete this one manually.';
+    throw existsError(`Cannot overwrite ${location}: ${reason}`, hint);
+  };
+  const other = directory.files.find(({ path }) => !isPart(path) && !METADATA.test(nameOf(path)));
+  if (other !== undefined) refuse(`it contains ${other.path}, which is not job output`);
+  const isComplete = directory.names.includes(SUCCESS);
+  if (isComplete && !isTop) refuse(`it contains ${directory.path}, the output of another run`);
+  const member = directory.subdirectories.find(
+    (path) => !isPartition(nameOf(path)) && !HADOOP_DIRECTORY.test(nameOf(path)),
+  );
+  if (member !== undefined && isTop && !isComplete)
+    refuse(`it contains the directory ${member}, and no _SUCCESS shows that one run wrote it all`);
+}
+
+/**
+ * Checks a directory of an output that a commit may change.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT`, or `LISPING_E_TABLE_INCOMPLETE` if it has a commit of its own.
+ */
+export async function assertNotNested(
+  files: Listing,
+  location: string,
+  { path, names }: Directory,
+): Promise<void> {
+  const directory = childOf(location, path);
+  await assertNoTableFormat(files, directory, 'write', names);
+  if (path !== '' && (names.includes(LOCK) || names.includes(INTENT)))
+    throw unfinishedCommitError(directory);
+}
+
+/** @throws `LISPING_E_FILE` if replacing the directory `output` would delete one of `locations`. */
+export function assertOutputExcludes(output: string, locations: readonly string[]): void {
+  const target = canonical(output);
+  const inside = locations.find((location) => canonical(location).startsWith(target));
+  if (inside === undefined) return;
+  const message = `Overwriting ${output} would delete ${inside}, which is inside it`;
+  throw new LispingError('LISPING_E_FILE', message, { hint: 'Choose another output directory.' });
+}
+
+export function createdMeanwhileError(location: string): LispingError {
+  return existsError(
+    `Output directory ${location} was created by another process while the job was running`,
+  );
+}
+
+export function existsError(message: string, hint?: string): LispingError {
+  return new LispingError('LISPING_E_OUTPUT_EXISTS', message, { hint });
+}

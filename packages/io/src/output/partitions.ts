@@ -1,0 +1,127 @@
+// Finds the partitions of an existing table, whichever program wrote it, and checks their columns.
+import { isHidden, type LispingError, type PartitionColumn } from '@lisping/core';
+import { normalizePartitionName, parsePartitionName } from '@lisping/formats/partitions';
+import type { Listing } from '../file-system.ts';
+import { isWithin } from '../location.ts';
+import { assertNotNested, existsError, isPart } from './overwrite.ts';
+import { isPartition, nameOf } from './table.ts';
+import { readDirectory, walkTree, type Directory } from './tree.ts';
+
+/** One output of a program: its only one, or a member of `outputs()`. */
+export interface OutputLayout {
+  /** Relative to the output directory of the run. */
+  readonly directory: string;
+  /** Empty if the output has no partitions. */
+  readonly partitionBy: readonly PartitionColumn[];
+}
+
+/** Returns the path of the innermost partition that holds a file, or null if there is none. */
+export function partitionOfFile(path: string): string | null {
+  const directories = path.split('/').slice(0, -1);
+  const depth = directories.findLastIndex(isPartition) + 1;
+  return depth === 0 ? null : directories.slice(0, depth).join('/');
+}
+
+/** Returns one text for all spellings of a partition's path, such as `month=3` and `month=03`. */
+export function partitionKey(path: string, layouts: readonly OutputLayout[]): string {
+  const layout = layouts.find(({ directory }) => isWithin(path, directory));
+  return path
+    .split('/')
+    .map((name) => normalizePartitionName(name, layout?.partitionBy ?? []))
+    .join('/');
+}
+
+/**
+ * Lists the innermost partitions of an output, without looking into each of them.
+ *
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns than `layout`.
+ */
+export async function listPartitions(
+  files: Listing,
+  location: string,
+  layout: OutputLayout,
+): Promise<string[]> {
+  let level = [layout.directory];
+  for (const depth of layout.partitionBy.keys()) {
+    const next: string[][] = [];
+    await walkTree(files, location, level, async (directory) => {
+      await assertNotNested(files, location, directory);
+      assertColumn(location, layout, directory, depth);
+      next.push(partitionsIn(directory));
+      return [];
+    });
+    level = next.flat().sort();
+  }
+  // The first partition that has data shows whether the table has further columns.
+  for (const path of level) {
+    const directory = await readDirectory(files, location, path);
+    assertColumn(location, layout, directory, layout.partitionBy.length);
+    if (visibleEntries(directory).length > 0) break;
+  }
+  return layout.partitionBy.length === 0 ? [] : level;
+}
+
+/**
+ * Checks the directories above the members of `outputs()`.
+ *
+ * @throws `LISPING_E_OUTPUT_EXISTS` if one of them is itself a table.
+ */
+export async function assertHoldsMembers(
+  files: Listing,
+  location: string,
+  layouts: readonly OutputLayout[],
+): Promise<void> {
+  const parents = layouts.flatMap(({ directory }) => {
+    const names = directory.split('/').filter((name) => name !== '');
+    return names.map((_, depth) => names.slice(0, depth).join('/'));
+  });
+  await walkTree(files, location, [...new Set(parents)], async (directory) => {
+    await assertNotNested(files, location, directory);
+    const [data] = [...partitionsIn(directory), ...partsIn(directory)];
+    if (data === undefined) return [];
+    const message = `${location} holds ${data}, but the program writes a directory for each member of outputs()`;
+    throw existsError(message, 'Choose another output directory.');
+  });
+}
+
+/**
+ * Checks that `directory`, which is `depth` partitions below the top of its output, is divided by the
+ * next column of `layout`, or by none if there is no next.
+ */
+function assertColumn(
+  location: string,
+  layout: OutputLayout,
+  directory: Directory,
+  depth: number,
+): void {
+  const expected = layout.partitionBy[depth]?.name;
+  const partitions = partitionsIn(directory);
+  const misfits = partitions.filter(
+    (path) => parsePartitionName(nameOf(path))?.column !== expected,
+  );
+  if (expected !== undefined)
+    misfits.push(...(partitions.length > 0 ? partsIn(directory) : visibleEntries(directory)));
+  if (misfits[0] !== undefined) throw columnsError(location, layout, misfits[0]);
+}
+
+export function columnsError(location: string, layout: OutputLayout, found: string): LispingError {
+  const columns = layout.partitionBy.map(({ name }) => name).join(', ');
+  const written = columns === '' ? 'has no partitionBy' : `is partitioned by ${columns}`;
+  return existsError(
+    `The partition columns differ: the output ${written}, but ${location} holds ${found}`,
+    "Give partitionBy the table's columns, in the same order, or choose another directory. To delete the table and start a new one, pass `--overwrite-partitions all`.",
+  );
+}
+
+function partitionsIn({ subdirectories }: Directory): string[] {
+  return subdirectories.filter((path) => isPartition(nameOf(path)));
+}
+
+function partsIn({ files }: Directory): string[] {
+  return files.map(({ path }) => path).filter(isPart);
+}
+
+function visibleEntries({ files, subdirectories }: Directory): string[] {
+  const withData = files.filter(({ size }) => size > 0).map(({ path }) => path);
+  return [...withData, ...subdirectories].filter((path) => !isHidden(path));
+}

@@ -1,0 +1,86 @@
+// Finds the table to which an output belongs, and names the files that a commit keeps in it:
+//
+//   _lisping.lock         the process that may change the table (lock.ts)
+//   _lisping.intent       the changes of a commit that has not ended (journal.ts)
+//   _lisping.commit-ID/   how far that commit has come, and the files that it replaces
+//
+// Hadoop, Hive and Spark skip these names. None of them outlasts the commit.
+import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
+import { parsePartitionName } from '@lisping/formats/partitions';
+import { fileAt, readAll, type FileSystem } from '../file-system.ts';
+import { ancestorsOf, isS3 } from '../location.ts';
+
+export const SUCCESS = '_SUCCESS';
+export const LOCK = '_lisping.lock';
+export const INTENT = '_lisping.intent';
+export const COMMIT_PREFIX = '_lisping.commit-';
+
+/** An output directory, as a part of a table. An output without partitions is a table of its own. */
+export interface TableOutput {
+  /** The location of the table. */
+  readonly table: string;
+  /** The path of the output within it: '', or partitions such as `year=2026/month=3`. */
+  readonly output: string;
+}
+
+/** Commits to `sales` and to `sales/day=1` change the same files, so they belong to one table. */
+export function tableOf(location: string): TableOutput {
+  const table = ancestorsOf(location).find(({ directory }) => !isPartition(nameOf(directory)));
+  if (table === undefined || table.path === '') return { table: location, output: '' };
+  return { table: table.directory, output: table.path };
+}
+
+/** Returns whether a directory with this name is a partition. */
+export function isPartition(name: string): boolean {
+  return !name.startsWith('.') && parsePartitionName(name) !== null;
+}
+
+/** Returns the last name of a path. */
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+/** Returns whether a name is that of a commit's file, or of a workspace or temporary file. */
+export function isInternal(name: string): boolean {
+  return /^(_lisping\.|\.lisping-)[^=]*$/.test(name);
+}
+
+/**
+ * Reads a JSON object that another process may replace or delete at any time. Returns null if the file
+ * does not exist, and an empty object if it is malformed.
+ */
+export async function readRecord(
+  files: Pick<FileSystem, 'status' | 'read'>,
+  location: string,
+): Promise<Readonly<Record<string, unknown>> | null> {
+  for (;;) {
+    const status = await files.status(location);
+    if (status === null) return null;
+    try {
+      const bytes = await readAll(files, fileAt(location, status));
+      const record = parseJson(Buffer.from(bytes).toString());
+      return typeof record === 'object' ? { ...record } : {};
+    } catch (error) {
+      if (errorCode(error) !== 'LISPING_E_INPUT_CHANGED') throw error;
+      if ((await files.status(location))?.version === status.version) throw error;
+    }
+  }
+}
+
+/** The flags of `lisping repair`. */
+export interface RepairFlags {
+  /** The ids of lock owners that the user has declared dead. */
+  readonly takeOver?: readonly string[] | undefined;
+  /** The NameNode of a table in HDFS, if the user has named it. */
+  readonly nameNode?: string | undefined;
+}
+
+/** Returns the command that repairs a table, in backticks. */
+export function repairCommand(
+  table: string,
+  { takeOver = [], nameNode }: RepairFlags = {},
+): string {
+  const words = ['lisping', 'repair', table, ...takeOver.flatMap((id) => ['--take-over', id])];
+  if (nameNode !== undefined && isUrl(table) && !isS3(table)) words.push('--namenode', nameNode);
+  return `\`${words.map(shellQuote).join(' ')}\``;
+}

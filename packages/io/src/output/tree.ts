@@ -1,0 +1,62 @@
+// Lists a directory tree, one level at a time. It leaves out the files of commits and workspaces.
+import type { ListedFile, Listing } from '../file-system.ts';
+import { inParallel } from '../in-parallel.ts';
+import { childOf } from '../location.ts';
+import { isInternal } from './table.ts';
+
+/** The number of file operations in flight. */
+export const CONCURRENCY = 16;
+
+export interface Directory {
+  /** Relative to the top of the tree, like the paths of its entries. */
+  readonly path: string;
+  /** The names of all entries, including the internal ones. */
+  readonly names: readonly string[];
+  readonly files: readonly ListedFile[];
+  readonly subdirectories: readonly string[];
+}
+
+/** Lists the directory `path` below `top`. A missing directory is empty. */
+export async function readDirectory(files: Listing, top: string, path = ''): Promise<Directory> {
+  const entries = (await files.list(childOf(top, path))) ?? [];
+  const found: ListedFile[] = [];
+  const subdirectories: string[] = [];
+  for (const entry of entries.filter(({ name }) => !isInternal(name))) {
+    const inner = childOf(path, entry.name);
+    const status = entry.status ?? (await files.status(childOf(top, inner)));
+    if (status === null) continue; // a broken link, or a concurrent commit has moved it
+    if (status.kind === 'directory') subdirectories.push(inner);
+    else found.push({ path: inner, size: status.size });
+  }
+  return { path, names: entries.map(({ name }) => name), files: found, subdirectories };
+}
+
+/** Lists the directories `paths` below `top`, and then those that `visit` returns for each. */
+export async function walkTree(
+  files: Listing,
+  top: string,
+  paths: readonly string[],
+  visit: (directory: Directory) => readonly string[] | Promise<readonly string[]>,
+): Promise<void> {
+  let level = paths;
+  while (level.length > 0) {
+    const next = await inParallel(CONCURRENCY, level, async (path) =>
+      visit(await readDirectory(files, top, path)),
+    );
+    level = next.flat();
+  }
+}
+
+/** Lists the files in the directories `paths` below `top`, to any depth and in any order. */
+export async function listFiles(
+  files: Listing,
+  top: string,
+  paths: readonly string[] = [''],
+): Promise<ListedFile[]> {
+  const found: (readonly ListedFile[])[] = [];
+  await walkTree(files, top, paths, (directory) => {
+    found.push(directory.files);
+    return directory.subdirectories;
+  });
+  return found.flat();
+}

@@ -1,0 +1,202 @@
+// Runs the real committer in two processes that race, crash and lose responses. fast-check's scheduler
+// chooses the order of their file operations. `FC_RUNS=20000` runs more cases.
+import { isLispingError } from '@lisping/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { repairTable, type FileSystem } from '../src/index.ts';
+import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
+import type { Processes } from '../src/output/lock.ts';
+import { commit, createTree, partitionedBy, replacing } from './support/committer-contract.ts';
+import type { Tree } from './support/committer-contract.ts';
+import { treeOf } from './support/contract.ts';
+import { FaultyProcess, type Faults } from './support/faulty-process.ts';
+
+const TABLE = `${MEMORY}/table`;
+const RUNS = Number(process.env['FC_RUNS'] ?? 300);
+const NO_FAULTS: Faults = { crash: null, lost: [] };
+
+/** A run that writes two files for each of its days. `partition` names its first day in `--output`. */
+interface Writer {
+  readonly kind: 'written' | 'all' | 'partition';
+  readonly days: readonly number[];
+  readonly faults: Faults;
+}
+
+/** A bug in the commit, as a change to what its file operations do. */
+type PlantedFault = (files: FileSystem) => Partial<FileSystem>;
+
+function faultsWithin(operations: number): fc.Arbitrary<Faults> {
+  const at = fc.noBias(fc.nat(operations));
+  return fc.record({
+    crash: fc.option(fc.record({ at, when: fc.constantFrom('before', 'after') }), { freq: 3 }),
+    lost: fc.array(fc.record({ at, then: fc.constantFrom('fail', 'repeat') }), { maxLength: 3 }),
+  });
+}
+
+const writers: fc.Arbitrary<Writer> = fc.record({
+  kind: fc.constantFrom('written', 'written', 'all', 'partition'),
+  days: fc.subarray([1, 2, 3], { minLength: 1 }),
+  faults: faultsWithin(130),
+});
+
+const scenarios = fc.record({
+  hasRename: fc.boolean(),
+  oldDays: fc.subarray([1, 2]),
+  writers: fc.tuple(writers, writers),
+  repairFaults: faultsWithin(50),
+  scheduler: fc.scheduler(),
+});
+type Scenario = typeof scenarios extends fc.Arbitrary<infer T> ? T : never;
+
+/** All writers use the name part-00000, so that a new file can hide an old one. */
+function filesOf(writer: string, days: readonly number[]): Tree {
+  const names = ['part-00000', `part-00001.${writer}`];
+  return Object.fromEntries(
+    days.flatMap((day) => names.map((name) => [`day=${day}/${name}`, writer])),
+  );
+}
+
+/** The model of one whole commit. */
+function apply(table: Tree, name: string, { kind, days }: Writer): Tree {
+  const written = kind === 'partition' ? days.slice(0, 1) : days;
+  const kept = Object.entries(kind === 'all' ? {} : table).filter(
+    ([path]) => !written.some((day) => path.startsWith(`day=${day}/`)),
+  );
+  return { ...Object.fromEntries(kept), ...filesOf(name, written) };
+}
+
+/** Returns the result of each serial order of some commits, and the names of those commits. */
+function serialResults(scenario: Scenario): { order: string[]; table: Tree }[] {
+  const byName = { a: scenario.writers[0], b: scenario.writers[1] };
+  const orders: ('a' | 'b')[][] = [[], ['a'], ['b'], ['a', 'b'], ['b', 'a']];
+  return orders.map((order) => ({
+    order,
+    table: order.reduce(
+      (table, name) => apply(table, name, byName[name]),
+      filesOf('old', scenario.oldDays),
+    ),
+  }));
+}
+
+function write(files: FileSystem, processes: Processes, name: string, { kind, days }: Writer) {
+  if (kind !== 'partition') {
+    const options = { mode: kind, layouts: partitionedBy('day'), processes };
+    return commit(files, TABLE, filesOf(name, days), options);
+  }
+  const parts = { 'part-00000': name, [`part-00001.${name}`]: name };
+  return commit(files, `${TABLE}/day=${days[0]}`, parts, { mode: 'files', processes });
+}
+
+function dataOf(tree: Tree): Tree {
+  return Object.fromEntries(Object.entries(tree).filter(([path]) => /^day=\d\/part/.test(path)));
+}
+
+async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<void> {
+  const { hasRename, scheduler } = scenario;
+  const store = new MemoryFileSystem();
+  await createTree(store, TABLE, filesOf('old', scenario.oldDays));
+  const readable: Tree[] = [];
+  const onChange = async (): Promise<void> => {
+    const tree = await treeOf(store, TABLE);
+    if (!('_lisping.intent' in tree)) readable.push(dataOf(tree));
+  };
+  const started: FaultyProcess[] = [];
+  /** Resolves to the error code of the process, or to `acknowledged` or `crashed`. */
+  const start = async (
+    name: string,
+    faults: Faults,
+    main: (files: FileSystem, processes: Processes) => Promise<unknown>,
+  ): Promise<string> => {
+    const self = new FaultyProcess(name, { store, hasRename, scheduler, onChange }, faults);
+    const processes: Processes = {
+      current: { host: 'host', pid: started.push(self) - 1, pidNamespace: 'host' },
+      isAlive: (pid) => started[pid]?.isAlive ?? false,
+      sleep: () => self.sleep(),
+    };
+    const ended = main(replacing(self, planted(self)), processes).then(
+      () => 'acknowledged',
+      (error: unknown) => (isLispingError(error) ? error.code : Promise.reject(error)),
+    );
+    const outcome = await Promise.race([ended, self.crashed.then(() => 'crashed')]);
+    self.isAlive = false;
+    return outcome;
+  };
+  const startWriter = (name: string, writer: Writer): Promise<string> =>
+    start(name, writer.faults, (files, processes) => write(files, processes, name, writer));
+  const repair = (name: string, faults: Faults): Promise<string> =>
+    start(name, faults, (files, processes) => repairTable(files, TABLE, { processes }));
+
+  const [a, b] = await scheduler.waitFor(
+    Promise.all([startWriter('a', scenario.writers[0]), startWriter('b', scenario.writers[1])]),
+  );
+  await scheduler.waitFor(
+    Promise.all([
+      repair('repair 1', scenario.repairFaults),
+      repair('repair 2', scenario.repairFaults),
+    ]),
+  );
+  await scheduler.waitFor(repair('last repair', NO_FAULTS));
+
+  const results = serialResults(scenario);
+  const outcomes = Object.entries({ a, b });
+  const acknowledged = outcomes.filter(([, outcome]) => outcome === 'acknowledged');
+  const allowed = results.filter(({ order }) =>
+    acknowledged.every(([name]) => order.includes(name)),
+  );
+  const table = await treeOf(store, TABLE);
+  expect(allowed.map((result) => result.table)).toContainEqual(dataOf(table));
+  expect(Object.keys(table)).not.toContain('_lisping.intent');
+  expect(Object.keys(table)).not.toContain('_lisping.lock');
+  expect([a, b]).not.toContain('LISPING_E_INTERNAL');
+  // A writer without faults of its own succeeds, whatever happens to the other.
+  for (const [at, { faults }] of scenario.writers.entries())
+    if (faults.crash === null && faults.lost.length === 0) expect([a, b][at]).toBe('acknowledged');
+  // Whenever Lisping would have read the table, it held only whole commits.
+  for (const seen of readable) expect(results.map((result) => result.table)).toContainEqual(seen);
+}
+
+function property(planted: PlantedFault): fc.IAsyncProperty<[Scenario]> {
+  return fc.asyncProperty(scenarios, (scenario) => runScenario(scenario, planted));
+}
+
+test('after recovery, the table equals a serial order of whole commits, with every acknowledged one', async () => {
+  await fc.assert(
+    property(() => ({})),
+    { numRuns: RUNS },
+  );
+});
+
+test.each<[string, PlantedFault]>([
+  [
+    'the lock is not exclusive',
+    (files) => ({
+      async createExclusive(location, bytes) {
+        await files.delete(location);
+        return await files.createExclusive(location, bytes);
+      },
+    }),
+  ],
+  [
+    'the intent is recorded after the backup',
+    (files) => {
+      let recordIntent = async (): Promise<void> => {};
+      return {
+        async create(location, content) {
+          if (location.endsWith('/backed-up')) await recordIntent();
+          if (location.endsWith('.intent')) recordIntent = () => files.create(location, content);
+          else await files.create(location, content);
+        },
+      };
+    },
+  ],
+  [
+    'an undo does not record that old files are returning',
+    (files) => ({
+      delete: async (location) =>
+        location.endsWith('/backed-up') ? undefined : await files.delete(location),
+    }),
+  ],
+])('finds the planted fault: %s', async (_name, planted) => {
+  const details = await fc.check(property(planted), { seed: 1, numRuns: 5000, endOnFailure: true });
+  expect(details.errorInstance).toMatchObject({ name: 'AssertionError' });
+});

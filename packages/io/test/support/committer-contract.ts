@@ -1,0 +1,204 @@
+// What `OutputCommitter` promises, as tests for every file system.
+import { LispingError } from '@lisping/core';
+import { expect, test } from 'vitest';
+import { findFiles, OutputCommitter, repairTable } from '../../src/index.ts';
+import type { CommitterOptions, FileSystem, JobSetup, OutputLayout } from '../../src/index.ts';
+import type { Processes } from '../../src/output/lock.ts';
+import type { OverwriteMode } from '../../src/output/overwrite.ts';
+import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';
+
+/** The text of each file, by its path. */
+export type Tree = Readonly<Record<string, string>>;
+
+export async function createTree(files: FileSystem, root: string, tree: Tree): Promise<void> {
+  await Promise.all(
+    Object.entries(tree).map(([path, text]) => files.create(`${root}/${path}`, contentOf(text))),
+  );
+}
+
+export function partitionedBy(...names: string[]): OutputLayout[] {
+  return [{ directory: '', partitionBy: names.map((name) => ({ name })) }];
+}
+
+/** Opens a committer, and stages the files of `tree`. */
+export async function stage(
+  files: FileSystem,
+  location: string,
+  tree: Tree,
+  options: CommitterOptions & JobSetup,
+): Promise<OutputCommitter> {
+  const committer = await OutputCommitter.open(files, location, options);
+  await committer.setupJob(options);
+  await Promise.all(
+    Object.entries(tree).map(([name, text]) =>
+      committer.commitTask([{ name, content: contentOf(text) }]),
+    ),
+  );
+  return committer;
+}
+
+/** Commits the files of `tree`, or aborts. */
+export async function commit(
+  ...args: Parameters<typeof stage>
+): ReturnType<OutputCommitter['commitJob']> {
+  const committer = await stage(...args);
+  return await committer.commitJob().finally(() => committer.abortJob());
+}
+
+/** The processes of a machine on which waiting takes no time. */
+function machine(host: string, isAlive: boolean): Processes {
+  const current = { host, pid: 7, pidNamespace: host };
+  return { current, isAlive: () => isAlive, async sleep() {} };
+}
+
+/** Commits until the process is about to create the marker `marker`, and then dies. */
+async function crashBefore(marker: string, ...[files, ...args]: Parameters<typeof stage>) {
+  await new Promise<void>((resolve, reject) => {
+    const create: FileSystem['create'] = (location, content) =>
+      location.endsWith(marker) ? new Promise(() => resolve()) : files.create(location, content);
+    commit(replacing(files, { create }), ...args).catch(reject);
+  });
+}
+
+/** Returns a file system that differs from `files` in some methods. */
+export function replacing(files: FileSystem, methods: Partial<FileSystem>): FileSystem {
+  return {
+    status: (location) => files.status(location),
+    list: (location) => files.list(location),
+    read: (file, range) => files.read(file, range),
+    create: (location, content) => files.create(location, content),
+    createExclusive: (location, bytes) => files.createExclusive(location, bytes),
+    move: (source, target) => files.move(source, target),
+    delete: (location) => files.delete(location),
+    deleteAtMostOnce: (location) => files.deleteAtMostOnce(location),
+    stage: (location) => files.stage(location),
+    ...methods,
+  };
+}
+
+export function testCommitter(withFileSystem: WithFileSystem): void {
+  /** The test gets the location of an output that holds `tree`. */
+  const it = (name: string, tree: Tree, run: Parameters<WithFileSystem>[0]): void =>
+    test(name, () =>
+      withFileSystem(async (files, root) => {
+        await createTree(files, `${root}/out`, tree);
+        await run(files, `${root}/out`);
+      }),
+    );
+  const EXISTS = hasCode('LISPING_E_OUTPUT_EXISTS');
+  const OLD = { _SUCCESS: '', 'part-00000': 'old', 'part-00001': 'old' };
+  const NEW = { 'part-00000': 'new', 'a/b/part-00001': 'deep' };
+  const TABLE = { _SUCCESS: '', 'day=1/part-00000': 'one', 'day=2/part-00000': 'two' };
+  const DELIVERY = { 'day=2/part-00001': 'second', 'day=3/part-00000': 'third' };
+  const LOADED = { _SUCCESS: '', 'day=1/part-00000': 'one', ...DELIVERY };
+  const byDay = (mode: OverwriteMode) => ({ mode, layouts: partitionedBy('day') });
+
+  it('shows nothing before the commit, and only the output after it', {}, async (files, out) => {
+    const committer = await stage(files, out, NEW, { mode: 'nothing' });
+    expect(await treeOf(files, out)).toEqual({});
+    expect(await committer.commitJob()).toBeNull();
+    expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...NEW });
+    expect(await files.list(out.slice(0, -'/out'.length))).toHaveLength(1);
+  });
+
+  it('leaves the old output alone when it aborts', OLD, async (files, out) => {
+    const committer = await stage(files, out, NEW, { mode: 'files' });
+    const failed = committer.commitTask([{ name: 'part-00002', content: failing }]);
+    await expect(failed).rejects.toThrow();
+    await committer.abortJob();
+    await committer.abortJob();
+    expect(await treeOf(files, out)).toEqual(OLD);
+    expect(await files.list(out.slice(0, -'/out'.length))).toHaveLength(1);
+  });
+
+  it('replaces old output as a whole, and only on request', OLD, async (files, out) => {
+    await expect(commit(files, out, NEW, { mode: 'nothing' })).rejects.toEqual(EXISTS);
+    for (let run = 0; run < 2; run++) {
+      await commit(files, out, NEW, { mode: 'files' });
+      expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...NEW });
+    }
+  });
+
+  it('does not replace output that was committed meanwhile', {}, async (files, out) => {
+    const committer = await stage(files, out, NEW, { mode: 'nothing' });
+    await createTree(files, out, OLD);
+    await expect(committer.commitJob()).rejects.toEqual(EXISTS);
+    await committer.abortJob();
+    expect(await treeOf(files, out)).toEqual(OLD);
+  });
+
+  it('replaces the written partitions, and keeps the others', TABLE, async (files, out) => {
+    await expect(commit(files, out, DELIVERY, byDay('files'))).rejects.toEqual(EXISTS);
+    expect(await commit(files, out, DELIVERY, byDay('written'))).toEqual({
+      added: 1,
+      replaced: 1,
+      removed: 0,
+      kept: 1,
+      replacedDirectories: [{ directory: 'day=2', bytesBefore: 3, bytesAfter: 6 }],
+    });
+    expect(await treeOf(files, out)).toEqual(LOADED);
+  });
+
+  it('replaces all partitions', TABLE, async (files, out) => {
+    const changes = await commit(files, out, DELIVERY, byDay('all'));
+    expect(changes).toMatchObject({ added: 1, replaced: 1, removed: 1, kept: 0 });
+    expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...DELIVERY });
+  });
+
+  it('commits concurrent runs into a missing table', {}, async (files, out) => {
+    const days = ['day=1/part-00000', 'day=2/part-00000', 'day=3/part-00000'];
+    await Promise.all(days.map((path) => commit(files, out, { [path]: path }, byDay('written'))));
+    const tree = Object.fromEntries(days.map((path) => [path, path]));
+    expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...tree });
+  });
+
+  it('undoes a commit that fails', TABLE, async (files, out) => {
+    const full = new LispingError('LISPING_E_DISK_FULL', 'No space left');
+    const create: FileSystem['create'] = (location, content) =>
+      location.endsWith('/committed') ? Promise.reject(full) : files.create(location, content);
+    const failed = commit(replacing(files, { create }), out, DELIVERY, byDay('written'));
+    await expect(failed).rejects.toBe(full);
+    expect(await treeOf(files, out)).toEqual(TABLE);
+  });
+
+  it('refuses readers after a crash, until the next run undoes it', TABLE, async (files, out) => {
+    const options = { ...byDay('written'), processes: machine('here', false) };
+    await crashBefore('/committed', files, out, DELIVERY, options);
+    expect(await files.status(`${out}/_SUCCESS`)).toBeNull();
+    for (const path of ['', '/day=1', '/day=*/part-*', '/day=1/part-00000', '/day=9'])
+      await expect(findFiles(files, out + path, { recursive: true })).rejects.toMatchObject({
+        code: 'LISPING_E_TABLE_INCOMPLETE',
+        hint: expect.stringContaining('lisping repair'),
+      });
+    await commit(
+      files,
+      `${out}/day=4`,
+      { 'part-00000': 'four' },
+      { ...options, layouts: partitionedBy() },
+    );
+    const added = { 'day=4/_SUCCESS': '', 'day=4/part-00000': 'four' };
+    expect(await treeOf(files, out)).toEqual({ ...TABLE, ...added });
+  });
+
+  it('takes over from another machine only when it is told to', TABLE, async (files, out) => {
+    const there = { ...byDay('written'), processes: machine('there', true) };
+    await crashBefore('/_SUCCESS', files, out, DELIVERY, there);
+    const processes = machine('here', false);
+    const refusal: unknown = await repairTable(files, out, { processes }).catch((error) => error);
+    expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
+    const [, id = ''] = /--take-over (\w+)/.exec((refusal as LispingError).hint) ?? [];
+    const repaired = await repairTable(files, out, { processes, takeOver: [id] });
+    expect(repaired.recovery).toBe('completed');
+    expect(await treeOf(files, out)).toEqual(LOADED);
+  });
+
+  it(
+    'refuses paths inside a Delta Lake table',
+    { '_delta_log/0.json': '', ...TABLE },
+    async (files, out) => {
+      const refused = hasCode('LISPING_E_TABLE_FORMAT');
+      await expect(findFiles(files, `${out}/day=1/part-00000`)).rejects.toEqual(refused);
+      await expect(commit(files, `${out}/day=1`, NEW, { mode: 'files' })).rejects.toEqual(refused);
+    },
+  );
+}

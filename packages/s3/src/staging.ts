@@ -1,0 +1,53 @@
+// The staging area in S3, which has no rename (ADR 52). A staged file is a multipart upload to its
+// final key, which stays invisible until it is completed.
+import { inParallel, isWithin, type StagingArea } from '@lisping/io';
+import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
+
+const PART = /\/part-\d+[^/]*$/;
+
+export interface S3Staging extends Required<StagingArea> {
+  /** Adds a file that a task's successful attempt has uploaded itself. */
+  addUpload(upload: PendingUpload): void;
+}
+
+/** Implements `FileSystem.stage`. `prefix` is the start of the keys in the output directory. */
+export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
+  const location = bucket.client.locationOf(prefix.slice(0, -1));
+  const pending = new Set<PendingUpload>();
+  const pathOf = ({ key }: UploadId): string => key.slice(prefix.length);
+  const abort = (uploads: readonly UploadId[]): Promise<unknown> =>
+    inParallel(CONCURRENCY, uploads, (upload) => bucket.abort(upload));
+
+  return {
+    workspace: location,
+    directory: location,
+    isAtomic: false,
+    add: async ({ name, content }) => void pending.add(await bucket.upload(prefix + name, content)),
+    addUpload: (upload) => void pending.add(upload),
+    list: async () => [...pending].map((upload) => ({ path: pathOf(upload), size: upload.size })),
+
+    async publish(path) {
+      const uploads = [...pending].filter((upload) => isWithin(pathOf(upload), path));
+      await inParallel(CONCURRENCY, uploads, async (upload) => {
+        await bucket.complete(upload, false);
+        pending.delete(upload);
+      });
+    },
+
+    async discard() {
+      const uploads = [...pending];
+      pending.clear();
+      await abort(uploads).catch(() => undefined);
+    },
+
+    // The uploads of killed clients and of failed attempts are invisible, but they are billed.
+    async sweep(isObsolete) {
+      try {
+        const parts = (await bucket.listUploads(prefix)).filter(({ key }) => PART.test(key));
+        await abort(parts.filter((upload) => isObsolete(pathOf(upload))));
+      } catch {
+        // A later commit, or the bucket's lifecycle rule, aborts them.
+      }
+    },
+  };
+}
