@@ -129,9 +129,8 @@ export class Bucket {
     await this.client.send({ method: 'DELETE', key, accept: [404] });
   }
 
-  /** Makes only one attempt. */
   async deleteAtMostOnce(key: string): Promise<void> {
-    await this.client.send({ method: 'DELETE', key, accept: [404], attempts: 1 });
+    await this.client.send({ method: 'DELETE', key, accept: [404], isAtMostOnce: true });
   }
 
   /** Deletes `objects`, and then their directories below `prefix`, which some servers would still list. */
@@ -152,9 +151,17 @@ export class Bucket {
     }
   }
 
-  /** Creates or replaces an object. */
+  /** Creates or replaces an object. A small one takes one request, which cannot leave an upload behind. */
   async create(key: string, content: Content): Promise<void> {
-    await this.complete(await this.upload(key, content), true);
+    const chunks: Uint8Array[] = [];
+    let size = 0;
+    for await (const chunk of content()) {
+      size += chunk.length;
+      if (size > FIRST_PART_BYTES) break;
+      chunks.push(Uint8Array.from(chunk));
+    }
+    if (size > FIRST_PART_BYTES) await this.complete(await this.upload(key, content), true);
+    else await this.client.send({ method: 'PUT', key, body: Buffer.concat(chunks) });
   }
 
   /** Returns false if the object exists. */

@@ -20,8 +20,8 @@ export interface Request {
   readonly body?: Uint8Array;
   /** The statuses besides 2xx that the caller handles. */
   readonly accept?: readonly number[];
-  /** [default: 6] */
-  readonly attempts?: number;
+  /** Retries only if the server has throttled the request, and so has not executed it. */
+  readonly isAtMostOnce?: boolean;
 }
 
 export interface Response {
@@ -35,7 +35,7 @@ const BACKOFF_MS = 200;
 const IDLE_TIMEOUT_MS = 30_000;
 /** The default high-water mark is less than one socket read, so every chunk would pause. */
 const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
-const TRANSIENT_CODES = /^(RequestTimeout|ConditionalRequestConflict|InternalError|SlowDown)$/;
+const TRANSIENT_CODES = /^(RequestTimeout|ConditionalRequestConflict|InternalError)$/;
 const DENIED_CODES = /^(ExpiredToken|InvalidToken|AuthorizationHeaderMalformed)$/;
 
 const xml = new XMLParser({
@@ -68,6 +68,7 @@ function encodeKey(key: string): string {
 
 /** A failure that another attempt may not have. */
 class TransientError extends LispingError {}
+class ThrottledError extends TransientError {}
 
 export class Client {
   readonly #bucket: string;
@@ -155,7 +156,8 @@ export class Client {
           `Cannot ${this.#describe(request)}: the connection to ${endpoint} failed (${errorCode(error)})`,
           { hint: 'Check AWS_ENDPOINT_URL and AWS_REGION, and that the server is running.' },
         );
-    if (attempt >= (request.attempts ?? ATTEMPTS_MAX) || this.#isClosed) throw failure;
+    const mayRepeat = request.isAtMostOnce !== true || error instanceof ThrottledError;
+    if (!mayRepeat || attempt >= ATTEMPTS_MAX || this.#isClosed) throw failure;
     // The first retry is immediate, because a server may close an idle connection at any time.
     if (attempt === 1) return;
     const backoffMs = BACKOFF_MS * 2 ** (attempt - 1);
@@ -222,8 +224,8 @@ export class Client {
     const message = `Cannot ${this.#describe(request)}: ${detail}`;
     if (status === 401 || status === 403 || DENIED_CODES.test(Code))
       return new LispingError('LISPING_E_S3_DENIED', message);
-    const isTransient =
-      (status >= 500 && status !== 501) || status === 429 || TRANSIENT_CODES.test(Code);
+    if (status === 429 || Code === 'SlowDown') return new ThrottledError('LISPING_E_S3', message);
+    const isTransient = (status >= 500 && status !== 501) || TRANSIENT_CODES.test(Code);
     return new (isTransient ? TransientError : LispingError)('LISPING_E_S3', message);
   }
 }

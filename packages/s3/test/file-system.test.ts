@@ -85,16 +85,17 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
       if (line.includes('partNumber')) producedAtPart.push(produced);
       return forward();
     });
-    await (
-      await connect(env)
-    ).create(`${root}/a`, async function* () {
+    const content = async function* (): AsyncGenerator<Uint8Array> {
       while (produced < 20) {
         const chunk = randomBytes(1_000_000);
         hash.update(chunk);
         produced++;
         yield chunk;
       }
-    });
+    };
+    const staging = await (await connect(env)).stage(root);
+    await staging.add({ name: 'a', content });
+    await staging.publish('a');
     expect(producedAtPart).toEqual([9, 17, 20]);
     const stored = Buffer.from(await (await server.fetch(`${key}/a`)).arrayBuffer());
     expect(createHash('sha256').update(stored).digest('hex')).toBe(hash.digest('hex'));
