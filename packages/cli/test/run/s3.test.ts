@@ -102,26 +102,23 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(await succeed('check', ...TABLE)).toMatchObject({ verdict: 'passed' });
   });
 
-  test('a client that is killed during the commit leaves no _SUCCESS, and --overwrite cleans up', async () => {
+  test('the next run undoes the commit of a killed client, and aborts its uploads', async () => {
+    await server.fetch('killed/day=mon/part-00000', { method: 'PUT', body: 'old' });
     const { env } = await startProxy(server, async ({ line }, forward) => {
-      if (!/^POST .*uploadId/.test(line)) return await forward();
+      if (!/^POST .*day.*uploadId/.test(line)) return await forward();
       if (line.includes('mon')) await forward().then(() => client.process.kill('SIGKILL'));
       return null;
     });
-    const output = ['--output', 's3://lake/killed'];
-    const client = sandbox.startWithEnv(env, 'run', ...TABLE, ...output);
+    const load = ['run', ...TABLE, '--overwrite-partitions', 'written'];
+    const client = sandbox.startWithEnv(env, ...load, '--output', 's3://lake/killed');
     expect((await client.result).signal).toBe('SIGKILL');
-    expect(await treeOf(files, 's3://lake/killed')).toEqual({
-      _STARTED: expect.any(String),
-      'day=mon/part-00000': PARTITIONED['day=mon/part-00000'],
-    });
     expect(await server.pending('killed/')).toHaveLength(1);
-    expect(parseJson(await lisping({}, 'run', ...JOB, ...output))['error']).toMatchObject({
-      code: 'LISPING_E_OUTPUT_EXISTS',
-      message: expect.stringContaining('is claimed'),
-      hint: expect.stringContaining('--overwrite'),
+    expect(parseJson(await lisping({}, 'head', 's3://lake/killed'))['error']).toMatchObject({
+      hint: expect.stringContaining('`lisping repair s3://lake/killed`'),
     });
-    expect(await outputOf('killed', 'run', ...JOB, '--overwrite')).toEqual(JOB_OUTPUT);
+    expect(await succeed('repair', 's3://lake/killed')).toMatchObject({ recovery: 'undone' });
+    expect(await treeOf(files, 's3://lake/killed')).toEqual({ 'day=mon/part-00000': 'old' });
+    expect(await outputOf('killed', ...load)).toEqual(PARTITIONED);
   });
 
   test.each([
@@ -205,6 +202,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
       const cluster = await hadoopCluster();
       const fixture = await createFixture(cluster, 'lake');
       onTestFinished(() => fixture.cleanup());
+      await server.fetch('yarn/part-00007', { method: 'PUT', body: 'old' });
       const flags = ['--resource-manager', cluster.resourceManager, '--namenode', cluster.nameNode];
       const result = await lisping(
         { HADOOP_USER_NAME: fixture.user },
@@ -213,6 +211,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
         ...flags,
         '--output',
         's3://lake/yarn',
+        '--overwrite',
       );
       expect(result.code, result.stdout).toBe(0);
       expect(await treeOf(files, 's3://lake/yarn')).toEqual(JOB_OUTPUT);
