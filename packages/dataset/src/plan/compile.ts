@@ -8,6 +8,7 @@ import {
   shorten,
   stringCodec,
   text,
+  withOverrides,
 } from '@lisping/core';
 import type { Context, InputFormat, MapContext, Mapper, OperatorRef, Origin } from '@lisping/core';
 import type { OutputFormat, PassDefinition, PassLoop, Pipeline, ProgramHost } from '@lisping/core';
@@ -281,13 +282,12 @@ function linesOf(pass: Pass, context: Context, { host, indexOf }: Compilation): 
 function silent(format: InputFormat<unknown>): InputFormat<unknown> {
   const quiet = { count() {}, warn() {} };
   const openNumbered = format.openNumbered?.bind(format);
-  return {
-    ...format,
+  return withOverrides(format, {
     open: (split, emit, context) => format.open(split, emit, { ...context, ...quiet }),
     ...(openNumbered && {
       openNumbered: (file, emit, context) => openNumbered(file, emit, { ...context, ...quiet }),
     }),
-  };
+  });
 }
 
 /** The ranges of keys that the parts of a total sort hold: equal shares of the sample. */

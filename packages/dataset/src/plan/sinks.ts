@@ -3,6 +3,7 @@ import {
   encodeRow,
   inDirectories,
   isLispingError,
+  withOverrides,
   withSite,
   type OutputFormat,
 } from '@lisping/core';
@@ -208,12 +209,11 @@ function aroundWrite(
   format: OutputFormat,
   around: (write: Write, row: unknown) => ReturnType<Write>,
 ): OutputFormat {
-  return {
-    ...format,
+  return withOverrides(format, {
     openOutput() {
       const part = format.openOutput();
       const write: Write = (row) => part.format(row, undefined);
-      return { ...part, format: (row) => around(write, row) };
+      return withOverrides(part, { format: (row) => around(write, row) });
     },
-  };
+  });
 }
