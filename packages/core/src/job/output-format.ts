@@ -1,5 +1,6 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
-import type { Reading } from '../input/format.ts';
+import { describeValue } from '../errors/describe.ts';
+import type { InputFormat, Reading } from '../input/format.ts';
 
 /** Formats the pairs of one part. */
 export interface PartFormatter {
@@ -51,4 +52,11 @@ export interface OutputFormat<R = unknown> {
 /** Returns whether a job's `output` is a format rather than a codec. */
 export function isOutputFormat(value: unknown): value is OutputFormat {
   return typeof value === 'object' && value !== null && 'openOutput' in value;
+}
+
+/** Describes a value that was given as an output format, but is not one. */
+export function describeNonOutput(value: unknown): string {
+  const { name, open } = Object(value) as Partial<InputFormat<unknown>>;
+  const isInputFormat = typeof name === 'string' && typeof open === 'function';
+  return isInputFormat ? `${name}(), which can only be read` : describeValue(value);
 }

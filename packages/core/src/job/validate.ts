@@ -15,7 +15,7 @@ import type {
   ReduceFunction,
   SetupFunction,
 } from './functions.ts';
-import { isOutputFormat, type OutputFormat } from './output-format.ts';
+import { describeNonOutput, isOutputFormat, type OutputFormat } from './output-format.ts';
 
 /** A validated definition with its type parameters erased. */
 export interface ValidDefinition {
@@ -41,6 +41,8 @@ export interface ValidDefinition {
 /** What a property should have been, and how to fix it. */
 interface Problem {
   readonly expected: string;
+  /** Replaces the usual description of the value. */
+  readonly given?: string;
   readonly hint: string;
 }
 
@@ -140,7 +142,7 @@ function checkProperty(name: string, value: unknown): void {
   const problem = PROPERTIES[name](value);
   if (problem === undefined) return;
   throw definitionError(
-    `Job property "${name}" must be ${problem.expected}, got ${describeValue(value)}`,
+    `Job property "${name}" must be ${problem.expected}, got ${problem.given ?? describeValue(value)}`,
     problem.hint,
   );
 }
@@ -191,6 +193,7 @@ function checkOutput(value: unknown): Problem | undefined {
   if (isOutputFormat(value) || isCodec(value)) return undefined;
   return {
     expected: 'a codec or an output format',
+    given: describeNonOutput(value),
     hint: 'Use csv() or parquet() for a table, json() for lossless output, or another codec.',
   };
 }

@@ -1,12 +1,13 @@
 // The classes behind the types. They check their arguments, since a job file need not be type-checked.
 import {
   assertKnownOptions,
+  describeNonOutput,
   encodeRow,
   isOutputFormat,
   isPlainObject,
   PROGRAM,
 } from '@lisping/core';
-import type { InputFormat, OutputFormat, Pipeline, ProgramHost } from '@lisping/core';
+import type { InputFormat, Pipeline, ProgramHost } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
 import { aggregatorsOf, asCount, asFunction, type Aggregate } from '../operators/aggregators.ts';
 import {
@@ -258,7 +259,12 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 
   write(format: unknown, options: { readonly partitionBy?: unknown } = {}): Outputs {
     const operator = new Operator('write');
-    operator.expect(isOutputFormat(format), 'an output format, such as jsonLines()', format);
+    if (!isOutputFormat(format))
+      throw operator.error(
+        'LISPING_E_JOB_SHAPE',
+        `write() expects an output format, got ${describeNonOutput(format)}`,
+        'Use jsonLines(), csv(), parquet() or lines().',
+      );
     assertKnownOptions('write', options, { code: 'LISPING_E_JOB_SHAPE', names: ['partitionBy'] });
     const { partitionBy: given = [] } = options;
     operator.expect(Array.isArray(given), 'an array in partitionBy', given);
@@ -270,10 +276,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       'partition columns that do not start with _ or ., which readers skip',
       hidden,
     );
-    (format as OutputFormat).openOutput(); // throws if its options are not for output
-    return new Outputs([
-      { operator, node: this.#node, format: format as OutputFormat, partitionBy, directory: '' },
-    ]);
+    format.openOutput(); // throws if its options are not for output
+    return new Outputs([{ operator, node: this.#node, format, partitionBy, directory: '' }]);
   }
 
   /** An error in the default format belongs to the last operator. */
