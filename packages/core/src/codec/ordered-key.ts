@@ -1,7 +1,10 @@
 // Encodes keys of any type as text whose UTF-8 bytes sort in the order of the values, after
 // FoundationDB's tuple layer (design/tuple.md). A value is a tag, its content and `END`:
 //
-//   !  null      #  boolean      $  number      %  bigint      &  Date      '  string      (  array
+//   !  null      #  boolean      $  number or bigint      &  Date      '  string      (  array
+//
+// Equal values have one encoding, so 1n is encoded as 1. A value that no double holds is the next
+// smaller double, followed by its own digits. `numericTypesOf` has what this leaves out.
 //
 // Every byte is greater than TAB, so `key TAB value` lines sort in the same order. `END` is the
 // smallest, and is left out at the end of a key.
@@ -18,10 +21,14 @@ export const END = '\x10';
 const ESCAPE = '\x11';
 const SHIFT = 0x40;
 const NUMBER_DIGITS = 16;
+/** The characters of `numericTypesOf`. */
+const [NUMBER, BIGINT] = ['0', '1'];
+/** Precedes the numeric types in `ORDERED_CODEC`. It is smaller than `END`. */
+const TYPES = '\x0f';
 
 /**
- * Encodes a string, number, bigint, boolean, Date or null, or an array of these. Different types are
- * never equal, and sort in the order of their tags.
+ * Encodes a string, number, bigint, boolean, Date or null, or an array of these. Numbers and bigints
+ * compare by value. Other types are never equal, and sort in the order of their tags.
  *
  * @throws `LISPING_E_VALUE` for anything else, for NaN, and for an invalid Date.
  */
@@ -29,9 +36,30 @@ export function encodeOrdered(key: unknown): string {
   return withoutTrailing(encodeValue(key), END);
 }
 
-/** The inverse of `encodeOrdered`. -0 becomes 0. */
-export function decodeOrdered(text: string): unknown {
+/**
+ * Says which of the numeric values in a key are bigints, with one character for each. It is empty if
+ * none is. Of equal keys, the one with a number where they first differ has the smaller result.
+ */
+export function numericTypesOf(key: unknown): string {
+  return hasBigint(key) ? withoutTrailing(allNumericTypes(key), NUMBER) : '';
+}
+
+function hasBigint(key: unknown): boolean {
+  return typeof key === 'bigint' || (Array.isArray(key) && key.some(hasBigint));
+}
+
+function allNumericTypes(key: unknown): string {
+  if (typeof key === 'bigint') return BIGINT;
+  if (typeof key === 'number') return NUMBER;
+  let types = '';
+  if (Array.isArray(key)) for (const item of key) types += allNumericTypes(item);
+  return types;
+}
+
+/** The inverse of `encodeOrdered` and `numericTypesOf`. -0 becomes 0. */
+export function decodeOrdered(text: string, numericTypes = ''): unknown {
   let at = 0;
+  let numerics = 0;
   const next = (): unknown => {
     const tag = text[at++];
     if (tag === '(') {
@@ -42,17 +70,29 @@ export function decodeOrdered(text: string): unknown {
     }
     const start = at;
     at = text.indexOf(END, start) + 1 || text.length + 1;
-    return decodeScalar(tag, text.slice(start, at - 1));
+    const content = text.slice(start, at - 1);
+    if (tag !== '$') return decodeScalar(tag, content);
+    const value = decodeNumeric(content);
+    return numericTypes[numerics++] === BIGINT ? BigInt(value) : value;
   };
   return next();
 }
 
-/** The codec for keys that sort by value. */
+/** The codec for keys that sort by value, and keep their types. */
 export const ORDERED_CODEC: BuiltInCodec<unknown> = stringCodec(
   'ordered',
-  encodeOrdered,
-  decodeOrdered,
+  (key) => {
+    const [text, types] = [encodeOrdered(key), numericTypesOf(key)];
+    return types === '' ? text : text + TYPES + types;
+  },
+  decodeTyped,
 );
+
+/** Decodes a key of `ORDERED_CODEC`. */
+export function decodeTyped(text: string): unknown {
+  const at = text.indexOf(TYPES);
+  return at < 0 ? decodeOrdered(text) : decodeOrdered(text.slice(0, at), text.slice(at + 1));
+}
 
 /** Like `encodeOrdered`, but no result is a prefix of another. */
 export function encodeValue(key: unknown): string {
@@ -60,11 +100,7 @@ export function encodeValue(key: unknown): string {
   if (typeof key === 'number' && !Number.isNaN(key)) return `$${encodeNumber(key)}${END}`;
   if (key === null) return `!${END}`;
   if (typeof key === 'boolean') return `#${Number(key)}${END}`;
-  if (typeof key === 'bigint') {
-    const digits = String(key < 0n ? -key : key);
-    const length = encodeSortable(key < 0n ? -digits.length : digits.length);
-    return `%${length}${key < 0n ? complement(digits) : digits}${END}`;
-  }
+  if (typeof key === 'bigint') return `$${encodeBigint(key)}${END}`;
   if (Array.isArray(key)) {
     let text = '(';
     for (const item of key) text += encodeValue(item);
@@ -82,10 +118,35 @@ function decodeScalar(tag: string | undefined, content: string): unknown {
   if (tag === "'") return content.includes(ESCAPE) ? unescape(content) : content;
   if (tag === '!') return null;
   if (tag === '#') return content === '1';
-  const number = decodeSortable(content.slice(0, NUMBER_DIGITS).padEnd(NUMBER_DIGITS, '0'));
-  if (tag !== '%') return tag === '&' ? dateAt(number) : number;
-  const digits = content.slice(NUMBER_DIGITS);
-  return number < 0 ? -BigInt(complement(digits)) : BigInt(digits);
+  return dateAt(decodeNumber(content));
+}
+
+function encodeBigint(value: bigint): string {
+  const nearest = Number(value);
+  if (Number.isSafeInteger(nearest)) return encodeNumber(nearest);
+  const isRoundedUp = nearest > value;
+  if (!isRoundedUp && !(nearest < value)) return encodeNumber(nearest);
+  const below = isRoundedUp ? previousDouble(encodeSortable(nearest)) : encodeSortable(nearest);
+  const digits = String(value < 0n ? -value : value);
+  return value < 0n
+    ? below + encodeSortable(-digits.length) + complement(digits)
+    : below + encodeSortable(digits.length) + digits;
+}
+
+/** Consecutive doubles have consecutive sortable encodings. */
+function previousDouble(sortable: string): string {
+  return (BigInt(`0x${sortable}`) - 1n).toString(16).padStart(NUMBER_DIGITS, '0');
+}
+
+function decodeNumeric(content: string): number | bigint {
+  if (content.length <= NUMBER_DIGITS) return decodeNumber(content);
+  const isNegative = decodeNumber(content.slice(0, NUMBER_DIGITS)) < 0;
+  const digits = content.slice(2 * NUMBER_DIGITS);
+  return isNegative ? -BigInt(complement(digits)) : BigInt(digits);
+}
+
+function decodeNumber(content: string): number {
+  return decodeSortable(content.padEnd(NUMBER_DIGITS, '0'));
 }
 
 function encodeNumber(value: number): string {

@@ -1,6 +1,6 @@
 // A task's position in its input, for error reports and `context.input`.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import { decodeOrdered } from '../codec/ordered-key.ts';
+import { decodeTyped } from '../codec/ordered-key.ts';
 import { codecName } from '../codec/wire.ts';
 import { recordText } from '../errors/describe.ts';
 import { unescapeText } from '../codec/escape.ts';
@@ -24,5 +24,5 @@ export function recordAt({ input, offset, text }: Position): RecordRef {
 export function keyText(job: AnyJob, bytes: Uint8Array, start: number, end: number): string {
   const text = decodeUtf8(bytes, start, end);
   if (job.operators) return job.operators.showKey(unescapeText(text));
-  return codecName(job.key) === 'ordered' ? recordText(decodeOrdered(text)) : text;
+  return codecName(job.key) === 'ordered' ? recordText(decodeTyped(text)) : text;
 }

@@ -3,9 +3,9 @@
 export type Scalar = string | number | bigint | boolean | Date | null;
 
 /**
- * Keys compare by value: numbers numerically, strings by their UTF-8 bytes, arrays by element, and
- * null first. Different types are never equal, so 1 is not 1n. NaN, an invalid Date and undefined
- * are errors.
+ * Keys compare by value: numbers and bigints numerically, so 1 equals 1n, strings by their UTF-8 bytes,
+ * arrays by element, and null first. Other types never equal each other, so 1 is not '1'. NaN, an
+ * invalid Date and undefined are errors.
  */
 export type Key = Scalar | readonly [] | readonly Key[];
 
@@ -32,13 +32,11 @@ type Like<K> =
   null | (K extends readonly Key[] ? { readonly [I in keyof K]: Widen<K[I]> | null } : Widen<K>);
 type Widen<K> = K extends string
   ? string
-  : K extends number
-    ? number
-    : K extends bigint
-      ? bigint
-      : K extends boolean
-        ? boolean
-        : K;
+  : K extends number | bigint
+    ? number | bigint
+    : K extends boolean
+      ? boolean
+      : K;
 
 /** The result of `desc()`. */
 export interface Descending<K = Key> {

@@ -4,6 +4,7 @@ import {
   encodeOrderedValue,
   exactSum,
   InvalidValueError,
+  numericTypesOf,
   type ExactTotal,
 } from '@lisping/core';
 import {
@@ -124,7 +125,9 @@ function extreme(get: Getter, sign: 1 | -1): Aggregate {
     if (typeof value === 'number' && typeof best === 'number' && !Number.isNaN(value))
       return (sign > 0 ? value > best : value < best) ? value + 0 : best;
     const key = encodeOrderedValue(value); // also rejects what has no order
-    const wins = best === null || sign * compareUtf8(key, encodeOrderedValue(best)) > 0;
+    const order = best === null ? 1 : sign * compareUtf8(key, encodeOrderedValue(best));
+    // Of a number and a bigint that are equal, the number wins, whichever comes first.
+    const wins = order > 0 || (order === 0 && numericTypesOf(value) < numericTypesOf(best));
     return wins ? (value === 0 ? 0 : value) : best;
   };
   return {

@@ -4,6 +4,7 @@ import {
   decodeRow,
   encodeRow,
   isPlainObject,
+  numericTypesOf,
   recordText,
   rejectArrayUse,
 } from '@lisping/core';
@@ -23,18 +24,19 @@ import type { Operator, Push, RowFunction } from './operator.ts';
 import { rowBuilder } from './steps.ts';
 
 /**
- * The key of a `groupBy`. `{ a, b }` and `{ b, a }` are the same key, so a key is encoded with sorted
- * properties. Their original order is shuffled beside each row, as `names`: `["b","a"]`. If the rows of
- * a group disagree, the smallest `names` wins.
+ * The key of a `groupBy`. Equal keys have one encoding, though `{ a, b }` equals `{ b, a }` and 1 equals
+ * 1n. What the encoding leaves out is the key's `form`, which is shuffled beside each row: the order of
+ * its properties and its numeric types. It is usually empty. If the rows of a group disagree, an
+ * aggregate takes the smallest form, and `flatMapGroups` that of its first row.
  */
 export interface Grouping {
   readonly text: string;
   /** Calls `use` with the encoded key of a row. */
-  readonly keyOf: (row: unknown, use: (key: string, names: string) => void) => void;
-  readonly decode: (key: string, names?: string) => unknown;
+  readonly keyOf: (row: unknown, use: (key: string, form: string) => void) => void;
+  readonly decode: (key: string, form?: string) => unknown;
 }
 
-/** Starts the encoding of a key that is an object. */
+/** Starts the encoding of a key that is an object. Its form is its names as JSON, and then its types. */
 const OBJECT = '{';
 
 export function groupingOf(operator: Operator, selectors: readonly unknown[]): Grouping {
@@ -44,15 +46,11 @@ export function groupingOf(operator: Operator, selectors: readonly unknown[]): G
     const toKey = rowBuilder(selectors);
     return {
       text,
-      keyOf: (row, use) =>
-        use(
-          encodeKey(
-            operator,
-            getters.map((get) => get(row)),
-          ),
-          '',
-        ),
-      decode: (key) => toKey(decodeOrdered(key) as unknown[]),
+      keyOf(row, use) {
+        const values = getters.map((get) => get(row));
+        use(encodeKey(operator, values), numericTypesOf(values));
+      },
+      decode: (key, form) => toKey(decodeOrdered(key, form) as unknown[]),
     };
   }
   operator.expect(selectors.length === 1, 'the names of columns, or one function', selectors[1]);
@@ -60,15 +58,21 @@ export function groupingOf(operator: Operator, selectors: readonly unknown[]): G
     text,
     keyOf(row, use) {
       const key = getters[0]!(row);
-      if (!isObject(key)) return use(encodeKey(operator, key), '');
+      if (!isObject(key)) return use(encodeKey(operator, key), numericTypesOf(key));
       const sorted = Object.entries(key).sort(([a], [b]) => compareUtf8(a, b));
-      use(OBJECT + encodeKey(operator, sorted), JSON.stringify(Object.keys(key)));
+      use(
+        OBJECT + encodeKey(operator, sorted),
+        JSON.stringify(Object.keys(key)) + numericTypesOf(sorted),
+      );
     },
-    decode(key, names) {
-      if (!key.startsWith(OBJECT)) return decodeOrdered(key);
-      const values = new Map(decodeOrdered(key.slice(1)) as [string, unknown][]);
-      const order = names === undefined ? [...values.keys()] : (JSON.parse(names) as string[]);
-      return Object.fromEntries(order.map((name) => [name, values.get(name)]));
+    decode(key, form = '') {
+      if (!key.startsWith(OBJECT)) return decodeOrdered(key, form);
+      const namesEnd = form.lastIndexOf(']') + 1;
+      const entries = decodeOrdered(key.slice(1), form.slice(namesEnd)) as [string, unknown][];
+      if (form === '') return Object.fromEntries(entries);
+      const values = new Map(entries);
+      const names = JSON.parse(form.slice(0, namesEnd)) as string[];
+      return Object.fromEntries(names.map((name) => [name, values.get(name)]));
     },
   };
 }
@@ -87,9 +91,9 @@ interface Folding {
   readonly finish: (key: () => unknown, results: unknown[], push: Push) => void;
 }
 
-/** A row with the `names` of its key. */
-type Named = [names: string, row: unknown];
-/** One accumulator for each aggregate, and then the smallest `names`. */
+/** A row with the form of its key. */
+type Member = [form: string, row: unknown];
+/** One accumulator for each aggregate, and then the smallest form. */
 type Totals = unknown[];
 
 function smaller(a: string | null, b: string | null): string | null {
@@ -102,7 +106,7 @@ function folded(
   { grouping, aggregates, single, finish }: Folding,
 ): Node<Shuffle> {
   const { length } = aggregates;
-  const namesOf = (totals: Totals): string | null => totals[length] as string | null;
+  const formOf = (totals: Totals): string | null => totals[length] as string | null;
   const checked =
     <A extends unknown[], R>(action: (...args: A) => R) =>
     (...args: A): R => {
@@ -113,15 +117,15 @@ function folded(
       }
     };
   const start = checked((): Totals => [...aggregates.map((each) => each.start()), null]);
-  const add = checked((totals: Totals, named: Named | undefined): Totals => {
-    if (named === undefined) return totals; // stands for the rows of an empty dataset
-    for (let at = 0; at < length; at++) totals[at] = aggregates[at]!.add(totals[at], named[1]);
-    if (totals[length] !== named[0]) totals[length] = smaller(namesOf(totals), named[0]);
+  const add = checked((totals: Totals, member: Member | undefined): Totals => {
+    if (member === undefined) return totals; // stands for the rows of an empty dataset
+    for (let at = 0; at < length; at++) totals[at] = aggregates[at]!.add(totals[at], member[1]);
+    if (totals[length] !== member[0]) totals[length] = smaller(formOf(totals), member[0]);
     return totals;
   });
   const merge = checked((left: Totals, right: Totals): Totals => {
     for (let at = 0; at < length; at++) left[at] = aggregates[at]!.merge(left[at], right[at]);
-    left[length] = smaller(namesOf(left), namesOf(right));
+    left[length] = smaller(formOf(left), formOf(right));
     return left;
   });
   const resultsOf = checked((totals: Totals) =>
@@ -132,7 +136,7 @@ function folded(
     inputs: [
       {
         node: parent,
-        map: (row, emit) => grouping.keyOf(row, (key, names) => emit(key, [names, row])),
+        map: (row, emit) => grouping.keyOf(row, (key, form) => emit(key, [form, row])),
       },
     ],
     fold: { start, add, merge, isBounded: aggregates.every(({ isBounded }) => isBounded) },
@@ -140,7 +144,7 @@ function folded(
     open: (push) => (key, values: Iterable<Totals>) => {
       let merged: Totals | undefined;
       for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
-      finish(() => grouping.decode(key, namesOf(merged!) ?? undefined), resultsOf(merged!), push);
+      finish(() => grouping.decode(key, formOf(merged!) ?? undefined), resultsOf(merged!), push);
     },
     showKey: (key) => recordText(grouping.decode(key)),
   };
@@ -212,12 +216,19 @@ export function distinct(operator: Operator, parent: Node): Node {
 
 function canonical(row: unknown): unknown {
   if (Array.isArray(row)) return row.map(canonical);
-  if (!isObject(row)) return row === 0 ? 0 : row;
+  if (!isObject(row)) return canonicalScalar(row);
   return Object.fromEntries(
     Object.keys(row)
       .sort(compareUtf8)
       .map((name) => [name, canonical(row[name])]),
   );
+}
+
+/** -0 becomes 0, and a bigint becomes the number that equals it, if there is one. */
+function canonicalScalar(value: unknown): unknown {
+  if (typeof value !== 'bigint') return value === 0 ? 0 : value;
+  const nearest = Number(value);
+  return nearest < value || nearest > value ? value : nearest;
 }
 
 export function flatMapGroups(
@@ -234,8 +245,8 @@ export function flatMapGroups(
       {
         node: parent,
         map: (row, emit) =>
-          grouping.keyOf(row, (key, names) =>
-            emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + names),
+          grouping.keyOf(row, (key, form) =>
+            emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + form),
           ),
       },
     ],
