@@ -309,12 +309,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       'a key for each of the two datasets',
       undefined,
     );
-    const [length, otherLength] = [key, otherKey].map((each) =>
-      Array.isArray(each) ? each.length : typeof each === 'string' ? -1 : null,
-    );
     operator.expect(
-      (length ?? otherLength) === (otherLength ?? length),
-      'keys of the same shape',
+      !Array.isArray(key) || !Array.isArray(otherKey) || key.length === otherKey.length,
+      'lists with the same number of columns',
       otherKey,
     );
     operator.expect(

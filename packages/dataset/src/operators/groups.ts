@@ -136,7 +136,7 @@ function folded(
     inputs: [
       {
         node: parent,
-        map: (row, emit) => grouping.keyOf(row, (key, form) => emit(key, [form, row])),
+        open: (emit) => (row) => grouping.keyOf(row, (key, form) => emit(key, [form, row])),
       },
     ],
     fold: { start, add, merge, isBounded: aggregates.every(({ isBounded }) => isBounded) },
@@ -244,7 +244,7 @@ export function flatMapGroups(
     inputs: [
       {
         node: parent,
-        map: (row, emit) =>
+        open: (emit) => (row) =>
           grouping.keyOf(row, (key, form) =>
             emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + form),
           ),

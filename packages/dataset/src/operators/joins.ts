@@ -3,12 +3,14 @@
 import {
   decodeOrdered,
   decodeRow,
+  describeValue,
   encodeRow,
   estimateBytes,
   formatCount,
   recordText,
 } from '@lisping/core';
-import { describeSelectors, encodeKey, getterOf, hashOf } from './keys.ts';
+import { JoinKeyTypes, type Side } from './join-key-types.ts';
+import { describeSelectors, encodeKey, getterOf, hashOf, type Getter } from './keys.ts';
 import { nodeOf, type Node, type Shuffle, type Step, type Task } from './node.ts';
 import { show, type Operator, type Push } from './operator.ts';
 
@@ -25,19 +27,41 @@ export interface Join {
 const [OTHER, LEFT] = ['0', '1'];
 /** Starts the key of a row that can match nothing. No encoded key starts with it. */
 const UNMATCHED = '"';
+/**
+ * The key under which each map task sends an example of each type of key. On Hadoop, only the reduce task
+ * that gets it, the first, can report the text of a warning.
+ */
+const EXAMPLES = '';
 const NO_ROWS: readonly unknown[] = [];
 const ENTRY_BYTES = 100; // estimated overhead per key of a broadcast
 
-/** Returns null for a key that is or contains null. */
-function keyGetter(operator: Operator, selector: unknown): (row: unknown) => string | null {
-  const getters = [selector].flat().map((each) => getterOf(operator, each));
-  const hasNull = (key: unknown): boolean =>
-    key === null || (Array.isArray(key) && key.some(hasNull));
+function keyGetter(operator: Operator, { key, otherKey }: Join, side: Side): Getter {
+  const [selector = [], opposite] = side === 'left' ? [key, otherKey] : [otherKey, key];
+  if (Array.isArray(selector)) {
+    const getters = selector.map((each) => getterOf(operator, each));
+    return (row) => getters.map((get) => get(row));
+  }
+  const get = getterOf(operator, selector);
+  if (typeof selector !== 'string' || !Array.isArray(opposite)) return get;
   return (row) => {
-    const key = Array.isArray(selector) ? getters.map((get) => get(row)) : getters[0]!(row);
-    const encoded = encodeKey(operator, key);
-    return hasNull(key) ? null : encoded;
+    const value = get(row);
+    if (value === null || Array.isArray(value)) return value;
+    throw operator.error(
+      'LISPING_E_KEY',
+      `${operator.name}() compares a list of columns with the column "${selector}", whose type must then be an array, but it holds ${describeValue(value)}`,
+      'Pass a list of columns for both datasets, or a single column for both.',
+    );
   };
+}
+
+/** Returns null for a key that is or contains null. */
+function encodeJoinKey(operator: Operator, key: unknown): string | null {
+  const encoded = encodeKey(operator, key);
+  return hasNull(key) ? null : encoded;
+}
+
+function hasNull(key: unknown): boolean {
+  return key === null || (Array.isArray(key) && key.some(hasNull));
 }
 
 /** Passes on what a row of the left side gives with its matches. */
@@ -49,29 +73,15 @@ function match({ kind }: Join, row: unknown, matches: readonly unknown[], push: 
   else if (kind !== 'inner') push([row, null]);
 }
 
-/** The key has no null, so an object is an array or a Date. */
-function typeOfKey(key: unknown): string {
-  if (Array.isArray(key)) return `[${key.map(typeOfKey).join(', ')}]`;
-  return typeof key === 'object' ? 'date' : typeof key;
+function keyTypesOf({ key, otherKey }: Join): JoinKeyTypes {
+  return new JoinKeyTypes(Array.isArray(key) || Array.isArray(otherKey));
 }
 
-/**
- * Returns a function that takes the encoded keys of a task, with their sides. It warns if the first keys
- * of the two sides differ in type, which TypeScript cannot see in a file without a schema.
- */
-function keyTypeCheck(
-  operator: Operator,
-  task: Task,
-): (side: 'left' | 'other', key: string) => void {
-  const types: { left?: string; other?: string } = {};
-  return (side, key) => {
-    if (types[side] !== undefined || key.startsWith(UNMATCHED)) return;
-    types[side] = typeOfKey(decodeOrdered(key));
-    const { left, other } = types;
-    if (left === undefined || other === undefined || left === other) return;
-    const message = `${operator.name}() compares a key of type ${left} with one of type ${other}, which never match`;
-    task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
-  };
+function warnOfMismatch(operator: Operator, types: JoinKeyTypes, task: Task): void {
+  const mismatch = types.describeMismatch();
+  if (mismatch === undefined) return;
+  const message = `${operator.name}() compares ${mismatch}, which never match`;
+  task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
 }
 
 const usesOnlyKeys = ({ kind }: Join): boolean => kind === 'semi' || kind === 'anti';
@@ -79,41 +89,44 @@ const usesOnlyKeys = ({ kind }: Join): boolean => kind === 'semi' || kind === 'a
 export function shuffleJoin(operator: Operator, join: Join): Node {
   const { kind } = join;
   const keepsLeft = kind !== 'inner' && kind !== 'semi';
-  const inputOf = (
-    node: Node,
-    selector: unknown,
-    tag: string,
-    keepsUnmatched: boolean,
-  ): Shuffle['inputs'][number] => {
-    const keyOf = keyGetter(operator, selector);
-    const isKeyOnly = tag === OTHER && usesOnlyKeys(join);
+  const inputOf = (side: Side, keepsUnmatched: boolean): Shuffle['inputs'][number] => {
+    const keyOf = keyGetter(operator, join, side);
+    const tag = side === 'left' ? LEFT : OTHER;
+    const isKeyOnly = side === 'other' && usesOnlyKeys(join);
     return {
-      node,
-      map(row, emit) {
-        const key = keyOf(row);
-        if (key === null && !keepsUnmatched) return;
-        const value = tag + (isKeyOnly ? '' : encodeRow(row));
-        // Null is often the most frequent key, so such rows are spread over the reducers.
-        emit(key ?? UNMATCHED + (hashOf(value) % 1024), value);
+      node: join[side],
+      open(emit) {
+        const types = keyTypesOf(join);
+        return (row) => {
+          const key = keyOf(row);
+          const encoded = encodeJoinKey(operator, key);
+          if (encoded === null && !keepsUnmatched) return;
+          if (encoded !== null && types.add(side, key)) emit(EXAMPLES, tag + encoded);
+          const value = tag + (isKeyOnly ? '' : encodeRow(row));
+          // Null is often the most frequent key, so such rows are spread over the reducers.
+          emit(encoded ?? UNMATCHED + (hashOf(value) % 1024), value);
+        };
       },
     };
   };
+  const compareExamples = (examples: Iterable<string>, task: Task): void => {
+    const types = keyTypesOf(join);
+    for (const example of examples)
+      types.add(example.startsWith(LEFT) ? 'left' : 'other', decodeOrdered(example.slice(1)));
+    warnOfMismatch(operator, types, task);
+  };
   const shuffle: Shuffle = {
     kind: 'shuffle',
-    inputs: [
-      inputOf(join.left, join.key, LEFT, keepsLeft),
-      inputOf(join.other, join.otherKey, OTHER, kind === 'full'),
-    ],
+    inputs: [inputOf('left', keepsLeft), inputOf('other', kind === 'full')],
     sortsValues: true,
     open(push, task) {
       const { memoryBytes } = task;
-      const checkType = keyTypeCheck(operator, task);
       return (key, values: Iterable<string>) => {
+        if (key === EXAMPLES) return compareExamples(values, task);
         const matches: unknown[] = [];
         let [bytes, isMatched] = [0, false];
         for (const value of values) {
           const isLeft = value.startsWith(LEFT);
-          checkType(isLeft ? 'left' : 'other', key);
           // The rest of the values are rows of the left side, and none has a match.
           if (matches.length === 0 && !keepsLeft && isLeft) return;
           const row = value.length === 1 ? null : decodeRow(value.slice(1));
@@ -133,32 +146,34 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
         if (kind === 'full' && !isMatched) for (const other of matches) push([null, other]);
       };
     },
-    showKey: (key) => recordText(key.startsWith(UNMATCHED) ? null : decodeOrdered(key)),
+    showKey: (key) =>
+      recordText(key === EXAMPLES || key.startsWith(UNMATCHED) ? null : decodeOrdered(key)),
   };
   return nodeOf(operator, shuffle, `on ${describeSelectors([join.key])}`);
 }
 
 /** Without a `key`, every row matches. */
 export function broadcastJoin(operator: Operator, join: Join): Node {
-  const [keyOf, otherKeyOf] = [join.key, join.otherKey].map((selector) =>
-    keyGetter(operator, selector ?? []),
-  );
+  const keyOf = keyGetter(operator, join, 'left');
+  const otherKeyOf = keyGetter(operator, join, 'other');
   const open: Step['open'] = (push, task) => {
     const { sideRows, memoryBytes } = task;
-    const checkType = keyTypeCheck(operator, task);
+    const types = keyTypesOf(join);
     const table = new Map<string | null, unknown[]>();
     let [count, bytes] = [0, 0];
     for (const text of sideRows()) {
       const row = decodeRow(text);
-      const key = otherKeyOf!(row);
-      const matches = table.get(key);
+      const key = otherKeyOf(row);
+      const encoded = encodeJoinKey(operator, key);
+      const matches = table.get(encoded);
       count++;
-      if (key === null || (matches !== undefined && usesOnlyKeys(join))) continue;
-      checkType('other', key);
+      if (encoded === null || (matches !== undefined && usesOnlyKeys(join))) continue;
+      types.add('other', key);
       const held = usesOnlyKeys(join) ? null : row;
-      if (matches === undefined) table.set(key, [held]);
+      if (matches === undefined) table.set(encoded, [held]);
       else matches.push(held);
-      bytes += estimateBytes(held) + (matches === undefined ? ENTRY_BYTES + estimateBytes(key) : 0);
+      bytes +=
+        estimateBytes(held) + (matches === undefined ? ENTRY_BYTES + estimateBytes(encoded) : 0);
       if (bytes <= memoryBytes) continue;
       const message = `${operator.name}() cannot broadcast ${describeOrigin(join.other)}: ${tooMany(count, memoryBytes)}`;
       const remedy =
@@ -172,9 +187,10 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
       );
     }
     return (row) => {
-      const key = keyOf!(row);
-      if (key !== null) checkType('left', key);
-      match(join, row, table.get(key) ?? NO_ROWS, push);
+      const key = keyOf(row);
+      const encoded = encodeJoinKey(operator, key);
+      if (encoded !== null && types.add('left', key)) warnOfMismatch(operator, types, task);
+      match(join, row, table.get(encoded) ?? NO_ROWS, push);
     };
   };
   const detail = join.key === undefined ? '' : `on ${describeSelectors([join.key])} (broadcast)`;

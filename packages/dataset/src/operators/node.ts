@@ -26,12 +26,16 @@ export interface Step {
 
 export type Emit = (key: string, value: unknown) => void;
 
-/** An operator that is one map and one reduce. Keys are text, and so are values without a `fold`. */
+/**
+ * An operator that is one map and one reduce. Keys are text, and so are values without a `fold`. The
+ * first reduce task gets the key ''.
+ */
 export interface Shuffle {
   readonly kind: 'shuffle';
   readonly inputs: readonly {
     readonly node: Node;
-    readonly map: (row: unknown, emit: Emit) => void;
+    /** Returns the function that takes the rows of a map task. */
+    readonly open: (emit: Emit) => Push;
   }[];
   /** Combines the values of a key. */
   readonly fold?: Accumulation;

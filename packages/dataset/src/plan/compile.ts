@@ -74,16 +74,18 @@ export function compile(
 function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): PassDefinition {
   const { shuffle, steps, sample, output } = pass;
   const { host, indexOf, declared } = compilation;
-  const write = (row: unknown, emit: Emit): void =>
-    emit((output ? row : encodeRow(row)) as string, undefined);
+  const openWriter =
+    (emit: Emit): Push =>
+    (row) =>
+      emit((output ? row : encodeRow(row)) as string, undefined);
   const ranges = sample && new Ranges(compilation, sample);
   const branches = pass.inputs.flatMap((ofInput, at) =>
-    ofInput.map((branch) => ({ branch, map: shuffle?.inputs[at]!.map ?? write })),
+    ofInput.map((branch) => ({ branch, openLast: shuffle?.inputs[at]!.open ?? openWriter })),
   );
   const blamed = (shuffle ?? operatorsOf(branches[0]!.branch).at(-1)?.node)?.operator;
-  const inputs = branches.map(({ branch, map }) => ({
+  const inputs = branches.map(({ branch, openLast }) => ({
     origin: originOf(branch, indexOf),
-    mapper: mapperOf(branch, map, blamed, compilation, ranges),
+    mapper: mapperOf(branch, openLast, blamed, compilation, ranges),
   }));
   // An aggregate of no rows still gives a row, but Hadoop does not run a reducer without input. So a
   // source, which needs no input name, emits one pair.
@@ -91,7 +93,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
 
   const open = perTask((context: Context, emit: Emit) =>
     shuffle!.open(
-      chain(steps, (row) => write(row, emit), context, compilation),
+      chain(steps, openWriter(emit), context, compilation),
       taskOf(context, compilation, { operator: shuffle!.operator }),
     ),
   );
@@ -121,10 +123,9 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
         open(context, emit)(key as string, values as Iterable<never>)),
     reduceSetup: null,
     reduceCleanup: null,
-    // Hadoop's hash would send all keys with the same last character to one of 31 partitions.
     partition:
       shuffle &&
-      ((key, parts) => ranges?.partOf(key as string, parts) ?? hashOf(key as string) % parts),
+      ((key, parts) => ranges?.partOf(key as string, parts) ?? hashPartOf(key as string, parts)),
     key: text(),
     value: shuffle?.fold ? stringCodec('row', encode, decodeRow) : text(),
     sortValues: shuffle?.sortsValues === true,
@@ -158,6 +159,11 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
   };
 }
 
+/** Hadoop's hash would send all keys with the same last character to one of 31 partitions. */
+function hashPartOf(key: string, parts: number): number {
+  return key === '' ? 0 : hashOf(key) % parts;
+}
+
 function operatorsOf({ source, steps }: Branch): { readonly node: Node }[] {
   return [...(source.kind === 'input' ? [source] : []), ...steps];
 }
@@ -179,7 +185,7 @@ const SEED: Mapper = {
 
 function mapperOf(
   { source, steps }: Branch,
-  map: (row: unknown, emit: Emit) => void,
+  openLast: (emit: Emit) => Push,
   blamed: Operator | undefined,
   compilation: Compilation,
   ranges: Ranges | undefined,
@@ -187,7 +193,7 @@ function mapperOf(
   const node = source.kind === 'input' ? source.node : null;
   const open = perTask((context: MapContext, emit: Emit) => {
     ranges?.open(context);
-    return chain(steps, (row) => map(row, emit), context, compilation, node?.kind === 'read');
+    return chain(steps, openLast(emit), context, compilation, node?.kind === 'read');
   });
   return {
     input:

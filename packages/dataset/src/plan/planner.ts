@@ -157,7 +157,7 @@ export function sortShuffle(
 ): Node<Shuffle> {
   const shuffle: Shuffle = {
     kind: 'shuffle',
-    inputs: [{ node, map: (row, emit) => emit(sortable(keyOf(row), row), '') }],
+    inputs: [{ node, open: (emit) => (row) => emit(sortable(keyOf(row), row), '') }],
     ...(single && { single }),
     open: (push) => (key, copies) => {
       const row = rowOf(key);

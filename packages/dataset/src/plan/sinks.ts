@@ -127,7 +127,7 @@ function byDirectory(sink: Sink, sortedBy: SortChain | null): Node<Shuffle> {
     inputs: [
       {
         node: sortedBy === null ? node : withSortKeys(sortedBy),
-        map(row, emit) {
+        open: (emit) => (row) => {
           const [order, rows] = sortedBy === null ? ['', [row]] : (row as Keyed);
           const directories = rows.map(directoryOf);
           for (const directory of new Set(directories))
