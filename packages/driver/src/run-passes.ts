@@ -83,7 +83,7 @@ export async function runPasses(
   request: RunRequest,
   engine: Engine,
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
-  if (request.strict) rejectWarnings([...request.warnings, ...(request.inputs.warnings ?? [])]);
+  if (request.strict) rejectWarnings(warningsBeforeRun(program, request));
   const finished: FinishedPass[] = [];
   const outputs: PassOutput[] = [];
   for (const cursor = new PassCursor(program.passes); !cursor.isAtEnd;) {
@@ -130,12 +130,20 @@ export function nameOf(passes: readonly PassOutline[]): string {
   return passes[0]?.dataset ? 'dataset' : passes.map(({ name }) => name).join(' + ');
 }
 
+function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] {
+  const warnings = [...request.warnings, ...(request.inputs.warnings ?? [])];
+  const [message, ...more] = passes[0]?.dataset?.ignoredSorts ?? [];
+  if (message !== undefined)
+    warnings.push({ ...createWarning('LISPING_W_SORT_IGNORED', message), count: 1 + more.length });
+  return warnings;
+}
+
 function summarize(
   program: Program,
   request: RunRequest,
   finished: readonly FinishedPass[],
 ): RunSummary {
-  const warnings = [...request.warnings, ...(request.inputs.warnings ?? [])];
+  const warnings = warningsBeforeRun(program, request);
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
     for (const warning of found) {
       // Every pass loads the same job file, and would repeat what its top level does.
@@ -151,13 +159,6 @@ function summarize(
     program.passes.every(({ reduces, dataset }) => reduces !== null && dataset === undefined);
   const passes = finished.map(({ plan, result, headers, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
-    if (plan.dataset?.ignoresSort && (plan.pass?.round ?? 1) === 1)
-      addWarnings(plan, [
-        createWarning(
-          'LISPING_W_SORT_IGNORED',
-          `A sortBy() has no effect on the groups of "${plan.name}"`,
-        ),
-      ]);
     // In a pipeline, the flag is meant for the other jobs, if there are any.
     if (isFlagUnused && plan.hasReduce && plan.reduces !== request.reduces) {
       const message = `--reduces ${request.reduces} was ignored: job "${plan.name}" sets \`reduces: ${plan.reduces}\``;

@@ -45,7 +45,7 @@ export const WARNINGS = {
     hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
   },
   LISPING_W_JOIN_KEY_TYPES: {
-    summary: 'The two keys of a join have different types, which never match',
+    summary: 'Some keys of a join have different types, which never match',
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
   },
   LISPING_W_LOCALE: {
@@ -101,8 +101,8 @@ export const WARNINGS = {
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
   },
   LISPING_W_SORT_IGNORED: {
-    summary: 'A sortBy() does not order the rows of a group',
-    hint: 'Write `groupBy(...).sortBy(...).flatMapGroups(...)`. In aggregate(), pass the order to `a.first(n, ...)`; a fold gets its rows in any order.',
+    summary: 'Nothing uses the order of a sortBy()',
+    hint: 'Only map(), flatMap(), filter(), select() and limit() keep an order, so sort last, or remove the call. Break ties in one call, as in `sortBy("day", "rank")`. To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`.',
   },
   LISPING_W_SORTED_AS_TEXT: {
     summary: 'sortValues sorted numbers as text',

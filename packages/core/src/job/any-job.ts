@@ -67,8 +67,8 @@ interface DatasetPass {
   readonly steps: readonly OperatorRef[];
   /** The name of the output format, or null if the pass is intermediate. */
   readonly format: string | null;
-  /** A sortBy() before the shuffle has no effect, although the result may depend on the order. */
-  readonly ignoresSort: boolean;
+  /** A message for each sortBy() of the program that has no effect. */
+  readonly ignoredSorts: readonly string[];
   /** The pass is needed only if the output has several parts. */
   readonly isSample: boolean;
   /** The parameters that the program has read to describe its passes. */

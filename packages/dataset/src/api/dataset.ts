@@ -19,8 +19,8 @@ import {
   type Grouping,
 } from '../operators/groups.ts';
 import { broadcastJoin, shuffleJoin, type Join } from '../operators/joins.ts';
-import { orderingOf, type Ordering } from '../operators/keys.ts';
-import { nodeOf, type Node } from '../operators/node.ts';
+import { orderingOf } from '../operators/keys.ts';
+import { nodeOf, type GroupSort, type Node } from '../operators/node.ts';
 import { Operator, type RowFunction } from '../operators/operator.ts';
 import { filter, flatMap, map, select } from '../operators/steps.ts';
 import { compile } from '../plan/compile.ts';
@@ -163,7 +163,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 
   groupBy(...selectors: unknown[]): Grouped {
     const operator = new Operator('groupBy');
-    return new Grouped(this.#node, groupingOf(operator, selectors), orderingOf(operator, []));
+    return new Grouped(this.#node, groupingOf(operator, selectors), []);
   }
 
   aggregate(f: unknown): Dataset {
@@ -332,26 +332,22 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 class Grouped {
   readonly #parent: Node;
   readonly #grouping: Grouping;
-  readonly #ordering: Ordering;
+  readonly #sorts: readonly GroupSort[];
 
-  constructor(parent: Node, grouping: Grouping, ordering: Ordering) {
-    [this.#parent, this.#grouping, this.#ordering] = [parent, grouping, ordering];
+  constructor(parent: Node, grouping: Grouping, sorts: readonly GroupSort[]) {
+    [this.#parent, this.#grouping, this.#sorts] = [parent, grouping, sorts];
   }
 
   aggregate(f: unknown): Dataset {
     const operator = new Operator('aggregate');
-    const columns = aggregatesOf(operator, f);
-    const isSorted = this.#ordering.text !== '' || isFullSort(this.#parent);
-    const ignoresSort = isSorted && Object.values(columns).some((each) => each.wantsOrder);
-    return new Dataset({
-      ...aggregate(operator, this.#parent, this.#grouping, columns),
-      ignoresSort,
-    });
+    const node = aggregate(operator, this.#parent, this.#grouping, aggregatesOf(operator, f));
+    return new Dataset({ ...node, groupSorts: this.#sorts });
   }
 
   sortBy(...order: unknown[]): Grouped {
     const operator = new Operator('sortBy');
-    return new Grouped(this.#parent, this.#grouping, orderingOf(operator, order));
+    const sort = { operator, ordering: orderingOf(operator, order) };
+    return new Grouped(this.#parent, this.#grouping, [...this.#sorts, sort]);
   }
 
   flatMapGroups(f: unknown): Dataset {
@@ -360,20 +356,11 @@ class Grouped {
       operator,
       this.#parent,
       this.#grouping,
-      this.#ordering,
+      this.#sorts.at(-1)?.ordering ?? orderingOf(operator, []),
       asFunction(operator, f),
     );
-    return new Dataset({
-      ...node,
-      ignoresSort: this.#ordering.text === '' && isFullSort(this.#parent),
-    });
+    return new Dataset({ ...node, groupSorts: this.#sorts, wantsOrder: this.#sorts.length === 0 });
   }
-}
-
-/** A sort before a `limit` has had its effect. */
-function isFullSort(node: Node): boolean {
-  if (node.kind === 'step') return isFullSort(node.parent);
-  return node.kind === 'sort' && node.isInOrder !== true;
 }
 
 function asNames(operator: Operator, names: readonly unknown[]): string[] {

@@ -160,9 +160,10 @@ export function aggregate(
 ): Node<Shuffle> {
   const names = Object.keys(columns);
   const toRow = rowBuilder(names);
-  return folded(operator, parent, {
+  const aggregates = Object.values(columns);
+  const node = folded(operator, parent, {
     grouping: grouping ?? ONE_GROUP,
-    aggregates: Object.values(columns),
+    aggregates,
     single: grouping === null ? 'always' : undefined,
     finish(decode, results, push) {
       const key = decode();
@@ -177,6 +178,7 @@ export function aggregate(
       operator.pass({ ...row, ...toRow(results) }, push);
     },
   });
+  return { ...node, wantsOrder: aggregates.some((each) => each.wantsOrder) };
 }
 
 /** Gives the first `n` rows, in order. Each map task keeps only those. */

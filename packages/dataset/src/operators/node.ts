@@ -40,14 +40,21 @@ export interface Shuffle {
   /** Combines the values of a key. */
   readonly fold?: Accumulation;
   readonly sortsValues?: true;
-  /** See `DatasetPass`. */
-  readonly ignoresSort?: boolean;
+  /** The calls of `sortBy` on its groups. With `sortsValues`, the last one orders their rows. */
+  readonly groupSorts?: readonly GroupSort[];
+  /** Its result may depend on the order of a group's rows, and the user has given it none. */
+  readonly wantsOrder?: boolean;
   /** There is one reduce task. With `always`, it gets the key '' even if there are no rows. */
   readonly single?: 'always' | 'if-any';
   /** Returns the function that takes each key with its values. */
   readonly open: (push: Push, task: Task) => (key: string, values: Iterable<never>) => void;
   /** Returns a key as the user knows it. */
   readonly showKey: (key: string) => string;
+}
+
+export interface GroupSort {
+  readonly operator: Operator;
+  readonly ordering: Ordering;
 }
 
 interface Accumulation extends FoldDefinition<unknown> {

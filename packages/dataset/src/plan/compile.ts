@@ -16,6 +16,7 @@ import type { RowContext } from '../api/types.ts';
 import { compareUtf8, hashOf } from '../operators/keys.ts';
 import type { Emit, Node, Task } from '../operators/node.ts';
 import { Operator, type Push } from '../operators/operator.ts';
+import { findIgnoredSorts } from './ignored-sorts.ts';
 import type { Block, Branch, FusedStep, Loop, Pass } from './pass.ts';
 import { planSinks, type Sink } from './sinks.ts';
 
@@ -30,6 +31,7 @@ interface Compilation {
   readonly host: ProgramHost;
   readonly indexOf: (pass: Pass) => number;
   readonly declared: readonly string[];
+  readonly ignoredSorts: readonly string[];
 }
 
 /** `declared` has the names that `read()` was called with, also for datasets that no output uses. */
@@ -47,6 +49,7 @@ export function compile(
       return body;
     });
   const passes = flatten(planSinks(sinks));
+  const ignoredSorts = findIgnoredSorts(sinks);
   const indexOf = (pass: Pass): number => passes.indexOf(pass);
   const edgeOf = (block: Block, at: 0 | -1): Pass => {
     const edge = block.at(at)!;
@@ -63,7 +66,7 @@ export function compile(
     passes.map((pass) => ({
       ...definitionOf(
         pass,
-        { host, indexOf, declared },
+        { host, indexOf, declared, ignoredSorts },
         passes.some(({ sample }) => sample === pass),
       ),
       loops: loops.filter(({ body }) => edgeOf(body, -1) === pass).map(describeLoop),
@@ -73,7 +76,7 @@ export function compile(
 
 function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): PassDefinition {
   const { shuffle, steps, sample, output } = pass;
-  const { host, indexOf, declared } = compilation;
+  const { host, indexOf, declared, ignoredSorts } = compilation;
   const openWriter =
     (emit: Emit): Push =>
     (row) =>
@@ -152,7 +155,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       steps: steps.map(refOf),
       format: output?.text ?? null,
       isSample,
-      ignoresSort: shuffle?.ignoresSort === true,
+      ignoredSorts,
       parameters: host.parametersRead,
       declared,
     },

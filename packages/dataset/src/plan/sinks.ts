@@ -69,7 +69,7 @@ interface SortChain {
   readonly steps: readonly Node<Step>[];
 }
 
-function sortChainOf(node: Node): SortChain | null {
+export function sortChainOf(node: Node): SortChain | null {
   if (node.kind === 'sort') return { sort: node, steps: [] };
   if (node.kind !== 'step' || node.side !== undefined) return null;
   const order = sortChainOf(node.parent);
