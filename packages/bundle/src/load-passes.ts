@@ -1,9 +1,10 @@
 // Turns the default export of a job file into passes. It gives a dataset program what it cannot get
 // by itself: the parameters, and the output of the passes that it broadcasts.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { getHeapStatistics } from 'node:v8';
-import { asJob, isProgram, passesOf, readParameter } from '@lisping/core';
+import { asJob, INPUT_SCOPE, isProgram, passesOf, readParameter } from '@lisping/core';
 import type { AnyJob, Context, LispingError } from '@lisping/core';
 import { watchCallbacks } from './pending-work.ts';
 
@@ -39,6 +40,17 @@ export function loadPasses(
     },
   });
   return passes.map(withSynchronousSetup);
+}
+
+/**
+ * Calls `load`, which evaluates one job file and gets its passes. Those then know the inputs that this
+ * file has declared, and none of any other program in the process.
+ */
+export function withOwnInputs<T>(load: () => T): T {
+  if (!(INPUT_SCOPE in globalThis))
+    Object.defineProperty(globalThis, INPUT_SCOPE, { value: new AsyncLocalStorage() });
+  const scope = Reflect.get(globalThis, INPUT_SCOPE) as AsyncLocalStorage<Set<string>>;
+  return scope.run(new Set(), load);
 }
 
 /** Makes a setup function throw if it leaves a callback behind, which would run after the task. */

@@ -73,7 +73,7 @@ interface DatasetPass {
   readonly isSample: boolean;
   /** The parameters that the program has read to describe its passes. */
   readonly parameters: readonly string[];
-  /** The names of all inputs that the program has declared, including unused ones. */
+  /** The names of all inputs that the job file has declared, including unused ones. */
   readonly declared: readonly string[];
 }
 

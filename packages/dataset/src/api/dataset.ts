@@ -1,6 +1,7 @@
 // The classes behind the types. They check their arguments, since a job file need not be type-checked.
 import {
   assertKnownOptions,
+  declaredInputs,
   describeNonOutput,
   encodeRow,
   isOutputFormat,
@@ -27,9 +28,6 @@ import { compile } from '../plan/compile.ts';
 import type { Sink } from '../plan/sinks.ts';
 import type { Dataset as TypedDataset, Output } from './types.ts';
 
-/** A module of tables declares inputs that a program may not use. They still help to bind `--input`. */
-const declared = new Set<string>();
-
 /**
  * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
  * once, also with other formats. Directories called `column=value` below the path are read too.
@@ -46,7 +44,7 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
     name,
   );
   operator.expect(typeof format?.open === 'function', 'an input format, such as lines()', format);
-  declared.add(name);
+  declaredInputs()?.add(name);
   return typed(nodeOf(operator, { kind: 'read', name, format }, name));
 }
 
@@ -114,7 +112,7 @@ class Outputs implements Output {
   }
 
   [PROGRAM](host: ProgramHost): Pipeline {
-    return compile(this.sinks, host, [...declared]);
+    return compile(this.sinks, host, [...(declaredInputs() ?? [])]);
   }
 }
 

@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { withOwnInputs } from '@lisping/bundle/load-passes';
 import type { AnyJob } from '@lisping/core';
 import { withWriteErrors } from '@lisping/io';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
@@ -49,10 +50,11 @@ export async function loadJob(
 ): Promise<LoadedJob> {
   const bundle = await bundleJob(findJobFile(path), running);
   const { file, hash, warnings } = bundle;
-  const load = async (): Promise<Pick<LoadedJob, 'jobs' | 'locator'>> => {
-    const { exported, locator } = await importBundle(bundle, running);
-    return { jobs: jobsOf(exported, { file, locator, running }, parameters), locator };
-  };
+  const load = (): Promise<Pick<LoadedJob, 'jobs' | 'locator'>> =>
+    withOwnInputs(async () => {
+      const { exported, locator } = await importBundle(bundle, running);
+      return { jobs: jobsOf(exported, { file, locator, running }, parameters), locator };
+    });
   const reload = async (): Promise<readonly AnyJob[]> => (await load()).jobs;
   const first = await load();
   const isolate = async (): ReturnType<LoadedJob['isolate']> => {
@@ -80,7 +82,7 @@ async function importIsolated(
   const options = { file: bundle.file, locator: imported.locator, running };
   const instances = (): readonly AnyJob[] => {
     try {
-      return jobsOf(unwrapTranspiled(evaluate()), options, parameters);
+      return withOwnInputs(() => jobsOf(unwrapTranspiled(evaluate()), options, parameters));
     } catch (error) {
       throw loadError(error, options);
     }
@@ -112,7 +114,9 @@ export async function importJobModule(module: JobModule): Promise<JobFactory> {
     async instantiate() {
       removeNewGlobals();
       const options = { file, locator, running };
-      return jobsOf(await evaluateJobFile(evaluate, options), options, parameters);
+      return withOwnInputs(async () =>
+        jobsOf(await evaluateJobFile(evaluate, options), options, parameters),
+      );
     },
   };
 }
