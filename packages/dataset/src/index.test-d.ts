@@ -20,6 +20,14 @@ const overall = trips.aggregate((a) => ({ last: a.max('at') }));
 expectTypeOf(rowOf(byStop)).toEqualTypeOf<{ stop: number; last: Date }>();
 expectTypeOf(rowOf(overall)).toEqualTypeOf<{ last: Date | null }>();
 
+// Numbers and bigints compare by value, and a list of columns is an array.
+trips.join(stops, 'stop', (stop) => BigInt(stop.id));
+trips.join(
+  stops.map(({ id }) => ({ cell: [id, id] })),
+  ['stop', 'stop'],
+  'cell',
+);
+
 // @ts-expect-error An int never equals a string.
 trips.join(stops, 'stop', 'name');
 // @ts-expect-error One key has two parts.

@@ -192,6 +192,7 @@ const VALUES = {
   date: often([new Date(1), new Date(0), new Date(-86_400_000)], fc.date({ noInvalidDate: true })),
   boolean: often([true], fc.boolean()),
 };
+const numeric = fc.constantFrom(1, 1n, 2 ** 64, 2n ** 64n, 2n ** 64n + 1n);
 const tableOf = (k: fc.Arbitrary<Scalar>): fc.Arbitrary<Row[]> =>
   fc.array(
     fc.record(
@@ -210,7 +211,9 @@ const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
     type: fc.constant(type),
     inCsv: tableOf(VALUES[type]),
     inJson: tableOf(VALUES[type]),
-    inProgram: tableOf(fc.oneof<fc.Arbitrary<Scalar>[]>(VALUES[type], ...Object.values(VALUES))),
+    inProgram: tableOf(
+      fc.oneof<fc.Arbitrary<Scalar>[]>(VALUES[type], numeric, ...Object.values(VALUES)),
+    ),
   }),
 );
 const cases = fc.record({

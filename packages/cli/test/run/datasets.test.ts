@@ -93,9 +93,8 @@ test.each([
   ['sales.sortBy("n").groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', ['SORT_IGNORED']],
   ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'shop', ['SORT_IGNORED']],
   ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', []],
-  ['sales.sortBy("n").groupBy("id").aggregate((a) => ({ top: a.first(1, "n") }))', 'shop', []],
   ['sales.leftJoin(items, "id", (item) => String(item.id))', 'shop', ['JOIN_KEY_TYPES']],
-  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, BigInt(item.id)], { broadcast: true })', 'shop', ['JOIN_KEY_TYPES']],
+  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', 'shop', ['JOIN_KEY_TYPES']],
   ['sales.fullJoin(items, "n", "n").fullJoin(items, () => null, "id")', 'shop', []],
   ['sales', 'mixed', ['MIXED_INPUT']],
   ['sales', 'sales=mixed', []],
@@ -133,6 +132,14 @@ test('run() yields rows with their types, from a file or from a function', async
     for await (const row of results) rows.push(row);
     expect(rows).toEqual([[1n, new Date(7), '~m1']]);
   }
+});
+
+test("a read() in one program does not change another's input", async () => {
+  read('returns', table);
+  const total = read('sales', table).aggregate((a) => ({ n: a.sum('n') }));
+  const rows: unknown[] = [];
+  for await (const row of await run(total, { input: sandbox.file('mixed') })) rows.push(row);
+  expect(rows).toEqual([{ n: 3 }]);
 });
 
 test('a job() reads and writes with a schema, including the columns of directories', async () => {

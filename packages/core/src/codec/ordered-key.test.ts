@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeOrdered, encodeOrdered } from './ordered-key.ts';
+import { decodeOrdered, encodeOrdered, numericTypesOf, ORDERED_CODEC } from './ordered-key.ts';
 
-const TYPES = ['null', 'boolean', 'number', 'bigint', 'Date', 'string', 'Array'];
+const TYPES = ['Boolean', 'Number', 'Date', 'String', 'Array'];
 const rankOf = (key: unknown): number =>
-  key === null ? 0 : TYPES.indexOf(typeof key === 'object' ? key.constructor.name : typeof key);
+  key === null ? -1 : TYPES.indexOf(typeof key === 'bigint' ? 'Number' : key!.constructor.name);
 
 function compare(a: unknown, b: unknown): number {
   if (rankOf(a) !== rankOf(b)) return Math.sign(rankOf(a) - rankOf(b));
@@ -27,12 +27,30 @@ const { key } = fc.letrec((tie) => ({
   ),
 }));
 
+/** Integers around a power of two, where doubles become sparse or end, as bigints and as numbers. */
+const neighbors = fc
+  .tuple(fc.constantFrom(0n, 53n, 54n, 64n, 1023n, 1024n), fc.constantFrom(1n, -1n))
+  .chain(([exponent, sign]) => {
+    const bigint = fc.bigInt(-5n, 5n).map((offset) => sign * 2n ** exponent + offset);
+    const either = fc.oneof(bigint, bigint.map(Number));
+    return fc.tuple(either, either);
+  });
+
+const TAB = Buffer.from('\t');
+
 test('keys round-trip, and their lines sort in the order of the values', () => {
-  const lineOf = (value: unknown): Buffer => Buffer.from(`${encodeOrdered(value)}\t`);
-  const property = fc.property(key, key, (a, b) => {
-    expect(decodeOrdered(encodeOrdered(a))).toEqual(a);
-    expect(encodeOrdered(a)).not.toMatch(/[\t\n\r]/);
-    expect(Buffer.compare(lineOf(a), lineOf(b))).toBe(compare(a, b));
+  const lineOf = (text: string | Uint8Array): Buffer => Buffer.concat([Buffer.from(text), TAB]);
+  const inArrays = neighbors.map((pair) => pair.map((each) => [each, 1n]));
+  const property = fc.property(fc.oneof(fc.tuple(key, key), neighbors, inArrays), ([a, b]) => {
+    const [text, other] = [encodeOrdered(a), encodeOrdered(b)];
+    expect(decodeOrdered(text, numericTypesOf(a))).toEqual(a);
+    expect(text).not.toMatch(/[\t\n\r]/);
+    expect(Buffer.compare(lineOf(text), lineOf(other))).toBe(compare(a, b));
+
+    const [typed, otherTyped] = [ORDERED_CODEC.encode(a), ORDERED_CODEC.encode(b)];
+    expect(ORDERED_CODEC.decode(Buffer.from(typed))).toEqual(a);
+    if (text !== other)
+      expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
   });
   fc.assert(property, { numRuns: 5000 });
 });

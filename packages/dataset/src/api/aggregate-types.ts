@@ -35,9 +35,9 @@ export interface Aggregators<T, Empty> {
   mean<V extends Value<T, number | null>>(
     value: V,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
-  /** The smallest value in the order of keys, or null if there are none. */
+  /** The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
-  /** The largest value in the order of keys, or null if there are none. */
+  /** The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /** The first `n` rows in this order, with ties as in `sortBy`. */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;

@@ -77,10 +77,16 @@ export interface Dataset<out T> {
   select<C extends Column<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
   /** The rows of both, including duplicates. */
   union<U>(other: Dataset<U>): Dataset<T | U>;
-  /** Removes duplicates. It compares by value, ignores the order of properties, and null equals null. */
+  /**
+   * Removes duplicates. It compares by value, so 1 equals 1n and null equals null, and it ignores the order
+   * of properties. Of equal rows, every run keeps the same one.
+   */
   distinct(): Dataset<T>;
 
-  /** Groups by a key, which may also be a flat object. Null is a key like any other. */
+  /**
+   * Groups by a key, which may also be a flat object. Null is a key like any other. The keys 1 and 1n form
+   * one group, and every run gives it the same one of the two.
+   */
   groupBy<const K extends Key | Record<string, Key>>(key: (row: T) => K): Groups<K, T>;
   /** Groups by an object with these columns. */
   groupBy<C extends Column<T>>(...columns: [C, ...C[]]): Groups<{ [N in C]: T[N & keyof T] }, T>;
@@ -89,7 +95,9 @@ export interface Dataset<out T> {
 
   /**
    * Gives `[row, otherRow]` for each pair with equal keys. A key is a column, a list of columns or a
-   * function. As in SQL, a key that is or contains null matches nothing.
+   * function. A list is an array, so it also matches a column that holds one. As in SQL, a key that is or
+   * contains null matches nothing. If any two keys of the two datasets differ in type, the run warns with
+   * `LISPING_W_JOIN_KEY_TYPES`. Numbers and bigints are one type.
    *
    * The rows of `other` that share a key must fit in memory, or the run fails with
    * `LISPING_E_JOIN_MEMORY`. The rows of this dataset are streamed.
@@ -130,7 +138,10 @@ export interface Dataset<out T> {
   /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */
   crossJoin<U>(small: Dataset<U>): Dataset<[T, U]>;
 
-  /** Orders the rows across all parts of the output. Their encoded bytes break ties. */
+  /**
+   * Orders the rows across all parts of the output. Their encoded bytes break ties. If neither an output
+   * nor `limit` uses the order, the run warns with `LISPING_W_SORT_IGNORED`.
+   */
   sortBy<O extends Order<T>>(...order: O): Sorted<T>;
 
   /**
@@ -175,7 +186,7 @@ export interface Groups<K, T> {
   aggregate<A extends Aggregates & Unused<KeyColumns<K>>>(
     f: (a: Aggregators<T, never>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
-  /** Orders the rows within each group, for `flatMapGroups`. */
+  /** Orders the rows within each group, for `flatMapGroups` only. A second call replaces the first, with a warning. */
   sortBy<O extends Order<T>>(...order: O): Groups<K, T>;
   /** Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the encoded bytes. */
   flatMapGroups<U>(

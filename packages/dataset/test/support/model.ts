@@ -30,10 +30,12 @@ function get(selector: Selector, row: unknown): unknown {
 const pick = (names: readonly string[], row: unknown): object =>
   Object.fromEntries(names.map((name) => [name, get(name, row)]));
 
-const TYPES = [undefined, Boolean, Number, BigInt, Date, String, Array, Object] as unknown[];
+const TYPES = [undefined, Boolean, Number, Date, String, Array, Object] as unknown[];
+const rankOf = (value: unknown): number =>
+  TYPES.indexOf(typeof value === 'bigint' ? Number : value?.constructor);
 
 function compare(a: unknown, b: unknown): number {
-  const types = TYPES.indexOf(a?.constructor) - TYPES.indexOf(b?.constructor);
+  const types = rankOf(a) - rankOf(b);
   if (types !== 0) return types;
   if (typeof a === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b as string));
   if (isObject(a)) return compare(get('descending', b), a['descending']);
@@ -50,13 +52,34 @@ function sorted(rows: unknown[], order: Selector[]): unknown[] {
   return keyed.sort((a, b) => compare(a.key, b.key)).map(({ row }) => row);
 }
 
-/** Replaces -0 by 0, and optionally sorts the properties. */
-function normal(value: unknown, sorts = false): unknown {
-  if (Array.isArray(value)) return value.map((item) => normal(item, sorts));
+/** Replaces -0 by 0. With `byValue`, it also sorts the properties, and gives all integers one type. */
+function normal(value: unknown, byValue = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => normal(item, byValue));
+  if (byValue && Number.isInteger(value)) return BigInt(value as number);
   if (!isObject(value)) return value === 0 ? 0 : value;
-  const names = Object.keys(value).sort((a, b) => (sorts ? compare(a, b) : 0));
-  return Object.fromEntries(names.map((name) => [name, normal(value[name], sorts)]));
+  const names = Object.keys(value).sort((a, b) => (byValue ? compare(a, b) : 0));
+  return Object.fromEntries(names.map((name) => [name, normal(value[name], byValue)]));
 }
+
+/** Of equal values, returns the one whose names are smallest, and which has numbers before bigints. */
+function preferred(values: unknown[]): unknown {
+  const namesOf = (value: unknown): string[] => (isObject(value) ? Object.keys(value) : []);
+  const typesOf = (value: unknown): unknown =>
+    typeof value === 'object' && value !== null
+      ? (Array.isArray(value)
+          ? value
+          : namesOf(value)
+              .sort()
+              .map((name) => get(name, value))
+        ).map(typesOf)
+      : typeof value === 'bigint';
+  return sorted(values, [namesOf, typesOf])[0] ?? null;
+}
+
+const extreme = (at: 0 | -1) => (values: unknown[]) => {
+  const best = values.sort(compare).at(at);
+  return preferred(values.filter((value) => compare(value, best) === 0));
+};
 
 function grouped(rows: unknown[], keyOf: (row: unknown) => unknown): unknown[][] {
   const groups = new Map<string, unknown[]>();
@@ -86,8 +109,8 @@ const AGGREGATORS = {
     rows.filter((row) => where?.(row) ?? true).length,
   sum: ofValues(exactSum),
   mean: ofValues((values) => (values.length === 0 ? null : exactSum(values) / values.length)),
-  min: ofValues((values) => values.sort(compare)[0] ?? null),
-  max: ofValues((values) => values.sort(compare).at(-1) ?? null),
+  min: ofValues(extreme(0)),
+  max: ofValues(extreme(-1)),
   first:
     (n: number, ...order: Selector[]) =>
     (rows: unknown[]) =>
@@ -157,7 +180,7 @@ export class Model {
       aggregate: (f: Aggregates) =>
         this.#derive([], (rows) =>
           grouped(rows, keyOf).map((group) => {
-            const [key] = sorted(group.map(keyOf), []);
+            const key = preferred(group.map(keyOf));
             return { ...(isObject(key) ? key : { key }), ...resultsOf(f, group) };
           }),
         ),

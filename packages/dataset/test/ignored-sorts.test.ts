@@ -1,0 +1,56 @@
+// The warning about a sortBy() whose order nothing uses.
+import { jsonLines } from '@lisping/formats';
+import { expect, test } from 'vitest';
+import { fromRows, outputs } from '../src/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const rows = fromRows([{ id: 1, n: 2 }]);
+const sorted = rows.sortBy('n');
+const groups = rows.groupBy('id').sortBy('n');
+const all = <T>(_: unknown, group: Iterable<T>): T[] => [...group];
+const counted = sorted.aggregate((a) => ({ n: a.count() }));
+const REPLACED = 'has no effect, since a later sortBy() replaces its order';
+
+async function warningsOf(program: unknown) {
+  const { summary } = await runInMemory(program);
+  return summary.warnings.filter(({ code }) => code === 'LISPING_W_SORT_IGNORED');
+}
+
+// prettier-ignore
+test.each<[string, unknown]>([
+  ['has no effect on "distinct"', sorted.map((row) => row).distinct()],
+  ['has no effect on "aggregate"', counted],
+  ['has no effect on "aggregate by id"', sorted.groupBy('id').aggregate((a) => ({ top: a.first(1, 'n') }))],
+  ['has no effect on "aggregate by id"', groups.aggregate((a) => ({ n: a.count() }))],
+  ['has no effect on "flatMapGroups by id, sorted by id"', sorted.groupBy('id').sortBy('id').flatMapGroups(all)],
+  ['has no effect on "flatMapGroups by id"', outputs({ sorted, grouped: sorted.groupBy('id').flatMapGroups(all) })],
+  ['has no effect on "join on id"', rows.join(sorted, 'id', 'id')],
+  ['has no effect on "semiJoin on id (broadcast)"', sorted.semiJoin(rows, 'id', 'id', { broadcast: true })],
+  ['has no effect on "crossJoin"', rows.crossJoin(sorted)],
+  ['has no effect on "union"', outputs({ rows, both: sorted.union(sorted) })],
+  ['has no effect on "iterate"', sorted.iterate((current) => current, { times: 2 })],
+  ['has no effect on "iterate"', rows.iterate((current) => current.sortBy('n'), { times: 2 })],
+  [REPLACED, sorted.filter(() => true).sortBy('id')],
+  [REPLACED, sorted.sortBy('id').limit(1)],
+  [REPLACED, groups.sortBy('id').flatMapGroups(all)],
+])('%#: sortBy(n) %s', async (problem, program) => {
+  expect(await warningsOf(program)).toMatchObject([{ message: `sortBy(n) ${problem}`, count: 1 }]);
+});
+
+test('counts the calls', async () => {
+  expect(await warningsOf(sorted.sortBy('id').distinct())).toMatchObject([{ count: 2 }]);
+});
+
+// prettier-ignore
+test.each<[string, unknown]>([
+  ['an output', sorted.flatMap((row) => [row]).select('id')],
+  ['partitions', sorted.write(jsonLines(), { partitionBy: ['id'] })],
+  ['one of two outputs', outputs({ sorted, counted })],
+  ['a limit', sorted.limit(2).limit(1).sortBy('id').limit(1).distinct()],
+  ['a limit beside another use', sorted.limit(1).crossJoin(counted)],
+  ['a limit in a loop', rows.iterate((current) => current.sortBy('n').limit(1), { times: 2 })],
+  ['flatMapGroups', groups.flatMapGroups(all).distinct()],
+  ['one of two uses of the groups', groups.flatMapGroups(all).union(groups.aggregate((a) => ({ n: a.count() })))],
+])('an order is used by %s', async (_, program) => {
+  expect(await warningsOf(program)).toEqual([]);
+});

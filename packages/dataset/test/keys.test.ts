@@ -1,0 +1,99 @@
+// How keys of different types compare, and the warning about those that never match.
+import { jsonLines } from '@lisping/formats';
+import { describe, expect, test } from 'vitest';
+import { desc, fromRows, read, type Dataset, type Key } from '../src/index.ts';
+import { encode } from './support/model.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const TYPED = { openOutput: () => ({ header: '', format: (row: unknown) => `${encode(row)}\n` }) };
+
+async function linesOf(dataset: Dataset<unknown>, reduces = 1): Promise<string[]> {
+  const { parts } = await runInMemory(dataset.write(TYPED), {}, { reduces });
+  return Object.values(parts).join('').split('\n').slice(0, -1);
+}
+
+const tableOf = (keys: readonly Key[]) => fromRows(keys.map((k) => ({ k })));
+type Table = ReturnType<typeof tableOf>;
+
+const BIG = 2n ** 53n;
+const MIXED = [1n, 1, 2n, 1.5, BIG + 1n, BIG, 2 ** 53];
+const scalar = ({ k }: { k: Key }) => k as number | bigint;
+
+// prettier-ignore
+test.each<[string, (table: Table) => Dataset<unknown>, unknown[]]>([
+  ['groupBy a column', (t) => t.groupBy('k').aggregate((a) => ({ n: a.count() })).map(Object.values), [[1, 2], [1.5, 1], [2n, 1], [2 ** 53, 2], [BIG + 1n, 1]]],
+  ['groupBy an object', (t) => t.groupBy(({ k }) => ({ z: 0n, a: [k] })).aggregate(() => ({})).map(Object.values), [1, 1.5, 2n, 2 ** 53, BIG + 1n].map((k) => [0n, [k]])],
+  ['flatMapGroups', (t) => t.groupBy(scalar).flatMapGroups((k, rows) => [[k, [...rows].length]]), [[1n, 2], [1.5, 1], [2n, 1], [BIG, 2], [BIG + 1n, 1]]],
+  ['sortBy', (t) => t.sortBy(desc('k')).map(scalar), [BIG + 1n, BIG, 2 ** 53, 2n, 1.5, 1n, 1]],
+  ['distinct', (t) => t.distinct().sortBy('k').map(scalar), [1n, 1.5, 2n, BIG, BIG + 1n]],
+  ['min and max', (t) => t.aggregate((a) => ({ min: a.min(scalar), max: a.max(scalar) })), [{ min: 1, max: BIG + 1n }]],
+  ['semiJoin', (t) => t.semiJoin(tableOf([2, 2 ** 53]), 'k', 'k').map(scalar), [2n, BIG, 2 ** 53]],
+  ['a broadcast', (t) => t.semiJoin(tableOf([1n]), 'k', 'k', { broadcast: true }).sortBy().map(scalar), [1n, 1]],
+])('%s compares numbers and bigints by value, in any order of the rows', async (_, program, expected) => {
+  for (const keys of [MIXED, MIXED.toReversed()])
+    expect(await linesOf(program(tableOf(keys)))).toEqual(expected.map(encode));
+});
+
+describe.each([false, true])('with broadcast: %s', (broadcast) => {
+  const points = fromRows([
+    { x: 1, y: 2 },
+    { x: 2, y: 1 },
+  ]);
+
+  test('a list of columns joins a column that holds an array, on either side', async () => {
+    const cells = fromRows([{ cell: [1, 2] }, { cell: null }]);
+    const found = points.semiJoin(cells, ['x', 'y'], 'cell', { broadcast });
+    expect(await linesOf(found, 3)).toEqual(['{"x":1,"y":2}']);
+    const reversed = cells.semiJoin(points, 'cell', ['x', 'y'] as never, { broadcast });
+    expect(await linesOf(reversed, 3)).toEqual(['{"cell":[1,2]}']);
+  });
+
+  test('a list of columns does not join a column that holds no array', async () => {
+    await expect(
+      linesOf(points.join(points, ['x'], 'x' as never, { broadcast })),
+    ).rejects.toMatchObject({
+      code: 'LISPING_E_KEY',
+      message: expect.stringContaining('with the column "x", whose type must then be an array'),
+    });
+  });
+
+  /** Each row is a file, and so a map task of its own. */
+  async function warningsOf(method: string, left: Key[], other: Key[], key: unknown = 'k') {
+    const [a, b] = [read('a', jsonLines<{ k: Key }>()), read('b', jsonLines<{ k: Key }>())];
+    const options = method === 'fullJoin' ? {} : { broadcast };
+    const joined = a[method as 'join'](b, key as 'k', 'k', options);
+    const files = (keys: Key[]) => keys.map((k) => `${JSON.stringify({ k })}\n`);
+    const inputs = { a: files(left), b: files(other) };
+    const { summary } = await runInMemory(joined, inputs, { reduces: 7 });
+    return summary.warnings
+      .filter(({ code }) => code === 'LISPING_W_JOIN_KEY_TYPES')
+      .map(({ message }) => /type (.*) with one of type (.*), which/.exec(message)?.slice(1));
+  }
+
+  test.each(['join', 'leftJoin', 'fullJoin', 'semiJoin', 'antiJoin'])(
+    '%s warns of one key with another type',
+    async (method) => {
+      expect(await warningsOf(method, [1, 2, '3'], [1, 3])).toEqual([['string', 'number']]);
+      expect(await warningsOf(method, [1, 3], [1, 2, '3'])).toEqual([['number', 'string']]);
+    },
+  );
+
+  // prettier-ignore
+  test.each<[left: Key[], other: Key[], types: string[] | null]>([
+    [[1, '2'], ['1', 2], [expect.any(String), expect.any(String)]],
+    [[[1, ['a']], [1, [2]]], [[1, ['a']]], ['[number, [number]]', '[number, [string]]']],
+    [[[1, 2]], [[1]], ['[number, number]', '[number]']],
+    [[[1]], [1], ['[number]', 'number']],
+    [[1, null], [null, 2], null],
+    [[[1, null]], [['a', 'b']], null],
+    [[1, 'a'], [null], null],
+    [[['a'], ['a', 'b', 'c']], [['a'], ['a', 'b']], null],
+  ])('the keys %j and %j give the warning %j', async (left, other, types) => {
+    expect(await warningsOf('join', left, other)).toEqual(types === null ? [] : [types]);
+  });
+
+  test('a list of columns has one length', async () => {
+    const warnings = await warningsOf('join', [1], [[1], [1, 2]], ['k']);
+    expect(warnings).toEqual([['[number]', '[number, number]']]);
+  });
+});
