@@ -29,7 +29,7 @@ function faultsWithin(operations: number): fc.Arbitrary<Faults> {
   const at = fc.noBias(fc.nat(operations));
   return fc.record({
     crash: fc.option(fc.record({ at, when: fc.constantFrom('before', 'after') }), { freq: 3 }),
-    lost: fc.array(fc.record({ at, then: fc.constantFrom('fail', 'repeat') }), { maxLength: 3 }),
+    lost: fc.array(fc.record({ at, outcome: fc.constantFrom('fail', 'repeat') }), { maxLength: 3 }),
   });
 }
 

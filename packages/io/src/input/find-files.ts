@@ -11,13 +11,7 @@ import {
 } from '@lisping/core';
 import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
-import {
-  fileAt,
-  type FileRef,
-  type FileStatus,
-  type FileSystem,
-  type Listing,
-} from '../file-system.ts';
+import { fileAt, type FileRef, type FileSystem, type Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { canonical, isS3, splitOrigin } from '../location.ts';
 import { assertReadable, type Findings } from './readable.ts';

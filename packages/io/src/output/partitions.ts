@@ -1,5 +1,5 @@
 // Finds the partitions of an existing table, whichever program wrote it, and checks their columns.
-import { isHidden, type LispingError, type PartitionColumn } from '@lisping/core';
+import { compareStrings, isHidden, type LispingError, type PartitionColumn } from '@lisping/core';
 import { normalizePartitionName, parsePartitionName } from '@lisping/formats/partitions';
 import type { Listing } from '../file-system.ts';
 import { isWithin } from '../location.ts';
@@ -50,7 +50,7 @@ export async function listPartitions(
       next.push(partitionsIn(directory));
       return [];
     });
-    level = next.flat().sort();
+    level = next.flat().sort(compareStrings);
   }
   // The first partition that has data shows whether the table has further columns.
   for (const path of level) {

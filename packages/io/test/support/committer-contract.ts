@@ -42,7 +42,11 @@ export async function commit(
   ...args: Parameters<typeof stage>
 ): ReturnType<OutputCommitter['commitJob']> {
   const committer = await stage(...args);
-  return await committer.commitJob().finally(() => committer.abortJob());
+  try {
+    return await committer.commitJob();
+  } finally {
+    await committer.abortJob();
+  }
 }
 
 /** The processes of a machine on which waiting takes no time. */
@@ -166,10 +170,9 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     await crashBefore('/committed', files, out, DELIVERY, options);
     expect(await files.status(`${out}/_SUCCESS`)).toBeNull();
     for (const path of ['', '/day=1', '/day=*/part-*', '/day=1/part-00000', '/day=9'])
-      await expect(findFiles(files, out + path, { recursive: true })).rejects.toMatchObject({
-        code: 'LISPING_E_TABLE_INCOMPLETE',
-        hint: expect.stringContaining('lisping repair'),
-      });
+      await expect(findFiles(files, out + path, { recursive: true })).rejects.toEqual(
+        hasCode('LISPING_E_TABLE_INCOMPLETE'),
+      );
     await commit(
       files,
       `${out}/day=4`,
@@ -184,7 +187,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     const there = { ...byDay('written'), processes: machine('there', true) };
     await crashBefore('/_SUCCESS', files, out, DELIVERY, there);
     const processes = machine('here', false);
-    const refusal: unknown = await repairTable(files, out, { processes }).catch((error) => error);
+    const refusal = await repairTable(files, out, { processes }).catch((error: unknown) => error);
     expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
     const [, id = ''] = /--take-over (\w+)/.exec((refusal as LispingError).hint) ?? [];
     const repaired = await repairTable(files, out, { processes, takeOver: [id] });

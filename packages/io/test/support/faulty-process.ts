@@ -10,7 +10,7 @@ import { MEMORY, type MemoryFileSystem } from '../../src/memory.ts';
 export interface Faults {
   readonly crash: { readonly at: number; readonly when: 'before' | 'after' } | null;
   /** The operation takes effect. Then it fails, or the client repeats it if that is allowed. */
-  readonly lost: readonly { readonly at: number; readonly then: 'fail' | 'repeat' }[];
+  readonly lost: readonly { readonly at: number; readonly outcome: 'fail' | 'repeat' }[];
 }
 
 export interface Environment {
@@ -140,7 +140,7 @@ export class FaultyProcess implements FileSystem {
     if (result === null || !this.isAlive) return await new Promise(() => {});
     const loss = lost.find((each) => each.at === at);
     if (loss === undefined) return result.value;
-    if (loss.then === 'repeat' && mayRepeat) return await this.#perform(label, operation);
+    if (loss.outcome === 'repeat' && mayRepeat) return await this.#perform(label, operation);
     throw new LispingError('LISPING_E_NETWORK', `The response to "${label}" was lost`);
   }
 
