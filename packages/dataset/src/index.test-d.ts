@@ -28,6 +28,9 @@ trips.join(
   'cell',
 );
 
+const short = stops.map(({ id }) => ({ cell: [id] as const }));
+// @ts-expect-error The array has one item.
+trips.join(short, ['stop', 'stop'], 'cell');
 // @ts-expect-error An int never equals a string.
 trips.join(stops, 'stop', 'name');
 // @ts-expect-error One key has two parts.

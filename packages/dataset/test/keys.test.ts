@@ -44,7 +44,7 @@ describe.each([false, true])('with broadcast: %s', (broadcast) => {
     const cells = fromRows([{ cell: [1, 2] }, { cell: null }]);
     const found = points.semiJoin(cells, ['x', 'y'], 'cell', { broadcast });
     expect(await linesOf(found, 3)).toEqual(['{"x":1,"y":2}']);
-    const reversed = cells.semiJoin(points, 'cell', ['x', 'y'] as never, { broadcast });
+    const reversed = cells.semiJoin(points, 'cell', ['x', 'y'], { broadcast });
     expect(await linesOf(reversed, 3)).toEqual(['{"cell":[1,2]}']);
   });
 

@@ -24,7 +24,16 @@ export type TypeOf<T, S> = S extends (row: T) => infer V
 /** The other side of a join must give a key of the same shape as `K`. Any part may be null. */
 export type SameKey<U, K> = [K] extends [Scalar]
   ? Column<U, Like<K>> | ((row: U) => Like<K>)
-  : Value<U, Like<K>> | SameColumns<U, K>;
+  : Value<U, Like<K>> | SameColumns<U, K> | ArrayColumn<U, K>;
+/** The columns that hold an array with the items of `K`, and whose length TypeScript does not know. */
+type ArrayColumn<U, K> = K extends readonly (infer Item)[]
+  ? OfAnyLength<U, Column<U, readonly (Widen<Item> | null)[] | null>>
+  : never;
+type OfAnyLength<U, C> = C extends keyof U
+  ? number extends (U[C] & readonly unknown[])['length']
+    ? C
+    : never
+  : never;
 type SameColumns<U, K> = K extends readonly Key[]
   ? { readonly [I in keyof K]: Column<U, Like<K[I]>> }
   : never;
