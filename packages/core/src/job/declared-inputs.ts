@@ -10,5 +10,6 @@ interface InputScope {
 
 /** Returns the names that the job file being loaded has given to `read()`. Outside a load, there are none. */
 export function declaredInputs(): Set<string> | undefined {
+  // oxlint-disable-next-line no-restricted-globals -- read() has no other way to reach its loader
   return (globalThis as { [INPUT_SCOPE]?: InputScope })[INPUT_SCOPE]?.getStore();
 }

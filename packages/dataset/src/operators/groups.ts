@@ -230,7 +230,7 @@ function canonical(row: unknown): unknown {
 function canonicalScalar(value: unknown): unknown {
   if (typeof value !== 'bigint') return value === 0 ? 0 : value;
   const nearest = Number(value);
-  return nearest < value || nearest > value ? value : nearest;
+  return Number.isFinite(nearest) && BigInt(nearest) === value ? nearest : value;
 }
 
 export function flatMapGroups(

@@ -69,7 +69,7 @@ function preferred(values: unknown[]): unknown {
       ? (Array.isArray(value)
           ? value
           : namesOf(value)
-              .sort()
+              .sort(compare)
               .map((name) => get(name, value))
         ).map(typesOf)
       : typeof value === 'bigint';
