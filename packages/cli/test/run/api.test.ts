@@ -9,7 +9,7 @@ import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { job, run, sum } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { job, pipeline, run, sum } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const sandbox = createSandbox({
   'in/a.txt': 'b a\n',
@@ -103,3 +103,18 @@ test('takes a file URL, and fails if an async callback rejects', async () => {
   const url = pathToFileURL(sandbox.file('word-count.ts'));
   await expect(run(url, { input, onProgress })).rejects.toBe(error);
 });
+
+test.each([1, 7])(
+  'a job without map refuses a key that is both 1 and 1n, with %d reduces',
+  async (reduces) => {
+    const keys = job({
+      source: [0],
+      map: (_, emit) => [1, 2n, 1n].forEach((key) => emit(key, '')),
+    });
+    const group = job({ reduce: (key: unknown, _, emit) => emit(String(key)) });
+    await expect(run(pipeline([keys, group]), { reduces })).rejects.toMatchObject({
+      code: 'LISPING_E_KEY',
+      message: expect.stringContaining('both with a number and with a bigint'),
+    });
+  },
+);

@@ -88,6 +88,12 @@ export const ORDERED_CODEC: BuiltInCodec<unknown> = stringCodec(
   decodeTyped,
 );
 
+/** Returns the length of an encoded key of `ORDERED_CODEC` without its numeric types. */
+export function untypedLength(key: Uint8Array): number {
+  const at = key.indexOf(TYPES.charCodeAt(0));
+  return at < 0 ? key.length : at;
+}
+
 /** Decodes a key of `ORDERED_CODEC`. */
 export function decodeTyped(text: string): unknown {
   const at = text.indexOf(TYPES);

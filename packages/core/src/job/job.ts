@@ -10,6 +10,7 @@ import type { InputFormat } from '../input/format.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import type { CombineFunction } from './functions.ts';
+import { partitionByValue, rejectingEqualKeys } from './numeric-keys.ts';
 import { validateDefinition, type ValidDefinition } from './validate.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 
@@ -109,6 +110,8 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
   };
   // Without `map`, the pairs of the previous pass must keep their types through the shuffle.
   const [ordered, unordered] = missingMap ? [ORDERED_CODEC, ROW_CODEC] : [text(), json()];
+  const reduce = valid.reduce?.bind(definition) ?? null;
+  const hasTypedKeys = missingMap !== undefined && valid.key === undefined && reduce !== null;
   return asJob({
     name,
     map: valid.map?.bind(definition) ?? rejectRecord,
@@ -116,10 +119,11 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     mapSetup: valid.mapSetup?.bind(definition) ?? null,
     mapCleanup: valid.mapCleanup?.bind(definition) ?? null,
     combine: combineOf(valid, definition),
-    reduce: valid.reduce?.bind(definition) ?? null,
+    reduce: hasTypedKeys ? rejectingEqualKeys(reduce) : reduce,
     reduceSetup: valid.reduceSetup?.bind(definition) ?? null,
     reduceCleanup: valid.reduceCleanup?.bind(definition) ?? null,
-    partition: valid.partition?.bind(definition) ?? null,
+    partition:
+      valid.partition?.bind(definition) ?? (hasTypedKeys ? partitionByValue(sortValues) : null),
     key: valid.key ?? ordered,
     value: valid.value ?? (sortValues ? ordered : unordered),
     output: archivedIfBinary(valid.output ?? null),

@@ -1,0 +1,37 @@
+// A job without `map` shuffles keys with their types, so 1 and 1n would be two keys. These functions send
+// equal keys to one reduce task, where they are adjacent, and fail the job there (ADR 58).
+import { ByteWriter } from '../bytes/byte-writer.ts';
+import { hashKey, partitionOfHash } from '../bytes/hash.ts';
+import { encodeOrdered, ORDERED_CODEC, untypedLength } from '../codec/ordered-key.ts';
+import { wireOf } from '../codec/wire.ts';
+import { LispingError } from '../errors/lisping-error.ts';
+import type { AnyJob } from './any-job.ts';
+
+type Reduce = NonNullable<AnyJob['reduce']>;
+
+/** Returns Hadoop's partitioner for keys of `ORDERED_CODEC`, except that it ignores numeric types. */
+export function partitionByValue(sortValues: boolean): NonNullable<AnyJob['partition']> {
+  const out = new ByteWriter();
+  const seed = sortValues ? 0 : 1; // see `createPartitioner`
+  return (key, partitions) => {
+    out.length = 0;
+    wireOf(ORDERED_CODEC).write(out, key, 'key');
+    const length = untypedLength(out.bytes.subarray(0, out.length));
+    return partitionOfHash(hashKey(out.bytes, 0, length, seed), partitions);
+  };
+}
+
+/** Returns a `reduce` that throws `LISPING_E_KEY` for a key that equals the previous one by value. */
+export function rejectingEqualKeys(reduce: Reduce): Reduce {
+  const previousKeys = new WeakMap<object, string>(); // by the context of each task
+  return (key, values, emit, context) => {
+    const encoded = encodeOrdered(key);
+    if (previousKeys.get(context) === encoded) {
+      const message = 'The previous job emitted this key both with a number and with a bigint';
+      const hint = 'Convert the keys to one type there, with BigInt() or Number().';
+      throw new LispingError('LISPING_E_KEY', message, { hint });
+    }
+    previousKeys.set(context, encoded);
+    return reduce(key, values, emit, context);
+  };
+}
