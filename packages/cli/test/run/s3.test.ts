@@ -114,7 +114,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect((await client.result).signal).toBe('SIGKILL');
     expect(await server.pending('killed/')).toHaveLength(1);
     expect(parseJson(await lisping({}, 'head', 's3://lake/killed'))['error']).toMatchObject({
-      hint: expect.stringContaining('`lisping repair s3://lake/killed`'),
+      hint: expect.stringContaining('\nlisping repair s3://lake/killed'),
     });
     expect(await succeed('repair', 's3://lake/killed')).toMatchObject({ recovery: 'undone' });
     expect(await treeOf(files, 's3://lake/killed')).toEqual({ 'day=mon/part-00000': 'old' });

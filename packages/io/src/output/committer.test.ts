@@ -190,7 +190,7 @@ describe('an interrupted commit', () => {
     await createTree(files, OUT + crashed, interrupted({}));
     const layouts = [{ directory: next === '' ? 'good' : '', partitionBy: [{ name: 'day' }] }];
     await expect(stage(files, OUT + next, {}, { mode: 'written', layouts })).rejects.toMatchObject({
-      hint: expect.stringContaining(`lisping repair ${OUT + crashed}\``),
+      hint: expect.stringMatching(`\nlisping repair ${OUT + crashed}$`),
     });
   });
 

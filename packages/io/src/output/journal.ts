@@ -145,7 +145,7 @@ export class Journal {
     if (other === undefined) return;
     const message = `Cannot undo the interrupted commit to ${this.#table}: another program has since written ${this.#inOutput(intent, other.path)}`;
     throw new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
-      hint: `Move that program's files out of the table, and run ${this.#repairCommand}, which restores the old files.`,
+      hint: `Move that program's files out of the table. Then restore the old files:\n${this.#repairCommand}`,
     });
   }
 
@@ -167,7 +167,7 @@ export class Journal {
     if (cause.code === 'LISPING_E_OUTPUT_TAKEN') return cause;
     const message = `The commit to ${this.#table} was interrupted: ${error.message}`;
     return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
-      hint: `No data is lost. Fix the cause, and run the job again. To only make the table readable, run ${this.#repairCommand}.`,
+      hint: `No data is lost. Fix the cause, and run the job again. To only make the table readable, run:\n${this.#repairCommand}`,
       cause,
     });
   }

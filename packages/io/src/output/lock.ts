@@ -168,7 +168,7 @@ export class TableLock {
     const state = this.#isVisible(owner) ? 'is still running' : 'may still be running';
     const message = `${this.#table} is locked by ${describe(owner)}, which ${state}`;
     return new LispingError('LISPING_E_TABLE_LOCKED', message, {
-      hint: `Wait for it, and try again. If you are sure that it has ended, run ${command}. Taking over from a process that is still running can corrupt the table.`,
+      hint: `Wait for it, and try again. Taking over from a running process can corrupt the table. If you are sure that it has ended, run:\n${command}`,
     });
   }
 }

@@ -68,7 +68,7 @@ export async function assertNoCommit(
 export function unfinishedCommitError(table: string): LispingError {
   const message = `A commit to ${table} is in progress, or was interrupted`;
   return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
-    hint: `Run ${repairCommand(table)}, and try again. It waits for a running commit, and completes or undoes an interrupted one.`,
+    hint: `Try again after this command, which waits for a running commit, and completes or undoes an interrupted one:\n${repairCommand(table)}`,
   });
 }
 

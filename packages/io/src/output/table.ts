@@ -75,12 +75,12 @@ export interface RepairFlags {
   readonly nameNode?: string | undefined;
 }
 
-/** Returns the command that repairs a table, in backticks. */
+/** Returns the command that repairs a table. A hint ends with it, on a line of its own. */
 export function repairCommand(
   table: string,
   { takeOver = [], nameNode }: RepairFlags = {},
 ): string {
   const words = ['lisping', 'repair', table, ...takeOver.flatMap((id) => ['--take-over', id])];
   if (nameNode !== undefined && isUrl(table) && !isS3(table)) words.push('--namenode', nameNode);
-  return `\`${words.map(shellQuote).join(' ')}\``;
+  return words.map(shellQuote).join(' ');
 }
