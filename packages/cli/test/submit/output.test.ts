@@ -86,13 +86,17 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   }
 
   test(
-    'runs an example over HTTP',
+    'runs an example over HTTP, into a table that exists',
     async () => {
       const input = join(EXAMPLES, 'sessions/input');
       for (const name of readdirSync(input)) {
         await hdfs.create(`${root}/logs/${name}`, readFileSync(join(input, name)));
       }
-      await expectSameResult('http', 'sessions', ['logs']);
+      const earlier = `${root}/sessions-out/day=1999-12-31/part-00000.parquet`;
+      await hdfs.mkdirs(`${root}/sessions-out`, '777');
+      await hdfs.create(earlier, Buffer.from('kept'));
+      await expectSameResult('http', 'sessions', ['logs'], '--overwrite-partitions=written');
+      expect(await hdfs.status(earlier)).toMatchObject({ length: 4 });
     },
     JOB_TIMEOUT_MS,
   );
@@ -112,7 +116,10 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
         await hdfs.create(`${root}/nested/${name}`, Buffer.from(text));
       }
       const inputs = ['nested/table', 'nested/logs/**/*.log'];
-      await expectSameResult('cli', 'word-count', inputs, '--recursive');
+      await hdfs.mkdirs(`${root}/word-count-out`, '777');
+      await hdfs.create(`${root}/word-count-out/part-00009`, Buffer.from('old\t1\n'));
+      await expectSameResult('cli', 'word-count', inputs, '--recursive', '--overwrite');
+      expect(await hdfs.list(`${root}/word-count-out`)).toHaveLength(3);
       const text = Object.values(sandbox.readDirectory('word-count-fetched')).join('');
       expect(text.trim().split('\n').toSorted()).toEqual(['elm\t1', 'oak\t2']);
     },
