@@ -19,7 +19,7 @@ const driver = built('driver');
 const formats =
   '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview))\\.';
 const bundle =
-  '^packages/bundle/dist/(index|current-record|environment|intercept|load-passes|native-code|pending-work|source-map|unbundled)\\.';
+  '^packages/bundle/dist/(index|current-record|environment|host|intercept|load/index|load-passes|pending-work|source-map)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -79,10 +79,11 @@ module.exports = {
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     only(
       'bundle',
-      'The bundler is independent of the engines.',
+      'The bundler and the loader are independent of the engines.',
       core,
+      io,
       builtin,
-      npm('esbuild', 'get-tsconfig'),
+      npm('es-module-lexer', 'esbuild', 'get-tsconfig'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
     only(
@@ -139,7 +140,6 @@ module.exports = {
       io,
       driver,
       builtin,
-      npm('es-module-lexer'),
     ),
     only(
       'hadoop-bridge',

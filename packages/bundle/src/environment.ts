@@ -60,7 +60,7 @@ function canonicalZone(timeZone: string): string {
 }
 
 /**
- * Sets up a thread or process that runs only tasks, before it loads the job. `host` is `process`.
+ * Sets the variables and the locale, as a step of `prepareHost`. `host` is `process`.
  * The time zone changes only on a main thread. The job can read the `unexported` variables by name,
  * but they are not enumerable, so neither child processes nor copies of the environment get them.
  */

@@ -1,7 +1,7 @@
 // Notices the modules and files that a job uses but its bundle lacks, even if the job catches the
 // error (ADR 53). It ships with the job, so it must not import esbuild.
 import fs from 'node:fs';
-import { createRequire, isBuiltin, Module, syncBuiltinESMExports } from 'node:module';
+import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CounterSet, createWarning } from '@lisping/core';
@@ -28,17 +28,32 @@ interface Use {
   readonly error: Error;
 }
 
-/** The first use of each target by each function, since the last report. */
-const uses = new Map<string, Use>();
-/** `jobFile` is null in a portable bundle. */
-let watch: { readonly jobFile: string | null; readonly began: number } | undefined;
+interface Watch {
+  /** Null in a portable bundle. */
+  readonly jobFile: string | null;
+  readonly began: number;
+  /** The first use of each target by each function, since the last report. */
+  readonly uses: Map<string, Use>;
+}
+
+export interface UnbundledWatcher {
+  /** Adds warnings to `counters` for the uses since the last call. `sideFiles` has their local paths. */
+  readonly reportUnbundled: (
+    counters: Counters,
+    locate: Locate,
+    sideFiles?: Readonly<Record<string, string>>,
+  ) => Counters;
+  /** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
+  readonly explainUnbundled: (error: LispingError, locate: Locate) => LispingError;
+}
 
 /**
- * Call once in a thread or process that runs only tasks, before it loads the job. `jobFile` is null in
- * a portable bundle, which cannot tell whether a module or file exists on the user's machine.
+ * Watches for the rest of this thread's life. `jobFile` is null in a portable bundle, which cannot tell
+ * whether a module or file exists on the user's machine.
  */
-export function watchUnbundled(jobFile: string | null): void {
-  watch = { jobFile: jobFile && resolve(jobFile), began: Date.now() };
+export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
+  const uses = new Map<string, Use>();
+  const watch = { jobFile: jobFile && resolve(jobFile), began: Date.now(), uses };
   const record = (kind: Use['kind'], call: string, target: string): void => {
     const key = `${call} ${target}`;
     if (uses.size < MAX_USES && !uses.has(key))
@@ -58,16 +73,14 @@ export function watchUnbundled(jobFile: string | null): void {
       });
     }
   }
-  syncBuiltinESMExports();
+  return {
+    reportUnbundled: (counters, locate, sideFiles = {}) =>
+      withWarnings(counters, takeWarnings(watch, locate, Object.values(sideFiles))),
+    explainUnbundled: (error, locate) => withLikelyCause(watch, error, locate),
+  };
 }
 
-/** Adds warnings to `counters` for the uses since the last call. `sideFiles` has their local paths. */
-export function reportUnbundled(
-  counters: Counters,
-  locate: Locate,
-  sideFiles: Readonly<Record<string, string>> = {},
-): Counters {
-  const warnings = takeWarnings(locate, Object.values(sideFiles));
+function withWarnings(counters: Counters, warnings: readonly Warning[]): Counters {
   if (warnings.length === 0) return counters;
   const all = new CounterSet();
   all.merge(counters);
@@ -75,11 +88,10 @@ export function reportUnbundled(
   return all.snapshot();
 }
 
-/** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
-export function explainUnbundled(error: LispingError, locate: Locate): LispingError {
-  const cause = takeWarnings(locate, []).find(
+function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): LispingError {
+  const cause = takeWarnings(watch, locate, []).find(
     // A local run finds an unbundled file, so only a portable bundle can fail for lack of one.
-    ({ code }) => code === 'LISPING_W_UNBUNDLED_MODULE' || watch?.jobFile === null,
+    ({ code }) => code === 'LISPING_W_UNBUNDLED_MODULE' || watch.jobFile === null,
   );
   if (cause === undefined) return error;
   return error.replacing({
@@ -87,9 +99,8 @@ export function explainUnbundled(error: LispingError, locate: Locate): LispingEr
   });
 }
 
-function takeWarnings(locate: Locate, sideFiles: readonly string[]): Warning[] {
-  if (watch === undefined) return [];
-  const { jobFile, began } = watch;
+function takeWarnings(watch: Watch, locate: Locate, sideFiles: readonly string[]): Warning[] {
+  const { jobFile, began, uses } = watch;
   const warnings = [...uses.values()].flatMap(({ kind, call, target, error }) => {
     if (jobFile === null) {
       // A package that was not found by the build is not installed, so only paths count.

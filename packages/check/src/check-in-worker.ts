@@ -1,10 +1,6 @@
 // Starts the thread of `lisping check`.
-import {
-  supervise,
-  type RunningCopy,
-  type Supervised,
-  type SupervisorOptions,
-} from '@lisping/runtime';
+import type { RunningCopy } from '@lisping/bundle';
+import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
 import type { CheckSettings } from './check-jobs.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 

@@ -2,7 +2,8 @@
 // this samples its input and tests each property on the sample.
 import { setImmediate } from 'node:timers/promises';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { reportUnbundled } from '@lisping/bundle/unbundled';
+import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
+import { withJobDirectory } from '@lisping/bundle/load';
 import {
   createWarning,
   describePass,
@@ -16,7 +17,6 @@ import {
 import { LocalCopies, pathsOf, programOf, resolveInputs, runPasses } from '@lisping/driver';
 import type { Engine, InputArgument, PassPlan, RunRequest } from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
-import { withJobDirectory } from '@lisping/runtime';
 import type { Subject, SubjectOptions } from './harness.ts';
 import { propertiesOf, ROOT_CAUSES } from './properties/index.ts';
 import { blockedBy } from './properties/invariance.ts';
@@ -51,6 +51,8 @@ export interface CheckSettings {
 interface CheckHost extends Partial<Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'>> {
   /** [default: local files only] */
   readonly fileSystems?: FileSystems;
+  /** Those of the thread that has loaded the job file. */
+  readonly watchers?: Watchers;
 }
 
 /** Unless the whole input is tested, a loop ends after this many rounds. */
@@ -97,7 +99,7 @@ interface Attempt extends Pick<RunRequest, 'inputs'> {
 async function checkSample(
   { jobs, program, copies, inputs, fileSystems, scale }: Attempt,
   settings: CheckSettings,
-  { locate = () => undefined, progress = () => {}, onLate }: CheckHost,
+  { locate = () => undefined, progress = () => {}, onLate, watchers = NO_WATCHERS }: CheckHost,
 ): Promise<CheckResult> {
   const { seed, env, parameters = {}, warnings = [] } = settings;
   const inputBytes = [...inputs.files.values()].flat().reduce((sum, { size }) => sum + size, 0);
@@ -169,7 +171,7 @@ async function checkSample(
     return {
       parts:
         error === null ? parts.map((bytes) => ({ file: fileSystems.memory.add('', bytes) })) : null,
-      counters: reportUnbundled(counters, locate, files),
+      counters: watchers.reportUnbundled(counters, locate, files),
       isPartial: partial.size > 0 || hasEmptyPass,
       warnings: [
         ...(isEmpty ? [noOutputWarning(sample, plan, jobs)] : []),

@@ -1,3 +1,4 @@
+import { NO_WATCHERS } from '@lisping/bundle/host';
 import { job, pipeline, sum, type AnyJob, type Counters } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
@@ -43,7 +44,7 @@ test('sums canceled and failed jobs over all passes', async () => {
     fingerprint: '',
     loadAnew: null,
     sideFiles: {},
-    reportReads: (counters: Counters) => counters,
+    watchers: NO_WATCHERS,
   };
   const environment = { passed: { TZ: 'UTC' }, unpassed: [] };
   const request = {

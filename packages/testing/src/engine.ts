@@ -1,6 +1,5 @@
 // The simulator as an engine. It runs the schedules of each pass that the driver plans, and sums the
 // results.
-import { reportUnbundled } from '@lisping/bundle/unbundled';
 import { propertyWarnings, type PropertyResult } from '@lisping/check';
 import { BLOCK_BYTES_DEFAULT, type AnyJob } from '@lisping/core';
 import { isSource, LocalCopies, pathsOf, runPasses } from '@lisping/driver';
@@ -168,12 +167,13 @@ export async function simulatePasses(
         : result,
     );
     const locate = (read: Error) => locator?.find(read);
+    const { reportReads, reportUnbundled } = loaded.watchers;
     const goesOn = result.verdict === 'passed' && hasOutput(result);
     return {
       parts: goesOn
         ? result.output.parts.map(({ bytes }) => ({ file: store({ path: '', bytes }) }))
         : null,
-      counters: reportUnbundled(loaded.reportReads(result.counters, locate), locate, options.files),
+      counters: reportUnbundled(reportReads(result.counters, locate), locate, options.files),
       warnings: propertyWarnings(tested.properties),
     };
   };

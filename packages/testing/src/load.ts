@@ -1,13 +1,13 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
-import { syncBuiltinESMExports } from 'node:module';
-import { enterEnvironment, jobEnvironment, type ReportReads } from '@lisping/bundle/environment';
-import { watchUnbundled } from '@lisping/bundle/unbundled';
+import { loadJob, type LoadedJob } from '@lisping/bundle';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
+import type { SourceLocator } from '@lisping/bundle/load';
 import { sharedStateWarnings } from '@lisping/check';
 import { LispingError, type AnyJob } from '@lisping/core';
 import { programOf as outline, type Program } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
-import { findJobFile, loadJob, type LoadedJob, type SourceLocator } from '@lisping/runtime';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
@@ -39,7 +39,7 @@ export interface LoadedProgram {
   /** A workload model to simulate instead of `jobs`. */
   readonly workload: WorkloadFile | null;
   readonly fingerprint: string;
-  readonly reportReads: ReportReads;
+  readonly watchers: Watchers;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
   readonly loadAnew: (() => Promise<FreshJobs>) | null;
 }
@@ -49,15 +49,12 @@ interface FreshJobs {
   readonly locator: SourceLocator | null;
 }
 
-/** Also gives the calling thread the job's environment. */
-export async function loadProgram(request: SimRequest): Promise<LoadedProgram> {
-  const environment = jobEnvironment(request.env, process.env);
+/** Loads what a request names. The calling thread becomes the host of a job file. */
+export async function loadSubject(request: SimRequest): Promise<LoadedProgram> {
   const replay = replayOf(request.subject);
-  const reportReads = enterEnvironment(process, environment, recordedVariables(replay));
-  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
   const fingerprint = protocolFingerprint();
   if (replay !== undefined && !replay.anyway) assertSameProtocol(replay.record, fingerprint);
-  return { ...(await load(request)), fingerprint, reportReads };
+  return { ...(await load(request)), fingerprint };
 }
 
 /** Prepares job objects, which share their state and their environment with the calling thread. */
@@ -70,7 +67,7 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
     workload: null,
     loadAnew: async () => ({ jobs, locator: null }),
     fingerprint: protocolFingerprint(),
-    reportReads: (counters) => counters,
+    watchers: NO_WATCHERS,
   };
 }
 
@@ -106,7 +103,7 @@ export async function withInputs(
   };
 }
 
-type Loaded = Omit<LoadedProgram, 'fingerprint' | 'reportReads'>;
+type Loaded = Omit<LoadedProgram, 'fingerprint'>;
 
 async function load(request: SimRequest): Promise<Loaded> {
   const program = programOf(request.subject);
@@ -120,20 +117,27 @@ async function load(request: SimRequest): Promise<Loaded> {
   }
 }
 
-const WITHOUT_FILE = { jobHash: null, locator: null, workload: null, loadAnew: null };
+const WITHOUT_FILE = {
+  jobHash: null,
+  locator: null,
+  workload: null,
+  loadAnew: null,
+  watchers: NO_WATCHERS,
+};
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
-  watchUnbundled(findJobFile(path));
-  const loaded = await loadJob(path, request.running, request.parameters);
-  const { hash, reload } = loaded;
-  // As in a real run, each task gets its own module-level variables.
-  const isolated = await loaded.isolate();
-  const warnings = [...loaded.warnings];
-  if (isolated === null) warnings.push(...sharedStateWarnings(path, loaded.jobs));
-  const { jobs: passes, locator } = isolated ?? loaded;
+  const loaded = await loadJob(path, request.running, {
+    parameters: request.parameters ?? {},
+    host: {
+      environment: jobEnvironment(request.env, process.env),
+      unexported: recordedVariables(replayOf(request.subject)),
+    },
+  });
+  const { jobs: passes, hash, locator, watchers, isIsolated } = loaded;
+  const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, passes))];
   const loadAnew = async (): Promise<FreshJobs> => ({
-    jobs: passesOf(request, isolated?.jobs ?? (await reload())),
-    locator: isolated?.locator ?? null,
+    jobs: passesOf(request, isIsolated ? passes : await loaded.instantiate()),
+    locator,
   });
   return {
     jobs: passesOf(request, passes),
@@ -141,6 +145,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
+    watchers,
     loadAnew,
   };
 }

@@ -1,7 +1,7 @@
 // The messages between the main thread and the simulation worker.
 import type { PropertyResult } from '@lisping/check';
 import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
-import type { RunningCopy } from '@lisping/runtime';
+import type { RunningCopy } from '@lisping/bundle';
 import type {
   Fault,
   InputBytes,

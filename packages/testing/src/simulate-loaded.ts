@@ -1,10 +1,11 @@
 // Simulates a loaded job, writes the requested files, and builds the replay id. It runs in a worker
 // for a job file, and on the calling thread for a job object.
+import { withJobDirectory } from '@lisping/bundle/load';
 import type { MessagePort } from 'node:worker_threads';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { errorCode, isLispingError, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
-import { processExitError, watchForAsyncWork, withJobDirectory } from '@lisping/runtime';
+import { processExitError, watchForAsyncWork } from '@lisping/runtime';
 import { faultsOf, faultsOfPass, knobsOfPass, makespansOf, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';

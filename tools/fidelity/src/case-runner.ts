@@ -13,6 +13,7 @@ import {
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { loadJob } from '@lisping/bundle';
 import {
   compressionOf,
   passWarnings,
@@ -29,7 +30,7 @@ import {
   buildProgram,
   readHeaders,
 } from '@lisping/hadoop-bridge';
-import { loadJob, run } from '@lisping/runtime';
+import { run } from '@lisping/runtime';
 import { readWhole } from '@lisping/testing';
 import { simulate } from '@lisping/sim';
 import { StubChildren } from './stub-children.ts';
@@ -261,7 +262,7 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
 /** Loads a job from `jobs`. */
 export async function loadCase(name: string): Promise<{ job: AnyJob; file: string }> {
   const file = join(JOBS, `${name}.ts`);
-  const { jobs } = await loadJob(file, RUNNING);
+  const { jobs } = await loadJob(file, RUNNING, { parameters: {}, host: null });
   return { job: jobs[0]!, file };
 }
 

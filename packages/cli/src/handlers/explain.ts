@@ -16,7 +16,8 @@ import {
   type ResolvedInputs,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { loadJob, type SourceLocator } from '@lisping/runtime';
+import { loadJob } from '@lisping/bundle';
+import type { SourceLocator } from '@lisping/bundle/load';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -37,7 +38,7 @@ export async function explainJob(
   io: CommandIO,
 ): Promise<Outcome> {
   globalThis.console = new Console(io.jobOutput, process.stderr); // the job file loads on this thread
-  const { jobs, locator, warnings } = await loadJob(path, RUNNING_COPY, options.parameters);
+  const { jobs, locator, warnings } = await loadJob(path, RUNNING_COPY, { ...options, host: null });
   const passes = jobs.map(outlineOf);
   const inputs = options.input.length === 0 ? null : await findInputs(passes, options, locator, io);
   // Without --input or --reduces, the number of parts of a dataset is not known.

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
 import type { Counters, JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/core';
 import type { OnProgress, PassPlan } from '@lisping/driver';
-import { displayPath } from '@lisping/runtime';
+import { displayPath } from '@lisping/bundle/load';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';
 

@@ -2,8 +2,7 @@
 // once. The job module is a function, which evaluates the job file and its libraries for each attempt.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildPortableBundle, type PortableBundleOptions } from '@lisping/bundle';
-import { toAsyncFactory } from '@lisping/runtime';
+import { buildPortableBundle, toAsyncFactory, type PortableBundleOptions } from '@lisping/bundle';
 import { HOST_MODULE, JOB_MODULE } from './messages.ts';
 
 // Tests run this module from src/, everything else from dist/.

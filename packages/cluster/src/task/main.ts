@@ -1,12 +1,8 @@
 // The entry point of a task process. It runs attempts of one job with the local engine's task host,
 // one after the other, each with a fresh instance of the job's module.
-import { syncBuiltinESMExports } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findPortableSourceLocation } from '@lisping/bundle/source-map';
-import { printSynchronously } from '@lisping/bundle/pending-work';
-import { enterEnvironment } from '@lisping/bundle/environment';
-import { watchUnbundled } from '@lisping/bundle/unbundled';
+import { loadProgram, type JobFactory } from '@lisping/bundle/load';
 import {
   causesOf,
   compressionOf,
@@ -20,8 +16,6 @@ import {
 } from '@lisping/core';
 import { bufferWrites } from '@lisping/io';
 import {
-  evaluateJobFile,
-  jobsOf,
   listenForAsyncErrors,
   processExitError,
   releaseBuffers,
@@ -34,59 +28,49 @@ import { instrument, Pacer, traceRecords } from './instrument.ts';
 import { JOB_MODULE, RECORD_FD, type TaskOrder } from './messages.ts';
 import { watchProcessState } from './process-state.ts';
 
-/** The job file, and what all its attempts share. */
-interface Program {
-  readonly file: string;
-  /** The URL of the job's module. */
-  readonly url: string;
-  /** Returns the default export of a new instance of the job file. */
-  readonly evaluate: () => Promise<unknown>;
-  readonly settled: () => Promise<void>;
-}
-
 /** Runs the replica's orders until it ends the process. The job imports `api` as `lisping`. */
 export async function main(file: string, api: object): Promise<never> {
   // `import.meta.url` is a placeholder in a portable bundle.
   const url = new URL(JOB_MODULE, pathToFileURL(process.argv[1] ?? '')).href;
-  const evaluate = async (): Promise<unknown> => {
-    // Written by `bundleForCluster`.
-    const module = (await import(url)) as { default: (api: object) => Promise<unknown> };
-    return await module.default(api);
-  };
   // The permission model does not cover signals, which could stop the replica or start its debugger.
   for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
   redirectPrinting();
-  printSynchronously();
-  watchUnbundled(null);
   const late = listenForAsyncErrors();
-  const program = { file, url, evaluate, settled: () => late.settled() };
-  for (;;) await runAttempt(receiveOrder(), program);
+  let order = receiveOrder();
+  // All orders of a process belong to one job, and so have the same environment and parameters.
+  const {
+    environment,
+    settings: { parameters },
+  } = order;
+  const factory = loadProgram({ file, url, api }, { parameters, host: { environment } });
+  for (;;) {
+    await runAttempt(order, factory, () => late.settled());
+    order = receiveOrder();
+  }
 }
 
-async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
-  const { file, url, evaluate, settled } = program;
-  const { settings, environment, request, number } = order;
+async function runAttempt(
+  order: TaskOrder,
+  factory: JobFactory,
+  settled: () => Promise<void>,
+): Promise<void> {
+  const { settings, request, number } = order;
   const state = watchProcessState();
-  const reportReads = enterEnvironment(process, environment);
-  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
-  const locator = { find: (error: unknown) => findPortableSourceLocation(error, url) };
   let bytes = 0;
   const reportProgress = (): void => {
     send({ kind: 'progress', bytes: Math.max(bytes, bytesMapped(order, host.where())) });
   };
   const instantiate = async (): Promise<readonly AnyJob[]> => {
-    const exported = await evaluateJobFile(evaluate, { file, locator });
+    const jobs = await factory.instantiate();
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
     const input = request.kind === 'map' ? request.file.input : 0;
-    return jobsOf(exported, { file, locator }, settings.parameters).map((job) =>
-      instrument(withInput(job, input), pacer, trace),
-    );
+    return jobs.map((job) => instrument(withInput(job, input), pacer, trace));
   };
-  const host: TaskHost = new TaskHost({ instantiate, locator }, openInput);
+  const host: TaskHost = new TaskHost({ ...factory, instantiate }, openInput);
   const onExit = (code: number): void => {
     const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
-    sendFailure(error.with({ where: locator.find(error) }));
+    sendFailure(error.with({ where: factory.locator.find(error) }));
   };
   process.once('exit', onExit);
   let segments: readonly SegmentInfo[] = [];
@@ -107,9 +91,8 @@ async function runAttempt(order: TaskOrder, program: Program): Promise<void> {
       sink,
     );
     await host.finish(settled);
-    const counters = reportReads(result.counters, locator.find);
     releaseBuffers(settings.memoryBytes);
-    const success = { counters, isReusable: await state.restore() };
+    const success = { counters: result.counters, isReusable: await state.restore() };
     if (result.kind === 'part') send({ kind: 'part', records: result.part.records, ...success });
     else send({ kind: 'mapped', segments, ...success });
   } catch (error) {

@@ -4,7 +4,7 @@ import type { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
-import { trackGlobals } from '@lisping/runtime/task';
+import { trackGlobals } from '@lisping/bundle/load';
 
 /** An attempt must not run out of memory because of what earlier instances have leaked. */
 const HEAP_FRACTION_MAX = 0.25;
@@ -14,7 +14,7 @@ const HEAP_FRACTION_MAX = 0.25;
  * time to finish. It resolves to whether the process can run another attempt.
  */
 export function watchProcessState(): { restore(): Promise<boolean> } {
-  const { env } = process;
+  const restoreVariables = trackVariables();
   const directory = process.cwd();
   const removeNewGlobals = trackGlobals();
   const removeNewListeners = trackListeners(process);
@@ -27,13 +27,22 @@ export function watchProcessState(): { restore(): Promise<boolean> } {
     async restore() {
       removeNewGlobals();
       removeNewListeners();
-      process.env = env;
-      for (const name of Object.keys(env)) Reflect.deleteProperty(env, name);
+      restoreVariables();
       if ((await hasOpenHandles()) || !hasDrained || hasChangedBuiltIns()) return false;
       const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
       const canPrint = process.stdout.writable && process.stderr.writable;
       return canPrint && used < HEAP_FRACTION_MAX * limit && isUnchanged(directory);
     },
+  };
+}
+
+function trackVariables(): () => void {
+  const { env } = process;
+  const before = { ...env };
+  return () => {
+    process.env = env;
+    for (const name of Object.keys(env)) Reflect.deleteProperty(env, name);
+    Object.assign(env, before);
   };
 }
 

@@ -1,14 +1,12 @@
 // The process that Hadoop Streaming starts as a mapper or reducer. It exits with 0 once it has read
 // all input and written all output. On failure it writes an error report to standard error.
 import { openSync, readFileSync, realpathSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
-import { enterEnvironment, type ReportReads } from '@lisping/bundle/environment';
+import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
 import { loadPasses } from '@lisping/bundle/load-passes';
-import { printSynchronously, waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
-import { explainUnbundled, reportUnbundled, watchUnbundled } from '@lisping/bundle/unbundled';
+import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
   isLispingError,
   isOutputFormat,
@@ -46,7 +44,7 @@ let jobName = 'job';
 const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
-let reportReads: ReportReads;
+let watchers = NO_WATCHERS;
 let currentRecord = (): RecordRef | undefined => undefined;
 
 /** Must run before the job module is evaluated, so that load errors are reported too. */
@@ -59,11 +57,8 @@ export function prepareChild(): void {
   // Standard output is the task's data, so send the job's prints to standard error. This also keeps
   // Node from creating its stdout stream, which would make the pipe non-blocking.
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
-  printSynchronously();
   settings = readSettings(readFileSync(program));
-  reportReads = enterEnvironment(process, settings.environment);
-  watchUnbundled(null);
-  syncBuiltinESMExports(); // also for `import { env, stdout } from 'node:process'`
+  watchers = prepareHost(null, { environment: settings.environment });
 }
 
 /** Runs this task. `exported` is the default export of the job file. */
@@ -89,7 +84,7 @@ export async function runChild(exported: unknown): Promise<void> {
     const task = direct?.task ?? environment.task;
     const writesArchives = isOutputFormat(job.output) && job.output.archived !== undefined;
     if (uploads) await hdfs?.upload({ task, writesArchives, onProgress: heartbeat.onProgress });
-    const all = reportUnbundled(reportReads(counters, locate), locate);
+    const all = watchers.reportUnbundled(watchers.reportReads(counters, locate), locate);
     reportCounters(all, recordsRead, { kind, task });
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
@@ -157,7 +152,7 @@ function fail(error: LispingError): never {
   phase = 'ended';
   if (output.isPipeClosed) exitOnClosedPipe();
   const { task, attempt } = environment;
-  const report = explainUnbundled(error.with({ where: locate(error) }), locate).toJSON();
+  const report = watchers.explainUnbundled(error.with({ where: locate(error) }), locate).toJSON();
   reportFailure({ version: 1, job: jobName, kind, task, attempt, error: report });
   process.exitCode = 1; // inside an 'exit' handler, only this takes effect
   process.exit(1);

@@ -2,15 +2,15 @@
 import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
-import type { JobEnvironment } from '@lisping/bundle/environment';
+import type { JobModule } from '@lisping/bundle';
+import { NO_WATCHERS } from '@lisping/bundle/host';
 import type { AnyJob } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
-import type { JobModule } from '../load/job-module.ts';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
 import { handleRequest } from './handle-request.ts';
-import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
+import type { JobSettings, ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */
@@ -85,15 +85,11 @@ export function startThread(
   module: Promise<JobModule>,
   files: FileSystems,
   jobOutput: NodeJS.WritableStream,
-  environment: JobEnvironment,
+  settings: JobSettings,
 ): TaskWorker {
   const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
-  const data: WorkerData = {
-    requests: workerPort,
-    sharedRecord,
-    environment,
-  };
+  const data: WorkerData = { ...settings, requests: workerPort, sharedRecord };
   let listener: (event: WorkerEvent) => void = () => undefined;
   let task: string | null = null; // the one that is running
   const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
@@ -142,7 +138,11 @@ export function startThread(
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
 export function inCallingThread(jobs: readonly AnyJob[], files: FileSystems): TaskWorker {
-  const factory = { instantiate: async () => jobs, locator: { find: () => undefined } };
+  const factory = {
+    instantiate: async () => jobs,
+    locator: { find: () => undefined },
+    watchers: NO_WATCHERS,
+  };
   const host = new TaskHost(factory, files.open);
   let isStopped = false;
   return {

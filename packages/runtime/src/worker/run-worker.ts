@@ -1,13 +1,11 @@
 // The entry point of a task worker. It answers the pool's requests, one at a time.
 import { once } from 'node:events';
-import { syncBuiltinESMExports } from 'node:module';
 import type { MessagePort } from 'node:worker_threads';
-import { enterEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
-import { watchUnbundled } from '@lisping/bundle/unbundled';
+import type { JobModule } from '@lisping/bundle';
+import type { JobEnvironment } from '@lisping/bundle/environment';
+import { loadProgram } from '@lisping/bundle/load';
 import { assert } from '@lisping/core';
-import type { JobModule } from '../load/job-module.ts';
-import { importJobModule } from '../load/load-job.ts';
-import type { TaskEvent, TaskResult, WorkerRequest } from '../task/messages.ts';
+import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createRecordWriter, type SharedRecord } from '@lisping/bundle/current-record';
 import { handleRequest } from './handle-request.ts';
@@ -15,11 +13,16 @@ import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
 import { workerMain } from './worker-main.ts';
 
-export interface WorkerData {
+/** What determines the passes of a job file, apart from its code. */
+export interface JobSettings {
+  readonly environment: JobEnvironment;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+export interface WorkerData extends JobSettings {
   /** Carries `ToWorker` messages. Each is sent only after the response to the previous one. */
   readonly requests: MessagePort;
   readonly sharedRecord: SharedRecord;
-  readonly environment: JobEnvironment;
 }
 
 export interface ToWorker {
@@ -39,10 +42,8 @@ async function receive({ requests }: WorkerData): Promise<ToWorker> {
 await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   let next = await receive(data);
   assert(next.module !== undefined, 'the first request names the job');
-  const reportReads = enterEnvironment(process, data.environment);
-  syncBuiltinESMExports(); // for `import { env } from 'node:process'`
-  watchUnbundled(next.module.file);
-  const factory = await importJobModule(next.module);
+  const { environment, parameters } = data;
+  const factory = loadProgram(next.module, { parameters, host: { environment } });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
   context.onExit((code) => {
@@ -52,12 +53,8 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   });
   while (next.request.kind !== 'finish') {
     const response = await handleRequest(host, files, next.request, send);
-    if (next.request.kind === 'task') {
-      const result = response as TaskResult; // the kind of a request determines its response
-      const counters = reportReads(result.counters, (read) => factory.locator.find(read));
-      send({ kind: 'response', response: { ...result, counters } });
-      releaseBuffers(next.request.settings.memoryBytes);
-    } else send({ kind: 'response', response });
+    send({ kind: 'response', response });
+    if (next.request.kind === 'task') releaseBuffers(next.request.settings.memoryBytes);
     next = await receive(data);
   }
   await host.finish(() => context.settled());

@@ -5,7 +5,6 @@ import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { intercept } from '@lisping/bundle/intercept';
-import { printSynchronously } from '@lisping/bundle/pending-work';
 
 const STDOUT = new Set<unknown>([1, '/dev/stdout', '/dev/fd/1', '/proc/self/fd/1']);
 const STDERR = 2;
@@ -22,7 +21,6 @@ export function isolateStandardStreams(): void {
   for (const name of ['spawnSync', 'execSync', 'execFileSync'])
     intercept(childProcess, name, redirectChild);
   intercept(childProcess.ChildProcess.prototype, 'spawn', redirectChild); // all asynchronous ones
-  printSynchronously();
   syncBuiltinESMExports();
 }
 

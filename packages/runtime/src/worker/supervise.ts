@@ -2,9 +2,9 @@
 // and terminate an infinite loop. Every path that the worker may create is known in advance (see
 // `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
+import { removeJobDirectories } from '@lisping/bundle/load';
 import { errorCode, LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
 import { createFileChannel, serveFiles, type FileSystem } from '@lisping/io';
-import { removeJobDirectories } from '../load/job-directory.ts';
 
 /** A worker sends any number of `progress` messages, then one `done` or `failed`. */
 export type WorkerMessage<Progress, Result> =

@@ -3,7 +3,7 @@ import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
 import { modelRunAhead, runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
-import { loadProgram, type LoadedProgram } from '../load.ts';
+import { loadSubject, type LoadedProgram } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { SimSubject } from '../subject.ts';
 import { Claims } from './claims.ts';
@@ -23,7 +23,7 @@ await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
     // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
     const subject: SimSubject =
       request.subject.kind === 'workload' ? { kind: 'built-in' } : request.subject;
-    const loaded = await loadProgram({ ...request, subject });
+    const loaded = await loadSubject({ ...request, subject });
     for await (const [message] of on(port, 'message')) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);

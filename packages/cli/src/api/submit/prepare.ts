@@ -1,11 +1,11 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
-import type { PortableBundle } from '@lisping/bundle';
+import { findJobFile, loadJob, type PortableBundle } from '@lisping/bundle';
+import type { SourceLocator } from '@lisping/bundle/load';
 import { describePass, LispingError, outlineOf, type AnyJob } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
-import { loadJob, type SourceLocator } from '@lisping/runtime';
 import { parseServerUrls } from '../../flags/server-url.ts';
 import { usageError } from '../../flags/usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
@@ -55,7 +55,11 @@ export async function prepareJob(
   path: string,
   { reduces, parameters }: Pick<SubmitOptions, 'reduces' | 'parameters'> = {},
 ): Promise<PreparedJob> {
-  const { file, jobs, locator } = await loadJob(path, RUNNING_COPY, parameters);
+  const file = findJobFile(path);
+  const { jobs, locator } = await loadJob(path, RUNNING_COPY, {
+    parameters: parameters ?? {},
+    host: null,
+  });
   reducesOf(jobs.map(outlineOf), reduces); // throws if the flag does not fit the job
   const withFinal = jobs.find((job) => job.final !== null);
   if (withFinal !== undefined) {

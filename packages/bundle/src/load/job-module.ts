@@ -1,26 +1,24 @@
 // Turns a bundled job file into a module that can be evaluated once per task. Importing the bundle
 // again would leak, since Node never unloads a module. So the bundle's body becomes a function.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
 import { withWriteErrors } from '@lisping/io';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
-import type { JobParameters } from './evaluate.ts';
 import { findJobFile } from './job-file.ts';
 
 /** A job file that `compileJobModule` has compiled, as plain data. */
-export interface JobModule extends Pick<Bundle, 'file' | 'sourceMap' | 'warnings'> {
+export interface JobModule extends Omit<Bundle, 'code'> {
   /** The module whose default export evaluates the job file. */
   readonly url: string;
   /** The unchanged bundle. */
   readonly bundleUrl: string;
   readonly running: RunningCopy;
-  readonly parameters: JobParameters;
 }
 
 /**
- * Compiles a job file into `directory`, for `importJobModule` to load in any thread.
+ * Compiles a job file into `directory`, for `loadProgram` to load in any thread.
  *
  * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
  */
@@ -28,31 +26,36 @@ export async function compileJobModule(
   path: string,
   running: RunningCopy,
   directory: string,
-  parameters: JobParameters,
 ): Promise<JobModule> {
-  const [{ file, code, sourceMap, warnings }, lexer] = await Promise.all([
+  const [{ code, ...bundle }, lexer] = await Promise.all([
     bundleJob(findJobFile(path), running),
     loadLexer(),
   ]);
-  const write = (name: string, text: string): string => {
-    withWriteErrors(directory, () => writeFileSync(join(directory, name), text));
-    return pathToFileURL(join(directory, name)).href;
-  };
-  const url = write('job.mjs', toFactory(code, lexer.parse(code), 'async ()'));
   return {
-    file,
-    sourceMap,
-    warnings,
+    ...bundle,
     running,
-    parameters,
-    url,
-    bundleUrl: write('bundle.mjs', code),
+    url: writeModule(directory, 'job.mjs', toFactory(code, lexer.parse(code), 'async ()')),
+    bundleUrl: writeModule(directory, 'bundle.mjs', code),
   };
 }
 
-/** Returns a module whose default export evaluates `code`. Top-level `await` makes it invalid. */
-export async function toSynchronousFactory(code: string): Promise<string> {
-  return toFactory(code, (await loadLexer()).parse(code), '()');
+/**
+ * Writes a module like `module.url`, but with a synchronous function, and returns its URL. Top-level
+ * `await` makes it invalid.
+ */
+export async function writeSynchronousModule(
+  module: JobModule,
+  directory: string,
+): Promise<string> {
+  const code = readFileSync(new URL(module.bundleUrl), 'utf8');
+  const factory = toFactory(code, (await loadLexer()).parse(code), '()');
+  return writeModule(directory, 'synchronous.mjs', factory);
+}
+
+/** A data: URL would need no file, but would put the whole bundle in every stack trace. */
+function writeModule(directory: string, name: string, code: string): string {
+  withWriteErrors(directory, () => writeFileSync(join(directory, name), code));
+  return pathToFileURL(join(directory, name)).href;
 }
 
 /** Returns a module whose default export evaluates `code`, in which `parameter` is its argument. */

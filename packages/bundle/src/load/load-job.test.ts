@@ -4,11 +4,15 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadJob } from './load-job.ts';
 
+const IN_THIS_THREAD = { parameters: {}, host: null };
+
 test('a compile error keeps the hint from the bundler', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-load-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'job.ts'), `\nexport { default } from 'absent';`);
-  await expect(loadJob(directory, { lisping: '', 'lisping/job': '' })).rejects.toMatchObject({
+  await expect(
+    loadJob(directory, { lisping: '', 'lisping/job': '' }, IN_THIS_THREAD),
+  ).rejects.toMatchObject({
     code: 'LISPING_E_JOB_COMPILE',
     message: 'Cannot find package "absent"',
     hint: expect.stringContaining('npm install absent'),
@@ -26,6 +30,6 @@ test('top-level code that throws only when it runs again is an error of the job'
     export default job({ map() {} });`;
   writeFileSync(join(directory, 'job.ts'), code);
   const core = import.meta.resolve('@lisping/core');
-  const { isolate } = await loadJob(directory, { lisping: core, 'lisping/job': core });
-  await expect(isolate()).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
+  const loading = loadJob(directory, { lisping: core, 'lisping/job': core }, IN_THIS_THREAD);
+  await expect(loading).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
 });

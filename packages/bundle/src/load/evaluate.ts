@@ -1,9 +1,9 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
-import { watchCallbacks } from '@lisping/bundle/pending-work';
-import { loadPasses } from '@lisping/bundle/load-passes';
-import { describeNativeCode, NATIVE_CODE_HINT } from '@lisping/bundle/native-code';
-import { explainUnbundled } from '@lisping/bundle/unbundled';
 import { errorMessage, isLispingError, LispingError, type AnyJob } from '@lisping/core';
+import type { Watchers } from '../host.ts';
+import { loadPasses } from '../load-passes.ts';
+import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
+import { watchCallbacks } from '../pending-work.ts';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 import type { SourceLocator } from './source-locator.ts';
@@ -11,11 +11,13 @@ import type { SourceLocator } from './source-locator.ts';
 /** The values of `--param`, from which a job file that exports a function describes its passes. */
 export type JobParameters = Readonly<Record<string, string>>;
 
-interface ImportOptions {
+/** What is needed to explain the errors of a job file. */
+export interface ImportOptions {
   readonly file: string;
   readonly locator: SourceLocator;
   /** Absent if the bundle contains Lisping. */
-  readonly running?: Partial<RunningCopy>;
+  readonly running?: Partial<RunningCopy> | undefined;
+  readonly watchers: Watchers;
 }
 
 /** Returns the job file's default export, which `evaluate` imports. */
@@ -39,7 +41,7 @@ export async function evaluateJobFile(
 /** Explains what the top-level code of a job file has thrown. */
 export function loadError(
   error: unknown,
-  { file, locator, running = {} }: ImportOptions,
+  { file, locator, running = {}, watchers }: ImportOptions,
 ): LispingError {
   const where = locator.find(error);
   if (isLispingError(error)) return error.with({ where });
@@ -57,7 +59,7 @@ export function loadError(
   }
   const message = `Failed to load ${displayPath(file)}: ${reason}`;
   const failure = new LispingError('LISPING_E_JOB_LOAD', message, { where, cause: error });
-  return explainUnbundled(failure, (use) => locator.find(use));
+  return watchers.explainUnbundled(failure, (use) => locator.find(use));
 }
 
 /** Returns a function that removes the global variables that have been created since this call. */
@@ -70,7 +72,11 @@ export function trackGlobals(): () => void {
   };
 }
 
-export function defaultOf(module: unknown): unknown {
+export async function importDefault(url: string): Promise<unknown> {
+  return defaultOf(await import(url));
+}
+
+function defaultOf(module: unknown): unknown {
   return typeof module === 'object' && module !== null && 'default' in module
     ? module.default
     : undefined;

@@ -2,14 +2,11 @@
 // installation, so the job shares it with the engine wherever the job file is.
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import {
-  buildModule,
-  encodingWarnings,
-  sha256Of,
-  sourcesOf,
-  type BuiltModule,
-} from '@lisping/bundle';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
+import type { BuiltModule } from '../build-cache.ts';
+import { buildModule, sourcesOf } from '../build-module.ts';
+import { encodingWarnings } from '../invalid-sources.ts';
+import { sha256Of } from '../sha256.ts';
 import { displayPath } from './display-path.ts';
 
 /** The file URLs of the running Lisping installation, by import specifier. */

@@ -1,7 +1,7 @@
 // Finds the position in the user's source at which a job threw an error.
 import { dirname, resolve } from 'node:path';
-import { decodeSourceName, findSourceLocation } from '@lisping/bundle/source-map';
 import type { SourceRef } from '@lisping/core';
+import { decodeSourceName, findSourceLocation } from '../source-map.ts';
 import type { Bundle } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 

@@ -1,0 +1,43 @@
+// Prepares a thread or process to run a job's code. Every patch of Node that lasts for the life of
+// such a host is installed here, in one order (ADR 59). It ships with the job, so it must not import
+// esbuild.
+import { syncBuiltinESMExports } from 'node:module';
+import { enterEnvironment, type JobEnvironment, type ReportReads } from './environment.ts';
+import { printSynchronously } from './pending-work.ts';
+import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
+
+/** The settings of a thread or process that runs only one job's code. */
+export interface HostOptions {
+  readonly environment: JobEnvironment;
+  /** Variables that the job can read by name, but that child processes do not get. */
+  readonly unexported?: Readonly<Record<string, string>> | undefined;
+  /** Installs the host's own patches. */
+  readonly patch?: (() => void) | undefined;
+}
+
+/** Reports what a job has used that its tasks on a cluster do not have. */
+export interface Watchers extends UnbundledWatcher {
+  readonly reportReads: ReportReads;
+}
+
+/** For code that runs on the caller's thread, which Lisping must not change. */
+export const NO_WATCHERS: Watchers = {
+  reportReads: (counters) => counters,
+  reportUnbundled: (counters) => counters,
+  explainUnbundled: (error) => error,
+};
+
+/**
+ * Enters the environment of the job's tasks, and starts the watchers. Call it once, before any of the
+ * job's code runs. `loadProgram` does so.
+ *
+ * @param jobFile - Null in a portable bundle.
+ */
+export function prepareHost(jobFile: string | null, options: HostOptions): Watchers {
+  printSynchronously();
+  const reportReads = enterEnvironment(process, options.environment, options.unexported);
+  options.patch?.();
+  const unbundled = watchUnbundled(jobFile); // last, so that it sees the job as the caller
+  syncBuiltinESMExports(); // for imports such as `import { env } from 'node:process'`
+  return { reportReads, ...unbundled };
+}

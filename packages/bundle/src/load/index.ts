@@ -1,0 +1,7 @@
+// The exports of @lisping/bundle/load, which loads a job file that has been compiled. It is a separate
+// entry point because portable bundles include it, and they must not include esbuild.
+export { displayPath } from './display-path.ts';
+export { trackGlobals } from './evaluate.ts';
+export { makeJobDirectory, removeJobDirectories, withJobDirectory } from './job-directory.ts';
+export { loadProgram, type JobFactory } from './load-program.ts';
+export { createSourceLocator, type SourceLocator } from './source-locator.ts';

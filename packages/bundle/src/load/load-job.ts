@@ -1,0 +1,70 @@
+// Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
+// synchronously, so they cannot wait for `JobFactory.instantiate`.
+import type { AnyJob } from '@lisping/core';
+import { withOwnInputs } from '../load-passes.ts';
+import type { RunningCopy } from './bundle.ts';
+import { importDefault, jobsOf, loadError, unwrapTranspiled } from './evaluate.ts';
+import { withJobDirectory } from './job-directory.ts';
+import { compileJobModule, writeSynchronousModule, type JobModule } from './job-module.ts';
+import { loadProgram, type JobFactory, type LoadOptions } from './load-program.ts';
+import { createSourceLocator } from './source-locator.ts';
+
+export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
+  /** The passes, in order. */
+  readonly jobs: readonly AnyJob[];
+  /**
+   * Each job has an `instantiate` function, which gives a task its own module-level state. That function
+   * is synchronous, so a job file that uses top-level `await` is not isolated.
+   */
+  readonly isIsolated: boolean;
+}
+
+/**
+ * Compiles a job file, and makes this thread its host.
+ *
+ * @throws The errors of `compileJobModule` and `JobFactory.instantiate`.
+ */
+export function loadJob(
+  path: string,
+  running: RunningCopy,
+  options: LoadOptions,
+): Promise<LoadedJob> {
+  return withJobDirectory(async (directory) => {
+    const module = await compileJobModule(path, running, directory());
+    const factory = loadProgram(module, options);
+    const { file, hash, warnings } = module;
+    const loaded = { ...factory, hash, warnings, jobs: await factory.instantiate() };
+    const url = await writeSynchronousModule(module, directory());
+    const evaluate = await importSynchronous(url);
+    if (evaluate === null) return { ...loaded, isIsolated: false };
+
+    const locator = createSourceLocator(module, url);
+    const context = { file, locator, running, watchers: factory.watchers };
+    const instances = (): readonly AnyJob[] => {
+      try {
+        return withOwnInputs(() =>
+          jobsOf(unwrapTranspiled(evaluate()), context, options.parameters),
+        );
+      } catch (error) {
+        throw loadError(error, context);
+      }
+    };
+    return {
+      ...loaded,
+      isIsolated: true,
+      jobs: instances().map((job, pass) => ({ ...job, instantiate: () => instances()[pass]! })),
+      // Top-level code has run in the first instance too, so that is where it first read something.
+      locator: { find: (error) => locator.find(error) ?? factory.locator.find(error) },
+    };
+  });
+}
+
+/** Returns null if the job file uses top-level `await`. */
+async function importSynchronous(url: string): Promise<(() => unknown) | null> {
+  try {
+    return (await importDefault(url)) as () => unknown; // written by `writeSynchronousModule`
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,94 @@
+// The one way to load a program: it prepares the host, and then evaluates the job file as often as
+// the host asks (ADR 59). It ships with the job, so it must not import esbuild.
+import type { AnyJob } from '@lisping/core';
+import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
+import { withOwnInputs } from '../load-passes.ts';
+import { findPortableSourceLocation } from '../source-map.ts';
+import {
+  evaluateJobFile,
+  importDefault,
+  jobsOf,
+  trackGlobals,
+  type ImportOptions,
+  type JobParameters,
+} from './evaluate.ts';
+import type { JobModule } from './job-module.ts';
+import { createSourceLocator, type SourceLocator } from './source-locator.ts';
+
+/** A job file that was bundled for another machine, and wrapped by `toAsyncFactory`. */
+export interface PortableModule {
+  /** The name of the job file. */
+  readonly file: string;
+  readonly url: string;
+  /** What the job imports as `lisping`. */
+  readonly api: object;
+}
+
+export interface LoadOptions {
+  readonly parameters: JobParameters;
+  /** Null leaves the calling thread as it is, for a tool that loads several jobs of its own. */
+  readonly host: HostOptions | null;
+}
+
+/** Creates the jobs of a run, and explains their errors. */
+export interface JobFactory {
+  /**
+   * Returns the passes. For a job file, their module state is fresh.
+   *
+   * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_NOT_A_JOB`, or an error from
+   * `job()`, with the source location if it is known.
+   */
+  readonly instantiate: () => Promise<readonly AnyJob[]>;
+  readonly locator: SourceLocator;
+  readonly watchers: Watchers;
+}
+
+/** Returns the default export of a new instance of the job file. */
+type Evaluate = () => Promise<unknown>;
+
+/** Makes this thread or process the host of a compiled job file. Call it once. */
+export function loadProgram(
+  module: JobModule | PortableModule,
+  { parameters, host }: LoadOptions,
+): JobFactory {
+  const { file, url } = module;
+  const isPortable = 'api' in module;
+  const watchers = host === null ? NO_WATCHERS : prepareHost(isPortable ? null : file, host);
+  const locator: SourceLocator = isPortable
+    ? { find: (error) => findPortableSourceLocation(error, url) }
+    : createSourceLocator(module, url);
+  const options = { file, locator, watchers, running: isPortable ? undefined : module.running };
+  let imported: Evaluate | undefined;
+  let removeNewGlobals: (() => void) | undefined;
+  return {
+    locator,
+    watchers,
+    async instantiate() {
+      imported ??= isPortable ? portableEvaluator(module) : await importEvaluator(module, options);
+      const evaluate = imported;
+      removeNewGlobals ??= trackGlobals();
+      removeNewGlobals();
+      return withOwnInputs(async () =>
+        jobsOf(await evaluateJobFile(evaluate, options), options, parameters),
+      );
+    },
+  };
+}
+
+function portableEvaluator({ url, api }: PortableModule): Evaluate {
+  return async () => {
+    const evaluate = (await importDefault(url)) as (api: object) => Promise<unknown>; // written by `toAsyncFactory`
+    return await evaluate(api);
+  };
+}
+
+async function importEvaluator(module: JobModule, options: ImportOptions): Promise<Evaluate> {
+  try {
+    return (await importDefault(module.url)) as Evaluate; // written by `compileJobModule`
+  } catch (error) {
+    // Only the unchanged bundle has an invalid import at the position that the source map knows.
+    const locator = createSourceLocator(module, module.bundleUrl);
+    await evaluateJobFile(() => importDefault(module.bundleUrl), { ...options, locator });
+    throw error;
+  }
+}
