@@ -1,7 +1,9 @@
 // The exports of @lisping/driver, in the order in which a run uses them.
 export { CallerWatch } from './caller-watch.ts';
 export {
+  type CountRequest,
   type Header,
+  type HeaderLengthRequest,
   type HeaderRequest,
   type Program,
   programOf,

@@ -1,5 +1,12 @@
 // The driver's view of the user's code, which may be loaded in another thread.
-import { isLispingError, outlineOf, runParser, withInput } from '@lisping/core';
+import {
+  assert,
+  isLispingError,
+  isOutputFormat,
+  outlineOf,
+  runParser,
+  withInput,
+} from '@lisping/core';
 import type { AnyJob, ByteRange, PassOutline, Reading } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
 import { readAll, type FileRef, type FileSystem } from '@lisping/io';
@@ -10,6 +17,22 @@ export interface Program {
   planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
   /** Reads the headers of those files whose format takes its columns from them. */
   readHeaders(request: HeaderRequest): Promise<readonly Header[]>;
+  /** Calls the `headerLength` of the format of an input that `hasHeader`. */
+  headerLength(request: HeaderLengthRequest): Promise<number | null>;
+  /** Counts the records of a binary file that a pass has written. */
+  countRecords(request: CountRequest): Promise<number>;
+}
+
+export interface HeaderLengthRequest {
+  readonly pass: number;
+  readonly input: number | undefined;
+  /** The first bytes of a file. */
+  readonly head: Uint8Array;
+}
+
+export interface CountRequest {
+  readonly pass: number;
+  readonly file: FileRef;
 }
 
 export interface HeaderRequest {
@@ -61,6 +84,15 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
         }
       }
       return headers;
+    },
+    async headerLength({ pass, input, head }) {
+      return withInput(jobs[pass]!, input).input?.headerLength?.(head) ?? null;
+    },
+    countRecords({ pass, file }) {
+      const { output } = jobs[pass]!;
+      const binary = isOutputFormat(output) ? (output.archived ?? output).binary : undefined;
+      assert(binary !== undefined, 'the pass writes binary files');
+      return runReading(files, file, binary.countRecords(file.size));
     },
   };
 }

@@ -14,6 +14,8 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { loadJob } from '@lisping/bundle';
+import { programOf } from '@lisping/driver';
+import { localFileSystem } from '@lisping/io';
 import {
   compressionOf,
   passWarnings,
@@ -137,14 +139,16 @@ export class CaseRunner {
     const reduces = job.reduce === null ? 0 : testCase.reduces;
     const { combineBytes } = testCase;
     const inputs = filesIn(input).map((path) => ({ path, size: statSync(path).size }));
+    const program = programOf([job], localFileSystem);
+    const outline = program.passes[0]!;
     const plan = planStreaming({
-      job,
-      headers: await readHeaders(job, inputs, (path, length) =>
+      outline,
+      headers: await readHeaders(program, 0, inputs, (path, length) =>
         createReadStream(path, { end: length - 1 }),
       ),
       reduces,
       input: inputModeOf(
-        job,
+        outline,
         inputs.some(({ path }) => compressionOf(path) !== null),
       ),
       parameters: PARAMETERS,
@@ -152,8 +156,8 @@ export class CaseRunner {
     });
     const isReal = testCase.children === 'real';
     if (isReal) {
-      const program = join(this.#hadoop.directory, PROGRAM_NAME);
-      writeFileSync(program, buildProgram(bundle, plan.settings));
+      const path = join(this.#hadoop.directory, PROGRAM_NAME);
+      writeFileSync(path, buildProgram(bundle, plan.settings));
     } else {
       this.#children.setJob({ job, settings: plan.settings });
     }

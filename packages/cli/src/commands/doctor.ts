@@ -5,8 +5,10 @@ import {
   clusterFlags,
   inputFlag,
   JOB_DESCRIPTION,
+  jobFlags,
   recursiveFlag,
   toClusterOptions,
+  toTaskOptions,
 } from '../flags/common.ts';
 import { nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -41,6 +43,8 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
       helpValue: 'PATH',
       summary: 'Check that this output directory can be created in HDFS',
     }),
+    param: jobFlags.param,
+    env: jobFlags.env,
     'no-trial': Flags.boolean({ summary: 'Do not submit the trial job' }),
     ...clusterFlags,
   };
@@ -56,6 +60,6 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
       output: flags.output ?? null,
       trial: !flags['no-trial'],
     };
-    return await runDoctor(args.job, options, io);
+    return await runDoctor(args.job, toTaskOptions(flags), options, io);
   }
 }

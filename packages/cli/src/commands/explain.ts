@@ -28,13 +28,14 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     recursive: checkFlags.recursive,
     reduces: jobFlags.reduces,
     param: jobFlags.param,
+    env: jobFlags.env,
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
     const { input = [], namenode: nameNode, recursive, reduces } = flags;
-    const { parameters } = toTaskOptions(flags);
-    return await explainJob(args.job, { input, nameNode, recursive, reduces, parameters }, io);
+    const { parameters, env } = toTaskOptions(flags);
+    return await explainJob(args.job, { input, nameNode, recursive, reduces, parameters, env }, io);
   }
 }

@@ -2,17 +2,20 @@
 // each result as it arrives.
 import { isLispingError, LispingError, plural } from '@lisping/core';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
+import { Planner, type PlannerOptions } from '@lisping/runtime';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';
 import { formatDoctorCheck, formatDoctorSummary } from '../render/doctor.ts';
 import { showSubmission } from '../render/submit.ts';
 import { formatBytes } from '../render/terminal/numbers.ts';
+import { enterTimeZone } from './time-zone.ts';
 
 const MIN_NODE = { major: 20, minor: 20 };
 
 export async function runDoctor(
   jobPath: string | undefined,
+  settings: Pick<PlannerOptions, 'parameters' | 'env'>,
   options: Omit<DoctorOptions, 'onCheck' | 'onEvent'>,
   io: CommandIO,
 ): Promise<Outcome> {
@@ -23,7 +26,7 @@ export async function runDoctor(
     if (!io.json) io.stdout.write(formatDoctorCheck(check, io.stdout));
   };
   onCheck(checkNodeVersion());
-  onCheck(await checkJob(jobPath));
+  onCheck(await checkJob(jobPath, { ...settings, jobOutput: io.jobOutput }));
   const report = reportSubmitEvents(showSubmission(io.progress));
   const doctor = checkCluster({
     ...options,
@@ -58,16 +61,20 @@ function checkNodeVersion(): Check {
   return { name: 'node', state: 'failed', message, error };
 }
 
-async function checkJob(path: string | undefined): Promise<Check> {
+async function checkJob(path: string | undefined, options: PlannerOptions): Promise<Check> {
   const name = 'job';
   if (path === undefined) return { name, state: 'skipped', message: 'No JOB argument given' };
+  enterTimeZone(options.env);
+  const planner = new Planner();
   try {
-    const { jobs, bundle } = await prepareJob(path);
-    const names = jobs.map((job) => job.name).join(' + ');
+    const { passes, bundle } = await prepareJob(planner, path, options);
+    const names = passes.map((pass) => pass.name).join(' + ');
     return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
     if (!isLispingError(error)) throw error;
     return { name, state: 'failed', message: error.message, error };
+  } finally {
+    await planner.close();
   }
 }
 

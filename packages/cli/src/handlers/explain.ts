@@ -1,13 +1,6 @@
 // Implements `lisping explain`: loads a program, and describes its passes as plain data.
-import { Console } from 'node:console';
-import {
-  errorAt,
-  isLispingError,
-  outlineOf,
-  type AnyJob,
-  type OperatorRef,
-  type PassOutline,
-} from '@lisping/core';
+import type { SourceLocator } from '@lisping/bundle/load';
+import { errorAt, isLispingError, type OperatorRef, type PassOutline } from '@lisping/core';
 import {
   nameOf,
   outputParts,
@@ -16,13 +9,13 @@ import {
   type ResolvedInputs,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { loadJob } from '@lisping/bundle';
-import type { SourceLocator } from '@lisping/bundle/load';
+import { Planner } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatExplanation, type ExplainedPass, type Explanation } from '../render/explain.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
+import { enterTimeZone } from './time-zone.ts';
 
 interface ExplainOptions {
   readonly input: readonly string[];
@@ -30,6 +23,7 @@ interface ExplainOptions {
   readonly recursive: boolean;
   readonly reduces: number | undefined;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly env: Readonly<Record<string, string>>;
 }
 
 export async function explainJob(
@@ -37,9 +31,11 @@ export async function explainJob(
   options: ExplainOptions,
   io: CommandIO,
 ): Promise<Outcome> {
-  globalThis.console = new Console(io.jobOutput, process.stderr); // the job file loads on this thread
-  const { jobs, locator, warnings } = await loadJob(path, RUNNING_COPY, { ...options, host: null });
-  const passes = jobs.map(outlineOf);
+  enterTimeZone(options.env);
+  const planner = new Planner();
+  const { passes, locator, warnings } = await planner
+    .load(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput })
+    .finally(() => planner.close());
   const inputs = options.input.length === 0 ? null : await findInputs(passes, options, locator, io);
   // Without --input or --reduces, the number of parts of a dataset is not known.
   const parts = options.reduces ?? (inputs && outputParts({ inputs, reduces: undefined }));
@@ -51,7 +47,7 @@ export async function explainJob(
       files: files.length,
       bytes: files.reduce((sum, { size }) => sum + size, 0),
     })),
-    passes: jobs.map((job, index) => explainPass(job, index, reduces[index]!, locator)),
+    passes: passes.map((pass) => explainPass(pass, reduces[pass.index]!, locator)),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
     ),
@@ -77,18 +73,13 @@ async function findInputs(
   }
 }
 
-function explainPass(
-  job: AnyJob,
-  index: number,
-  reduces: number,
-  locator: SourceLocator,
-): ExplainedPass {
-  const { name, inputs, directory, dataset, sideFiles } = outlineOf(job, index);
+function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {
+  const { index, name, inputs, directory, dataset, sideFiles, hasCombine, hasReduce } = pass;
   const located = ({ site, ...operator }: OperatorRef) => ({
     ...operator,
     where: locator.find(errorAt(site)),
   });
-  const mapping = [{ text: 'map' }, ...(job.combine.kind === 'none' ? [] : [{ text: 'combine' }])];
+  const mapping = [{ text: 'map' }, ...(hasCombine ? [{ text: 'combine' }] : [])];
   const reducing = dataset && dataset.shuffle && [dataset.shuffle, ...dataset.steps].map(located);
   return {
     index,
@@ -98,7 +89,7 @@ function explainPass(
       operators: dataset?.inputs[at]!.map(located) ?? mapping,
     })),
     sideInputs: Object.values(sideFiles),
-    reduce: reducing ?? (job.reduce === null ? [] : [{ text: 'reduce' }]),
+    reduce: reducing ?? (hasReduce ? [{ text: 'reduce' }] : []),
     isSample: dataset?.isSample ?? false,
     output:
       directory === null

@@ -1,5 +1,4 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { isLispingError } from '@lisping/core';
 import type { RunProgress } from '@lisping/driver';
 import type { RunOptions } from '@lisping/runtime';
@@ -12,6 +11,7 @@ import { describeRunProgress } from '../render/run/progress.ts';
 import { formatJobSummary, reportRows } from '../render/run/summary.ts';
 import type { Progress } from '../render/terminal/progress.ts';
 import type { ReportStatus } from '../report/run/observe.ts';
+import { enterTimeZone } from './time-zone.ts';
 
 export async function runJob(
   job: string,
@@ -25,7 +25,7 @@ export async function runJob(
       'Remove `--json`, or write the output to a directory.',
     );
   }
-  process.env['TZ'] = jobEnvironment(options.env, {}).passed.TZ; // threads share their process's zone
+  enterTimeZone(options.env);
   const printRows = (rows: readonly string[]): void => {
     io.progress.clear();
     if (rows.length > 0) io.stderr.write(`${rows.join('\n')}\n`);

@@ -8,12 +8,14 @@ import { formatJobSummary } from '../render/run/summary.ts';
 import { showSubmission } from '../render/submit.ts';
 import { confirm } from '../render/terminal/confirm.ts';
 import type { StopReason } from '../signals.ts';
+import { enterTimeZone } from './time-zone.ts';
 
 export async function submitJob(
   job: string,
   options: SubmitOptions,
   io: CommandIO,
 ): Promise<Outcome> {
+  enterTimeZone(options.env);
   const kill = new AbortController();
   const submission = new JobSubmission(job, {
     ...options,
@@ -28,9 +30,12 @@ export async function submitJob(
   return (await interruption) ?? ended;
 }
 
-async function awaitOutcome(submission: JobSubmission, { stdout }: CommandIO): Promise<Outcome> {
+async function awaitOutcome(
+  submission: JobSubmission,
+  { stdout, jobOutput }: CommandIO,
+): Promise<Outcome> {
   try {
-    const result = await submission.run();
+    const result = await submission.run(jobOutput);
     const wallMilliseconds = elapsedMilliseconds();
     const text = formatJobSummary(result, wallMilliseconds, stdout);
     return success({ ...result, wallMilliseconds }, text);

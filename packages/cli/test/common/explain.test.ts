@@ -10,6 +10,10 @@ const doubled = read('numbers', lines()).map(Number).iterate(
   { times: 3 },
 );
 export default doubled.sortBy((n) => n);`,
+  'settings.ts': `import { env } from 'node:process';
+import { job } from 'lisping';
+const name = [env.NAME, new Date(0).getHours(), (1234.5).toLocaleString()].join(' ');
+export default job({ name, map() {} });`,
   'numbers.txt': '2\n1\n',
 });
 afterAll(() => sandbox.remove());
@@ -41,4 +45,11 @@ test('the summary of a run has one row for all rounds of a pass', async () => {
   );
   expect(stdout).toMatch(/Pass {2}3: map \| 3 rounds \| 6 → 6 records .*\n +Pass {2}5: sortBy/);
   expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
+});
+
+test('the job file loads with the variables, time zone and locale of its tasks', async () => {
+  const machine = { TZ: 'America/Lima', LC_ALL: 'de_DE.UTF-8' };
+  const flags = ['--env=NAME=daily', '--env=TZ=Asia/Tokyo', '--json'];
+  const result = await sandbox.lispingWithEnv(machine, 'explain', 'settings.ts', ...flags);
+  expect(parseJson(result)).toMatchObject({ job: 'daily 9 1,234.5' });
 });

@@ -30,6 +30,7 @@ async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', en
     '--reduces=2',
     '--split-bytes=80',
     '--param=unused=1',
+    '--env=ROUNDS=2',
     '--json',
     ...flags.slice(1),
     output,

@@ -74,7 +74,7 @@ export default graph([
   { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, directory: 'shares' },
 ]);`,
 
-  // Each round moves the totals to the next user in the alphabet.
+  // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds.
   'dataset.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
 const schema = { user: 'string', amount: 'int' };
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema }));
@@ -89,7 +89,7 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
       counter('moves');
       return { user: next, city: city + '/..', total, day: new Date(0) };
     }),
-    { times: 2 },
+    { times: Number(process.env.ROUNDS ?? 1) },
   )
   .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
 

@@ -13,7 +13,7 @@ export const HEADER_BYTES_MAX: number = 1024 * 1024;
  * @throws `LISPING_E_RECORD` if the header is longer.
  */
 export function headerOf(
-  format: InputFormat<unknown>,
+  format: Pick<InputFormat<unknown>, 'headerLength'>,
   file: string,
   head: Uint8Array,
 ): Uint8Array | undefined {

@@ -1,5 +1,6 @@
 // A program is a graph of passes. Each pass is one job, which may read inputs of the run and the
 // output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
+import { codecName } from '../codec/wire.ts';
 import { assert } from '../errors/assert.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
 import type { Context } from './context.ts';
@@ -98,6 +99,15 @@ export function withInput(job: AnyJob, input = 0): AnyJob {
 /** What the driver needs to know about a pass, as plain data. */
 export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'name' | 'reduces'> {
   readonly inputs: readonly InputOutline[];
+  readonly hasCombine: boolean;
+  /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
+  readonly shuffle: {
+    readonly keyCodec: string;
+    readonly hasPartitioner: boolean;
+    readonly sortsValues: boolean;
+  };
+  /** The format of the files that the pass writes, also of those in an archive. */
+  readonly fileFormat: FileFormatOutline;
   readonly hasReduce: boolean;
   readonly hasFinal: boolean;
   /** Each part is an archive of several files. */
@@ -106,6 +116,11 @@ export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'n
   readonly header: string;
 }
 
+/** What is needed to count the records of an output file. `header` and `quote` are as in `PartFormatter`. */
+export type FileFormatOutline =
+  | { readonly kind: 'text'; readonly header: string; readonly quote: string | undefined }
+  | { readonly kind: 'binary' };
+
 export interface InputOutline {
   /** Null reads the mapper's `source`. */
   readonly origin: Origin | null;
@@ -113,6 +128,12 @@ export interface InputOutline {
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** Directories called `column=value` are read too. */
   readonly hasPartitions?: boolean;
+  /** The format can parse lines that another reader has divided. */
+  readonly acceptsLines?: boolean;
+  /** The format has a `headerLength` function. */
+  readonly hasHeader?: boolean;
+  /** As in `InputFormat`. */
+  readonly ignoresFinalNewline?: boolean;
 }
 
 const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
@@ -126,7 +147,14 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     if (source !== null) return { origin: null, splitting: 'none' };
     const whole = input?.scanSplits === undefined ? 'none' : 'scan';
     const hasPartitions = links.dataset !== undefined || input?.select !== undefined;
-    return { origin, splitting: input?.splittable === false ? whole : splitting, hasPartitions };
+    return {
+      origin,
+      splitting: input?.splittable === false ? whole : splitting,
+      hasPartitions,
+      acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
+      hasHeader: input?.headerLength !== undefined,
+      ignoresFinalNewline: input?.ignoresFinalNewline === true,
+    };
   });
   return {
     ...links,
@@ -134,9 +162,24 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     name,
     reduces,
     inputs,
+    hasCombine: job.combine.kind !== 'none',
+    shuffle: {
+      keyCodec: codecName(job.key),
+      hasPartitioner: job.partition !== null,
+      sortsValues: job.sortValues,
+    },
+    fileFormat: outlineFileFormat(output),
     hasReduce: job.reduce !== null,
     hasFinal: job.final !== null,
     writesArchives: isOutputFormat(output) && output.archived !== undefined,
     header: isOutputFormat(output) && !output.archived ? output.openOutput().header : '',
   };
+}
+
+function outlineFileFormat(output: AnyJob['output']): FileFormatOutline {
+  if (!isOutputFormat(output)) return { kind: 'text', header: '', quote: undefined };
+  const format = output.archived ?? output;
+  if (format.binary !== undefined) return { kind: 'binary' };
+  const { header, quote } = format.openOutput();
+  return { kind: 'text', header, quote };
 }

@@ -2,6 +2,8 @@
 // nodes have both the Streaming jar and Node.
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
+import { outlineOf } from '@lisping/core';
+import { programOf } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import { submit, type Submission, type SubmitOptions } from '../submit/submit.ts';
@@ -40,7 +42,8 @@ export async function startTrial(
   const file = fileURLToPath(new URL(`trial-job.${EXTENSION}`, import.meta.url));
   const submission = submit({
     ...settings,
-    jobs: [trialJob],
+    passes: [outlineOf(trialJob, 0)],
+    connect: (files) => programOf([trialJob], files),
     bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
     inputs: [],
     output: `${directory}/trial-${randomBytes(4).toString('hex')}`,

@@ -1,7 +1,7 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
 import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
-import { assert, COMBINE_BYTES, type AnyJob } from '@lisping/core';
+import { assert, COMBINE_BYTES, type PassOutline } from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 
@@ -54,7 +54,7 @@ export interface ChildSettings {
 export interface StreamingOptions extends Partial<
   Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 's3Output' | 'hdfs'>
 > {
-  readonly job: AnyJob;
+  readonly outline: Pick<PassOutline, 'inputs' | 'shuffle' | 'hasReduce'>;
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
   readonly reduces: number;
   readonly pass?: number;
@@ -94,14 +94,14 @@ const KEY_ONLY_READER = 'org.apache.hadoop.streaming.io.KeyOnlyTextOutputReader'
  * Plans the Streaming job for one pass.
  *
  * @example
- * const { mapper, reducer, properties } = planStreaming({ job, reduces: 3 });
+ * const { mapper, reducer, properties } = planStreaming({ outline, reduces: 3 });
  */
 export function planStreaming(options: StreamingOptions): StreamingPlan {
-  const { job, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
+  const { outline, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
   const { stuckAfterMs = STUCK_AFTER_MS, combineBytes = COMBINE_BYTES } = options;
-  assert(job.reduce !== null || reduces === 0, 'A job without reduce must have 0 reduce tasks');
-  const { input = inputModeOf(job), writesFiles = false, compress, s3Output, hdfs } = options;
-  const pairs = partitionModeOf(job, reduces);
+  assert(outline.hasReduce || reduces === 0, 'A job without reduce must have 0 reduce tasks');
+  const { input = inputModeOf(outline), writesFiles = false, compress, s3Output, hdfs } = options;
+  const pairs = partitionModeOf(outline.shuffle, reduces);
   const settings: ChildSettings = {
     version: 1,
     pass,
@@ -141,7 +141,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
       ...LOSSLESS_PROPERTIES,
       ...(writesFiles ? OWN_FILES_PROPERTIES : compress && GZIP_PROPERTIES),
       ...inputProperties(input),
-      ...pairProperties(pairs, job.sortValues),
+      ...pairProperties(pairs, outline.shuffle.sortsValues),
     },
   };
 }

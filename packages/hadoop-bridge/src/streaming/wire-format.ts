@@ -1,7 +1,6 @@
 // Chooses how a job's input and pairs pass through unmodified Hadoop Streaming. The job properties
 // and the child's settings are both derived from this choice, so they always agree.
-import { codecName, withInput, type AnyJob } from '@lisping/core';
-import { inputFormatOf } from '@lisping/formats';
+import type { InputOutline, PassOutline } from '@lisping/core';
 
 /**
  * How input reaches the mapper.
@@ -25,27 +24,34 @@ export type InputMode =
 export type PartitionMode = 'none' | 'hash' | 'first-field' | 'token';
 
 /** A Hadoop job has one mode, so inputs that need different ones get a manifest. */
-export function inputModeOf(job: AnyJob, hasCompressedInput = false): InputMode {
-  const inputs = job.mappers?.map((_, input) => withInput(job, input)) ?? [job];
+export function inputModeOf(
+  { inputs }: Pick<PassOutline, 'inputs'>,
+  hasCompressedInput = false,
+): InputMode {
   const [mode, ...others] = inputs.map((each) => modeOf(each, hasCompressedInput));
   return others.every((other) => other === mode && mode !== 'source') ? mode! : 'manifest';
 }
 
-function modeOf(job: AnyJob, hasCompressedInput: boolean): InputMode {
-  if (job.source !== null) return 'source';
-  const format = inputFormatOf(job);
-  if (format.splittable)
-    return format.openNumbered && !format.planSplits ? 'numbered-lines' : 'manifest';
-  return hasCompressedInput && format.ignoresFinalNewline !== true
-    ? 'undivided-files'
-    : 'whole-files';
+function modeOf(input: InputOutline, hasCompressedInput: boolean): InputMode {
+  if (input.origin === null) return 'source';
+  switch (input.splitting) {
+    case 'bytes':
+      return input.acceptsLines === true ? 'numbered-lines' : 'manifest';
+    case 'format':
+      return 'manifest';
+    case 'none':
+    case 'scan':
+      return hasCompressedInput && input.ignoresFinalNewline !== true
+        ? 'undivided-files'
+        : 'whole-files';
+  }
 }
 
-export function partitionModeOf(job: AnyJob, reduces: number): PartitionMode {
+export function partitionModeOf(shuffle: PassOutline['shuffle'], reduces: number): PartitionMode {
   if (reduces === 0) return 'none';
-  if (job.partition !== null) return 'token';
-  if (!job.sortValues) return 'hash';
-  return ALWAYS_UTF8.has(codecName(job.key)) ? 'first-field' : 'token';
+  if (shuffle.hasPartitioner) return 'token';
+  if (!shuffle.sortsValues) return 'hash';
+  return ALWAYS_UTF8.has(shuffle.keyCodec) ? 'first-field' : 'token';
 }
 
 /** The field partitioner decodes keys as UTF-8, so it would hash invalid bytes as U+FFFD. */

@@ -6,11 +6,10 @@ import {
   isLispingError,
   LispingError,
   passName,
-  type AnyJob,
 } from '@lisping/core';
 import type { PortableBundle } from '@lisping/bundle';
 import { isSource } from '@lisping/driver';
-import type { Engine, OnProgress, PassPlan, PassResult } from '@lisping/driver';
+import type { Engine, OnProgress, PassPlan, PassResult, Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { findFiles, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
@@ -43,7 +42,7 @@ const NO_COUNTERS_NOTE =
   'The history server returned no counters, so Lisping could not verify that every record was read';
 
 export interface EngineOptions {
-  readonly jobs: readonly AnyJob[];
+  readonly program: Program;
   readonly bundle: PortableBundle;
   readonly launcher: Launcher;
   readonly hdfs: Hdfs;
@@ -90,7 +89,7 @@ export class HadoopEngine implements Engine {
   }
 
   async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
-    const { jobs, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
+    const { program, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
     const { onPass, onSubmitted, onAccepted, onTrackingUrl, onNote } = this.#options;
     const { index, step, directory, writesArchives } = plan;
     onPass(plan);
@@ -119,7 +118,13 @@ export class HadoopEngine implements Engine {
       this.outputs.push({
         directory,
         count: writesArchives ? null : count,
-        format: jobs[index]!.output,
+        format:
+          plan.fileFormat.kind === 'text'
+            ? plan.fileFormat
+            : {
+                kind: 'binary',
+                countRecords: (file) => program.countRecords({ pass: index, file }),
+              },
       });
     if (counters === null) onNote(NO_COUNTERS_NOTE);
     else checkRecordsRead(counters);
@@ -150,9 +155,8 @@ export class HadoopEngine implements Engine {
   }
 
   async #streamingJob(plan: PassPlan, output: string): Promise<StreamingJob> {
-    const { jobs, bundle, launcher, hdfs, fileSystems, memory, node, queue } = this.#options;
+    const { program, bundle, launcher, hdfs, fileSystems, memory, node, queue } = this.#options;
     const { index, name, reduces, parameters, environment, directory, writesArchives } = plan;
-    const job = jobs[index]!;
     const input = await this.#inputOf(plan);
     const { manifest, files } = input;
     const sideFiles = await prepareSideFiles(fileSystems, plan.sideFiles);
@@ -172,12 +176,12 @@ export class HadoopEngine implements Engine {
     const read = (path: string, length: number): AsyncIterable<Uint8Array> =>
       hdfs.open(path, { length });
     const streaming = planStreaming({
-      job,
+      outline: plan,
       reduces,
       pass: index,
       compress: directory === null ? undefined : this.#options.compress,
-      input: manifest === null ? inputModeOf(job, hasCompressed(plan)) : 'manifest',
-      headers: manifest === null ? await readHeaders(job, files, read) : {},
+      input: manifest === null ? inputModeOf(plan, hasCompressed(plan)) : 'manifest',
+      headers: manifest === null ? await readHeaders(program, index, files, read) : {},
       aliases: Object.fromEntries(
         (manifest === null ? plan.files : []).flatMap(({ path, input: number }, at) =>
           path === files[at]!.path && number === 0
@@ -219,9 +223,9 @@ export class HadoopEngine implements Engine {
 
   /** Lets Hadoop read the input if one of its modes serves all of it, and else writes a manifest. */
   async #inputOf(plan: PassPlan): Promise<StreamingInput> {
-    const { jobs, launcher, hdfs, patterns } = this.#options;
-    const { index, step, splits, splitBytes } = plan;
-    const mode = inputModeOf(jobs[index]!, hasCompressed(plan));
+    const { launcher, hdfs, patterns } = this.#options;
+    const { step, splits, splitBytes } = plan;
+    const mode = inputModeOf(plan, hasCompressed(plan));
     const files = plan.files.map((file) => ({
       ...file,
       path: isS3(file.location) ? file.location : splitOrigin(file.location)[1],

@@ -7,10 +7,9 @@ import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   createWarning,
   LispingError,
-  outlineOf,
   splitPathList,
   WARNINGS,
-  type AnyJob,
+  type PassOutline,
   type PassRef,
   type Warning,
   type WarningCode,
@@ -18,7 +17,6 @@ import {
 import {
   allFilesOf,
   outputLayouts,
-  programOf,
   reducesOf,
   resolveInputs,
   runPasses,
@@ -79,7 +77,9 @@ import { assertRouteServesS3, lazyS3 } from './s3.ts';
 /** Options of {@link submit}. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
   /** The job, or the passes of a pipeline. */
-  readonly jobs: readonly AnyJob[];
+  readonly passes: readonly PassOutline[];
+  /** Returns the program of these passes, which reads from `files`. */
+  readonly connect: (files: FileSystems) => Program;
   /** The value of `--reduces`. */
   readonly reduces?: number | undefined;
   /** The bundle that contains all passes. */
@@ -172,7 +172,7 @@ type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
  * diagnostics, or with LISPING_E_HADOOP_JOB.
  *
  * @example
- * const { parts } = await submit({ jobs: [job], reduces: 4, bundle, inputs: ['/in'], output: '/out', ... }).result;
+ * const { parts } = await submit({ passes, connect, reduces: 4, bundle, inputs: ['/in'], output: '/out', ... }).result;
  */
 export function submit(options: SubmitOptions): Submission {
   const submitter = new Submitter(options);
@@ -221,7 +221,7 @@ class Submitter {
     const stop = this.#stop.signal;
     assertNotReserved(properties);
     assertRouteServesS3(this.#options.via, this.#options);
-    validateInputs(this.#options.jobs.map(outlineOf), {
+    validateInputs(this.#options.passes, {
       command: 'submit',
       inputs: this.#options.inputs,
     });
@@ -331,7 +331,7 @@ class Submitter {
       home,
       output,
       bucket,
-      program: programOf(this.#options.jobs, fileSystems),
+      program: this.#options.connect(fileSystems),
     };
   }
 
@@ -413,6 +413,7 @@ class Submitter {
     const output = (this.#output = await opened.setUp({ layouts, inputs: allFilesOf(inputs) }));
     const engine = (this.#engine = new HadoopEngine({
       ...this.#options,
+      program,
       launcher,
       hdfs,
       fileSystems,

@@ -4,7 +4,7 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type AnyJob } from '@lisping/core';
+import { outlineOf, type AnyJob } from '@lisping/core';
 import { bundleForHadoop } from '../../src/streaming/bundle.ts';
 import { planStreaming, PROGRAM_NAME, type StreamingOptions } from '../../src/streaming/plan.ts';
 import { buildProgram } from '../../src/streaming/program.ts';
@@ -33,13 +33,17 @@ const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
 export async function prepareJob(
   source: string,
   shape: AnyJob,
-  options: Partial<Omit<StreamingOptions, 'job'>> = {},
+  options: Partial<Omit<StreamingOptions, 'outline'>> = {},
 ): Promise<PreparedJob> {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-children-'));
   const file = join(directory, 'job.ts');
   writeFileSync(file, source);
   const { code } = await bundleForHadoop({ file, jobApi });
-  const plan = planStreaming({ job: shape, reduces: shape.reduce === null ? 0 : 1, ...options });
+  const plan = planStreaming({
+    outline: outlineOf(shape, 0),
+    reduces: shape.reduce === null ? 0 : 1,
+    ...options,
+  });
   writeFileSync(join(directory, PROGRAM_NAME), buildProgram(code, plan.settings));
   const start = (kind: 'map' | 'reduce'): PreparedJob['map'] => {
     return (input, env = {}) =>

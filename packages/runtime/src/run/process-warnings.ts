@@ -8,9 +8,8 @@ export function processWarnings(job: unknown, options: RunOptions): Warning[] {
   const { TZ } = jobEnvironment(options.env, {}).passed;
   if (options.on !== undefined) return [];
   const warnings: Warning[] = [];
-  // Avoid Intl if possible, because it is slow to load.
-  const zone = process.env['TZ'] === TZ ? TZ : new Intl.DateTimeFormat().resolvedOptions().timeZone;
-  if (zone !== TZ) {
+  const zone = otherTimeZone(TZ);
+  if (zone !== null) {
     const message = `The tasks run in this process's time zone, ${zone}, instead of ${TZ}`;
     warnings.push(createWarning('LISPING_W_TIME_ZONE', message));
   }
@@ -20,4 +19,11 @@ export function processWarnings(job: unknown, options: RunOptions): Warning[] {
     warnings.push(createWarning('LISPING_W_LOCALE', message));
   }
   return warnings;
+}
+
+/** Returns this process's time zone, which its threads share, or null if it is `wanted`. */
+export function otherTimeZone(wanted: string): string | null {
+  if (process.env['TZ'] === wanted) return null; // avoids Intl, which is slow to load
+  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+  return timeZone === wanted ? null : timeZone;
 }

@@ -17,6 +17,10 @@ export async function handleRequest(
       return await programOf(await host.jobs(), files).planSplits(request);
     case 'read-headers':
       return await programOf(await host.jobs(), files).readHeaders(request);
+    case 'header-length':
+      return await programOf(await host.jobs(), files).headerLength(request);
+    case 'count-records':
+      return await programOf(await host.jobs(), files).countRecords(request);
     case 'task':
       return await host.run(request.settings, request.request, onEvent);
     case 'final':

@@ -1,11 +1,17 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
-import { findJobFile, loadJob, type PortableBundle } from '@lisping/bundle';
-import type { SourceLocator } from '@lisping/bundle/load';
-import { describePass, LispingError, outlineOf, type AnyJob } from '@lisping/core';
+import type { PortableBundle } from '@lisping/bundle';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { createWarning, describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
+import {
+  otherTimeZone,
+  type PlannedJob,
+  type Planner,
+  type PlannerOptions,
+} from '@lisping/runtime';
 import { parseServerUrls } from '../../flags/server-url.ts';
 import { usageError } from '../../flags/usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
@@ -38,30 +44,24 @@ export function clusterOptions(options: ClusterOptions, environment = process.en
   };
 }
 
-interface PreparedJob {
-  /** The resolved path of the job file. */
-  readonly file: string;
-  readonly jobs: readonly AnyJob[];
-  readonly locator: SourceLocator;
+interface PreparedJob extends PlannedJob {
   readonly bundle: PortableBundle;
 }
 
 /**
  * Loads and bundles a job without contacting the cluster.
  *
- * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `loadJob`.
+ * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `Planner.load`.
  */
 export async function prepareJob(
+  planner: Planner,
   path: string,
-  { reduces, parameters }: Pick<SubmitOptions, 'reduces' | 'parameters'> = {},
+  options: PlannerOptions & Pick<SubmitOptions, 'reduces'>,
 ): Promise<PreparedJob> {
-  const file = findJobFile(path);
-  const { jobs, locator } = await loadJob(path, RUNNING_COPY, {
-    parameters: parameters ?? {},
-    host: null,
-  });
-  reducesOf(jobs.map(outlineOf), reduces); // throws if the flag does not fit the job
-  const withFinal = jobs.find((job) => job.final !== null);
+  const planned = await planner.load(path, RUNNING_COPY, options);
+  const { file, passes } = planned;
+  reducesOf(passes, options.reduces); // throws if the flag does not fit the job
+  const withFinal = passes.find(({ hasFinal }) => hasFinal);
   if (withFinal !== undefined) {
     throw usageError(
       `Job "${withFinal.name}" has a final() function, which cannot run on Hadoop`,
@@ -70,7 +70,17 @@ export async function prepareJob(
   }
   // The running copy is bundled with the command line. Hadoop's tasks need the separate modules.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
-  return { file, jobs, locator, bundle };
+  const warnings = [...bundle.warnings, ...timeZoneWarnings(options.env)];
+  return { ...planned, bundle: { ...bundle, warnings } };
+}
+
+/** The commands set their process's time zone, but `submit()` must not change that of its caller. */
+function timeZoneWarnings(env: PlannerOptions['env']): Warning[] {
+  const { TZ } = jobEnvironment(env, {}).passed;
+  const zone = otherTimeZone(TZ);
+  if (zone === null) return [];
+  const message = `The passes were planned in this process's time zone, ${zone}, but the tasks run in ${TZ}`;
+  return [createWarning('LISPING_W_TIME_ZONE', message)];
 }
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;

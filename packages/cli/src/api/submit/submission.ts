@@ -7,6 +7,7 @@ import { isLispingError, LispingError } from '@lisping/core';
 import { CallerWatch, inputArguments } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { isS3 } from '@lisping/io';
+import { Planner } from '@lisping/runtime';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
 import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
@@ -25,6 +26,7 @@ export class JobSubmission {
   readonly #job: string;
   readonly #options: SubmitOptions;
   readonly #environment: NodeJS.ProcessEnv;
+  readonly #planner = new Planner();
   #submission: Submission | null = null;
 
   constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
@@ -44,30 +46,35 @@ export class JobSubmission {
     await this.#submission?.detach();
   }
 
-  /** Call it once. See the public `submit`. */
-  async run(): Promise<SubmitResult> {
+  /** Call it once. See the public `submit`. `jobOutput` receives what the job file prints. */
+  async run(jobOutput: NodeJS.WritableStream = process.stdout): Promise<SubmitResult> {
     const watch = new CallerWatch(this.#options.signal, () => this.#interrupted(BEFORE_ACCEPTED));
     try {
-      return await watch.race(this.#submit(watch));
+      return await watch.race(this.#submit(watch, jobOutput));
     } catch (error) {
       if (!watch.stopped.aborted) throw error;
       const interruption = await this.#kill();
       throw watch.hasCallbackFailed ? error : interruption;
     } finally {
       watch.close();
+      await this.#planner.close();
     }
   }
 
-  async #submit(watch: CallerWatch): Promise<SubmitResult> {
+  async #submit(watch: CallerWatch, jobOutput: NodeJS.WritableStream): Promise<SubmitResult> {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
-    const { file, jobs, locator, bundle } = await prepareJob(this.#job, options);
+    const { file, passes, connect, locator, bundle } = await prepareJob(this.#planner, this.#job, {
+      ...options,
+      jobOutput,
+    });
     watch.stopped.throwIfAborted();
     const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
       ...cluster,
       environment: this.#environment,
-      jobs,
+      passes,
+      connect,
       reduces: options.reduces,
       bundle,
       inputs: inputArguments(options.input),

@@ -31,7 +31,8 @@ function hdfsWith(names: readonly string[], broken?: string): Files {
 }
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
-const outputs = [{ directory: '', count: PARTS.length, format: null }];
+const format = { kind: 'text', header: '', quote: undefined } as const;
+const outputs = [{ directory: '', count: PARTS.length, format }];
 const fetching = async () => ({
   fetch: await OutputCommitter.open(localFileSystem, join(here, 'out'), { mode: 'unsupported' }),
 });

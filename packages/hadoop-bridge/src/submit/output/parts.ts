@@ -2,18 +2,10 @@
 import { createHash } from 'node:crypto';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import {
-  compareStrings,
-  isLispingError,
-  isOutputFormat,
-  LispingError,
-  type AnyJob,
-  type ErrorCode,
-} from '@lisping/core';
-import { runReading } from '@lisping/driver';
+import { compareStrings, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
 import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
 import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
-import { createRecordCounter } from './record-counter.ts';
+import { createRecordCounter, type TextFormat } from './record-counter.ts';
 
 /** A part of the output in HDFS or S3. */
 export interface HdfsPart {
@@ -39,8 +31,10 @@ export interface WrittenOutput {
   readonly directory: string;
   /** The number of parts, or null if its tasks wrote files in subdirectories. */
   readonly count: number | null;
-  /** The `output` of its job. */
-  readonly format: AnyJob['output'];
+  /** The format of its files. */
+  readonly format:
+    | TextFormat
+    | { readonly kind: 'binary'; readonly countRecords: (file: FileRef) => Promise<number> };
 }
 
 interface ReadPartsOptions {
@@ -101,9 +95,8 @@ export async function findParts(
       assertPartCount(splitOrigin(path)[1], found.length, count);
       assertCompression(found, compress);
     }
-    const inner = isOutputFormat(format) ? (format.archived ?? format) : format;
     for (const file of found)
-      parts.push({ name: file.location.slice(output.length + 1), file, format: inner });
+      parts.push({ name: file.location.slice(output.length + 1), file, format });
   }
   return parts.sort((a, b) => compareStrings(a.name, b.name));
 }
@@ -172,7 +165,10 @@ async function readPart(
   stop: AbortSignal,
 ): Promise<HdfsPart> {
   const hash = createHash('sha256');
-  const records = createRecordCounter(format);
+  const records =
+    format.kind === 'text'
+      ? createRecordCounter(format)
+      : { add() {}, count: () => format.countRecords(file) };
   // The local committer reads this once.
   const content = async function* (): AsyncGenerator<Uint8Array, void> {
     const gunzip = name.endsWith('.gz')
@@ -192,11 +188,7 @@ async function readPart(
   };
   if (fetch !== null) await fetch.commitTask([{ name, content }]);
   else for await (const _ of content());
-  const binary = isOutputFormat(format) ? format.binary : undefined;
-  const count = binary
-    ? await runReading(files, file, binary.countRecords(file.size))
-    : records.count();
-  return { name, bytes: file.size, records: count, sha256: hash.digest('hex') };
+  return { name, bytes: file.size, records: await records.count(), sha256: hash.digest('hex') };
 }
 
 async function* chunksOf(files: Files, file: FileRef): AsyncGenerator<Uint8Array> {

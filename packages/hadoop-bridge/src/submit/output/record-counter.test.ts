@@ -1,12 +1,12 @@
 // A part has the same number of records on Hadoop as under `lisping run`.
-import { csv } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { createRecordCounter } from './record-counter.ts';
 
-const table = csv({ columns: ['é', 'b'], header: true });
+const plain = { kind: 'text', header: '', quote: undefined } as const;
+const table = { kind: 'text', header: 'é,b\n', quote: '"' } as const;
 
 test.each([
-  ['a\t"\nb\t1', null, 2],
+  ['a\t"\nb\t1', plain, 2],
   ['', table, 0],
   ['é,b\n1,2\n', table, 1],
   ['é,b\n"x\n""y""\n",2\n3,4\n', table, 2],

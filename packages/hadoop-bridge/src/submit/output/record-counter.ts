@@ -1,5 +1,7 @@
 // Counts the records of a part from its bytes, since Hadoop reports only the total of a job.
-import { isOutputFormat, type AnyJob } from '@lisping/core';
+import type { FileFormatOutline } from '@lisping/core';
+
+export type TextFormat = Extract<FileFormatOutline, { kind: 'text' }>;
 
 const LF = 0x0a;
 
@@ -9,10 +11,9 @@ export interface RecordCounter {
 }
 
 /** Counts lines, except the header and the quoted line breaks of a job's `output` format. */
-export function createRecordCounter(output: AnyJob['output']): RecordCounter {
-  const formatter = isOutputFormat(output) ? output.openOutput() : null;
-  const quote = formatter?.quote?.charCodeAt(0);
-  let headerBytesLeft = Buffer.byteLength(formatter?.header ?? '');
+export function createRecordCounter(format: TextFormat): RecordCounter {
+  const quote = format.quote?.charCodeAt(0);
+  let headerBytesLeft = Buffer.byteLength(format.header);
   let [ended, last, isQuoted] = [0, LF, false];
   return {
     add(chunk) {

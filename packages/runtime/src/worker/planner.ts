@@ -1,0 +1,104 @@
+// Loads a job file in a worker thread for the commands that plan its passes but run no task: `submit`,
+// `explain` and `doctor`. The worker is that of a local run, so the job sees its tasks' environment.
+import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { createSourceLocator, withJobDirectory, type SourceLocator } from '@lisping/bundle/load';
+import { assert, type PassOutline } from '@lisping/core';
+import type { Program } from '@lisping/driver';
+import { FileSystems, type FileSystem } from '@lisping/io';
+import type { WorkerRequest } from '../task/messages.ts';
+import { startThread, type TaskWorker } from './pool.ts';
+
+export interface PlannerOptions {
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** The variables of `--env`. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Receives what the job file prints. */
+  readonly jobOutput: NodeJS.WritableStream;
+}
+
+/** A job file that a planner has loaded. */
+export interface PlannedJob extends Pick<JobModule, 'file' | 'warnings'> {
+  readonly passes: readonly PassOutline[];
+  readonly locator: SourceLocator;
+  /** Returns the program, which reads remote files from `files` until the planner is closed. */
+  readonly connect: (files: FileSystem) => Program;
+}
+
+/** Owns the worker thread of one job file. Always close it. */
+export class Planner {
+  #worker: TaskWorker | undefined;
+  #pending = 0;
+  #previous: Promise<unknown> = Promise.resolve();
+
+  /** Call it once. Throws the errors of `compileJobModule` and `JobFactory.instantiate`. */
+  load(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
+    const { parameters = {}, env, jobOutput } = options;
+    let connected: FileSystem | undefined;
+    const files = new FileSystems(async () => {
+      assert(connected !== undefined, 'only a connected program reads files');
+      return connected;
+    });
+    return withJobDirectory(async (directory) => {
+      const environment = jobEnvironment(env, process.env);
+      const compiling = compileJobModule(path, running, directory());
+      const worker = startThread(compiling, files, jobOutput, { environment, parameters });
+      this.#worker = worker;
+      const queued = this.#queue(worker);
+      const [module, passes] = await Promise.all([
+        compiling,
+        queued.call({ kind: 'outline' }),
+      ]).catch(async (error: unknown) => {
+        await worker.stop();
+        this.#worker = undefined;
+        throw error;
+      });
+      return {
+        file: module.file,
+        warnings: module.warnings,
+        passes,
+        locator: createSourceLocator(module, module.url),
+        connect(remote) {
+          connected = remote;
+          return programIn(queued, passes);
+        },
+      };
+    });
+  }
+
+  /** Ends the worker, even inside a loop. A request in progress then never settles. */
+  async close(): Promise<void> {
+    // An idle worker first flushes what the job has printed. Its tasks report asynchronous work.
+    if (this.#pending === 0) await this.#worker?.finish().catch(() => undefined);
+    await this.#worker?.stop();
+    this.#worker = undefined;
+  }
+
+  /** A worker takes one request at a time. */
+  #queue(worker: TaskWorker): Pick<TaskWorker, 'call'> {
+    return {
+      call: <R extends WorkerRequest>(request: R) => {
+        this.#pending++;
+        const response = this.#previous
+          .then(() => worker.call(request))
+          .finally(() => this.#pending--);
+        this.#previous = response;
+        return response;
+      },
+    };
+  }
+}
+
+/** Describes a program that `worker` has loaded. */
+export function programIn(
+  worker: Pick<TaskWorker, 'call'>,
+  passes: readonly PassOutline[],
+): Program {
+  return {
+    passes,
+    planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
+    readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
+    headerLength: (request) => worker.call({ kind: 'header-length', ...request }),
+    countRecords: (request) => worker.call({ kind: 'count-records', ...request }),
+  };
+}
