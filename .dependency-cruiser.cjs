@@ -17,7 +17,7 @@ const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
 const formats =
-  '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview))\\.';
+  '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview)|schema/partitions)\\.';
 const bundle =
   '^packages/bundle/dist/(index|current-record|environment|host|intercept|load/index|load-passes|pending-work|source-map)\\.';
 const builtin =

@@ -1,5 +1,5 @@
 import { NO_WATCHERS } from '@lisping/bundle/host';
-import { job, pipeline, sum, type AnyJob, type Counters } from '@lisping/core';
+import { job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import { NO_KNOBS, parseFaults, type FaultGenerator } from '@lisping/sim';

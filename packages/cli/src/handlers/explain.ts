@@ -32,10 +32,7 @@ export async function explainJob(
   io: CommandIO,
 ): Promise<Outcome> {
   enterTimeZone(options.env);
-  const planner = new Planner();
-  const { passes, locator, warnings } = await planner
-    .load(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput })
-    .finally(() => planner.close());
+  const { passes, locator, warnings } = await loadOutline(path, options, io);
   const inputs = options.input.length === 0 ? null : await findInputs(passes, options, locator, io);
   // Without --input or --reduces, the number of parts of a dataset is not known.
   const parts = options.reduces ?? (inputs && outputParts({ inputs, reduces: undefined }));
@@ -96,4 +93,17 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
         ? null
         : { directory, format: dataset?.format ?? null, parts: reduces > 0 ? reduces : null },
   };
+}
+
+async function loadOutline(
+  path: string,
+  options: ExplainOptions,
+  { jobOutput }: CommandIO,
+): ReturnType<Planner['load']> {
+  const planner = new Planner();
+  try {
+    return await planner.load(path, RUNNING_COPY, { ...options, jobOutput });
+  } finally {
+    await planner.close();
+  }
 }

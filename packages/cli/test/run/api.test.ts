@@ -109,7 +109,7 @@ test.each([1, 7])(
   async (reduces) => {
     const keys = job({
       source: [0],
-      map: (_, emit) => [1, 2n, 1n].forEach((key) => emit(key, '')),
+      map: (_, emit: Emit<unknown, string>) => [1, 2n, 1n].forEach((key) => emit(key, '')),
     });
     const group = job({ reduce: (key: unknown, _, emit) => emit(String(key)) });
     await expect(run(pipeline([keys, group]), { reduces })).rejects.toMatchObject({

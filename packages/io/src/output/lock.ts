@@ -12,7 +12,7 @@ import { LOCK, readRecord, repairCommand, type RepairFlags, type TableOutput } f
 const POLL_MS = 250;
 const RELEASE_ATTEMPTS = 3;
 
-export interface ProcessId {
+interface ProcessId {
   readonly host: string;
   readonly pid: number;
   /** Process ids are comparable only if this is equal. */
