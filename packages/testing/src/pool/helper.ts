@@ -24,7 +24,8 @@ await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
     const subject: SimSubject =
       request.subject.kind === 'workload' ? { kind: 'built-in' } : request.subject;
     const loaded = await loadSubject({ ...request, subject });
-    for await (const [message] of on(port, 'message')) {
+    // The port closes when the worker ends. A loop that kept waiting would be an unsettled await.
+    for await (const [message] of on(port, 'message', { close: ['close'] })) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);
       const run = runnerFor(task, loaded);
