@@ -19,6 +19,9 @@ export interface JobEnvironment {
 /** Adds a warning to `counters` if the job has read unpassed variables since the last call. */
 export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 
+/** The major version of this process's Node. A job can compute other results on another one (ADR 57). */
+export const NODE_MAJOR: number = Number.parseInt(process.versions.node);
+
 const LOCALE = 'en-US';
 /** The credentials for S3, which a task gets only if the user passes them. */
 const SECRETS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];

@@ -150,6 +150,7 @@ test.each([0, 600, 300_000])(
 
 test.each([
   [{ version: '0.9.0' }, 'LISPING_E_CLUSTER_VERSION', 'runs Lisping 1.0.0 (protocol'],
+  [{ nodeMajor: 18 }, 'LISPING_E_CLUSTER_VERSION', 'but the replica runs on Node 18'],
   [{ cluster: 'other' }, 'LISPING_E_CLUSTER_MISMATCH', 'belongs to cluster other'],
   [{ node: 1 }, 'LISPING_E_USAGE', 'malformed hello'],
 ] satisfies [Partial<LinkOptions>, string, string][])(

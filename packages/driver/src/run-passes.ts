@@ -2,7 +2,7 @@
 // output, and collects the counters and warnings.
 import {
   createWarning,
-  isAboutJobFile,
+  isAboutWholeRun,
   emptyOutputWarning,
   isLispingError,
   passWarnings,
@@ -146,11 +146,11 @@ function summarize(
   const warnings = warningsBeforeRun(program, request);
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
     for (const warning of found) {
-      // Every pass loads the same job file, and would repeat what its top level does.
+      // Every pass loads the same job file on the same hosts, and would repeat such a warning.
       const isRepeated = warnings.some(
         ({ code, message }) => code === warning.code && message === warning.message,
       );
-      if (!(isRepeated && isAboutJobFile(warning.code)))
+      if (!(isRepeated && isAboutWholeRun(warning.code)))
         warnings.push({ ...warning, ...(pass && { pass }) });
     }
   };

@@ -41,6 +41,8 @@ export class Connection {
   readonly api: PrimaryApi;
   /** The latest response about each job. */
   readonly statuses: Map<JobId, JobStatus> = new Map();
+  /** The major versions of Node that the cluster has run on. A restart can add one. */
+  readonly nodeMajors: Set<number> = new Set();
   readonly #http: HttpClient;
   readonly #link: Link;
   readonly #timeout: number;
@@ -87,7 +89,8 @@ export class Connection {
       cluster: null,
       role: 'client',
       node: self,
-      onUp: () => {
+      onUp: ({ nodeMajor }) => {
+        this.nodeMajors.add(nodeMajor);
         if (this.#state === 'down') onNotice?.('Reconnected to the primary');
         this.#state = 'up';
         this.#refusal = null;

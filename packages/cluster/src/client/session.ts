@@ -3,12 +3,14 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
+import { NODE_MAJOR } from '@lisping/bundle/environment';
 import {
   assert,
   checkJobLimits,
   compareStrings,
   isLispingError,
   LispingError,
+  nodeVersionWarnings,
   sideFileSuffix,
   sumCounters,
 } from '@lisping/core';
@@ -230,6 +232,9 @@ class Session implements ClusterSession {
           return { file, summary: part };
         }),
         counters,
+        warnings: [...connection.nodeMajors].flatMap((major) =>
+          nodeVersionWarnings(major, NODE_MAJOR),
+        ),
         // The rounds of a loop could fill the primary's disk.
         ...(plan.pass?.round !== undefined && {
           discard: () => {

@@ -97,8 +97,8 @@ const WAITING_LOG_INTERVAL_MS = 60_000;
 
 /**
  * Starts a replica. It resolves once the replica listens, and then waits for the primary as long as
- * it takes. `stopped` rejects if the primary has another version or cluster, or if a replica that has
- * never joined a cluster finds another secret.
+ * it takes. `stopped` rejects if the primary has another cluster, another version of Lisping or another
+ * major version of Node, or if a replica that has never joined a cluster finds another secret.
  *
  * @throws `LISPING_E_DATA_DIR_IN_USE`, `LISPING_E_PORT_IN_USE`, or an error about one of its files.
  */

@@ -1,5 +1,6 @@
 // The hello, with which both ends of a control link identify themselves. It travels in a header of
 // the WebSocket handshake.
+import { NODE_MAJOR } from '@lisping/bundle/environment';
 import { LispingError, parseJson } from '@lisping/core';
 import { PROTOCOL_VERSION } from '@lisping/wire';
 import * as v from 'valibot';
@@ -11,6 +12,8 @@ export const HELLO_HEADER = 'lisping-hello';
 export interface Hello {
   /** The version of Lisping. */
   readonly version: string;
+  /** The major version of Node. [default: that of this process] */
+  readonly nodeMajor?: number;
   /** Null if the node has not joined a cluster yet. */
   readonly cluster: string | null;
   readonly role: 'primary' | 'replica' | 'client';
@@ -21,13 +24,20 @@ const nameSchema = v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/));
 /** These fields must never change, so that any two versions can report their mismatch. */
 const versionsSchema = v.object({ protocol: v.number(), version: nameSchema });
 const identitySchema = v.object({
+  nodeMajor: v.pipe(v.number(), v.integer()),
   cluster: v.nullable(nameSchema),
   role: v.picklist(['primary', 'replica', 'client']),
   node: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(2 ** 48)),
 });
 
-export function encodeHello({ version, cluster, role, node }: Hello): string {
-  return JSON.stringify({ protocol: PROTOCOL_VERSION, version, cluster, role, node });
+export function encodeHello({
+  version,
+  nodeMajor = NODE_MAJOR,
+  cluster,
+  role,
+  node,
+}: Hello): string {
+  return JSON.stringify({ protocol: PROTOCOL_VERSION, version, nodeMajor, cluster, role, node });
 }
 
 /** The primary's check of a peer's hello. Returns the hello, or the error to refuse it with. */
@@ -52,11 +62,26 @@ export function checkHello(header: unknown, primary: Hello): Hello | LispingErro
         : undefined;
     return new LispingError('LISPING_E_CLUSTER_MISMATCH', message, { hint });
   }
+  // A client runs no tasks, so it may differ (ADR 57).
+  if (hello.role === 'replica' && hello.nodeMajor !== NODE_MAJOR) {
+    const message = `The primary runs on Node ${NODE_MAJOR}, but the replica runs on Node ${hello.nodeMajor}`;
+    const hint = `Install Node ${NODE_MAJOR} on the replica's machine, and start the replica with it. Tasks can write different bytes on different major versions.`;
+    return new LispingError('LISPING_E_CLUSTER_VERSION', message, { hint });
+  }
   return hello;
 }
 
-/** Returns the cluster id in the primary's hello, or null if the hello is malformed. */
-export function clusterOf(header: unknown): string | null {
+/** What a peer learns from the primary's hello. */
+export interface PrimaryHello {
+  readonly cluster: string;
+  /** The major version of Node on the primary, and therefore on every replica. */
+  readonly nodeMajor: number;
+}
+
+/** Returns null if the hello is malformed, or is not that of a primary. */
+export function parsePrimaryHello(header: unknown): PrimaryHello | null {
   const hello = parseJson(header);
-  return v.is(identitySchema, hello) && hello.role === 'primary' ? hello.cluster : null;
+  if (!v.is(identitySchema, hello) || hello.role !== 'primary' || hello.cluster === null)
+    return null;
+  return { cluster: hello.cluster, nodeMajor: hello.nodeMajor };
 }

@@ -8,7 +8,14 @@ import { decodeMessage, encodeMessage } from '@lisping/wire';
 import { WebSocket, WebSocketServer } from 'ws';
 import { formatNodeId, parseEndpoint, PRIMARY } from './address.ts';
 import { connectionError } from './errors.ts';
-import { checkHello, clusterOf, encodeHello, HELLO_HEADER, type Hello } from './hello.ts';
+import {
+  checkHello,
+  encodeHello,
+  HELLO_HEADER,
+  parsePrimaryHello,
+  type Hello,
+  type PrimaryHello,
+} from './hello.ts';
 import { responseError } from './http.ts';
 import { throttledWarning, type Logger } from './log.ts';
 import type { Secret } from './secret.ts';
@@ -52,7 +59,7 @@ export interface LinkOptions extends Hello {
   readonly endpoint: string;
   readonly secret: Secret;
   /** Called on every connection, before its messages. The primary sees us at `localAddress`. */
-  readonly onUp: (link: { readonly cluster: string; readonly localAddress: string }) => void;
+  readonly onUp: (link: PrimaryHello & { readonly localAddress: string }) => void;
   /**
    * Called whenever a connection fails or ends. The link reconnects until it is closed, which is
    * futile unless the error `isTransient`.
@@ -98,15 +105,15 @@ export function connectToPrimary(options: LinkOptions): Link {
     });
     current.on('upgrade', (response) => {
       const localAddress = response.socket.localAddress ?? '';
-      const joined = clusterOf(response.headers[HELLO_HEADER]);
+      const primary = parsePrimaryHello(response.headers[HELLO_HEADER]);
       current.on('open', () => {
-        if (joined === null) return fail('it is not a primary');
-        cluster = joined;
+        if (primary === null) return fail('it is not a primary');
+        cluster = primary.cluster;
         receive(current, `primary-to-${options.role}`, (message) => {
           backoff = BACKOFF_MIN_MS;
           if (message !== null) options.onMessage(message);
         });
-        options.onUp({ cluster, localAddress });
+        options.onUp({ ...primary, localAddress });
       });
     });
     current.on('close', () => {

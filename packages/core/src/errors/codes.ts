@@ -514,7 +514,7 @@ export const ERRORS = {
   },
   LISPING_E_CLUSTER_VERSION: {
     exit: 4,
-    title: 'The primary runs another version of Lisping',
+    title: 'The primary runs another version of Lisping or Node',
     hint: "Install the primary's version of Lisping on every machine of the cluster.",
   },
   LISPING_E_CLUSTER_MISMATCH: {

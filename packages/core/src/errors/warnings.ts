@@ -72,6 +72,10 @@ export const WARNINGS = {
     summary: 'A CSV record spans lines, so a stray quote may have merged rows',
     hint: 'If quotes are part of the data, set `quote: false`. If fields do contain line breaks, set `quotedNewlines: true`.',
   },
+  LISPING_W_NODE_VERSION: {
+    summary: 'Tasks ran on another major version of Node than this command',
+    hint: 'Error messages, dates and Intl differ between versions, so the output can differ from a local run. Run and test the job on the version that the tasks use. On Hadoop, `--ship-node` gives them yours.',
+  },
   LISPING_W_NO_COUNTERS: {
     summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
     hint: 'Check that the MapReduce history server is running.',
@@ -145,9 +149,13 @@ export const WARNINGS = {
 /** A key of {@link WARNINGS}. */
 export type WarningCode = keyof typeof WARNINGS;
 
-/** Returns whether a warning is about the job's code, so that each task and pass would repeat it. */
-export function isAboutJobFile(code: WarningCode): boolean {
-  return code === 'LISPING_W_ENVIRONMENT' || code.startsWith('LISPING_W_UNBUNDLED_');
+/** Returns whether a warning is about the job's code or host, so that each task and pass would repeat it. */
+export function isAboutWholeRun(code: WarningCode): boolean {
+  return (
+    code === 'LISPING_W_ENVIRONMENT' ||
+    code === 'LISPING_W_NODE_VERSION' ||
+    code.startsWith('LISPING_W_UNBUNDLED_')
+  );
 }
 
 /** A problem that did not stop the job, but may have made its output wrong. */

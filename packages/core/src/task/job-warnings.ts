@@ -1,6 +1,6 @@
 // Collects the warnings of a finished job from its counters, in the same way on every host.
 import { describePass, LispingError } from '../errors/lisping-error.ts';
-import { isAboutJobFile, WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
+import { isAboutWholeRun, WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
@@ -79,7 +79,7 @@ export function passWarnings(totals: Counters): { counters: Counters; warnings: 
   );
   // Each task repeats such a warning, and the number of tasks means nothing to the user.
   const warnings = split.warnings.map((warning) =>
-    isAboutJobFile(warning.code) ? { ...warning, count: 1 } : warning,
+    isAboutWholeRun(warning.code) ? { ...warning, count: 1 } : warning,
   );
   return { counters: Object.fromEntries(counters), warnings };
 }
@@ -93,6 +93,13 @@ export function emptyOutputWarning(counters: Counters): Warning {
   const phase = records('map_output') === 0 ? 'map' : 'reduce';
   const hint = 'Its return value is ignored: call emit(key, value).';
   return createWarning(code, `${phase}() emitted nothing`, hint);
+}
+
+/** Returns a warning if tasks ran on another major version of Node than their client, or none. */
+export function nodeVersionWarnings(tasks: number, client: number): Warning[] {
+  if (tasks === client) return [];
+  const message = `Tasks ran on Node ${tasks}, but this command runs on Node ${client}`;
+  return [createWarning('LISPING_W_NODE_VERSION', message)];
 }
 
 /**

@@ -4,15 +4,19 @@ import { openSync, readFileSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
+import { NODE_MAJOR } from '@lisping/bundle/environment';
 import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
 import { loadPasses } from '@lisping/bundle/load-passes';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
+  CounterSet,
   isLispingError,
   isOutputFormat,
   LispingError,
+  nodeVersionWarnings,
   toLispingError,
   type AnyJob,
+  type Counters,
   type ErrorCode,
   type RecordRef,
 } from '@lisping/core';
@@ -85,12 +89,21 @@ export async function runChild(exported: unknown): Promise<void> {
     const writesArchives = isOutputFormat(job.output) && job.output.archived !== undefined;
     if (uploads) await hdfs?.upload({ task, writesArchives, onProgress: heartbeat.onProgress });
     const all = watchers.reportUnbundled(watchers.reportReads(counters, locate), locate);
-    reportCounters(all, recordsRead, { kind, task });
+    reportCounters(reportNodeVersion(all), recordsRead, { kind, task });
     phase = 'ended';
     process.exit(0); // do not wait for timers that the job left running
   } catch (error) {
     fail(toLispingError(error));
   }
+}
+
+/** Only a task knows which Node it got: that of its machine, of `--node` or of `--ship-node`. */
+function reportNodeVersion(counters: Counters): Counters {
+  const all = new CounterSet();
+  all.merge(counters);
+  for (const { code, message } of nodeVersionWarnings(NODE_MAJOR, settings.clientNodeMajor))
+    all.warn(code, () => ({ message }));
+  return all.snapshot();
 }
 
 /** Loads the bundle with the HDFS client, if the pass has shipped it. */

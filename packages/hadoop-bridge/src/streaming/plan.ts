@@ -1,6 +1,6 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
-import { jobEnvironment, type JobEnvironment } from '@lisping/bundle/environment';
+import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/bundle/environment';
 import { assert, COMBINE_BYTES, type PassOutline } from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
@@ -45,6 +45,8 @@ export interface ChildSettings {
   /** For each side file's name, its file name in the task's working directory. */
   readonly files?: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
+  /** The major version of Node on the machine that submits the job. */
+  readonly clientNodeMajor: number;
   /** The heartbeat stops when one record has taken this long. */
   readonly stuckAfterMs: number;
   /** The approximate size limit of a mapper's combine buffer. */
@@ -117,6 +119,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     parameters,
     ...(options.files !== undefined && { files: options.files }),
     environment: options.environment ?? jobEnvironment({}, {}),
+    clientNodeMajor: NODE_MAJOR,
     stuckAfterMs,
     combineBytes,
   };

@@ -1,5 +1,5 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
-import { jobEnvironment } from '@lisping/bundle/environment';
+import { jobEnvironment, NODE_MAJOR } from '@lisping/bundle/environment';
 import { job, splitWarnings } from '@lisping/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
@@ -34,6 +34,18 @@ test('passes variables, and reports the first description and the total count', 
   expect(splitWarnings(jobCounters(second)).warnings).toMatchObject([
     { message: 'The job read an environment variable that was not passed', count: 1 },
   ]);
+});
+
+test('a task on another major version of Node than its client warns', async () => {
+  const prepared = await prepareJob(SOURCE, job({ map() {} }));
+  onTestFinished(() => prepared.remove());
+  const preload = "Object.defineProperty(process.versions, 'node', { value: '99.1.0' })";
+  const { log } = prepared.map('0\ta\n', {
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
+  });
+  expect(log.at(-1)).toContain(
+    `LISPING_W_NODE_VERSION: Tasks ran on Node 99, but this command runs on Node ${NODE_MAJOR}.`,
+  );
 });
 
 test('reports a file and a module that the bundle lacks, although the job catches the errors', async () => {
