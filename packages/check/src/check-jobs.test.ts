@@ -149,6 +149,20 @@ describe('a job that does not run', () => {
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_STUCK', record });
   });
 
+  it('does not mistake a key with many slow values for a loop', () => {
+    const slow = job({
+      map: (line: string, emit) => emit('all', line),
+      reduce(key, values, emit) {
+        const cell = new Int32Array(new SharedArrayBuffer(4));
+        emit(key, Array.from(values, () => Atomics.wait(cell, 0, 0, 5)).length);
+      },
+    });
+    const records = Array.from({ length: 80 }, (_, offset) => ({ file: 'in', offset, value: 'a' }));
+    const subject = createSubject({ ...OPTIONS, job: slow, reduces: 1, records });
+    const outcome = subject.run({ splits: [records], timeoutMs: 300 });
+    expect(outcome).toMatchObject({ error: null, lines: ['all\t80'] });
+  });
+
   it('rejects a missing parameter, missing input and input without records', async () => {
     const asks = job({ map: (_line, emit, context) => emit(context.parameter('x')) });
     await expect(check([asks], three)).rejects.toMatchObject({ code: 'LISPING_E_PARAMETER' });

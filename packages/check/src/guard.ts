@@ -3,18 +3,18 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { LispingError, type RecordRef } from '@lisping/core';
 import { processExitError } from '@lisping/runtime';
-import { runWithWatchdog, WatchdogTimeout } from '@lisping/sim';
+import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/sim';
 import { intercept } from '@lisping/bundle/intercept';
 
-/** How long the job may spend on one record or key. */
+/** How long the job may spend on one record, key or value. */
 export const CALL_TIMEOUT_MS = 5000;
 
 /** Tells the guard how far the job has come. */
 export interface Tracker {
   /** Returns the current record or key, if any. */
   where: () => RecordRef | undefined;
-  /** Called before each record or key. */
-  readonly step: () => void;
+  /** Called before each record, key or value. */
+  readonly step: Step;
 }
 
 let onExit: ((code: number) => never) | null = null;
@@ -31,30 +31,25 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, e
   syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
   const outer = onExit;
   const exits: LispingError[] = [];
-  let steppedAt = performance.now();
-  const tracker: Tracker = {
-    where: () => undefined,
-    step: () => void (steppedAt = performance.now()),
-  };
+  let tracker: Tracker | undefined;
   onExit = (code) => {
-    exits.push(processExitError(code, tracker.where()));
+    exits.push(processExitError(code, tracker?.where()));
     throw exits[0];
   };
   const unmute = [mute(process.stdout), mute(process.stderr)];
   try {
-    for (let limitMs = Math.ceil(timeoutMs * 1.2 + expectedMs * 2); ; limitMs *= 4) {
-      try {
-        tracker.step();
-        const result = runWithWatchdog(() => action(tracker), limitMs);
-        if (exits.length === 0) return result;
-      } catch (error) {
-        if (exits.length === 0 && !(error instanceof WatchdogTimeout)) throw error;
-      }
+    const prepare = (step: Step): (() => T) => {
       if (exits.length > 0) throw exits[0];
-      if (performance.now() - steppedAt < timeoutMs) continue;
-      const message = `The job did not return within ${timeoutMs / 1000} s`;
-      throw new LispingError('LISPING_E_TASK_STUCK', message, { record: tracker.where() });
-    }
+      const current = (tracker = { where: () => undefined, step });
+      return () => action(current);
+    };
+    const result = runWithWatchdog(prepare, timeoutMs, expectedMs);
+    if (exits.length > 0) throw exits[0];
+    return result;
+  } catch (error) {
+    if (exits.length > 0) throw exits[0];
+    if (!(error instanceof WatchdogTimeout)) throw error;
+    throw new LispingError('LISPING_E_TASK_STUCK', error.message, { record: tracker?.where() });
   } finally {
     onExit = outer;
     restoreExit();

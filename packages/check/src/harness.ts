@@ -20,7 +20,7 @@ import {
   type SourceRef,
   type TaskConfig,
 } from '@lisping/core';
-import { Draws } from '@lisping/sim';
+import { Draws, withGroupSteps } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from './guard.ts';
 import { blockSideEffects, type SideEffect } from './instrument/side-effects.ts';
 import { snapshot, type InputRecord } from './records.ts';
@@ -51,7 +51,7 @@ export interface Plan {
   readonly onRecord?: (record: InputRecord) => void;
   /** Called when a slow run starts over with more time. */
   readonly onRestart?: () => void;
-  /** How long the job may spend on one record or key. [default: 5,000] */
+  /** How long the job may spend on one record, key or value. [default: 5,000] */
   readonly timeoutMs?: number;
 }
 
@@ -236,10 +236,10 @@ function runPass(subject: Subject, plan: Plan): Outcome {
     tracker.step();
     const job = withInput(plan.instance ?? subject.instantiate(), input);
     const adapted = withCombining(
-      unarchived(plan.adapt?.(job, input) ?? job),
+      withGroupSteps(unarchived(plan.adapt?.(job, input) ?? job), tracker.step),
       plan.combine ?? 'once',
     );
-    return observed(adapted, tracker, () => (usesTaskContext = true));
+    return observed(adapted, () => (usesTaskContext = true));
   };
   const { history } = subject;
   const { slowest = { records: 1, ms: 0 } } = history;
@@ -380,8 +380,8 @@ function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {
   return { ...job, combine: { kind: 'function', combine: regrouped } };
 }
 
-/** Reports each key to the tracker, and calls `onTaskContext` when the job asks for its task. */
-function observed(job: AnyJob, tracker: Tracker, onTaskContext: () => void): AnyJob {
+/** Calls `onTaskContext` when the job asks for its task. */
+function observed(job: AnyJob, onTaskContext: () => void): AnyJob {
   const { map, reduce } = job;
   let last: { readonly context: Context; readonly proxy: Context } | undefined;
   const watched = <C extends Context>(context: C): C => {
@@ -397,12 +397,7 @@ function observed(job: AnyJob, tracker: Tracker, onTaskContext: () => void): Any
   return {
     ...job,
     map: (record, emit, context) => map(record, emit, watched(context)),
-    reduce:
-      reduce &&
-      ((key, values, emit, context) => {
-        tracker.step();
-        return reduce(key, values, emit, watched(context));
-      }),
+    reduce: reduce && ((key, values, emit, context) => reduce(key, values, emit, watched(context))),
   };
 }
 

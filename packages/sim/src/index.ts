@@ -16,7 +16,12 @@ export { type ReferenceWorkload, referenceWorkload } from './workload/reference/
 
 // For testing the properties of a job.
 export { Draws, textKey } from './kernel/random.ts';
-export { runWithWatchdog, WatchdogTimeout } from './workload/watchdog.ts';
+export {
+  runWithWatchdog,
+  WatchdogTimeout,
+  withGroupSteps,
+  type Step,
+} from './workload/watchdog.ts';
 
 // Faults and knobs.
 export { describeFaultEnd, describeFault } from './cluster/faults/describe.ts';

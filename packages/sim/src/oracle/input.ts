@@ -10,4 +10,6 @@ export interface OracleInput {
   readonly reduces: number;
   readonly parameters: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string>> | undefined;
+  /** Called before each record is mapped, and before each key is combined or reduced. */
+  readonly onProgress?: () => void;
 }

@@ -145,6 +145,7 @@ function mapRecords(
     };
   inHook(() => job.mapSetup?.(context));
   for (const { record, offset } of records) {
+    run.onProgress?.();
     position.offset = offset;
     atRecord({ input: file, offset }, () =>
       requireSynchronous(job.map(record, emitAt(offset), context)),
@@ -213,6 +214,7 @@ function combineGroup(run: OracleInput, task: number, pairs: readonly Pair[]): P
   const { combine } = job;
   const [first] = pairs;
   if (first === undefined || combine.kind !== 'function') return [];
+  run.onProgress?.();
   const context = createContext(run, 'map', task, { file: '', offset: 0 });
   const combined: Pair[] = [];
   const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
@@ -246,6 +248,7 @@ function reduceTask(run: OracleInput, partition: number, groups: Map<string, Gro
     const group = groups.get(wire);
     if (group === undefined || job.reduce === null) return;
     const { reduce } = job;
+    run.onProgress?.();
     atRecord({ input: position.file, offset: number }, () => {
       const once = onePass(job, group.values);
       const values = number === 0 ? rejectEnumeration(once) : once;

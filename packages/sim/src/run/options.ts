@@ -62,8 +62,9 @@ export interface SimulationOptions {
   /** Overrides of simulated latencies and durations, such as those of the network and of tasks. */
   readonly cluster?: Partial<ClusterConfig>;
   /**
-   * The wall-clock time after which a task fails with `LISPING_E_TASK_STUCK`. `Infinity` disables
-   * the watchdog, which makes small tasks several times faster. [default: 10,000]
+   * The wall-clock time for which a task may read no record, key or value, before it fails with
+   * `LISPING_E_TASK_STUCK`. `Infinity` disables the watchdog, which
+   * makes small tasks several times faster. [default: 10,000]
    */
   readonly taskTimeoutMs?: number;
   /**

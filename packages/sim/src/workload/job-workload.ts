@@ -23,13 +23,14 @@ import type {
   JobSpec,
   MapInput,
   PlannedSplit,
+  RecordRef,
   Segment,
   Split,
   TaskCounters,
   TaskConfig,
 } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
-import { runWithWatchdog, WatchdogTimeout } from './watchdog.ts';
+import { runWithWatchdog, WatchdogTimeout, withGroupSteps, type Step } from './watchdog.ts';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 
@@ -53,7 +54,7 @@ export interface JobWorkloadOptions {
   readonly splits?: readonly Split[] | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string>> | undefined;
-  /** The wall-clock time after which a task is considered stuck. */
+  /** The wall-clock time without progress after which a task is considered stuck. */
   readonly taskTimeoutMs: number;
   /** Called if the job emits after its function has returned. */
   readonly onLate?: TaskConfig['onLate'];
@@ -64,6 +65,10 @@ const NO_COUNTERS: TaskCounters = {};
 const FEED_BYTES = 65_536;
 /** The task timeout never shrinks below this. */
 const MIN_TIMEOUT_MS = 200;
+/** A `source` or a job's own format can yield records forever, so only this many count as progress. */
+const RECORD_STEPS_MAX = 1_000_000;
+/** Each byte of the task's file allows this many more, which leaves room for compression. */
+const RECORD_STEPS_PER_BYTE = 1_000;
 
 /** Whether the job's only input is its `source`, so that it has no files. */
 export function readsOnlySource({ source, mappers }: AnyJob): boolean {
@@ -127,6 +132,8 @@ export class JobWorkload {
   firstTimeout: LispingError | null = null;
   private readonly options: JobWorkloadOptions;
   private timeouts = 0;
+  /** How long the slowest task so far has taken. */
+  private slowestMs = 0;
   private planned: { readonly spec: JobSpec; readonly plan: JobPlan } | null = null;
 
   constructor(options: JobWorkloadOptions) {
@@ -175,17 +182,21 @@ export class JobWorkload {
     if (split === undefined)
       throw new LispingError('LISPING_E_INTERNAL', `Map ${task} has no split`);
     const probe = new AttemptProbe(attempt);
-    const config = this.taskConfig(task, probe, this.options.inputs[split.file]?.input);
-    const mapTask = createMapTask({
-      file: this.inputs[split.file] ?? '',
-      ...config,
-      ...(varies ? { job: withoutCombiner(config.job) } : {}),
-    });
+    const input = this.options.inputs[split.file];
+    const file = this.inputs[split.file] ?? '';
+    let where: (() => RecordRef) | undefined;
     try {
-      const output = runWithWatchdog(
-        () => runMapTask(mapTask, this.inputOf(config.job, split)),
-        this.taskTimeoutMs,
-      );
+      const output = this.watched((step) => {
+        const config = this.taskConfig(task, probe, input?.input);
+        const job = withGroupSteps(varies ? withoutCombiner(config.job) : config.job, step);
+        const mapTask = createMapTask({ file, ...config, job });
+        where = () => mapTask.where();
+        let steps = RECORD_STEPS_MAX + RECORD_STEPS_PER_BYTE * (input?.bytes.length ?? 0);
+        const onRecord = (): void => {
+          if (steps-- > 0) step();
+        };
+        return () => runMapTask(mapTask, this.inputOf(job, split), onRecord);
+      });
       const { counters, records } = output;
       const segments = varies ? output.segments.map(reverseValues) : output.segments;
       const part = output.part === null || reduces > 0 ? null : partOf([output.part], records);
@@ -193,7 +204,7 @@ export class JobWorkload {
       const sizes = segments.map((segment) => segment.bytes.length);
       return { segments, sizes, checksums, part, counters, error: null, attempt: probe.attempt };
     } catch (error) {
-      const taskError = this.errorOf(error, () => mapTask.where());
+      const taskError = this.errorOf(error, () => where?.());
       const noOutput = { segments: [], sizes: [], checksums: [], part: null };
       return { counters: NO_COUNTERS, error: taskError, attempt: probe.attempt, ...noOutput };
     }
@@ -212,16 +223,18 @@ export class JobWorkload {
 
   /** Runs a reduce attempt. */
   reduce(partition: number, attempt: number, segments: readonly Segment[]): ReduceResult {
-    const chunks: Uint8Array[] = [];
+    let chunks: Uint8Array[] = [];
     const probe = new AttemptProbe(attempt);
     try {
-      const output = runWithWatchdog(
-        () =>
-          executeReduce(this.taskConfig(partition, probe), segments.map(segmentSource), (chunk) =>
+      const output = this.watched((step) => {
+        chunks = [];
+        const config = this.taskConfig(partition, probe);
+        const job = withGroupSteps(config.job, step);
+        return () =>
+          executeReduce({ ...config, job }, segments.map(segmentSource), (chunk) =>
             chunks.push(chunk.slice()),
-          ),
-        this.taskTimeoutMs,
-      );
+          );
+      });
       const { counters, records } = output;
       const part = partOf(chunks, records);
       return { part, counters, error: null, attempt: probe.attempt };
@@ -230,6 +243,18 @@ export class JobWorkload {
       const taskError = this.errorOf(error, () => record);
       return { part: null, counters: NO_COUNTERS, error: taskError, attempt: probe.attempt };
     }
+  }
+
+  /** Runs a task under the watchdog. Tasks run many times, so a slow one is restarted only at first. */
+  private watched<T>(prepare: (step: Step) => () => T): T {
+    let began = 0;
+    const timed = (step: Step): (() => T) => {
+      began = performance.now();
+      return prepare(step);
+    };
+    const result = runWithWatchdog(timed, this.taskTimeoutMs, this.slowestMs);
+    this.slowestMs = Math.max(this.slowestMs, performance.now() - began);
+    return result;
   }
 
   /**
@@ -244,8 +269,7 @@ export class JobWorkload {
   /** Returns the task's error. Rethrows anything else, since that is a bug in Lisping. */
   private errorOf(error: unknown, where: () => LispingError['record']): LispingError {
     if (error instanceof WatchdogTimeout) {
-      const message = `The task did not return within ${error.timeoutMs} ms`;
-      const stuck = new LispingError('LISPING_E_TASK_STUCK', message, {
+      const stuck = new LispingError('LISPING_E_TASK_STUCK', error.message, {
         record: where(),
         cause: error,
       });

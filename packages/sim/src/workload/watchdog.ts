@@ -1,42 +1,100 @@
 /**
- * Runs user code with a wall-clock timeout, so that an infinite loop becomes an error instead of
- * hanging the simulator. The timeout can only abort a task; it never changes a completed result.
+ * Stops user code that makes no progress, so that an infinite loop becomes an error instead of
+ * hanging the simulator (ADR 9). The watchdog can only abort or restart an action; it never changes
+ * a completed result.
  */
 import vm from 'node:vm';
-import { errorCode } from '@lisping/core';
+import { errorCode, type AnyJob } from '@lisping/core';
 
 export class WatchdogTimeout extends Error {
   override readonly name: string = 'WatchdogTimeout';
-  readonly timeoutMs: number;
 
   constructor(timeoutMs: number) {
-    super(`The job did not return within ${timeoutMs} ms`);
-    this.timeoutMs = timeoutMs;
+    super(`The job made no progress for ${Math.round(timeoutMs)} ms`);
   }
 }
 
-const box: { task: (() => void) | null } = { task: null };
-const context = vm.createContext({ run: () => box.task?.() });
+/** Reports progress. It must be tied to something finite, such as the input, and never to `emit`. */
+export type Step = () => void;
+
+/** The first deadline exceeds the timeout, so that a loop near the start needs no second run. */
+const TIMEOUT_FACTOR = 1.2;
+/** A run gets this many times as long as the action is known to make progress, on top of that. */
+const PROGRESS_FACTOR = 3;
+
+/**
+ * Runs an action synchronously. V8 cannot extend a deadline, so an action that is still making
+ * progress at its deadline is started again with a later one.
+ *
+ * @param prepare Returns the action. It is called before each start, without a deadline.
+ * @param expectedMs How long the action is expected to take. A good estimate avoids a restart.
+ * @throws WatchdogTimeout if the action is stopped after `timeoutMs` without a step.
+ */
+export function runWithWatchdog<T>(
+  prepare: (step: Step) => () => T,
+  timeoutMs: number,
+  expectedMs = 0,
+): T {
+  // Node starts a thread for each timeout, which costs more than running a small task.
+  if (timeoutMs === Infinity) return prepare(() => {})();
+  let steppedAt = 0;
+  for (let progressMs = expectedMs; ;) {
+    const action = prepare(() => void (steppedAt = performance.now()));
+    const began = (steppedAt = performance.now());
+    const finished = runWithin(action, TIMEOUT_FACTOR * timeoutMs + PROGRESS_FACTOR * progressMs);
+    if (finished !== null) return finished.result;
+    if (performance.now() - steppedAt >= timeoutMs) throw new WatchdogTimeout(timeoutMs);
+    progressMs = steppedAt - began;
+  }
+}
+
+const box: { action: (() => void) | null } = { action: null };
+const context = vm.createContext({ run: () => box.action?.() });
 const script = new vm.Script('run()');
 
-/** Runs the task synchronously. Throws {@link WatchdogTimeout} if it takes too long. */
-export function runWithWatchdog<T>(task: () => T, milliseconds: number): T {
-  // Node starts a thread for each timeout, which costs more than running a small task.
-  if (milliseconds === Infinity) return task();
-  const results: T[] = [];
-  const outer = box.task;
-  box.task = () => void results.push(task());
+/** Returns null if the action was terminated, which skips its `finally` blocks. */
+function runWithin<T>(action: () => T, milliseconds: number): { readonly result: T } | null {
+  let finished: { readonly result: T } | null = null;
+  const outer = box.action;
+  box.action = () => void (finished = { result: action() });
   try {
-    script.runInContext(context, { timeout: milliseconds });
+    script.runInContext(context, { timeout: Math.min(Math.ceil(milliseconds), DEADLINE_MAX_MS) });
   } catch (error) {
-    throw isTimeout(error) ? new WatchdogTimeout(milliseconds) : error;
+    if (errorCode(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
   } finally {
-    box.task = outer;
+    box.action = outer;
   }
-  const [result] = results;
-  return result as T; // The task returned, so `results` has one element.
+  return finished;
 }
 
-function isTimeout(error: unknown): boolean {
-  return errorCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+/** The largest timeout that `node:vm` accepts. */
+const DEADLINE_MAX_MS = 2 ** 32 - 1;
+
+/** Returns a job that steps for each key and each value that `reduce` or a combine function gets. */
+export function withGroupSteps(job: AnyJob, step: Step): AnyJob {
+  const { combine, reduce } = job;
+  const stepping =
+    (call: NonNullable<AnyJob['reduce']>): typeof call =>
+    (key, values, emit, jobContext) => {
+      step();
+      return call(key, withValueSteps(values, step), emit, jobContext);
+    };
+  return {
+    ...job,
+    combine:
+      combine.kind === 'function' ? { ...combine, combine: stepping(combine.combine) } : combine,
+    reduce: reduce && stepping(reduce),
+  };
+}
+
+/** Changes the engine's iterator in place, so that it keeps its checks against misuse. */
+function withValueSteps(values: Iterable<unknown>, step: Step): Iterable<unknown> {
+  const iterator = values as IterableIterator<unknown>; // the values are their own iterator
+  const next = iterator.next.bind(iterator);
+  iterator.next = () => {
+    const result = next();
+    if (result.done !== true) step();
+    return result;
+  };
+  return iterator;
 }

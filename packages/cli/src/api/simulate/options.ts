@@ -42,7 +42,10 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly memo?: boolean | undefined;
   /** Runs the schedule twice, and reports the first event that differs. [default: false] */
   readonly checkDeterminism?: boolean | undefined;
-  /** The milliseconds after which a task fails with `LISPING_E_TASK_STUCK`. [default: 10,000] */
+  /**
+   * The milliseconds for which a task may read no record, key or value, before it fails with
+   * `LISPING_E_TASK_STUCK`. [default: 10,000]
+   */
   readonly taskTimeoutMs?: number | undefined;
 }
 

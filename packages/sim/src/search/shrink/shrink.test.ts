@@ -128,7 +128,7 @@ describe('a job with an infinite loop', () => {
     const shrunk = shrinkFailure(options);
     expect(shrunk).toMatchObject({ faults: [], replicas: 1, maps: 1, minimal: true });
     expect(inputTexts(shrunk)[0]?.trim()).toBe('the lighthouse');
-    expect(shrunk.timeline.filter(({ text }) => text.includes('did not return'))).toHaveLength(4);
+    expect(shrunk.timeline.filter(({ text }) => text.includes('made no progress'))).toHaveLength(4);
   });
 });
 
