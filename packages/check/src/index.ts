@@ -13,7 +13,7 @@ export type {
 
 // Testing single properties, for `lisping sim`.
 export type { Subject } from './harness.ts';
-export { hasCustomFold, showEncodedRow } from './properties/dataset.ts';
+export { hasCustomFold } from './properties/dataset.ts';
 export { propertiesOf } from './properties/index.ts';
 export { samplePass, selectsAll, type Sample, type SampleOptions } from './sample/sample.ts';
 export { sharedStateWarnings } from './shared-state.ts';

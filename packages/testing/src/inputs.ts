@@ -113,6 +113,19 @@ export async function loadInputs(
   return { inputs, sideFiles, inputWarnings: resolved.warnings };
 }
 
+const EMBEDDED_BYTES_MAX = 65_536;
+
+/**
+ * Whether a replay id or a test names the input's local file instead of embedding it, because it is
+ * large. A compressed input also stays, because the file's size determines the task numbers.
+ */
+export function staysInFile({ path, bytes, compressedSize }: InputBytes): boolean {
+  if (bytes.length <= EMBEDDED_BYTES_MAX && compressedSize === undefined) return false;
+  if (!isRegularFile(path)) return false;
+  const stored = readWhole(path);
+  return stored.compressedSize === compressedSize && Buffer.compare(stored.bytes, bytes) === 0;
+}
+
 /** Reads a local file, and decompresses it. */
 export function readWhole(path: string): InputBytes {
   return decompressed(

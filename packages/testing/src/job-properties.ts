@@ -15,7 +15,7 @@ import {
 import {
   type Check,
   type InputBytes,
-  readRecords,
+  InputPieces,
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
@@ -108,22 +108,15 @@ function checkOf({ name, message, status }: PropertyResult): Check {
   return { name, title: message, ok: status !== 'failed' };
 }
 
-/** Cuts the input down to a counterexample's records, and the header of each of their files. */
+/** Cuts the input down to the pieces that hold a counterexample's records. */
 export function inputsOf(
   { records }: Counterexample,
   { job, inputs }: SimulationOptions,
-): InputBytes[] {
-  return inputs.flatMap(({ compressedSize: _, ...file }) => {
-    const { path, bytes, input } = file;
-    const kept = new Set(
-      records.filter((record) => record.file === path).map(({ offset }) => offset),
+): readonly InputBytes[] {
+  const pieces = new InputPieces(job, inputs);
+  const offsetsIn = (file: number): Set<number> =>
+    new Set(
+      records.filter((record) => record.file === inputs[file]?.path).map(({ offset }) => offset),
     );
-    // Each of several inputs keeps its files, even if they are empty.
-    if (kept.size === 0 && input === undefined) return [];
-    const starts = [...new Set(readRecords(job, [file]).map(({ offset }) => offset))];
-    const pieces = starts.flatMap((start, index) =>
-      kept.has(start) ? [bytes.subarray(start, starts[index + 1])] : [],
-    );
-    return [{ ...file, bytes: Buffer.concat([bytes.subarray(0, starts[0]), ...pieces]) }];
-  });
+  return pieces.assemble(pieces.holding(offsetsIn));
 }

@@ -86,9 +86,12 @@ export type SimProgress =
   /** The progress of shrinking, from 0 to 1. */
   | { readonly kind: 'shrinking'; readonly share: number };
 
-/** The worker also asks the main thread to start its helpers. */
+/** The worker also talks to the main thread itself. */
 export type WorkerProgress =
-  SimProgress | { readonly kind: 'start-helper'; readonly helper: number };
+  | SimProgress
+  | { readonly kind: 'start-helper'; readonly helper: number }
+  /** The complete reply before minimization, which stands if the worker dies. */
+  | { readonly kind: 'verdict'; readonly reply: SimReply };
 
 /** Describes the run before it starts. */
 export interface SimHeader {
@@ -183,13 +186,13 @@ export interface ShrunkReply {
 
 /** The input that remains after minimization. */
 interface ShrunkInput {
-  /** The number of lines that remain. */
+  /** The number of records that remain. In most text formats, a record is a line. */
   readonly lines: number;
-  /** The number of lines in the original input. */
+  /** The number of records in the original input. */
   readonly linesBefore: number;
-  /** The size of the lines that remain. */
+  /** The size of the files that remain. */
   readonly bytes: number;
-  /** The first few lines, for display. */
+  /** The first few records, for display. */
   readonly shown: readonly { readonly path: string; readonly text: string }[];
 }
 

@@ -1,10 +1,11 @@
 // Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
 // property, it builds the schedule that runs the counterexample.
-import { showEncodedRow, type Counterexample } from '@lisping/check';
-import { BLOCK_BYTES_DEFAULT, isLispingError, withInput } from '@lisping/core';
+import type { Counterexample } from '@lisping/check';
+import { BLOCK_BYTES_DEFAULT, isLispingError, recordText, type AnyJob } from '@lisping/core';
 import {
   type InputBytes,
   NO_KNOBS,
+  readRecords,
   shrink,
   type ShrinkResult,
   simulate,
@@ -14,7 +15,7 @@ import {
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PassesResult } from './engine.ts';
-import { inputsAlone } from './inputs.ts';
+import { inputsAlone, staysInFile } from './inputs.ts';
 import { inputRecord } from './replay/record-run.ts';
 import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
 import type { ShrunkReply } from './messages.ts';
@@ -73,8 +74,8 @@ function smallestSchedule(
   original: SimulationResult,
   counterexample: Counterexample | undefined,
 ): ShrinkResult | null {
-  const cut = counterexample === undefined ? [] : inputsOf(counterexample, options);
-  for (const inputs of cut.length === 0 ? [options.inputs] : [cut, options.inputs]) {
+  const cut = counterexample?.records.length ? inputsOf(counterexample, options) : options.inputs;
+  for (const inputs of new Set([cut, options.inputs])) {
     const { seed, reduces } = options;
     const splitBytes = BLOCK_BYTES_DEFAULT;
     const small = { seed, faults: [], knobs: NO_KNOBS, replicas: 1, reduces, splitBytes, inputs };
@@ -91,7 +92,7 @@ function smallestSchedule(
       traceHash: result.resolved.traceHash,
       minimal: true,
       without: [],
-      inputReduced: inputs === cut,
+      inputReduced: inputs !== options.inputs,
       from: { events: original.events, faults: original.resolved.faults.length },
       runs: 1,
     };
@@ -110,7 +111,7 @@ function replayed(
     const tested = withProperties(result, testProperties(options, { pass: 0, sample }).properties);
     return tested.verdict === 'passed' ? null : tested;
   } catch (error) {
-    // In some formats, records cannot be cut out of their file.
+    // A job's own format may need a record that was removed.
     if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return null;
     throw error;
   }
@@ -143,6 +144,7 @@ function throttle(): { passed(milliseconds: number): boolean } {
 function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply {
   const { faults, knobs, events, minimal, without, from, runs } = shrunk;
   const { replicas, reduces, maps, timeline } = shrunk;
+  const options = run.passOptions.at(-1)!;
   const broken = shrunk.checks
     .filter((check) => !check.ok)
     .sort((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity))
@@ -154,7 +156,7 @@ function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply 
   return {
     faults: faults.length,
     events,
-    replay: encodeReplayId(recordOf(shrunk, record, run.passOptions.at(-1)!)),
+    replay: encodeReplayId(recordOf(shrunk, record, options)),
     schedule: faults,
     knobs,
     minimal,
@@ -167,11 +169,11 @@ function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply 
     check,
     error: shrunk.error?.toJSON() ?? null,
     timeline,
-    input: shrunk.inputReduced ? inputOf(shrunk, run) : null,
+    input: shrunk.inputReduced ? inputOf(shrunk, options) : null,
   };
 }
 
-/** Builds the replay record of a shrunk schedule. It embeds any input that exists in no file. */
+/** Builds the replay record of a shrunk schedule. It embeds any input that exists in no file, or is small. */
 function recordOf(
   shrunk: ShrinkResult,
   record: ReplayRecord,
@@ -184,7 +186,9 @@ function recordOf(
     inputs:
       readsOwnInput && !shrunk.inputReduced
         ? record.inputs
-        : inputsAlone(options, shrunk.inputs).map(inputRecord),
+        : inputsAlone(options, shrunk.inputs).map((input) =>
+            inputRecord({ ...input, isEmbedded: !staysInFile(input) }),
+          ),
     ...(links && { pass: links.index }),
     replicas: shrunk.replicas,
     reduces: shrunk.reduces,
@@ -202,35 +206,28 @@ function recordOf(
   };
 }
 
-const LINES_SHOWN = 5;
-const LF = 0x0a;
+const RECORDS_SHOWN = 5;
 
 function inputOf(
   { inputs }: ShrinkResult,
-  { passOptions }: PassesResult,
+  { job, inputs: original }: SimulationOptions,
 ): NonNullable<ShrunkReply['input']> {
-  const shown: { path: string; text: string }[] = [];
-  for (const { path, bytes, input } of inputs) {
-    const { readsRows } = withInput(passOptions.at(-1)!.job, input);
-    const text = Buffer.from(bytes).toString('utf8');
-    for (const line of text.replace(/\n$/, '').split('\n')) {
-      if (shown.length < LINES_SHOWN && text !== '')
-        shown.push({ path, text: readsRows ? showEncodedRow(line) : line });
-    }
-  }
+  const records = readRecords(job, inputs);
   return {
-    lines: linesIn(inputs),
-    linesBefore: linesIn(passOptions.at(-1)?.inputs ?? []),
+    lines: records.length,
+    linesBefore: original.reduce((sum, file) => sum + countRecords(job, file), 0),
     bytes: inputs.reduce((sum, { bytes }) => sum + bytes.length, 0),
-    shown,
+    shown: records
+      .slice(0, RECORDS_SHOWN)
+      .map(({ file, value }) => ({ path: file, text: recordText(value) })),
   };
 }
 
-function linesIn(inputs: readonly InputBytes[]): number {
-  let lines = 0;
-  for (const { bytes } of inputs) {
-    for (let at = bytes.indexOf(LF); at !== -1; at = bytes.indexOf(LF, at + 1)) lines++;
-    if (bytes.length > 0 && bytes.at(-1) !== LF) lines++;
-  }
-  return lines;
+/** Every intermediate result needs the size of the original input, which is slow to parse. */
+const recordCounts = new WeakMap<InputBytes, number>();
+
+function countRecords(job: AnyJob, file: InputBytes): number {
+  const count = recordCounts.get(file) ?? readRecords(job, [file]).length;
+  recordCounts.set(file, count);
+  return count;
 }

@@ -15,7 +15,8 @@ export async function simulateInThread(
   return await simulateLoaded(
     { ...request, ports: [] },
     loadJobObjects(request, jobs),
-    (event) => (event.kind === 'start-helper' ? undefined : onProgress(event)),
+    (event) =>
+      event.kind === 'start-helper' || event.kind === 'verdict' ? undefined : onProgress(event),
     // The thread's uncaught errors and its exit belong to the calling program.
     { fileSystems, settled: async () => undefined, onExit: () => undefined },
   );

@@ -4,6 +4,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
 import { SIMULATION_LIMITS } from '@lisping/sim';
 import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messages.ts';
+import { notMinimized } from './not-minimized.ts';
 
 /**
  * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
@@ -38,14 +39,18 @@ export function simulateInWorker(
     await Promise.all([...helpers.values()].map((helper) => helper.stop()));
   };
 
+  let verdict: SimReply | undefined;
   const ports = channels.map(({ port1 }) => port1);
   const worker = supervise<WorkerProgress, SimReply>(
     new URL('sim-worker.js', import.meta.url),
     { ...request, ports },
     {
       ...options,
-      onProgress: (event) =>
-        event.kind === 'start-helper' ? startHelper(event.helper) : options.onProgress(event),
+      onProgress(event) {
+        if (event.kind === 'start-helper') startHelper(event.helper);
+        else if (event.kind === 'verdict') verdict = event.reply;
+        else options.onProgress(event);
+      },
       resourceLimits: SIMULATION_LIMITS,
       transferred: ports,
     },
@@ -53,6 +58,10 @@ export function simulateInWorker(
   const result = async (): Promise<SimReply> => {
     try {
       return await worker.result;
+    } catch (error) {
+      // On a smaller input, the job may exit or run out of memory.
+      if (verdict === undefined) throw error;
+      return notMinimized(verdict, error);
     } finally {
       await stopHelpers();
     }

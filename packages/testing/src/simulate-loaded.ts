@@ -21,6 +21,7 @@ import { regressionTest } from './replay/regression-test.ts';
 import { writeTest } from './replay/test-file.ts';
 import { located, replyOf, titleOf } from './reply.ts';
 import { shrinkFailure } from './shrink-failure.ts';
+import { notMinimized } from './not-minimized.ts';
 import { replayOf } from './subject.ts';
 
 /** The properties of a loop are tested on this many rounds, unless on the whole input. */
@@ -160,17 +161,23 @@ async function runSimulation(
     return finished({ ...reply, ...nondeterminism, checks, warnings: kept });
   }
   if (!request.shrink || !hasFailed) return finished(reply);
+  const verdict = finished(reply);
+  progress({ kind: 'verdict', reply: verdict });
   progress({ kind: 'failed', reply });
-  const found = shrinkFailure({
-    run,
-    record: recordOf(request, loaded, faults, run.results),
-    onShare: (share) => progress({ kind: 'shrinking', share }),
-    onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
-  });
-  const last = run.passOptions.at(-1);
-  // A property fails without any schedule, so there is no minimal one to draw.
-  if (found !== null && last !== undefined && reply.failing !== undefined) {
-    recorder.addMinimal(last, found.shrunk, found.reply.replay);
+  try {
+    const found = shrinkFailure({
+      run,
+      record: recordOf(request, loaded, faults, run.results),
+      onShare: (share) => progress({ kind: 'shrinking', share }),
+      onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
+    });
+    const last = run.passOptions.at(-1);
+    // A property fails without any schedule, so there is no minimal one to draw.
+    if (found !== null && last !== undefined && reply.failing !== undefined) {
+      recorder.addMinimal(last, found.shrunk, found.reply.replay);
+    }
+    return finished({ ...reply, shrunk: found?.reply ?? null });
+  } catch (error) {
+    return notMinimized(verdict, error);
   }
-  return finished({ ...reply, shrunk: found?.reply ?? null });
 }

@@ -106,7 +106,7 @@ function inRows(test: Property, hint?: string): (subject: Subject) => Finding {
 }
 
 /** Returns any other line, such as an error message, unchanged. */
-export function showEncodedRow(line: string): string {
+function showEncodedRow(line: string): string {
   try {
     return recordText(decodeRow(line));
   } catch {

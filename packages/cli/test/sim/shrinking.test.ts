@@ -85,6 +85,53 @@ describe('lisping sim', () => {
     expect(JSON.stringify(shrunk.input)).toContain('oops');
   });
 
+  it('keeps the one Parquet file on which a job throws, and replays it', async () => {
+    const table = `import { fromRows, parquet, read } from 'lisping';
+      const table = parquet({ schema: { id: 'int', note: 'string' } });`;
+    const rows = "Array.from({ length: 40 }, (_, id) => ({ id, note: 'a\\nb' }))";
+    writeFileSync(
+      sandbox.file('make.ts'),
+      `${table} export default fromRows(${rows}).sortBy('id').write(table);`,
+    );
+    writeFileSync(
+      sandbox.file('rate.ts'),
+      `${table} export default read('t', table).map((row) => { if (row.id === 17) throw new Error('no rate'); return row; });`,
+    );
+    await sandbox.lisping('run', 'make.ts', '--output', 'table', '--reduces', '2');
+    const shrunk = await shrunkOf('rate.ts', '--input', 'table', '--seed', 's');
+    expect(shrunk.input).toMatchObject({
+      linesBefore: 40,
+      shown: expect.arrayContaining([
+        { path: expect.any(String), text: expect.stringContaining('"note":"a\\nb"') },
+      ]),
+    });
+    expect(shrunk.input.lines).toBeLessThan(40);
+    const replay = await sandbox.lisping('replay', shrunk.replay, 'rate.ts');
+    expect(replay).toMatchObject({ code: 1, stdout: expect.stringContaining('no rate') });
+  });
+
+  it('keeps the verdict and the report if the job exits on a smaller input', async () => {
+    const exits = jobFile(`map(line, emit, { input }) {
+      if (line.includes('oops') && input.offset === 0) process.exit(3);
+      if (line.includes('oops')) throw new Error('a bad line');
+    },`);
+    writeFileSync(sandbox.file('exits.ts'), exits);
+    const result = await sandbox.lisping(
+      'sim',
+      'exits.ts',
+      ...ARGS,
+      '--report',
+      'r.html',
+      '--json',
+    );
+    expect(parseJson(result)).toMatchObject({
+      verdict: 'failed',
+      error: { code: 'LISPING_E_MAP_THREW' },
+      warnings: [{ code: 'LISPING_W_NOT_MINIMIZED' }],
+    });
+    expect(existsSync(sandbox.file('r.html'))).toBe(true);
+  });
+
   it('prints an ID that replays the minimized schedule without the input files', async () => {
     const shrunk = await shrunkOf('first.ts', ...ARGS);
     rmSync(sandbox.file('in'), { recursive: true });

@@ -76,6 +76,10 @@ export const WARNINGS = {
     summary: 'Tasks ran on another major version of Node than this command',
     hint: 'Error messages, dates and Intl differ between versions, so the output can differ from a local run. Run and test the job on the version that the tasks use. On Hadoop, `--ship-node` gives them yours.',
   },
+  LISPING_W_NOT_MINIMIZED: {
+    summary: 'An error ended the minimization of a failure',
+    hint: 'The failure and its replay command are still valid. Pass `--no-shrink` to skip this step.',
+  },
   LISPING_W_NO_COUNTERS: {
     summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
     hint: 'Check that the MapReduce history server is running.',

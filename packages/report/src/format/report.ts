@@ -67,7 +67,7 @@ export interface ReportedSchedule {
 export type LabeledText = readonly [label: string, text: string];
 
 export interface ReportedInput {
-  /** Such as `2 of 200 lines`. */
+  /** Such as `2 of 200 records`. */
   readonly amount: string;
   /** The first few records. A position is a file, with the line number where it is known. */
   readonly records: readonly { readonly position: string; readonly text: string }[];

@@ -2,9 +2,8 @@
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { LispingError } from '@lisping/core';
 import { nameOf, reducesOf } from '@lisping/driver';
-import type { InputBytes, SimulationResult } from '@lisping/sim';
-import { isRegularFile } from '../files/regular-file.ts';
-import { inputsAlone, readWhole } from '../inputs.ts';
+import type { SimulationResult } from '@lisping/sim';
+import { inputsAlone, staysInFile } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
@@ -43,7 +42,7 @@ export function regressionTest(
     matcher: 'toSurviveFaults',
     job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
     inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? loaded.inputs : []).map(
-      (input) => ({ name: input.name, source: pathIfLarge(input) }),
+      (input) => ({ name: input.name, source: staysInFile(input) ? input.path : input }),
     ),
     files: request.files ?? {},
     env: request.env,
@@ -73,13 +72,4 @@ function titleOf({ checks, error, verdict }: SimulationResult): string {
   return verdict === 'passed'
     ? `these faults fail the job with ${error.code}`
     : `the job does not fail with ${error.code}`;
-}
-
-const INLINE_BYTES_MAX = 65_536;
-
-/** A compressed input also stays in its file, because the file's size determines the task numbers. */
-function pathIfLarge(input: InputBytes): string | InputBytes {
-  const { path, bytes, compressedSize } = input;
-  if (bytes.length <= INLINE_BYTES_MAX && compressedSize === undefined) return input;
-  return isRegularFile(path) && Buffer.from(bytes).equals(readWhole(path).bytes) ? path : input;
 }

@@ -22,7 +22,7 @@ export interface FailingInput {
     readonly text: string;
   }[];
   readonly count: number;
-  /** The number of lines before minimization, if the input was minimized by line. */
+  /** The number of records before minimization, if it is known. */
   readonly before?: number | undefined;
   /** Whether the terminal prints the offset after the name of the file. */
   readonly showsOffset?: boolean;
@@ -35,7 +35,7 @@ export function shownRecords({ records }: FailingInput): FailingInput['records']
 export function describeAmount({ count, before }: FailingInput): string {
   return before === undefined || before <= count
     ? plural(count, 'record')
-    : `${formatCount(count)} of ${plural(before, 'line')}`;
+    : `${formatCount(count)} of ${plural(before, 'record')}`;
 }
 
 export function inputLines(input: FailingInput, output: Output): string[] {

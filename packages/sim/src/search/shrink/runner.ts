@@ -8,6 +8,7 @@ import { splitsOf } from '../../workload/job-workload.ts';
 import { Simulation } from '../../run/simulate.ts';
 import type { CheckedSchedule } from '../../run/simulate.ts';
 import type { SimulationOptions } from '../../run/options.ts';
+import { InputPieces } from './input-pieces.ts';
 import type { ShrinkCase } from './shrink-case.ts';
 import { matchesFailure } from './failure-signature.ts';
 import type { FailureSignature } from './failure-signature.ts';
@@ -76,7 +77,7 @@ export class ShrinkRunner {
     try {
       return matchesFailure(this.run(candidate), this.config.failure);
     } catch (error) {
-      // Removing lines, such as a CSV header, can make the input unparsable.
+      // A job's own format may need a record that was removed.
       if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return false;
       throw error;
     }
@@ -91,6 +92,11 @@ export class ShrinkRunner {
     this.spent += RUN_COST + REPLICA_COST * candidate.replicas + result.outcome.events;
     if (!onRun(this)) this.stopped = true;
     return result;
+  }
+
+  /** Divides the input of the best case into the pieces that can be removed. */
+  inputPieces(): InputPieces {
+    return new InputPieces(this.config.options.job, this.best.inputs);
   }
 
   /** Groups the records of the best case by the keys that they emit. */

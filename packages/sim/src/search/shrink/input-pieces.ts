@@ -1,0 +1,113 @@
+/**
+ * Divides input files into the pieces that a minimizer may remove, and puts the rest together again.
+ * A piece is a record if the file is a header followed by its records, as in a text format.
+ * Any other file, such as one in Parquet, is a single piece.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { isLispingError, withInput, type AnyJob } from '@lisping/core';
+import { inputFormatOf } from '@lisping/formats';
+import { readRecords } from '../../oracle/read.ts';
+import type { InputBytes } from '../../workload/job-workload.ts';
+
+/** A range of bytes. `start` is the offset of its first record, or 0 for a whole file. */
+export interface Piece {
+  /** The index of the file. */
+  readonly file: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** The input files of a job, and their pieces. */
+export class InputPieces {
+  /** In the order of the files and their bytes. */
+  readonly all: readonly Piece[];
+  readonly #inputs: readonly InputBytes[];
+  /** The offsets at which each file can be cut, or null if it must stay whole. */
+  readonly #cuts: readonly (readonly number[] | null)[];
+
+  constructor(job: AnyJob, inputs: readonly InputBytes[]) {
+    this.#inputs = inputs;
+    this.#cuts = inputs.map((input) => findCuts(job, input));
+    this.all = inputs.flatMap(({ bytes }, file) =>
+      rangesBetween(this.#cuts[file] ?? [0], bytes.length).map((range) => ({ file, ...range })),
+    );
+  }
+
+  /** Returns the pieces that hold the records at these offsets of each file. */
+  holding(offsets: (file: number) => ReadonlySet<number>): Piece[] {
+    const ofFiles = this.#inputs.map((_, file) => offsets(file));
+    return this.all.filter(({ file, start }) =>
+      this.#cuts[file] === null ? ofFiles[file]!.size > 0 : ofFiles[file]!.has(start),
+    );
+  }
+
+  /**
+   * Builds an input from some of the pieces, or returns the same array if that removes nothing. It
+   * drops the files without a piece, but keeps one for each input of the job.
+   */
+  assemble(pieces: readonly Piece[]): readonly InputBytes[] {
+    const inputs = this.#inputs;
+    const ofFiles = inputs.map((): Piece[] => []);
+    for (const piece of pieces) ofFiles[piece.file]!.push(piece);
+    const covered = new Set(pieces.map(({ file }) => inputs[file]!.input));
+    const kept = inputs.flatMap((input, file) => {
+      const own = ofFiles[file]!;
+      if (own.length === 0 && covered.has(input.input)) return [];
+      covered.add(input.input);
+      const cuts = this.#cuts[file];
+      return [cuts ? cutTo(input, cuts[0] ?? input.bytes.length, own) : input];
+    });
+    const isSame =
+      kept.length === inputs.length &&
+      kept.every(({ bytes }, file) => bytes.length === inputs[file]!.bytes.length);
+    return isSame ? inputs : kept;
+  }
+}
+
+type Range = Pick<Piece, 'start' | 'end'>;
+
+/** Returns the offsets of a file's records, or null if it cannot be cut there. */
+function findCuts(job: AnyJob, input: InputBytes): number[] | null {
+  const mapper = withInput(job, input.input);
+  // A format that plans its own splits has blocks or an index.
+  if (mapper.source !== null || inputFormatOf(mapper).planSplits !== undefined) return null;
+  const records = readRecords(job, [input]);
+  const offsets = records.map(({ offset }) => offset);
+  const [first = input.bytes.length] = offsets;
+  const isAscending = offsets.every(
+    (offset, at) => offset < (offsets[at + 1] ?? input.bytes.length),
+  );
+  if (!isAscending) return null;
+  // A format can be the job's own, so try it: without every other record, the rest must be unchanged.
+  const isOdd = (_: unknown, index: number): boolean => index % 2 === 1;
+  const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isOdd));
+  try {
+    const [found, expected] = [readRecords(job, [trial]), records.filter(isOdd)].map((list) =>
+      list.map(({ value }) => value),
+    );
+    return isDeepStrictEqual(found, expected) ? offsets : null;
+  } catch (error) {
+    if (isLispingError(error)) return null;
+    throw error;
+  }
+}
+
+function rangesBetween(starts: readonly number[], size: number): Range[] {
+  return starts.map((start, index) => ({ start, end: starts[index + 1] ?? size }));
+}
+
+/** Returns the file with only its header and these ranges. It no longer counts as compressed. */
+function cutTo(
+  { path, bytes, input }: InputBytes,
+  headerBytes: number,
+  ranges: readonly Range[],
+): InputBytes {
+  const parts = [{ start: 0, end: headerBytes }, ...ranges].map(({ start, end }) =>
+    bytes.subarray(start, end),
+  );
+  return {
+    path,
+    bytes: new Uint8Array(Buffer.concat(parts)),
+    ...(input !== undefined && { input }),
+  };
+}
