@@ -157,7 +157,10 @@ async function outputWarnings(
   if (output === undefined) return [];
   const lists = [...bound.values()].flat().filter((source) => typeof source === 'string');
   for (const path of lists.flatMap(splitPathList)) {
-    if (!(await reachesOutput(locate(path), outputLocation ?? output))) continue;
+    const target = outputLocation ?? output;
+    // A program may read the table that it writes, to merge new rows into it.
+    if (canonical(locate(path)).startsWith(canonical(target))) continue;
+    if (!(await reachesOutput(locate(path), target))) continue;
     const message = `Output ${output} is inside the input ${path}, so later jobs on that input will read it too`;
     return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
   }

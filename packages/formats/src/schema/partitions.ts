@@ -28,15 +28,25 @@ export function parsePartitionName(name: string): { column: string; value: strin
 /**
  * Returns the name that Lisping would give to a directory that another program has written. That may
  * escape other characters, and write a typed value differently, such as `03` or `3.0` for 3.
+ * `parseUntyped` reads the values of a column whose type is not known.
  */
-export function normalizePartitionName(name: string, columns: readonly PartitionColumn[]): string {
+export function normalizePartitionName(
+  name: string,
+  columns: readonly PartitionColumn[],
+  parseUntyped: (text: string) => unknown = FROM_TEXT.string,
+): string {
   const partition = parsePartitionName(name);
   if (partition === null) return name;
   const { column, value } = partition;
   const type = columns.find((each) => each.name === column)?.type;
-  const parse = Object.entries(FROM_TEXT).find(([known]) => known === type)?.[1];
-  const typed = value === null ? null : (parse?.(value) ?? value);
+  const parse = Object.entries(FROM_TEXT).find(([known]) => known === type)?.[1] ?? parseUntyped;
+  const typed = value === null ? null : (parse(value) ?? value);
   return `${escape(column)}=${textOf(typed)}`;
+}
+
+/** Reads text as the first type that it could have. */
+export function parseAsAnyType(text: string): unknown {
+  return FROM_TEXT.bigint(text) ?? FROM_TEXT.number(text) ?? FROM_TEXT.date(text);
 }
 
 /** Returns the name of the directory for the rows that have this value in this column. */

@@ -52,7 +52,7 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
   },
 
   move: async (source, target) =>
-    withWriteErrors(target, () => {
+    withWriteErrors(`${source} to ${target}`, () => {
       renameSync(source, target);
       syncDirectory(dirname(target));
       syncDirectory(dirname(source));

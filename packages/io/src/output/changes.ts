@@ -6,7 +6,7 @@ import { childOf, isWithin } from '../location.ts';
 import type { Changes } from './journal.ts';
 import { createdMeanwhileError, existsError, listReplaceable } from './overwrite.ts';
 import type { OverwriteMode } from './overwrite.ts';
-import { assertHoldsMembers, columnsError, listPartitions } from './partitions.ts';
+import { assertDistinct, columnsError, listPartitions } from './partitions.ts';
 import { partitionKey, partitionOfFile, type OutputLayout } from './partitions.ts';
 import { SUCCESS } from './table.ts';
 import { CONCURRENCY, readDirectory } from './tree.ts';
@@ -78,12 +78,8 @@ export function summarizeCreation(request: CommitRequest): PartitionChanges {
   return summarize(request, NO_REPLACEMENT);
 }
 
-/** With no staged files, this only checks that the output fits the program. */
-export async function findReplacement(
-  files: Listing,
-  request: CommitRequest,
-): Promise<Replacement> {
-  const { location, mode, layouts } = request;
+async function findReplacement(files: Listing, request: CommitRequest): Promise<Replacement> {
+  const { location, mode } = request;
   switch (mode) {
     case 'unsupported':
     case 'nothing': {
@@ -96,33 +92,49 @@ export async function findReplacement(
       return await replaceWhole(files, location, '', 'refuse');
     case 'all':
       return await replaceWhole(files, location, '', 'list');
-    case 'written': {
-      await assertHoldsMembers(files, location, layouts);
-      const replacements: Replacement[] = [];
-      for (const layout of layouts) replacements.push(await replaceWritten(files, request, layout));
-      return combine(replacements);
-    }
+    case 'written':
+      return await replaceWritten(files, request);
   }
 }
 
-async function replaceWritten(
-  files: Listing,
-  request: CommitRequest,
-  layout: OutputLayout,
-): Promise<Replacement> {
+async function replaceWritten(files: Listing, request: CommitRequest): Promise<Replacement> {
   const { location, layouts, staged } = request;
-  const existing = await listPartitions(files, location, layout);
-  if (layout.partitionBy.length === 0)
-    return await replaceWhole(files, location, layout.directory, 'refuse');
+  const existing = await listPartitions(files, location, layouts);
   const written = sizesByPartition(staged, layouts);
-  const replaced = existing.filter((path) => written.has(partitionKey(path, layouts)));
-  const replacements = await inParallel(CONCURRENCY, replaced, async (partition) => {
-    const oldFiles = await listReplaceable(files, location, partition, 'list');
-    const deeper = oldFiles.find(({ path }) => partitionOfFile(path) !== partition);
+  const replaced = new Set(existing.filter((path) => written.has(partitionKey(path, layouts))));
+  const kept = existing.filter((path) => !replaced.has(path));
+  for (const path of replaced) written.delete(partitionKey(path, layouts));
+  const added = [...written.values()].map(({ directory }) => directory);
+  assertDistinct(location, layouts, added, kept);
+  const replacements: Replacement[] = [];
+  for (const layout of layouts) {
+    const partitions = [...replaced].filter((path) => isWithin(path, layout.directory));
+    replacements.push(
+      layout.partitionBy.length === 0
+        ? await replaceWhole(files, location, layout.directory, 'refuse')
+        : await replacePartitions(files, location, layout, partitions),
+    );
+  }
+  return {
+    removed: replacements.flatMap(({ removed }) => removed),
+    oldFiles: replacements.flatMap(({ oldFiles }) => oldFiles),
+    kept: kept.length,
+  };
+}
+
+async function replacePartitions(
+  files: Listing,
+  location: string,
+  layout: OutputLayout,
+  partitions: readonly string[],
+): Promise<Replacement> {
+  const oldFiles = await inParallel(CONCURRENCY, partitions, async (partition) => {
+    const found = await listReplaceable(files, location, partition, 'list');
+    const deeper = found.find(({ path }) => partitionOfFile(path) !== partition);
     if (deeper !== undefined) throw columnsError(location, layout, deeper.path);
-    return { removed: [partition], oldFiles, kept: 0 };
+    return found;
   });
-  return { ...combine(replacements), kept: existing.length - replaced.length };
+  return { removed: partitions, oldFiles: oldFiles.flat(), kept: 0 };
 }
 
 /** The output directory itself may hold the lock, so only its entries are removed. */
@@ -140,14 +152,6 @@ async function replaceWhole(
   const top = await readDirectory(files, location);
   const entries = [...top.files.map(({ path }) => path), ...top.subdirectories];
   return { removed: entries.filter((path) => path !== SUCCESS), oldFiles, kept: 0 };
-}
-
-function combine(replacements: readonly Replacement[]): Replacement {
-  return {
-    removed: replacements.flatMap(({ removed }) => removed),
-    oldFiles: replacements.flatMap(({ oldFiles }) => oldFiles),
-    kept: replacements.reduce((sum, { kept }) => sum + kept, 0),
-  };
 }
 
 /**

@@ -63,6 +63,31 @@ describe('the mode `written`', () => {
     await expect(stage(files, OUT, {}, written(...columns))).rejects.toThrow('columns differ');
   });
 
+  test('refuses a partition that may exist under another name, if its type is unknown', async () => {
+    await createTree(files, OUT, treeWith('x=03/data', 'x=04/data', 'x=4/data'));
+    const staged = { 'x=3/part-00000': 'new' };
+    await expect(commit(files, OUT, staged, written('x'))).rejects.toThrow('Cannot tell whether');
+    const changes = await commit(files, OUT, { 'x=4/part-00000': 'new' }, written('x'));
+    expect(changes).toMatchObject({ replaced: 1, kept: 2 });
+  });
+
+  test('refuses an output path that repeats a partition column', async () => {
+    await expect(stage(files, `${OUT}/day=1`, {}, written('day'))).rejects.toThrow('already ends');
+  });
+
+  test('commits even if the old files cannot be deleted', async () => {
+    await createTree(files, OUT, treeWith('day=1/theirs'));
+    const denied = new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');
+    const notices: string[] = [];
+    const restricted = replacing(files, {
+      delete: (at) => (at.includes('.commit-') ? Promise.reject(denied) : files.delete(at)),
+    });
+    const options = { ...written('day'), onNotice: (text: string) => notices.push(text) };
+    await commit(restricted, OUT, { 'day=1/part-00000': 'new' }, options);
+    expect(notices).toEqual([expect.stringContaining('old files remain')]);
+    expect(await findFiles(files, OUT, { recursive: true })).toMatchObject([{ size: 3 }]);
+  });
+
   test('replaces a member without partitions whole, even by no rows', async () => {
     const kept = treeWith('good/day=1/part-00000', 'other/part-00000');
     await createTree(files, OUT, { ...kept, ...treeWith('bad/part-00000', 'n/sum/part-00001') });
@@ -94,6 +119,9 @@ describe('the mode `written`', () => {
       'would delete',
     );
     const second = await stage(files, OUT, { 'day=1/part-00000': 'old, b' }, options);
+    const third = await stage(files, OUT, { 'day=2/part-00000': 'c' }, options);
+    await commit(files, OUT, { 'day=2/part-00000': 'a' }, options);
+    await expect(third.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
     await commit(files, OUT, { 'day=1/part-00000': 'old, a' }, options);
     await expect(second.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
   });
@@ -117,6 +145,7 @@ describe('an output that exists', () => {
     ],
     ['files', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
     ['all', ['day=1/x', 'thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
+    ['all', ['lr=0.1/model.ckpt'], 'model.ckpt is not named like', 'Choose another'],
     ['written', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
     ['all', ['_SUCCESS', 'a/_SUCCESS'], 'a, the output of another run', 'Choose another'],
     ['all', ['a/part-00000', 'b/part-00000'], 'no _SUCCESS shows', 'Choose another'],

@@ -2,19 +2,33 @@
 // with one rename. Any other commit holds the table's lock, and goes through its journal.
 import { posix } from 'node:path';
 import { assert, errorCode, isLispingError, LispingError } from '@lisping/core';
-import { writeError } from '../errors.ts';
+import { inputChangedError, writeError } from '../errors.ts';
 import { contentOf, type FileRef, type FileSystem } from '../file-system.ts';
 import type { OutputFile, StagingArea } from '../file-system.ts';
 import { assertUnchanged } from '../input/find-files.ts';
 import { ancestorsOf, canonical, childOf, isS3 } from '../location.ts';
-import { findReplacement, planChanges, summarizeCreation } from './changes.ts';
+import { planChanges, summarizeCreation } from './changes.ts';
 import type { CommitRequest, PartitionChanges } from './changes.ts';
-import { Journal, type Recovery } from './journal.ts';
+import { Journal, type Changes, type Recovery } from './journal.ts';
 import { TableLock, type LockOptions } from './lock.ts';
-import { assertOutputExcludes, assertWritable, type OverwriteMode } from './overwrite.ts';
-import type { OutputLayout } from './partitions.ts';
+import {
+  assertOutputExcludes,
+  assertWritable,
+  listReplaceable,
+  type OverwriteMode,
+} from './overwrite.ts';
+import { assertNotInOwnPartition, listPartitions, type OutputLayout } from './partitions.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
-import { COMMIT_PREFIX, INTENT, LOCK, SUCCESS, tableOf, type TableOutput } from './table.ts';
+import {
+  COMMIT_PREFIX,
+  INTENT,
+  isPartition,
+  LOCK,
+  nameOf,
+  SUCCESS,
+  tableOf,
+  type TableOutput,
+} from './table.ts';
 
 /** How long to wait for the lock before any work, and after it, when a refusal wastes that work. */
 const WAIT_AT_START_MS = 10_000;
@@ -42,6 +56,8 @@ interface Job<Area> {
   readonly layouts: readonly OutputLayout[];
   /** The input files that are in the output directory. */
   readonly ownInputs: readonly FileRef[];
+  /** The partitions that existed when the job was set up. */
+  readonly partitions: ReadonlySet<string>;
 }
 
 /**
@@ -100,12 +116,12 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
         ...protect,
         ...inputs.map((file) => file.location),
       ]);
-    if (mode === 'written')
-      await asOutputErrors(location, () =>
-        findReplacement(files, { location, mode, layouts, staged: [] }),
-      );
+    assertNotInOwnPartition(this.#target, layouts);
+    const partitions =
+      mode === 'written' ? await asOutputErrors(location, () => this.#checkTable(layouts)) : [];
     const ownInputs = mode === 'written' ? filesWithin(location, inputs) : [];
-    this.#job = { staging: await files.stage(location), layouts, ownInputs };
+    const staging = await files.stage(location);
+    this.#job = { staging, layouts, ownInputs, partitions: new Set(partitions) };
     return this.#job.staging;
   }
 
@@ -164,20 +180,38 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     await assertWritable(files, location, this.#options.mode);
   }
 
+  /** Checks that the table fits the program, and returns its partitions. */
+  async #checkTable(layouts: readonly OutputLayout[]): Promise<string[]> {
+    const partitions = await listPartitions(this.#files, this.#location, layouts);
+    for (const directory of replacedWhole('written', layouts))
+      await listReplaceable(this.#files, this.#location, directory, 'refuse');
+    return partitions;
+  }
+
+  /** A run that merges new rows into the table must not replace what another has committed meanwhile. */
+  async #assertNoLostUpdate(
+    { ownInputs, partitions }: Job<Area>,
+    { removed }: Changes,
+  ): Promise<void> {
+    if (ownInputs.length === 0) return;
+    await assertUnchanged(this.#files, ownInputs);
+    const unseen = removed.find((path) => isPartition(nameOf(path)) && !partitions.has(path));
+    if (unseen !== undefined) throw inputChangedError({ path: childOf(this.#location, unseen) });
+  }
+
   async #commitLocked(
     job: Job<Area>,
     request: CommitRequest,
     lock: TableLock,
   ): Promise<PartitionChanges> {
     const [files, { table, output }] = [this.#files, this.#target];
-    const journal = new Journal(files, table, this.#options.nameNode);
+    const journal = new Journal(files, table, this.#options);
     this.#report(await journal.recover());
     await removeLeftovers(files, table);
     await this.#assertNoOuterCommit();
-    // A run that merges new rows into the table must not undo what another has committed meanwhile.
-    await assertUnchanged(files, job.ownInputs);
     if (output !== '' && (await this.#tryCreate(job))) return summarizeCreation(request);
     const { changes, summary } = await planChanges(files, request);
+    await this.#assertNoLostUpdate(job, changes);
     await journal.commit(output, changes, job.staging, lock);
     const written = new Set(request.staged.map(({ path }) => posix.dirname(path)));
     await job.staging.sweep?.(
@@ -285,11 +319,20 @@ async function recoverTable(
   target: TableOutput,
   options: LockOptions,
 ): Promise<Recovery> {
-  return await new TableLock(files, target, options).hold(WAIT_AT_START_MS, async () => {
-    const recovery = await new Journal(files, target.table, options.nameNode).recover();
+  const recover = async (): Promise<Recovery> => {
+    const recovery = await new Journal(files, target.table, options).recover();
     await removeLeftovers(files, target.table);
     return recovery;
-  });
+  };
+  try {
+    return await new TableLock(files, target, options).hold(WAIT_AT_START_MS, recover);
+  } catch (error) {
+    if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_WRITE') throw error;
+    throw new LispingError(error.code, `Cannot repair ${target.table}: ${error.message}`, {
+      hint: 'Check the disk, and try again as a user who may write to the table. No data is lost.',
+      cause: error,
+    });
+  }
 }
 
 /** Deletes the markers and guards of commits that have ended. The caller holds the lock, and has recovered. */

@@ -15,7 +15,7 @@ import { isLispingError, LispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
-import type { TableLock } from './lock.ts';
+import type { LockOptions, TableLock } from './lock.ts';
 import { COMMIT_PREFIX, INTENT, readRecord, repairCommand, SUCCESS } from './table.ts';
 import { CONCURRENCY, listFiles } from './tree.ts';
 
@@ -42,8 +42,10 @@ export class Journal {
   readonly #files: FileSystem;
   readonly #table: string;
   readonly #repairCommand: string;
+  readonly #onNotice: LockOptions['onNotice'];
 
-  constructor(files: FileSystem, table: string, nameNode?: string) {
+  constructor(files: FileSystem, table: string, { nameNode, onNotice }: LockOptions) {
+    this.#onNotice = onNotice;
     this.#files = files;
     this.#table = table;
     this.#repairCommand = repairCommand(table, { nameNode });
@@ -108,7 +110,12 @@ export class Journal {
   }
 
   async #complete(intent: Intent): Promise<void> {
-    await this.#files.delete(this.#inCommit(intent, 'backup'));
+    const backup = this.#inCommit(intent, 'backup');
+    const failure = await this.#tryDelete(backup);
+    if (failure !== null)
+      this.#onNotice?.(
+        `The output is committed, but its old files remain in ${backup}. Delete that directory. ${failure.message}`,
+      );
     await this.#files.create(this.#inOutput(intent, SUCCESS), contentOf(''));
     await this.#end(intent);
   }
@@ -132,7 +139,18 @@ export class Journal {
   /** The markers go last, since an intent without them would be undone. */
   async #end(intent: Intent): Promise<void> {
     await this.#files.delete(childOf(this.#table, INTENT));
-    await this.#files.delete(this.#inCommit(intent, ''));
+    await this.#tryDelete(this.#inCommit(intent, ''));
+  }
+
+  /** Files that are no longer needed must not block the table, as they would if another user owns one. */
+  async #tryDelete(location: string): Promise<LispingError | null> {
+    try {
+      await this.#files.delete(location);
+      return null;
+    } catch (error) {
+      if (!isLispingError(error)) throw error;
+      return error;
+    }
   }
 
   /** Other programs ignore the lock, and may have written to the table since the crash. */

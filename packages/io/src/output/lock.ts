@@ -100,7 +100,7 @@ export class TableLock {
   async #tryAcquire(location: string): Promise<Owner | null> {
     for (;;) {
       await this.#files.createExclusive(location, Buffer.from(JSON.stringify(this.#self)));
-      // Only the content tells who has won, because a response may have been lost.
+      // The lock's content names the winner. The result of the create is wrong after a lost response.
       const owner = await this.#readOwner(location);
       if (owner === null) continue;
       if (owner.id === this.#self.id) return null;

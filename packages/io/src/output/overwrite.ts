@@ -38,7 +38,9 @@ export function overwriteModeOf(options: OverwriteOptions): OverwriteMode {
 
 /** The data files of Lisping, Hadoop, Spark and Hive. */
 const PART = /^(part-([mr]-)?\d{5,}(-[\da-f-]{36}\S*|(\.\w+)*)|\d{6}_\d+(_copy_\d+)?(\.\w+)*)$/;
-/** The files that they write beside those. */
+/** The data files of other writers, such as DuckDB and Arrow. */
+const DATA_FILE = /^data_?\d*\.\w+|\.(parquet|orc|avro)$/;
+/** The files that writers put beside the data. */
 const METADATA = /^(_SUCCESS|_metadata|_common_metadata|\..+\.crc|.+_\$folder\$)$/;
 const HADOOP_DIRECTORY = /^(_temporary|_logs)$/;
 
@@ -91,10 +93,11 @@ async function overwriteHint(files: Listing, location: string, top: Directory): 
 }
 
 /**
- * Lists the files in the directory `top` of an output, which a commit is to replace whole. A partition
- * may hold any files. All others must be job output, so that a mistyped path deletes nothing.
+ * Lists the files in the directory `top` of an output, which a commit is to replace whole. They must
+ * be job output, so that a mistyped path deletes nothing. A partition may hold any files if it is `top`
+ * itself, or if `top` has a `_SUCCESS`.
  *
- * @param partitions - Whether to refuse the partitions below `top`, to list them, or to skip them.
+ * @param partitions - Whether to refuse the partitions below `top`, to list them, or to skip those that need no check.
  * @throws `LISPING_E_OUTPUT_EXISTS`, or the errors of `assertNotNested`.
  */
 export async function listReplaceable(
@@ -104,21 +107,25 @@ export async function listReplaceable(
   partitions: 'refuse' | 'list' | 'skip',
 ): Promise<ListedFile[]> {
   const found: (readonly ListedFile[])[] = [];
+  let isTable = isPartition(nameOf(top));
   await walkTree(files, location, [top], async (directory) => {
     await assertNotNested(files, location, directory);
     found.push(directory.files);
     const names = directory.path.split('/');
-    if (names.some((name) => isPartition(name) || HADOOP_DIRECTORY.test(name)))
+    isTable ||= directory.path === top && directory.names.includes(SUCCESS);
+    if (names.some((name) => HADOOP_DIRECTORY.test(name))) return directory.subdirectories;
+    if (names.some(isPartition)) {
+      if (!isTable) assertDataFiles(location, directory);
       return directory.subdirectories;
+    }
     const partition = directory.subdirectories.find((path) => isPartition(nameOf(path)));
     if (partition !== undefined && partitions === 'refuse') {
       const message = `Cannot overwrite ${location}: it holds partitions, such as ${partition}`;
       throw existsError(message, PARTITIONS_HINT);
     }
     assertJobOutput(location, directory, directory.path === top);
-    return directory.subdirectories.filter(
-      (path) => partitions === 'list' || !isPartition(nameOf(path)),
-    );
+    const skips = partitions === 'skip' && isTable;
+    return directory.subdirectories.filter((path) => !(skips && isPartition(nameOf(path))));
   });
   return found.flat();
 }
@@ -128,19 +135,34 @@ export async function listReplaceable(
  * none. Otherwise, a directory that holds the outputs of several runs could be deleted.
  */
 function assertJobOutput(location: string, directory: Directory, isTop: boolean): void {
-  const refuse = (reason: string): never => {
-    const hint = 'Choose another output directory, or delete this one manually.';
-    throw existsError(`Cannot overwrite ${location}: ${reason}`, hint);
-  };
-  const other = directory.files.find(({ path }) => !isPart(path) && !METADATA.test(nameOf(path)));
-  if (other !== undefined) refuse(`it contains ${other.path}, which is not job output`);
+  const other = directory.files.find(({ path }) => !isJobOutput(path));
+  if (other !== undefined) refuse(location, `it contains ${other.path}, which is not job output`);
   const isComplete = directory.names.includes(SUCCESS);
-  if (isComplete && !isTop) refuse(`it contains ${directory.path}, the output of another run`);
+  if (isComplete && !isTop)
+    refuse(location, `it contains ${directory.path}, the output of another run`);
   const member = directory.subdirectories.find(
     (path) => !isPartition(nameOf(path)) && !HADOOP_DIRECTORY.test(nameOf(path)),
   );
   if (member !== undefined && isTop && !isComplete)
-    refuse(`it contains the directory ${member}, and no _SUCCESS shows that one run wrote it all`);
+    refuse(
+      location,
+      `it contains the directory ${member}, and no _SUCCESS shows that one run wrote it all`,
+    );
+}
+
+function assertDataFiles(location: string, { files }: Directory): void {
+  const other = files.find(({ path }) => !isJobOutput(path) && !DATA_FILE.test(nameOf(path)));
+  if (other !== undefined)
+    refuse(location, `it has no _SUCCESS, and ${other.path} is not named like the data of a table`);
+}
+
+function isJobOutput(path: string): boolean {
+  return isPart(path) || METADATA.test(nameOf(path));
+}
+
+function refuse(location: string, reason: string): never {
+  const hint = 'Choose another output directory, or delete this one manually.';
+  throw existsError(`Cannot overwrite ${location}: ${reason}`, hint);
 }
 
 /**

@@ -1,10 +1,14 @@
 // Finds the partitions of an existing table, whichever program wrote it, and checks their columns.
-import { compareStrings, isHidden, type LispingError, type PartitionColumn } from '@lisping/core';
-import { normalizePartitionName, parsePartitionName } from '@lisping/formats/partitions';
+import { compareStrings, isHidden, LispingError, type PartitionColumn } from '@lisping/core';
+import {
+  normalizePartitionName,
+  parseAsAnyType,
+  parsePartitionName,
+} from '@lisping/formats/partitions';
 import type { Listing } from '../file-system.ts';
 import { isWithin } from '../location.ts';
 import { assertNotNested, existsError, isPart } from './overwrite.ts';
-import { isPartition, nameOf } from './table.ts';
+import { isPartition, nameOf, type TableOutput } from './table.ts';
 import { readDirectory, walkTree, type Directory } from './tree.ts';
 
 /** One output of a program: its only one, or a member of `outputs()`. */
@@ -23,20 +27,74 @@ export function partitionOfFile(path: string): string | null {
 }
 
 /** Returns one text for all spellings of a partition's path, such as `month=3` and `month=03`. */
-export function partitionKey(path: string, layouts: readonly OutputLayout[]): string {
+export function partitionKey(
+  path: string,
+  layouts: readonly OutputLayout[],
+  parseUntyped?: (text: string) => unknown,
+): string {
   const layout = layouts.find(({ directory }) => isWithin(path, directory));
   return path
     .split('/')
-    .map((name) => normalizePartitionName(name, layout?.partitionBy ?? []))
+    .map((name) => normalizePartitionName(name, layout?.partitionBy ?? [], parseUntyped))
     .join('/');
 }
 
 /**
- * Lists the innermost partitions of an output, without looking into each of them.
+ * Without the type of a column, `month=3` may be the same partition as `month=03`, or another.
  *
- * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns than `layout`.
+ * @throws `LISPING_E_OUTPUT_EXISTS` if a partition that is `added` may be one that is `kept`.
+ */
+export function assertDistinct(
+  location: string,
+  layouts: readonly OutputLayout[],
+  added: readonly string[],
+  kept: readonly string[],
+): void {
+  const valueOf = (path: string): string => partitionKey(path, layouts, parseAsAnyType);
+  const keptByValue = new Map(kept.map((path) => [valueOf(path), path]));
+  for (const path of added) {
+    const other = keptByValue.get(valueOf(path));
+    if (other === undefined) continue;
+    throw existsError(
+      `Cannot tell whether ${path} is the partition ${other} of ${location}, or a new one`,
+      `Add the partition columns to the schema of the output. As a number or a date, it replaces ${other} and deletes its rows. As a string, it is added.`,
+    );
+  }
+}
+
+/** @throws `LISPING_E_USAGE` if the output directory is itself a partition by one of the same columns. */
+export function assertNotInOwnPartition(
+  { table, output }: TableOutput,
+  layouts: readonly OutputLayout[],
+): void {
+  const inPath = output.split('/').map((name) => parsePartitionName(name)?.column);
+  const repeated = layouts
+    .flatMap(({ partitionBy }) => partitionBy)
+    .find(({ name }) => inPath.includes(name));
+  if (repeated === undefined) return;
+  const message = `The output is partitioned by ${repeated.name}, but its path already ends in ${output}`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: `Remove ${repeated.name} from partitionBy, or pass the table itself: --output ${table}.`,
+  });
+}
+
+/**
+ * Lists the innermost partitions of all outputs, without looking into each of them.
+ *
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns than `layouts`.
  */
 export async function listPartitions(
+  files: Listing,
+  location: string,
+  layouts: readonly OutputLayout[],
+): Promise<string[]> {
+  await assertHoldsMembers(files, location, layouts);
+  const partitions: string[][] = [];
+  for (const layout of layouts) partitions.push(await listPartitionsOf(files, location, layout));
+  return partitions.flat();
+}
+
+async function listPartitionsOf(
   files: Listing,
   location: string,
   layout: OutputLayout,
@@ -66,7 +124,7 @@ export async function listPartitions(
  *
  * @throws `LISPING_E_OUTPUT_EXISTS` if one of them is itself a table.
  */
-export async function assertHoldsMembers(
+async function assertHoldsMembers(
   files: Listing,
   location: string,
   layouts: readonly OutputLayout[],
@@ -109,7 +167,7 @@ export function columnsError(location: string, layout: OutputLayout, found: stri
   const written = columns === '' ? 'has no partitionBy' : `is partitioned by ${columns}`;
   return existsError(
     `The partition columns differ: the output ${written}, but ${location} holds ${found}`,
-    "Give partitionBy the table's columns, in the same order, or choose another directory. To delete the table and start a new one, pass `--overwrite-partitions all`.",
+    "Give partitionBy the table's columns, in the same order, or choose another directory. To delete everything in it and start a new table, pass `--overwrite-partitions all`.",
   );
 }
 
