@@ -30,7 +30,7 @@ import type {
   TaskConfig,
 } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
-import { runWithWatchdog, WatchdogTimeout, withGroupSteps, type Step } from './watchdog.ts';
+import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from './watchdog.ts';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 
@@ -132,8 +132,7 @@ export class JobWorkload {
   firstTimeout: LispingError | null = null;
   private readonly options: JobWorkloadOptions;
   private timeouts = 0;
-  /** How long the slowest task so far has taken. */
-  private slowestMs = 0;
+  private readonly watchdog = new TaskWatchdog();
   private planned: { readonly spec: JobSpec; readonly plan: JobPlan } | null = null;
 
   constructor(options: JobWorkloadOptions) {
@@ -186,7 +185,7 @@ export class JobWorkload {
     const file = this.inputs[split.file] ?? '';
     let where: (() => RecordRef) | undefined;
     try {
-      const output = this.watched((step) => {
+      const output = this.watchdog.run((step) => {
         const config = this.taskConfig(task, probe, input?.input);
         const job = withGroupSteps(varies ? withoutCombiner(config.job) : config.job, step);
         const mapTask = createMapTask({ file, ...config, job });
@@ -196,7 +195,7 @@ export class JobWorkload {
           if (steps-- > 0) step();
         };
         return () => runMapTask(mapTask, this.inputOf(job, split), onRecord);
-      });
+      }, this.taskTimeoutMs);
       const { counters, records } = output;
       const segments = varies ? output.segments.map(reverseValues) : output.segments;
       const part = output.part === null || reduces > 0 ? null : partOf([output.part], records);
@@ -226,7 +225,7 @@ export class JobWorkload {
     let chunks: Uint8Array[] = [];
     const probe = new AttemptProbe(attempt);
     try {
-      const output = this.watched((step) => {
+      const output = this.watchdog.run((step) => {
         chunks = [];
         const config = this.taskConfig(partition, probe);
         const job = withGroupSteps(config.job, step);
@@ -234,7 +233,7 @@ export class JobWorkload {
           executeReduce({ ...config, job }, segments.map(segmentSource), (chunk) =>
             chunks.push(chunk.slice()),
           );
-      });
+      }, this.taskTimeoutMs);
       const { counters, records } = output;
       const part = partOf(chunks, records);
       return { part, counters, error: null, attempt: probe.attempt };
@@ -243,18 +242,6 @@ export class JobWorkload {
       const taskError = this.errorOf(error, () => record);
       return { part: null, counters: NO_COUNTERS, error: taskError, attempt: probe.attempt };
     }
-  }
-
-  /** Runs a task under the watchdog. Tasks run many times, so a slow one is restarted only at first. */
-  private watched<T>(prepare: (step: Step) => () => T): T {
-    let began = 0;
-    const timed = (step: Step): (() => T) => {
-      began = performance.now();
-      return prepare(step);
-    };
-    const result = runWithWatchdog(timed, this.taskTimeoutMs, this.slowestMs);
-    this.slowestMs = Math.max(this.slowestMs, performance.now() - began);
-    return result;
   }
 
   /**

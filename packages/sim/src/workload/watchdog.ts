@@ -17,6 +17,9 @@ export class WatchdogTimeout extends Error {
 /** Reports progress. It must be tied to something finite, such as the input, and never to `emit`. */
 export type Step = () => void;
 
+// oxlint-disable-next-line no-restricted-globals -- the simulator's only real clock, which affects no result
+const now = (): number => performance.now();
+
 /** The first deadline exceeds the timeout, so that a loop near the start needs no second run. */
 const TIMEOUT_FACTOR = 1.2;
 /** A run gets this many times as long as the action is known to make progress, on top of that. */
@@ -39,12 +42,29 @@ export function runWithWatchdog<T>(
   if (timeoutMs === Infinity) return prepare(() => {})();
   let steppedAt = 0;
   for (let progressMs = expectedMs; ;) {
-    const action = prepare(() => void (steppedAt = performance.now()));
-    const began = (steppedAt = performance.now());
+    const action = prepare(() => void (steppedAt = now()));
+    const began = (steppedAt = now());
     const finished = runWithin(action, TIMEOUT_FACTOR * timeoutMs + PROGRESS_FACTOR * progressMs);
     if (finished !== null) return finished.result;
-    if (performance.now() - steppedAt >= timeoutMs) throw new WatchdogTimeout(timeoutMs);
+    if (now() - steppedAt >= timeoutMs) throw new WatchdogTimeout(timeoutMs);
     progressMs = steppedAt - began;
+  }
+}
+
+/** Watches the tasks of one job. It expects each to be like the slowest so far, so restarts are rare. */
+export class TaskWatchdog {
+  #slowestMs = 0;
+
+  /** See {@link runWithWatchdog}. */
+  run<T>(prepare: (step: Step) => () => T, timeoutMs: number): T {
+    let began = 0;
+    const timed = (step: Step): (() => T) => {
+      began = now();
+      return prepare(step);
+    };
+    const result = runWithWatchdog(timed, timeoutMs, this.#slowestMs);
+    this.#slowestMs = Math.max(this.#slowestMs, now() - began);
+    return result;
   }
 }
 
