@@ -1,5 +1,6 @@
-// Generates functions that build records. An object literal is an order of magnitude faster than
-// assigning properties by name. Text from the input enters the source only through `escapeAll`.
+// The one module that generates code (ADR 60). An object literal is an order of magnitude faster than
+// assigning properties by name. Names from the input or the program enter the source only through
+// `escapeAll`, and values never do. Every caller also works if code cannot be generated.
 
 /** Writes every UTF-16 code unit as `\uXXXX`, which is inert in a string literal and in a RegExp. */
 export function escapeAll(text: string): string {
@@ -32,7 +33,7 @@ export function compile<T, V = string>(expression: string): ((values: readonly V
 }
 
 /** Bounds the generated code, which is quadratic in the columns if rows have every length. */
-const COMPILED_COLUMNS_MAX = 256;
+export const COMPILED_COLUMNS_MAX = 256;
 
 /** Returns a function that names the first fields of a row. */
 export function createToObject<T>(
@@ -50,4 +51,26 @@ export function createToObject<T>(
     names.forEach((name, i) => (record[name] = fields[i]!));
     return record;
   };
+}
+
+const COPIES_MAX = 1024;
+/** Each task evaluates the program again, and then finds the copies that V8 has already optimized. */
+const copies = new Map<string, unknown>();
+
+/**
+ * Returns a copy of `factory` for one `use`, so that its closures get their own machine code. V8 keeps
+ * one record of types and call targets for all closures of a function, so a helper such as
+ * `(row) => row[name]` sees every column of a program, and is optimized for none.
+ *
+ * The copy is compiled from the source text, so `factory` must refer only to its parameters. `use`
+ * affects only speed, and never becomes code.
+ */
+export function specialize<F extends (...args: never[]) => unknown>(use: string, factory: F): F {
+  const source = String(factory);
+  const key = `${source} ${use}`;
+  if (!copies.has(key) && copies.size < COPIES_MAX) {
+    // Without the number, V8's compilation cache would return an earlier copy.
+    copies.set(key, compile<F>(`${source} /* ${copies.size} */`)?.([]));
+  }
+  return (copies.get(key) as F | undefined) ?? factory; // the key includes the source
 }

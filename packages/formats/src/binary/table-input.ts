@@ -6,7 +6,8 @@ import { assertFormatOptions, optionError } from '../options.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { missingColumnError } from '../schema/read-row.ts';
 import { columnsOf, inputOf, type Column, type SchemaOptions } from '../schema/schema.ts';
-import { createToRow, type ToRow } from '../schema/typed-values.ts';
+import { createRowBuilders, type ToRow } from '../schema/typed-values.ts';
+import type { ToRows } from '../schema/vectors.ts';
 
 /** The options of `parquet()` and `avro()` without a schema. */
 export interface ColumnsOption {
@@ -17,10 +18,12 @@ export interface ColumnsOption {
 }
 
 /** What to read from one file, and how to make a record of it. */
-interface Projection {
+export interface Projection {
   /** Columns that the file has, with their types in the schema, if there is one. */
   readonly columns: readonly { readonly name: string; readonly type?: Column['type'] }[];
   readonly toRow: ToRow;
+  /** The faster way for a columnar format. It needs a schema. */
+  readonly toRows?: ToRows;
 }
 
 /** `names` are the columns that the file `input` has. */
@@ -59,7 +62,7 @@ function typed(read: readonly Column[], skips: boolean): Project {
     const columns = read.filter(({ name }) => all.includes(name));
     const file = { input, names: columns.map(({ name }) => name), all };
     const onMalformed = createMalformedHandler(skips, context);
-    return { columns, toRow: createToRow(read, file, context, onMalformed) };
+    return { columns, ...createRowBuilders(read, file, context, onMalformed) };
   };
 }
 

@@ -1,111 +1,225 @@
-// Decodes the pages of a column chunk, one at a time. hyparquet decodes the values, but it trusts
-// every length and ignores checksums, so this module verifies and decompresses a page first.
-import type { ColumnMetaData, DecodedArray, PageHeader } from 'hyparquet';
+// Decodes the pages of a column chunk, one at a time. hyparquet trusts every length, ignores checksums
+// and expands dictionaries, so it decodes only the headers, and the values that have no runs.
+import type { Decoder } from '@lisping/core';
+import type { ColumnMetaData, DecodedArray, Encoding, PageHeader, SchemaElement } from 'hyparquet';
 import { decompressBlock } from '../compression/block.ts';
-import { hyparquetColumn, hyparquetThrift, lz4, zlib } from '../libraries.ts';
+import { hyparquetColumn, hyparquetDataPage, lz4, zlib } from '../libraries.ts';
+import { readRuns } from './runs.ts';
 
 /** Writers keep pages near 1 MiB. The limits keep a corrupt header from using up memory. */
 const PAGE_BYTES_MAX = 1024 * 1024 * 1024;
 const PAGE_VALUES_MAX = 32 * 1024 * 1024;
 const LZ4_RATIO_MAX = 256;
-/** A writer may pad the last run of a page, as DuckDB does to 256 values. */
-const RUN_PADDING = 1024;
 const CODECS = { SNAPPY: 'raw-snappy', GZIP: 'gzip', BROTLI: 'brotli', ZSTD: 'zstd' } as const;
+const LENGTH_BYTES = 4;
+const BOOLEANS = [false, true];
 
-type ReadPage = ReturnType<typeof hyparquetColumn>['readPage'];
-type ColumnDecoder = Parameters<ReadPage>[2];
-export type Page = ReturnType<ReadPage> & { readonly data: DecodedArray };
+/** A column without children. */
+export interface Leaf {
+  readonly meta: ColumnMetaData;
+  /** From the top-level column down to the leaf. */
+  readonly elements: readonly SchemaElement[];
+  /** Null unless the leaf holds text. */
+  readonly decode: Decoder | null;
+}
 
-/** Yields the data pages. Those of a flat column have one value per row, which may be null. */
-export function* pagesOf(
-  bytes: Uint8Array,
-  meta: ColumnMetaData,
-  decoder: Omit<ColumnDecoder, 'codec'>,
-): Generator<Page, void> {
-  const { parquetHeader, readPage } = hyparquetColumn();
-  const corrupt = (problem: string): Error =>
-    new Error(`a page of column "${meta.path_in_schema.join('.')}" ${problem}`);
+/** A data page. Its levels and indexes are valid until the next one is read. */
+export interface Page {
+  /** The dictionary, which is the same array in all pages that use it, or else the page's own values. */
+  readonly values: DecodedArray;
+  /** The position in `values` of each value that is not null. */
+  readonly indexes: Int32Array;
+  /** Empty if the leaf has no such levels. */
+  readonly repetitions: Int32Array;
+  readonly definitions: Int32Array;
+}
+
+/** Yields the data pages of a chunk. @throws An `Error` if one is corrupt. */
+export function* pagesOf(bytes: Uint8Array, leaf: Leaf): Generator<Page, undefined> {
+  const { parquetHeader } = hyparquetColumn();
+  const decoder = new PageDecoder(leaf);
   const reader = { view: viewOf(bytes), offset: 0 };
-  let dictionary: DecodedArray | undefined;
-  for (let left = Number(meta.num_values); left > 0;) {
+  while (decoder.remaining > 0) {
     const header = parquetHeader(reader);
-    const { crc, compressed_page_size: length } = header;
+    const { type, crc, compressed_page_size: length } = header;
     const stored = bytes.subarray(reader.offset, (reader.offset += length));
-    if (stored.length !== length) throw corrupt('is truncated');
+    if (stored.length !== length) throw corruptPage(leaf, 'is truncated');
     if (crc !== undefined && zlib().crc32(stored) !== crc >>> 0)
-      throw corrupt('has a wrong checksum');
-    if (header.type === 'INDEX_PAGE') continue;
-
-    const isDictionary = header.type === 'DICTIONARY_PAGE';
-    const isOld = header.type === 'DATA_PAGE';
-    const ofData = isOld ? header.data_page_header : header.data_page_header_v2;
-    const { num_values: count = -1, encoding = 'PLAIN' } =
-      (isDictionary ? header.dictionary_page_header : ofData) ?? {};
-    const plain = uncompressed(stored, header, meta.codec);
-    const countMax = Math.min(isDictionary ? 8 * plain.length : left, PAGE_VALUES_MAX);
-    if (!(Number.isInteger(count) && count >= 0 && count <= countMax))
-      throw corrupt('has too many values');
-    const usesDictionary = !isDictionary && encoding.endsWith('_DICTIONARY');
-    if (usesDictionary && dictionary === undefined) throw corrupt('has no dictionary');
-    const hasRuns = usesDictionary || encoding === 'RLE';
-    if (!isDictionary && hasLongRun(plain, header, decoder, { count, hasRuns }))
-      throw corrupt('has a run that is too long');
-
-    const page = readPage(
-      { view: viewOf(plain), offset: 0 },
-      { ...header, compressed_page_size: plain.length, uncompressed_page_size: plain.length },
-      { ...decoder, codec: 'UNCOMPRESSED' },
-      dictionary,
-      0,
-    ) as Page; // only a skipped page has no data
-    if (isDictionary) {
-      // With a plain array, an index out of range gives undefined and not 0.
-      const isText = decoder.element.converted_type === 'UTF8';
-      dictionary = Array.from(page.data as Uint8Array[], (each): unknown =>
-        isText ? decoder.parsers.stringFromBytes(each) : each,
-      );
-      continue;
-    }
-    if ((page.definitionLevels?.length || page.data.length) !== count)
-      throw corrupt('has a wrong number of values');
-    if (Array.isArray(page.data) && page.data.includes(undefined))
-      throw corrupt('has an invalid value');
-    left -= count;
-    yield page;
+      throw corruptPage(leaf, 'has a wrong checksum');
+    if (type === 'DICTIONARY_PAGE') decoder.readDictionary(header, stored);
+    else if (type !== 'INDEX_PAGE') yield decoder.readData(header, stored);
   }
+}
+
+class PageDecoder {
+  /** The number of values that the chunk has yet to give, including nulls. */
+  remaining: number;
+  readonly #leaf: Leaf;
+  readonly #repetitionMax: number;
+  readonly #definitionMax: number;
+  readonly #repetitions = new ReusedArray();
+  readonly #definitions = new ReusedArray();
+  readonly #indexes = new ReusedArray();
+  #dictionary: DecodedArray | null = null;
+  /** The part of the current page that has not been decoded. */
+  #rest: Uint8Array = new Uint8Array(0);
+
+  constructor(leaf: Leaf) {
+    const repetitions = leaf.elements.map((element) => element.repetition_type);
+    this.remaining = Number(leaf.meta.num_values);
+    this.#leaf = leaf;
+    this.#repetitionMax = repetitions.filter((each) => each === 'REPEATED').length;
+    this.#definitionMax = repetitions.filter((each) => each !== 'REQUIRED').length;
+  }
+
+  readDictionary(header: PageHeader, stored: Uint8Array): void {
+    const bytes = uncompressed(this.#leaf.meta.codec, stored, header.uncompressed_page_size);
+    const count = this.#checkCount(header.dictionary_page_header?.num_values, 8 * bytes.length);
+    this.#dictionary = decodeValues(bytes, count, 'PLAIN', this.#leaf);
+  }
+
+  readData(header: PageHeader, stored: Uint8Array): Page {
+    const { codec } = this.#leaf.meta;
+    const v2 = header.type === 'DATA_PAGE_V2' ? header.data_page_header_v2 : undefined;
+    const ofData = header.type === 'DATA_PAGE' ? header.data_page_header : v2;
+    const count = this.#checkCount(ofData?.num_values, this.remaining);
+    this.remaining -= count;
+
+    // In a page of version 2, the levels are not compressed, and the header has their lengths.
+    this.#rest = v2 ? stored : uncompressed(codec, stored, header.uncompressed_page_size);
+    const repetitions = this.#repetitions.take(this.#repetitionMax > 0 ? count : 0);
+    const definitions = this.#definitions.take(this.#definitionMax > 0 ? count : 0);
+    this.#readLevels(this.#repetitionMax, v2?.repetition_levels_byte_length, repetitions);
+    this.#readLevels(this.#definitionMax, v2?.definition_levels_byte_length, definitions);
+    if (v2) {
+      const length = header.uncompressed_page_size - (stored.length - this.#rest.length);
+      const how = v2.is_compressed === false ? 'UNCOMPRESSED' : codec;
+      this.#rest = uncompressed(how, this.#rest, length);
+    }
+
+    const present = this.#definitionMax > 0 ? countOf(definitions, this.#definitionMax) : count;
+    const indexes = this.#indexes.take(present);
+    const values = this.#readValues(ofData?.encoding ?? 'PLAIN', indexes);
+    return { values, indexes, repetitions, definitions };
+  }
+
+  #readLevels(max: number, length: number | undefined, out: Int32Array): void {
+    if (max === 0 && length === undefined) return;
+    const runs = length === undefined ? this.#takePrefixed() : this.#take(length);
+    readRuns(runs, 32 - Math.clz32(max), max + 1, out);
+  }
+
+  /** Fills `indexes`, and returns the values to which they refer. */
+  #readValues(encoding: Encoding, indexes: Int32Array): DecodedArray {
+    if (encoding.endsWith('_DICTIONARY')) {
+      if (this.#dictionary === null) throw corruptPage(this.#leaf, 'has no dictionary');
+      if (indexes.length === 0) return this.#dictionary;
+      const [width = 0] = this.#take(1);
+      readRuns(this.#rest, width, this.#dictionary.length, indexes);
+      return this.#dictionary;
+    }
+    if (encoding === 'RLE') {
+      if (this.#leaf.meta.type !== 'BOOLEAN')
+        throw corruptPage(this.#leaf, 'has an invalid encoding');
+      readRuns(this.#takePrefixed(), 1, BOOLEANS.length, indexes);
+      return BOOLEANS;
+    }
+    fillAscending(indexes);
+    return decodeValues(this.#rest, indexes.length, encoding, this.#leaf);
+  }
+
+  #take(length: number): Uint8Array {
+    const section = this.#rest.subarray(0, length);
+    if (section.length !== length) throw corruptPage(this.#leaf, 'is truncated');
+    this.#rest = this.#rest.subarray(length);
+    return section;
+  }
+
+  /** Takes a section that starts with its length. */
+  #takePrefixed(): Uint8Array {
+    return this.#take(viewOf(this.#take(LENGTH_BYTES)).getUint32(0, true));
+  }
+
+  #checkCount(count: number | undefined, max: number): number {
+    const isValid = count !== undefined && Number.isInteger(count) && count >= 0;
+    if (isValid && count <= Math.min(max, PAGE_VALUES_MAX)) return count;
+    throw corruptPage(this.#leaf, 'has too many values');
+  }
+}
+
+/** Saves allocating an array for each page. */
+class ReusedArray {
+  #array = new Int32Array(0);
+
+  take(length: number): Int32Array {
+    if (this.#array.length < length) this.#array = new Int32Array(length);
+    return this.#array.subarray(0, length);
+  }
+}
+
+export function fillAscending(indexes: Int32Array): Int32Array {
+  for (let at = 0; at < indexes.length; at++) indexes[at] = at;
+  return indexes;
+}
+
+function countOf(levels: Int32Array, level: number): number {
+  let count = 0;
+  for (let at = 0; at < levels.length; at++) if (levels[at] === level) count++;
+  return count;
+}
+
+function decodeValues(
+  bytes: Uint8Array,
+  count: number,
+  encoding: Encoding,
+  leaf: Leaf,
+): DecodedArray {
+  const { meta, elements, decode } = leaf;
+  if (decode !== null && encoding === 'PLAIN' && meta.type === 'BYTE_ARRAY')
+    return decodeTexts(bytes, count, decode);
+  // hyparquet reads only these members. With an empty path, it expects no levels.
+  const header = { num_values: count, encoding };
+  const column = { type: meta.type, element: elements.at(-1), schemaPath: [] };
+  const { dataPage } = hyparquetDataPage().readDataPage(bytes, header as never, column as never);
+  if (dataPage.length !== count || (Array.isArray(dataPage) && dataPage.includes(undefined)))
+    throw corruptPage(leaf, 'has a wrong number of values');
+  if (decode === null) return dataPage;
+  return (dataPage as Uint8Array[]).map((each) => decode(each, 0, each.length)); // text is a byte array
+}
+
+/** hyparquet would create a view of each string, which costs as much as decoding it. */
+function decodeTexts(bytes: Uint8Array, count: number, decode: Decoder): string[] {
+  const view = viewOf(bytes);
+  const texts: string[] = [];
+  for (let end = 0; texts.length < count;) {
+    const start = end + LENGTH_BYTES;
+    end = start + view.getUint32(end, true);
+    if (end > bytes.length) throw new Error('a string is longer than its page');
+    texts.push(decode(bytes, start, end));
+  }
+  return texts;
+}
+
+function corruptPage({ meta }: Leaf, problem: string): Error {
+  return new Error(`a page of column "${meta.path_in_schema.join('.')}" ${problem}`);
 }
 
 function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** In a page of version 2, the levels come first, and are not compressed. */
-function levelBytesOf({ data_page_header_v2: v2 }: PageHeader): number {
-  return v2 ? v2.definition_levels_byte_length + v2.repetition_levels_byte_length : 0;
-}
-
 /** The result has a buffer of its own, because hyparquet reads past the end of a corrupt page. */
 function uncompressed(
-  stored: Uint8Array,
-  header: PageHeader,
   codec: ColumnMetaData['codec'],
+  stored: Uint8Array,
+  length: number,
 ): Uint8Array {
-  const levels = levelBytesOf(header);
-  const length = header.uncompressed_page_size - levels;
-  const { definition_levels_byte_length: definitions = 0 } = header.data_page_header_v2 ?? {};
-  const lengths = [definitions, levels - definitions, length];
-  if (!lengths.every((n) => Number.isInteger(n) && n >= 0 && n <= PAGE_BYTES_MAX))
+  if (!(Number.isInteger(length) && length >= 0 && length <= PAGE_BYTES_MAX))
     throw new Error('a page has an invalid length');
-  if (codec === 'UNCOMPRESSED' || header.data_page_header_v2?.is_compressed === false)
-    return new Uint8Array(stored);
-  const values =
-    length === 0 ? new Uint8Array() : decompress(codec, stored.subarray(levels), length);
-  if (values.length !== length) throw new Error('a page has a wrong length');
-  if (levels === 0 && values.buffer.byteLength === length) return values;
-  const page = new Uint8Array(levels + length);
-  page.set(stored.subarray(0, levels));
-  page.set(values, levels);
-  return page;
+  if (codec === 'UNCOMPRESSED') return new Uint8Array(stored);
+  const page = length === 0 ? new Uint8Array() : decompress(codec, stored, length);
+  if (page.length !== length) throw new Error('a page has a wrong length');
+  return page.buffer.byteLength === length ? page : new Uint8Array(page);
 }
 
 function decompress(
@@ -118,40 +232,4 @@ function decompress(
   if (codec === 'LZ4_RAW') return lz4().decompressLz4Raw(bytes, lz4Length);
   if (codec === 'LZO' || !(codec in CODECS)) throw new Error(`its codec ${codec} is not supported`);
   return decompressBlock(CODECS[codec], bytes, length);
-}
-
-/** Scans the levels of a page, and its values if they have runs. hyparquet would expand any run. */
-function hasLongRun(
-  page: Uint8Array,
-  { type: pageType, data_page_header_v2: v2 }: PageHeader,
-  { type, schemaPath }: Pick<ColumnDecoder, 'type' | 'schemaPath'>,
-  { count, hasRuns }: { count: number; hasRuns: boolean },
-): boolean {
-  const reader = { view: viewOf(page), offset: 0 };
-  const isLong = (bits: number): boolean => {
-    for (let seen = 0; seen < count && reader.offset < page.length;) {
-      const run = hyparquetThrift().readVarInt(reader);
-      const isPacked = (run & 1) === 1;
-      seen += (run >>> 1) * (isPacked ? 8 : 1);
-      if (seen > count + RUN_PADDING) return true;
-      reader.offset += isPacked ? (run >>> 1) * bits : Math.ceil(bits / 8);
-    }
-    return false;
-  };
-  const repetitions = schemaPath.slice(1).map(({ element }) => element.repetition_type);
-  for (const [levels, length] of [
-    [repetitions.filter((each) => each === 'REPEATED'), v2?.repetition_levels_byte_length],
-    [repetitions.filter((each) => each !== 'REQUIRED'), v2?.definition_levels_byte_length],
-  ] as const) {
-    const isPrefixed = pageType === 'DATA_PAGE' && levels.length > 0;
-    const bytes = isPrefixed ? 4 + reader.view.getUint32(reader.offset, true) : (length ?? 0);
-    const end = reader.offset + bytes;
-    reader.offset += isPrefixed ? 4 : 0;
-    if (levels.length > 0 && isLong(32 - Math.clz32(levels.length))) return true;
-    reader.offset = end;
-  }
-  if (!hasRuns) return false;
-  const bits = type === 'BOOLEAN' ? 1 : (page[reader.offset] ?? 0);
-  reader.offset += type === 'BOOLEAN' ? 4 : 1;
-  return isLong(bits);
 }

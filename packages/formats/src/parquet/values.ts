@@ -11,11 +11,11 @@ import {
 import { hyparquetConvert } from '../libraries.ts';
 import type { Column } from '../schema/schema.ts';
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 const DAY_NS = 86_400_000_000_000n;
 const JULIAN_DAY_OF_1970 = 2_440_588n;
 /** Larger powers of ten are not exact. */
-const EXACT_SCALE_MAX = 22;
+export const EXACT_SCALE_MAX = 22;
 const SCALE_MAX = 1000;
 
 /** The parameter has the physical type of the column. */
@@ -24,7 +24,11 @@ export type Convert = (value: never) => unknown;
 const identity: Convert = (value) => value;
 
 /** Names a node's type, whether the file has a logical type or only the older converted type. */
-function kindOf({ logical_type: logical, converted_type: converted, type }: SchemaElement): string {
+export function kindOf({
+  logical_type: logical,
+  converted_type: converted,
+  type,
+}: SchemaElement): string {
   if (logical?.type === 'TIMESTAMP') return `TIMESTAMP_${logical.unit}`;
   if (logical?.type === 'INTEGER' && !logical.isSigned) return `UINT_${logical.bitWidth}`;
   return logical?.type ?? converted ?? type ?? 'group';
@@ -131,16 +135,24 @@ function leafConverter(element: SchemaElement, wanted: Column['type'] | undefine
   }
 }
 
-function decimalConverter(
-  { logical_type: logical, scale: legacyScale = 0 }: SchemaElement,
-  rounds: boolean,
-): Convert {
-  const scale = logical?.type === 'DECIMAL' ? logical.scale : legacyScale;
+export function scaleOf({ logical_type: logical, scale = 0 }: SchemaElement): number {
+  return logical?.type === 'DECIMAL' ? logical.scale : scale;
+}
+
+function decimalConverter(element: SchemaElement, rounds: boolean): Convert {
+  const scale = scaleOf(element);
   if (!(scale >= 0 && scale <= SCALE_MAX)) throw new Error('a decimal has an invalid scale');
   const divisor = rounds && scale <= EXACT_SCALE_MAX ? Number(`1e${scale}`) : null;
   return (unscaled: number | bigint | Uint8Array) => {
     // The quotient of two exact numbers is rounded once, as the text would be.
-    const n = divisor === null || typeof unscaled === 'object' ? Number.NaN : Number(unscaled);
-    return Number.isSafeInteger(n) ? n / divisor! : decimalText(unscaled, scale);
+    const n = typeof unscaled === 'object' ? integerOf(unscaled) : Number(unscaled);
+    return divisor !== null && Number.isSafeInteger(n) ? n / divisor : decimalText(unscaled, scale);
   };
+}
+
+/** Reads big-endian two's complement. The result is exact if it is a safe integer. */
+function integerOf(bytes: Uint8Array): number {
+  let n = (bytes[0] ?? 0) >= 0x80 ? -1 : 0;
+  for (const byte of bytes) n = n * 256 + byte;
+  return n;
 }

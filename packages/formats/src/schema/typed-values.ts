@@ -5,6 +5,7 @@ import type { OnMalformed } from '../malformed.ts';
 import { locateColumn, mismatchOf, type FileColumns } from './read-row.ts';
 import type { Column } from './schema.ts';
 import { FROM_TEXT } from './text-values.ts';
+import { createToRows, type ToRows } from './vectors.ts';
 
 /** Undefined means that the value does not fit. A string is parsed as it would be in CSV. */
 const FROM_VALUE: Readonly<Record<Column['type'], (value: unknown) => unknown>> = {
@@ -24,16 +25,21 @@ const FROM_VALUE: Readonly<Record<Column['type'], (value: unknown) => unknown>> 
   date: (value) => (value instanceof Date || isDate(value) ? value : undefined),
 };
 
+/** Converts a value other than null to a type. Undefined means that it does not fit. */
+export function convertValue(type: Column['type'], value: unknown): unknown {
+  return typeof value === 'string' ? FROM_TEXT[type](value) : FROM_VALUE[type](value);
+}
+
 /** `fields` are the values of `names`. Returns undefined for a row that is skipped as malformed. */
 export type ToRow = (fields: readonly unknown[], offset: number) => object | undefined;
 
 /** @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path. */
-export function createToRow(
+export function createRowBuilders(
   columns: readonly Column[],
   file: FileColumns,
   context: FormatContext,
   onMalformed: OnMalformed,
-): ToRow {
+): { toRow: ToRow; toRows: ToRows } {
   const { input, names } = file;
   const readers = columns.map((column) => {
     const { index, constant } = locateColumn(column, file, context);
@@ -42,7 +48,7 @@ export function createToRow(
   });
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const values: unknown[] = columns.map(() => null);
-  return (fields, offset) => {
+  const toRow: ToRow = (fields, offset) => {
     for (let at = 0; at < readers.length; at++) {
       const { column, index, constant, parse, convert } = readers[at]!;
       const field = index < 0 ? null : fields[index];
@@ -57,4 +63,5 @@ export function createToRow(
     }
     return toObject(values);
   };
+  return { toRow, toRows: createToRows(readers) };
 }

@@ -1,0 +1,104 @@
+// Converts a whole page or dictionary to the type that a schema gives its column.
+import { isLispingError } from '@lisping/core';
+import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
+import type { Column } from '../schema/schema.ts';
+import { convertValue } from '../schema/typed-values.ts';
+import { toVectorValue, type Vector } from '../schema/vectors.ts';
+import { converterOf, DAY_MS, EXACT_SCALE_MAX, isText, kindOf, scaleOf } from './values.ts';
+
+/** The range of a Date, in milliseconds from 1970. */
+const TIME_MAX = 100_000_000 * DAY_MS;
+const INT32_MAX = 2 ** 31 - 1;
+
+/** Returns the values of a `Vector` for a flat column, or null if one of them does not fit `type`. */
+export function vectorValues(
+  node: SchemaTree,
+  type: Column['type'],
+  values: DecodedArray,
+): Vector['values'] | null {
+  if (type === 'string' && isText(node.element, type)) return values;
+  return convertNumbers(node.element, type, values) ?? convertEach(node, type, values);
+}
+
+function convertEach(
+  node: SchemaTree,
+  type: Column['type'],
+  values: DecodedArray,
+): unknown[] | null {
+  const convert = converterOf(node, type);
+  const converted: unknown[] = [];
+  try {
+    for (const physical of values) {
+      const value = convertValue(type, convert(physical as never)); // see `Convert`
+      if (value === undefined) return null;
+      converted.push(toVectorValue(type, value));
+    }
+  } catch (error) {
+    if (isLispingError(error)) return null; // the row that has the value reports it
+    throw error;
+  }
+  return converted;
+}
+
+/** A shortcut for the usual numeric columns, which creates no bigint or Date. Null if it does not apply. */
+function convertNumbers(
+  element: SchemaElement,
+  type: Column['type'],
+  values: DecodedArray,
+): Float64Array | Int32Array | null {
+  const kind = kindOf(element).replace(/^INT(EGER|_\d+|32|64)$/, 'INT');
+  if (values instanceof Float64Array || values instanceof Float32Array) {
+    const isPlain = type === 'number' && (kind === 'DOUBLE' || kind === 'FLOAT');
+    return isPlain ? within(new Float64Array(values), Number.MAX_VALUE) : null;
+  }
+  const integers = safeIntegersOf(values);
+  if (integers === null) return null;
+  switch (`${kind} as ${type}`) {
+    case 'INT as int':
+      // V8 would box the elements of a Float64Array in every row, even small integers.
+      return within(integers, INT32_MAX) === null ? integers : new Int32Array(integers);
+    case 'INT as number':
+      return integers;
+    case 'DECIMAL as number': {
+      const scale = scaleOf(element);
+      return scale <= EXACT_SCALE_MAX ? scaleInPlace(integers, 1, Number(`1e${scale}`)) : null;
+    }
+    case 'DATE as date':
+      return within(scaleInPlace(integers, DAY_MS, 1), TIME_MAX);
+    case 'TIMESTAMP_MILLIS as date':
+      return within(integers, TIME_MAX);
+    case 'TIMESTAMP_MICROS as date':
+      return millisecondsOf(integers);
+    default:
+      return null;
+  }
+}
+
+/** Returns a copy of signed integers, or null if they are something else or a double would round one. */
+function safeIntegersOf(values: DecodedArray): Float64Array | null {
+  if (values instanceof Int32Array) return new Float64Array(values);
+  if (!(values instanceof BigInt64Array)) return null;
+  const words = new Int32Array(values.buffer, values.byteOffset, 2 * values.length);
+  const integers = new Float64Array(values.length);
+  for (let at = 0; at < integers.length; at++)
+    integers[at] = words[2 * at + 1]! * 2 ** 32 + (words[2 * at]! >>> 0);
+  return within(integers, Number.MAX_SAFE_INTEGER);
+}
+
+/** Returns `numbers`, or null if one is NaN or has a magnitude above `max`. */
+function within(numbers: Float64Array, max: number): Float64Array | null {
+  for (let at = 0; at < numbers.length; at++) if (!(Math.abs(numbers[at]!) <= max)) return null;
+  return numbers;
+}
+
+function scaleInPlace(numbers: Float64Array, factor: number, divisor: number): Float64Array {
+  for (let at = 0; at < numbers.length; at++) numbers[at] = (numbers[at]! * factor) / divisor;
+  return numbers;
+}
+
+/** Rounds down in place. Below 2^53, a quotient is never rounded up to the next integer. */
+function millisecondsOf(microseconds: Float64Array): Float64Array {
+  for (let at = 0; at < microseconds.length; at++)
+    microseconds[at] = Math.floor(microseconds[at]! / 1000);
+  return microseconds;
+}
