@@ -12,7 +12,7 @@ import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import type { BuiltInCodec } from './codec.ts';
 import { dateAt, isDate } from './row.ts';
-import { decodeSortable, encodeSortable } from './sortable-number.ts';
+import { encodeSortable } from './sortable-number.ts';
 import { stringCodec } from './string-codec.ts';
 
 /** Ends an encoded value. */
@@ -25,6 +25,13 @@ const NUMBER_DIGITS = 16;
 const [NUMBER, BIGINT] = ['0', '1'];
 /** Precedes the numeric types in `ORDERED_CODEC`. It is smaller than `END`. */
 const TYPES = '\x0f';
+const ARRAY_CODE = '('.charCodeAt(0);
+const NUMBER_CODE = '$'.charCodeAt(0);
+const END_CODE = END.charCodeAt(0);
+const SHORT_LIST_MAX = 8;
+const HEX_DIGITS = '0123456789abcdef';
+const SIGN_BIT = 1 << 31;
+const bits = new DataView(new ArrayBuffer(8));
 
 /**
  * Encodes a string, number, bigint, boolean, Date or null, or an array of these. Numbers and bigints
@@ -33,7 +40,36 @@ const TYPES = '\x0f';
  * @throws `LISPING_E_VALUE` for anything else, for NaN, and for an invalid Date.
  */
 export function encodeOrdered(key: unknown): string {
-  return withoutTrailing(encodeValue(key), END);
+  return encodeNumbers(key) ?? withoutTrailing(encodeValue(key), END);
+}
+
+/**
+ * Gives the same text for the most common keys, without intermediate strings: a number that is not
+ * negative, or a few of them. Returns null for any other key.
+ */
+function encodeNumbers(key: unknown): string | null {
+  const codes: number[] = [];
+  if (!Array.isArray(key)) return pushNumber(codes, key) ? String.fromCharCode(...codes) : null;
+  if (key.length > SHORT_LIST_MAX) return null;
+  codes.push(ARRAY_CODE);
+  for (let at = 0; at < key.length; at++) {
+    if (at > 0) codes.push(END_CODE);
+    if (!pushNumber(codes, key[at])) return null;
+  }
+  return String.fromCharCode(...codes);
+}
+
+/** Appends the tag and the digits of `encodeNumber`. Returns false unless `value` is 0 or more. */
+function pushNumber(codes: number[], value: unknown): boolean {
+  if (typeof value !== 'number' || !(value >= 0)) return false;
+  codes.push(NUMBER_CODE);
+  bits.setFloat64(0, value);
+  let high = bits.getInt32(0) | SIGN_BIT;
+  for (let low = bits.getInt32(4); (high | low) !== 0; low <<= 4) {
+    codes.push(HEX_DIGITS.charCodeAt(high >>> 28));
+    high = (high << 4) | (low >>> 28);
+  }
+  return true;
 }
 
 /**
@@ -151,8 +187,20 @@ function decodeNumeric(content: string): number | bigint {
   return isNegative ? -BigInt(complement(digits)) : BigInt(digits);
 }
 
+/** The inverse of `encodeNumber`, whose missing digits are zeros. */
 function decodeNumber(content: string): number {
-  return decodeSortable(content.padEnd(NUMBER_DIGITS, '0'));
+  let high = 0;
+  let low = 0;
+  for (let at = 0; at < content.length; at++) {
+    const code = content.charCodeAt(at);
+    const digit = (code & 0xf) + (code >> 6) * 9; // '0' is 0x30, and 'a' is 0x61
+    if (at < 8) high |= digit << (28 - 4 * at);
+    else low |= digit << (60 - 4 * at);
+  }
+  const isPositive = high < 0;
+  bits.setInt32(0, isPositive ? high ^ SIGN_BIT : ~high);
+  bits.setInt32(4, isPositive ? low : ~low);
+  return bits.getFloat64(0);
 }
 
 function encodeNumber(value: number): string {

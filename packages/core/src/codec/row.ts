@@ -48,7 +48,7 @@ function encodeValue(value: unknown, depth: number): string {
   if (typeof value === 'bigint') return `"~n${value}"`;
   if (typeof value !== 'object' || depth === DEPTH_MAX) throw invalidRowError(value, depth);
   let text = '';
-  if (Array.isArray(value) && isPlainArray(value)) {
+  if (isRowArray(value)) {
     for (const item of value) text += (text === '' ? '' : ',') + encodeValue(item, depth + 1);
     return `[${text}]`;
   }
@@ -62,6 +62,13 @@ function encodeValue(value: unknown, depth: number): string {
   for (const name in value)
     text += (text === '' ? '' : ',') + labelOf(name) + encodeValue(value[name as never], depth + 1);
   return `{${text}}`;
+}
+
+/** `isPlainArray` makes a string of every index, which takes longer than encoding the array. */
+function isRowArray(value: object): value is unknown[] {
+  if (!Array.isArray(value)) return false;
+  if (Object.getPrototypeOf(value) !== Array.prototype) return isPlainArray(value);
+  return Object.values(value).length === value.length;
 }
 
 // oxlint-disable-next-line no-control-regex
@@ -111,6 +118,8 @@ export function dateAt(time: number): Date {
 
 /** Also recognizes a Date of another realm. */
 export function isDate(value: unknown): value is Date {
+  // oxlint-disable-next-line no-restricted-globals -- this does not read the clock
+  if (value instanceof Date) return true;
   return (
     typeof value === 'object' &&
     value !== null &&

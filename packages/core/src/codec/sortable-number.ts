@@ -30,7 +30,7 @@ function hex(word: number): string {
   );
 }
 
-export function decodeSortable(encoded: string): number {
+function decodeSortable(encoded: string): number {
   if (!/^[0-9a-f]{16}$/.test(encoded)) {
     throw new InvalidValueError(
       `cannot decode ${describeValue(encoded)} as a sortable number`,

@@ -1,5 +1,6 @@
 // The engine's form of a job: validated, with defaults filled in and type parameters erased.
 import type { Codec } from '../codec/codec.ts';
+import type { Packing } from '../codec/packed.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { Context, MapContext } from './context.ts';
@@ -21,7 +22,10 @@ export type AnyCombine =
   | {
       readonly kind: 'fold';
       readonly fold: FoldDefinition<unknown, unknown>;
-      /** The fold keeps no value, and its accumulators hardly grow. */ readonly isBounded?: boolean;
+      /** The fold keeps no value, and its accumulators hardly grow. */
+      readonly isBounded?: boolean;
+      /** Present if the accumulators of a bounded fold usually consist of numbers. */
+      readonly packing?: Packing | undefined;
     }
   | { readonly kind: 'function'; readonly combine: CombineFunction<unknown, unknown> };
 

@@ -11,14 +11,8 @@ import {
 import type { InputFormat, Pipeline, ProgramHost } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
 import { aggregatorsOf, asCount, asFunction, type Aggregate } from '../operators/aggregators.ts';
-import {
-  aggregate,
-  distinct,
-  flatMapGroups,
-  groupingOf,
-  limit,
-  type Grouping,
-} from '../operators/groups.ts';
+import { aggregate, distinct, flatMapGroups, limit } from '../operators/groups.ts';
+import { groupingOf, type Grouping } from '../operators/grouping.ts';
 import { broadcastJoin, shuffleJoin, type Join } from '../operators/joins.ts';
 import { orderingOf } from '../operators/keys.ts';
 import { nodeOf, type GroupSort, type Node } from '../operators/node.ts';

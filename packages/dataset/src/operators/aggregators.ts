@@ -1,12 +1,12 @@
 // The aggregates. Each is a fold whose accumulator is a valid row, so that it can cross the shuffle.
 import {
-  describeValue,
   encodeOrderedValue,
-  exactSum,
   InvalidValueError,
+  isDate,
   numericTypesOf,
-  type ExactTotal,
+  type Packing,
 } from '@lisping/core';
+import { specialize } from '@lisping/formats';
 import {
   compareUtf8,
   getterOf,
@@ -17,6 +17,7 @@ import {
   type Ordering,
 } from './keys.ts';
 import type { Operator, RowFunction } from './operator.ts';
+import { addToSum, emptySum, mergeSums, roundSum, SUM_PACKING, type Sum } from './sum.ts';
 
 export interface Aggregate<A = unknown> {
   start(): A;
@@ -25,6 +26,8 @@ export interface Aggregate<A = unknown> {
   result(total: A): unknown;
   /** See `Accumulation`. */
   readonly isBounded: boolean;
+  /** Present if the accumulator usually consists of numbers. */
+  readonly packing?: Packing<A>;
   /** It has no order of its own, so a user may expect it to follow an earlier `sortBy`. */
   readonly wantsOrder?: boolean;
 }
@@ -37,9 +40,8 @@ export function aggregatorsOf(operator: Operator): {
   const factories = {
     count: (where?: unknown) =>
       count(where === undefined ? null : getterOf(operator, asFunction(operator, where))),
-    sum: (value: unknown) => sum(getterOf(operator, value), (total) => total),
-    mean: (value: unknown) =>
-      sum(getterOf(operator, value), (total, n) => (n === 0 ? null : total / n)),
+    sum: (value: unknown) => sum(operator, value, (total) => total),
+    mean: (value: unknown) => sum(operator, value, (total, n) => (n === 0 ? null : total / n)),
     min: (value: unknown) => extreme(getterOf(operator, value), -1),
     max: (value: unknown) => extreme(getterOf(operator, value), 1),
     first: (n: unknown, ...order: unknown[]) =>
@@ -79,56 +81,51 @@ function count(where: Getter | null): Aggregate<number> {
     merge: (left, right) => left + right,
     result: (n) => n,
     isBounded: true,
+    packing: SCALAR_PACKING as Packing<number>, // a count is never null
   };
 }
 
-/** The number of values, the sum of the integers while that is exact, and the sum of the others. */
-type Sum = [count: number, whole: number, rest: ExactTotal | null];
-
-function sum(get: Getter, result: (sum: number, count: number) => unknown): Aggregate<Sum> {
-  const addNumber = (total: Sum, value: number): void => {
-    if (Number.isSafeInteger(value) && Number.isSafeInteger(total[1] + value)) total[1] += value;
-    else exactSum.add((total[2] ??= exactSum.start()), value);
-  };
+function sum(
+  operator: Operator,
+  selector: unknown,
+  result: (sum: number, count: number) => unknown,
+): Aggregate<Sum> {
+  const getter = getterOf(operator, selector);
+  const createAdd = specialize(
+    String(selector),
+    (add: typeof addToSum, get: Getter) => (total: Sum, row: unknown) => add(total, get(row)),
+  );
   return {
-    start: () => [0, 0, null],
-    add(total, row) {
-      const value = get(row);
-      if (value === null) return total;
-      if (typeof value !== 'number' || !Number.isFinite(value)) {
-        const problem = `sum() and mean() take finite numbers or null, got ${describeValue(value)}`;
-        throw new InvalidValueError(
-          problem,
-          typeof value === 'bigint'
-            ? 'Add bigints with a.fold(), since Number() rounds them from 2^53 on.'
-            : 'Convert the value with Number(), or replace it with null.',
-        );
-      }
-      total[0]++;
-      addNumber(total, value);
-      return total;
-    },
-    merge(left, [count, whole, rest]) {
-      left[0] += count;
-      addNumber(left, whole);
-      if (rest !== null) exactSum.merge((left[2] ??= exactSum.start()), rest);
-      return left;
-    },
-    result: ([n, whole, rest]) => result(rest === null ? whole : exactSum([whole, rest]), n),
+    start: emptySum,
+    add: createAdd(addToSum, getter),
+    merge: mergeSums,
+    result: (total) => result(roundSum(total), total[0]),
     isBounded: true,
+    packing: SUM_PACKING,
   };
 }
+
+/** For an accumulator that is usually a number or null. NaN stands for null, so it must not occur. */
+const SCALAR_PACKING: Packing = {
+  width: 1,
+  pack(total, numbers, at) {
+    numbers[at] = typeof total === 'number' ? total : Number.NaN;
+    return typeof total === 'number' || total === null;
+  },
+  unpack: (numbers, at) => (Number.isNaN(numbers[at]) ? null : numbers[at]),
+};
 
 function extreme(get: Getter, sign: 1 | -1): Aggregate {
   const merge = (best: unknown, value: unknown): unknown => {
     if (value === null) return best;
-    if (typeof value === 'number' && typeof best === 'number' && !Number.isNaN(value))
-      return (sign > 0 ? value > best : value < best) ? value + 0 : best;
-    const key = encodeOrderedValue(value); // also rejects what has no order
-    const order = best === null ? 1 : sign * compareUtf8(key, encodeOrderedValue(best));
-    // Of a number and a bigint that are equal, the number wins, whichever comes first.
-    const wins = order > 0 || (order === 0 && numericTypesOf(value) < numericTypesOf(best));
-    return wins ? (value === 0 ? 0 : value) : best;
+    if (typeof value === 'number' && !Number.isNaN(value)) {
+      if (best === null) return value + 0;
+      if (typeof best === 'number')
+        return (sign > 0 ? value > best : value < best) ? value + 0 : best;
+    }
+    const order = best === null ? null : compareAlike(value, best);
+    if (order !== null) return sign * order > 0 ? value : best;
+    return beats(value, best, sign) ? (value === 0 ? 0 : value) : best;
   };
   return {
     start: () => null,
@@ -136,7 +133,26 @@ function extreme(get: Getter, sign: 1 | -1): Aggregate {
     merge,
     result: (best) => best,
     isBounded: true,
+    packing: SCALAR_PACKING,
   };
+}
+
+const SURROGATE = /[\ud800-\udfff]/;
+
+/** Compares two strings or two Dates without encoding them. Returns null if `beats` must decide. */
+function compareAlike(value: unknown, best: unknown): number | null {
+  if (typeof value === 'string' && typeof best === 'string')
+    return SURROGATE.test(value) ? null : compareUtf8(value, best);
+  const difference = isDate(value) && isDate(best) ? value.getTime() - best.getTime() : Number.NaN;
+  return Number.isNaN(difference) ? null : difference;
+}
+
+/** Compares values of any types. @throws `LISPING_E_VALUE` if `value` has no order. */
+function beats(value: unknown, best: unknown, sign: 1 | -1): boolean {
+  const key = encodeOrderedValue(value);
+  const order = best === null ? 1 : sign * compareUtf8(key, encodeOrderedValue(best));
+  // Of a number and a bigint that are equal, the number wins, whichever comes first.
+  return order > 0 || (order === 0 && numericTypesOf(value) < numericTypesOf(best));
 }
 
 /** Up to 2n sortable rows, and the last of the first n when they were last sorted. */

@@ -1,94 +1,19 @@
 // The operators that bring the rows of a key together.
-import {
-  decodeOrdered,
-  decodeRow,
-  encodeRow,
-  isPlainObject,
-  numericTypesOf,
-  recordText,
-  rejectArrayUse,
-} from '@lisping/core';
+import { decodeOrdered, decodeRow, encodeRow, recordText, rejectArrayUse } from '@lisping/core';
+import type { Packing } from '@lisping/core';
+import { createToObject } from '@lisping/formats';
 import { first, type Aggregate } from './aggregators.ts';
-import {
-  compareUtf8,
-  describeSelectors,
-  encodeKey,
-  getterOf,
-  rowOf,
-  SEPARATOR,
-  sortable,
-  type Ordering,
-} from './keys.ts';
+import { isObject, ONE_GROUP, type EncodedKey, type Grouping } from './grouping.ts';
+import { canonicalScalar, compareUtf8, rowOf, SEPARATOR, sortable, type Ordering } from './keys.ts';
 import { nodeOf, type Node, type Shuffle } from './node.ts';
 import type { Operator, Push, RowFunction } from './operator.ts';
-import { rowBuilder } from './steps.ts';
-
-/**
- * The key of a `groupBy`. Equal keys have one encoding, though `{ a, b }` equals `{ b, a }` and 1 equals
- * 1n. What the encoding leaves out is the key's `form`, which is shuffled beside each row: the order of
- * its properties and its numeric types. It is usually empty. If the rows of a group disagree, an
- * aggregate takes the smallest form, and `flatMapGroups` that of its first row.
- */
-export interface Grouping {
-  readonly text: string;
-  /** Calls `use` with the encoded key of a row. */
-  readonly keyOf: (row: unknown, use: (key: string, form: string) => void) => void;
-  readonly decode: (key: string, form?: string) => unknown;
-}
-
-/** Starts the encoding of a key that is an object. Its form is its names as JSON, and then its types. */
-const OBJECT = '{';
-
-export function groupingOf(operator: Operator, selectors: readonly unknown[]): Grouping {
-  const text = `by ${describeSelectors(selectors)}`;
-  const getters = selectors.map((selector) => getterOf(operator, selector));
-  if (selectors.length > 0 && selectors.every((selector) => typeof selector === 'string')) {
-    const toKey = rowBuilder(selectors);
-    return {
-      text,
-      keyOf(row, use) {
-        const values = getters.map((get) => get(row));
-        use(encodeKey(operator, values), numericTypesOf(values));
-      },
-      decode: (key, form) => toKey(decodeOrdered(key, form) as unknown[]),
-    };
-  }
-  operator.expect(selectors.length === 1, 'the names of columns, or one function', selectors[1]);
-  return {
-    text,
-    keyOf(row, use) {
-      const key = getters[0]!(row);
-      if (!isObject(key)) return use(encodeKey(operator, key), numericTypesOf(key));
-      const sorted = Object.entries(key).sort(([a], [b]) => compareUtf8(a, b));
-      use(
-        OBJECT + encodeKey(operator, sorted),
-        JSON.stringify(Object.keys(key)) + numericTypesOf(sorted),
-      );
-    },
-    decode(key, form = '') {
-      if (!key.startsWith(OBJECT)) return decodeOrdered(key, form);
-      const namesEnd = form.lastIndexOf(']') + 1;
-      const entries = decodeOrdered(key.slice(1), form.slice(namesEnd)) as [string, unknown][];
-      if (form === '') return Object.fromEntries(entries);
-      const values = new Map(entries);
-      const names = JSON.parse(form.slice(0, namesEnd)) as string[];
-      return Object.fromEntries(names.map((name) => [name, values.get(name)]));
-    },
-  };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && isPlainObject(value);
-}
-
-const ONE_GROUP: Grouping = { text: '', keyOf: (_, use) => use('', ''), decode: () => ({}) };
 
 interface Folding {
   readonly grouping: Grouping;
   readonly aggregates: readonly Aggregate[];
   readonly single?: Shuffle['single'];
   /** Receives a key with the result of each aggregate. */
-  readonly finish: (key: () => unknown, results: unknown[], push: Push) => void;
+  readonly finish: (key: EncodedKey, results: unknown[], push: Push) => void;
 }
 
 /** A row with the form of its key. */
@@ -98,6 +23,27 @@ type Totals = unknown[];
 
 function smaller(a: string | null, b: string | null): string | null {
   return a === null || (b !== null && b < a) ? b : a;
+}
+
+/** Returns undefined unless every aggregate has a packing. Totals whose key has a form are not packed. */
+function packingOf(aggregates: readonly Aggregate[]): Packing<Totals> | undefined {
+  const packings = aggregates.flatMap(({ packing }) => packing ?? []);
+  if (packings.length < aggregates.length) return undefined;
+  return {
+    width: packings.reduce((sum, { width }) => sum + width, 0),
+    pack(totals, numbers, start) {
+      for (let at = 0, to = start; at < packings.length; to += packings[at++]!.width)
+        if (!packings[at]!.pack(totals[at], numbers, to)) return false;
+      return totals[packings.length] === '';
+    },
+    unpack(numbers, start) {
+      const totals: Totals = [];
+      for (let at = 0, from = start; at < packings.length; from += packings[at++]!.width)
+        totals.push(packings[at]!.unpack(numbers, from));
+      totals.push('');
+      return totals;
+    },
+  };
 }
 
 function folded(
@@ -116,13 +62,23 @@ function folded(
         throw operator.invalid('value', error);
       }
     };
-  const start = checked((): Totals => [...aggregates.map((each) => each.start()), null]);
-  const add = checked((totals: Totals, member: Member | undefined): Totals => {
-    if (member === undefined) return totals; // stands for the rows of an empty dataset
-    for (let at = 0; at < length; at++) totals[at] = aggregates[at]!.add(totals[at], member[1]);
-    if (totals[length] !== member[0]) totals[length] = smaller(formOf(totals), member[0]);
+  const start = checked((): Totals => {
+    const totals: Totals = [];
+    for (const each of aggregates) totals.push(each.start());
+    totals.push(null);
     return totals;
   });
+  // This runs for every row, so it does without `checked`.
+  const add = (totals: Totals, member: Member | undefined): Totals => {
+    if (member === undefined) return totals; // stands for the rows of an empty dataset
+    try {
+      for (let at = 0; at < length; at++) totals[at] = aggregates[at]!.add(totals[at], member[1]);
+    } catch (error) {
+      throw operator.invalid('value', error);
+    }
+    if (totals[length] !== member[0]) totals[length] = smaller(formOf(totals), member[0]);
+    return totals;
+  };
   const merge = checked((left: Totals, right: Totals): Totals => {
     for (let at = 0; at < length; at++) left[at] = aggregates[at]!.merge(left[at], right[at]);
     left[length] = smaller(formOf(left), formOf(right));
@@ -136,15 +92,24 @@ function folded(
     inputs: [
       {
         node: parent,
-        open: (emit) => (row) => grouping.keyOf(row, (key, form) => emit(key, [form, row])),
+        open: (emit) => (row) => {
+          const { key, form } = grouping.keyOf(row);
+          emit(key, [form, row]);
+        },
       },
     ],
-    fold: { start, add, merge, isBounded: aggregates.every(({ isBounded }) => isBounded) },
+    fold: {
+      start,
+      add,
+      merge,
+      isBounded: aggregates.every(({ isBounded }) => isBounded),
+      packing: packingOf(aggregates),
+    },
     ...(single && { single }),
     open: (push) => (key, values: Iterable<Totals>) => {
       let merged: Totals | undefined;
       for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
-      finish(() => grouping.decode(key, formOf(merged!) ?? undefined), resultsOf(merged!), push);
+      finish({ key, form: formOf(merged!) ?? '' }, resultsOf(merged!), push);
     },
     showKey: (key) => recordText(grouping.decode(key)),
   };
@@ -158,27 +123,41 @@ export function aggregate(
   grouping: Grouping | null,
   columns: Readonly<Record<string, Aggregate>>,
 ): Node<Shuffle> {
-  const names = Object.keys(columns);
-  const toRow = rowBuilder(names);
   const aggregates = Object.values(columns);
+  const toRow = resultBuilder(operator, grouping ?? ONE_GROUP, Object.keys(columns));
   const node = folded(operator, parent, {
     grouping: grouping ?? ONE_GROUP,
     aggregates,
     single: grouping === null ? 'always' : undefined,
-    finish(decode, results, push) {
-      const key = decode();
-      const row = isObject(key) ? key : { key };
-      const taken = names.find((name) => Object.hasOwn(row, name));
-      if (taken !== undefined)
-        throw operator.error(
-          'LISPING_E_JOB_SHAPE',
-          `The aggregate "${taken}" has the name of a column of the key`,
-          'Rename the aggregate.',
-        );
-      operator.pass({ ...row, ...toRow(results) }, push);
-    },
+    finish: (key, results, push) => operator.pass(toRow(key, results), push),
   });
   return { ...node, wantsOrder: aggregates.some((each) => each.wantsOrder) };
+}
+
+/** Returns the function that makes a row of a group's key and the results of its aggregates. */
+function resultBuilder(
+  operator: Operator,
+  { columns, decode }: Grouping,
+  names: readonly string[],
+): (key: EncodedKey, results: readonly unknown[]) => object {
+  if (columns?.every((column) => !names.includes(column)) === true) {
+    const toRow = createToObject([...columns, ...names]);
+    return ({ key, form }, results) => {
+      const values = decodeOrdered(key, form) as unknown[];
+      for (const result of results) values.push(result);
+      return toRow(values);
+    };
+  }
+  const toResults = createToObject(names);
+  return ({ key, form }, results) => {
+    const decoded = decode(key, form);
+    const row = isObject(decoded) ? decoded : { key: decoded };
+    const taken = names.find((name) => Object.hasOwn(row, name));
+    // Without `__proto__`, Node 20 would give each of these objects its own hidden class.
+    if (taken === undefined) return { __proto__: Object.prototype, ...row, ...toResults(results) };
+    const message = `The aggregate "${taken}" has the name of a column of the key`;
+    throw operator.error('LISPING_E_JOB_SHAPE', message, 'Rename the aggregate.');
+  };
 }
 
 /** Gives the first `n` rows, in order. Each map task keeps only those. */
@@ -208,7 +187,7 @@ export function distinct(operator: Operator, parent: Node): Node {
   return folded(operator, parent, {
     grouping: {
       text: '',
-      keyOf: (row, use) => use(encodeRow(canonical(row)), ''),
+      keyOf: (row) => ({ key: encodeRow(canonical(row)), form: '' }),
       decode: decodeRow,
     },
     aggregates: [smallest],
@@ -226,13 +205,6 @@ function canonical(row: unknown): unknown {
   );
 }
 
-/** -0 becomes 0, and a bigint becomes the number that equals it, if there is one. */
-function canonicalScalar(value: unknown): unknown {
-  if (typeof value !== 'bigint') return value === 0 ? 0 : value;
-  const nearest = Number(value);
-  return Number.isFinite(nearest) && BigInt(nearest) === value ? nearest : value;
-}
-
 export function flatMapGroups(
   operator: Operator,
   parent: Node,
@@ -246,10 +218,10 @@ export function flatMapGroups(
     inputs: [
       {
         node: parent,
-        open: (emit) => (row) =>
-          grouping.keyOf(row, (key, form) =>
-            emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + form),
-          ),
+        open: (emit) => (row) => {
+          const { key, form } = grouping.keyOf(row);
+          emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + form);
+        },
       },
     ],
     sortsValues: true,

@@ -10,7 +10,14 @@ import {
   recordText,
 } from '@lisping/core';
 import { JoinKeyTypes, type Side } from './join-key-types.ts';
-import { describeSelectors, encodeKey, getterOf, hashOf, type Getter } from './keys.ts';
+import {
+  canonicalScalar,
+  describeSelectors,
+  encodeKey,
+  getterOf,
+  hashOf,
+  type Getter,
+} from './keys.ts';
 import { nodeOf, type Node, type Shuffle, type Step, type Task } from './node.ts';
 import { show, type Operator, type Push } from './operator.ts';
 
@@ -58,6 +65,14 @@ function keyGetter(operator: Operator, { key, otherKey }: Join, side: Side): Get
 function encodeJoinKey(operator: Operator, key: unknown): string | null {
   const encoded = encodeKey(operator, key);
   return hasNull(key) ? null : encoded;
+}
+
+type LookupKey = string | number | null;
+
+/** The key of a broadcast table. A number needs no encoding there, and a bigint must find its equal. */
+function lookupKey(operator: Operator, key: unknown): LookupKey {
+  const value = canonicalScalar(key);
+  return typeof value === 'number' && !Number.isNaN(value) ? value : encodeJoinKey(operator, key);
 }
 
 function hasNull(key: unknown): boolean {
@@ -159,12 +174,12 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
   const open: Step['open'] = (push, task) => {
     const { sideRows, memoryBytes } = task;
     const types = keyTypesOf(join);
-    const table = new Map<string | null, unknown[]>();
+    const table = new Map<LookupKey, unknown[]>();
     let [count, bytes] = [0, 0];
     for (const text of sideRows()) {
       const row = decodeRow(text);
       const key = otherKeyOf(row);
-      const encoded = encodeJoinKey(operator, key);
+      const encoded = lookupKey(operator, key);
       const matches = table.get(encoded);
       count++;
       if (encoded === null || (matches !== undefined && usesOnlyKeys(join))) continue;
@@ -188,7 +203,7 @@ export function broadcastJoin(operator: Operator, join: Join): Node {
     }
     return (row) => {
       const key = keyOf(row);
-      const encoded = encodeJoinKey(operator, key);
+      const encoded = lookupKey(operator, key);
       if (encoded !== null && types.add('left', key)) warnOfMismatch(operator, types, task);
       match(join, row, table.get(encoded) ?? NO_ROWS, push);
     };

@@ -7,6 +7,7 @@ import {
   encodeRow,
 } from '@lisping/core';
 import { InvalidValueError, isPlainObject, ORDERED_END } from '@lisping/core';
+import { specialize } from '@lisping/formats';
 import type { Descending, Key } from '../api/key-types.ts';
 import type { Operator, RowFunction } from './operator.ts';
 
@@ -32,12 +33,10 @@ function isDescending(value: unknown): value is Descending<unknown> {
 
 /** `selector` is the name of a column, or a function of the row. */
 export function getterOf(operator: Operator, selector: unknown): Getter {
-  if (typeof selector === 'function') return (row) => operator.call(selector as RowFunction, row);
+  if (typeof selector === 'function') return operator.bind(selector as RowFunction);
   operator.expect(typeof selector === 'string', 'the name of a column or a function', selector);
   const name = selector as string;
-  return (row) => {
-    const value = (row as Record<string, unknown> | null)?.[name];
-    if (value !== undefined && typeof value !== 'function' && typeof row === 'object') return value;
+  const fail: Getter = (row) => {
     const isObject = typeof row === 'object' && row !== null && isPlainObject(row);
     const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object with ${Object.keys(row).join(', ') || 'no columns'}` : describeValue(row)}`;
     throw operator.error(
@@ -48,6 +47,12 @@ export function getterOf(operator: Operator, selector: unknown): Getter {
         : 'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
     );
   };
+  const createGetter = specialize(name, (column: string, otherwise: Getter): Getter => (row) => {
+    if (typeof row !== 'object' || row === null) return otherwise(row);
+    const value = (row as Record<string, unknown>)[column];
+    return value === undefined || typeof value === 'function' ? otherwise(row) : value;
+  });
+  return createGetter(name, fail);
 }
 
 /** Describes columns and functions for `lisping explain`. */
@@ -65,6 +70,13 @@ export function encodeKey(operator: Operator, key: unknown): string {
   } catch (error) {
     throw operator.invalid('key', error);
   }
+}
+
+/** -0 becomes 0, and a bigint becomes the number that equals it, if there is one. */
+export function canonicalScalar(value: unknown): unknown {
+  if (typeof value !== 'bigint') return value === 0 ? 0 : value;
+  const nearest = Number(value);
+  return Number.isFinite(nearest) && BigInt(nearest) === value ? nearest : value;
 }
 
 /** The order of a `sortBy`. */

@@ -1,5 +1,5 @@
 // The logical plan. A dataset is a node that refers to those it is computed from.
-import type { Context, FoldDefinition, InputFormat } from '@lisping/core';
+import type { Context, FoldDefinition, InputFormat, Packing } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { Ordering } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
@@ -60,6 +60,8 @@ export interface GroupSort {
 interface Accumulation extends FoldDefinition<unknown> {
   /** The accumulator neither grows with the rows nor keeps one. */
   readonly isBounded: boolean;
+  /** Present if the accumulator usually consists of numbers. */
+  readonly packing: Packing | undefined;
 }
 
 /** The `current` of a loop. */

@@ -15,10 +15,12 @@ import {
   withSite,
   type ErrorCode,
 } from '@lisping/core';
+import { specialize } from '@lisping/formats';
 import type { RowContext } from '../api/types.ts';
 
 /** A function of the user's, whose arguments are not known here. */
 export type RowFunction = (row: never, context: never) => unknown;
+export type Call = (row: unknown, context?: RowContext) => unknown;
 export type Push = (row: unknown) => void;
 
 const SHOWN_LENGTH = 200;
@@ -87,6 +89,31 @@ export class Operator {
     );
   }
 
+  /** Returns `call` for one function, as code into which V8 can inline that function. */
+  bind(f: RowFunction): Call {
+    const createCall = specialize(
+      String(f),
+      (operator: Operator, own: RowFunction): Call =>
+        (row, context) => {
+          if (operator.isAudited) return operator.call(own, row, context);
+          let result: unknown;
+          try {
+            result = own(row as never, context as never);
+          } catch (cause) {
+            throw operator.threw(cause, row);
+          }
+          if (typeof result === 'object') operator.rejectPromise(result);
+          return result;
+        },
+    );
+    return createCall(this, f);
+  }
+
+  rejectPromise(result: object | null): void {
+    if (typeof (result as PromiseLike<unknown> | null)?.then === 'function')
+      throw this.#asyncError('a Promise');
+  }
+
   /** Calls a function of the user's that must be pure. */
   call(f: RowFunction, row: unknown, context?: RowContext): unknown {
     const result = this.callOnce(f, row, context);
@@ -107,12 +134,7 @@ export class Operator {
     } catch (cause) {
       throw this.threw(cause, row);
     }
-    if (
-      typeof result === 'object' &&
-      result !== null &&
-      typeof (result as PromiseLike<unknown>).then === 'function'
-    )
-      throw this.#asyncError('a Promise');
+    if (typeof result === 'object') this.rejectPromise(result);
     if (before && before.snapshot !== snapshotOf(row))
       throw this.error(
         'LISPING_E_ROW_MODIFIED',

@@ -1,7 +1,8 @@
 // The operators that look at one row at a time.
+import { createToObject, specialize } from '@lisping/formats';
 import { getterOf } from './keys.ts';
 import { nodeOf, type Node, type Step } from './node.ts';
-import type { Operator, RowFunction } from './operator.ts';
+import type { Call, Operator, RowFunction } from './operator.ts';
 
 export function stepOf(
   operator: Operator,
@@ -13,12 +14,13 @@ export function stepOf(
 }
 
 export function map(operator: Operator, parent: Node, f: RowFunction): Node {
+  const call = operator.bind(f);
   return stepOf(
     operator,
     parent,
     (push, { context }) =>
       (row) =>
-        operator.pass(operator.call(f, row, context), push),
+        operator.pass(call(row, context), push),
   );
 }
 
@@ -33,9 +35,15 @@ export function flatMap(operator: Operator, parent: Node, f: RowFunction): Node 
 }
 
 export function filter(operator: Operator, parent: Node, f: RowFunction): Node {
-  return stepOf(operator, parent, (push, { context }) => (row) => {
-    if (operator.call(f, row, context)) push(row);
-  });
+  const createOpen = specialize(
+    String(f),
+    (test: Call): Step['open'] =>
+      (push, { context }) =>
+      (row) => {
+        if (test(row, context)) push(row);
+      },
+  );
+  return stepOf(operator, parent, createOpen(operator.bind(f)));
 }
 
 export function select(operator: Operator, parent: Node, columns: readonly string[]): Node {
@@ -48,24 +56,11 @@ export function select(operator: Operator, parent: Node, columns: readonly strin
     return nodeOf(parent.operator, read, `${parent.name} (${columns.join(', ')})`);
   }
   const getters = columns.map((column) => getterOf(operator, column));
-  const toRow = rowBuilder(columns);
+  const toRow = createToObject(columns);
   return stepOf(
     operator,
     parent,
     (push) => (row) => push(toRow(getters.map((get) => get(row)))),
     columns.join(', '),
   );
-}
-
-/** Returns a function that names values. */
-export function rowBuilder(
-  names: readonly string[],
-): (values: readonly unknown[]) => Record<string, unknown> {
-  // Copying a blank row is faster than adding properties, and is safe for `__proto__`.
-  const blank: Record<string, unknown> = Object.fromEntries(names.map((name) => [name, null]));
-  return (values) => {
-    const row = { ...blank };
-    for (let at = 0; at < names.length; at++) row[names[at]!] = values[at];
-    return row;
-  };
 }

@@ -5,9 +5,12 @@ import {
   decodeRow,
   encodeRow,
   graph,
+  packedCodec,
   shorten,
   stringCodec,
   text,
+  type Codec,
+  type Packing,
   withOverrides,
 } from '@lisping/core';
 import type { Context, InputFormat, MapContext, Mapper, OperatorRef, Origin } from '@lisping/core';
@@ -100,13 +103,6 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       taskOf(context, compilation, { operator: shuffle!.operator }),
     ),
   );
-  const encode = (totals: unknown): string => {
-    try {
-      return encodeRow(totals);
-    } catch (error) {
-      throw shuffle!.operator.invalid('value', error);
-    }
-  };
   const refOf = ({ node, side }: { node: Node; side?: Pass | null | undefined }): OperatorRef => ({
     text: node.text,
     site: node.operator.site,
@@ -118,7 +114,12 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
     ...inputs[0]!.mapper,
     name: shorten(name.replaceAll(/\p{Cc}|\p{Surrogate}/gu, ' '), NAME_LENGTH_MAX),
     combine: shuffle?.fold
-      ? { kind: 'fold', fold: shuffle.fold, isBounded: shuffle.fold.isBounded }
+      ? {
+          kind: 'fold',
+          fold: shuffle.fold,
+          isBounded: shuffle.fold.isBounded,
+          packing: shuffle.fold.packing,
+        }
       : { kind: 'none' },
     reduce:
       shuffle &&
@@ -130,7 +131,7 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
       shuffle &&
       ((key, parts) => ranges?.partOf(key as string, parts) ?? hashPartOf(key as string, parts)),
     key: text(),
-    value: shuffle?.fold ? stringCodec('row', encode, decodeRow) : text(),
+    value: shuffle?.fold ? accumulatorCodec(shuffle.operator, shuffle.fold.packing) : text(),
     sortValues: shuffle?.sortsValues === true,
     output: archivedIfBinary(output?.format ?? ENCODED_ROWS),
     reduces: shuffle === null ? 0 : shuffle.single ? 1 : null,
@@ -165,6 +166,18 @@ function definitionOf(pass: Pass, compilation: Compilation, isSample: boolean): 
 /** Hadoop's hash would send all keys with the same last character to one of 31 partitions. */
 function hashPartOf(key: string, parts: number): number {
   return key === '' ? 0 : hashOf(key) % parts;
+}
+
+function accumulatorCodec(operator: Operator, packing: Packing | undefined): Codec<unknown> {
+  const encode = (totals: unknown): string => {
+    try {
+      return encodeRow(totals);
+    } catch (error) {
+      throw operator.invalid('value', error);
+    }
+  };
+  const asRows = stringCodec('row', encode, decodeRow);
+  return packing === undefined ? asRows : packedCodec(packing, asRows);
 }
 
 function operatorsOf({ source, steps }: Branch): { readonly node: Node }[] {

@@ -1,42 +1,29 @@
 // In-mapper combining: a table from key to fold accumulator. This is the inner loop of a word count.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { codecName } from '../../codec/wire.ts';
-import { builtInFoldName, type FoldDefinition } from '../../fold/fold.ts';
+import { builtInFoldName } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import { keyText } from '../position.ts';
+import { BoundedTable } from './bounded-table.ts';
 import { estimateBytes, cloneValue } from './clone-value.ts';
-import type { CollectorContext } from './collector.ts';
 import { FoldGuard } from './fold-guard.ts';
+import { foldError, KEY_BYTES, KEYS_MAX } from './fold-table-base.ts';
+import type { AnyFold, FoldTable, TaskState } from './fold-table-base.ts';
 import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
 
-const KEY_BYTES = 160; // estimated overhead per key
-const KEYS_MAX = 2 ** 23; // a V8 Map holds at most 2^24 entries
 const BATCH = 128;
 
-type AnyFold = FoldDefinition<unknown, unknown>;
-type TaskState = Pick<CollectorContext, 'failures' | 'position'>;
-
-/** The accumulators of one map task. */
-export interface FoldTable {
-  /** Folds a value into its key's accumulator. */
-  add(key: unknown, value: unknown): void;
-  /** Like `add`, for a key given as a byte range. Requires `encoder.takesRanges`. */
-  addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void;
-  /** Returns whether the table must be drained, given a limit for its memory. */
-  isFull(bytes: number): boolean;
-  /** Writes one pair per key, and empties the table. */
-  drain(pairs: EncodedPairs): void;
-}
-
-/** Creates the table for a job's fold. Both kinds give the same pairs and errors. */
+/** Creates the table for a job's fold. All kinds give the same pairs and errors. */
 export function createFoldTable(
   job: AnyJob,
   fold: AnyFold,
   encoder: PairEncoder,
   task: TaskState,
 ): FoldTable {
+  if (job.combine.kind === 'fold' && job.combine.isBounded === true)
+    return new BoundedTable(job, fold, encoder, task, job.combine.packing);
   const name = builtInFoldName(fold);
   const isNumeric =
     (name === 'sum' || name === 'min' || name === 'max') &&
@@ -167,7 +154,6 @@ const NEW_KEY = -1;
 /** The table for any fold. Keys are numbered in order of first appearance. */
 class AccumulatorTable implements FoldTable {
   readonly #job: AnyJob;
-  readonly #isBounded: boolean;
   readonly #fold: AnyFold;
   readonly #encoder: PairEncoder;
   readonly #task: TaskState;
@@ -187,7 +173,6 @@ class AccumulatorTable implements FoldTable {
 
   constructor(job: AnyJob, fold: AnyFold, encoder: PairEncoder, task: TaskState) {
     this.#job = job;
-    this.#isBounded = job.combine.kind === 'fold' && job.combine.isBounded === true;
     this.#guard = builtInFoldName(fold) === null ? new FoldGuard(job, fold) : null;
     this.#fold = fold;
     this.#encoder = encoder;
@@ -199,8 +184,7 @@ class AccumulatorTable implements FoldTable {
     let known = NEW_KEY;
     if (!this.#hasTextKeys) known = isPrimitive(key) ? (this.#primitives.get(key) ?? known) : known;
     else if (typeof key === 'string' && this.#shortKey.setText(0, key)) known = this.#findShort();
-    if (this.#isBounded) this.#addBounded(key, known, value);
-    else this.#addTo(known === NEW_KEY ? this.#numberOf(key) : known, value);
+    this.#addTo(known === NEW_KEY ? this.#numberOf(key) : known, value);
   }
 
   addRange(bytes: Uint8Array, start: number, end: number, value: unknown): void {
@@ -248,18 +232,6 @@ class AccumulatorTable implements FoldTable {
     return this.#keys.values[index]! | 0;
   }
 
-  /** Neither copies nor measures the value. An accumulator is measured after its first one. */
-  #addBounded(key: unknown, known: number, value: unknown): void {
-    const { length } = this.#accumulators;
-    const number = known === NEW_KEY ? this.#numberOf(key) : known;
-    try {
-      this.#accumulators[number] = this.#fold.add(this.#accumulators[number], value);
-    } catch (cause) {
-      throw foldError(this.#task, cause);
-    }
-    if (number === length) this.#valueBytes += estimateBytes(this.#accumulators[number]);
-  }
-
   #addTo(number: number, value: unknown): void {
     const before = this.#accumulators[number];
     // Normalize -0, as encoding the value would.
@@ -295,10 +267,6 @@ class AccumulatorTable implements FoldTable {
     if (!this.#hasTextKeys && isPrimitive(key)) this.#primitives.set(cloneValue(key), number);
     return (keys.values[index] = number);
   }
-}
-
-function foldError({ failures }: TaskState, cause: unknown): Error {
-  return failures.rejectedOrThrew('value', 'LISPING_E_COMBINE_THREW', 'combine', cause);
 }
 
 /** Objects skip the Map lookup, which would be slow and could only match by identity. */
