@@ -1,0 +1,112 @@
+// Compares the shortcuts of aggregates with the plain computation. `FC_RUNS=100000` runs more cases.
+import { decodeOrdered, encodeOrdered, encodeOrderedValue, exactSum } from '@lisping/core';
+import { packedCodec, stringCodec } from '@lisping/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fromRows } from '../src/index.ts';
+import { groupingOf } from '../src/operators/grouping.ts';
+import { Operator } from '../src/operators/operator.ts';
+import { addToSum, emptySum, mergeSums, roundSum, SUM_PACKING } from '../src/operators/sum.ts';
+import type { Sum } from '../src/operators/sum.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const numRuns = Number(process.env['FC_RUNS'] ?? 300);
+
+const finite = fc.oneof(
+  fc.double({ noNaN: true, noDefaultInfinity: true }),
+  fc.integer().map((cents) => cents / 100),
+  fc.maxSafeInteger(),
+  fc.constantFrom(1e300, -1e300, Number.MAX_VALUE, -Number.MAX_VALUE, 5e-324, -0, 31, 32),
+);
+
+function outcomeOf(compute: () => unknown): unknown {
+  try {
+    return compute();
+  } catch (error) {
+    return String(error);
+  }
+}
+
+test('a sum equals exactSum, however it is divided and shuffled', () => {
+  const json = stringCodec('row', JSON.stringify, (text): unknown => JSON.parse(text));
+  const codec = packedCodec(SUM_PACKING, json);
+  const shuffled = (sum: Sum): Sum => codec.decode(Buffer.from(codec.encode(sum))) as Sum;
+  const property = fc.property(fc.array(fc.array(finite)), (tasks) => {
+    const sums = tasks.map((values) => shuffled(values.reduce<Sum>(addToSum, emptySum())));
+    const total = sums.reduce(mergeSums, emptySum());
+    expect(total[0]).toBe(tasks.flat().length);
+    expect(outcomeOf(() => roundSum(total))).toBe(outcomeOf(() => exactSum(tasks.flat())));
+  });
+  fc.assert(property, { numRuns });
+});
+
+test('numeric keys have the plain encoding, and decode to themselves', () => {
+  const number = fc.oneof(finite, fc.nat(), fc.constantFrom(Infinity, -Infinity));
+  const property = fc.property(fc.oneof(number, fc.array(number)), (key) => {
+    // oxlint-disable-next-line no-control-regex
+    expect(encodeOrdered(key)).toBe(encodeOrderedValue(key).replace(/\x10+$/, ''));
+    const expected = Array.isArray(key) ? key.map((each) => each + 0) : key + 0;
+    expect(decodeOrdered(encodeOrdered(key))).toEqual(expected);
+  });
+  fc.assert(property, { numRuns });
+});
+
+test('a cached key equals one that is encoded afresh', () => {
+  const scalar = fc.constantFrom<unknown>(
+    0,
+    -0,
+    1,
+    1n,
+    '1',
+    'a',
+    null,
+    true,
+    new Date(1),
+    Number.NaN,
+  );
+  const part = fc.oneof(
+    scalar,
+    fc.array(fc.oneof(scalar, fc.array(scalar, { maxLength: 1 })), { maxLength: 2 }),
+  );
+  const key = fc.oneof(part, fc.dictionary(fc.constantFrom('a', '1', 'b'), part, { maxKeys: 2 }));
+  const operator = new Operator('groupBy');
+  const rows = fc.array(fc.record({ a: key, b: part }), { minLength: 10 });
+  const selectors = fc.constantFrom<unknown[]>(['a', 'b'], [({ a }: { a: unknown }) => a]);
+  const property = fc.property(selectors, rows, (by, all) => {
+    const cached = groupingOf(operator, by);
+    for (const row of [...all, ...all]) {
+      const expected = outcomeOf(() => groupingOf(operator, by).keyOf(row));
+      expect(outcomeOf(() => cached.keyOf(row))).toEqual(expected);
+    }
+  });
+  fc.assert(property, { numRuns });
+});
+
+// A map task packs accumulators only beyond 8,192 groups. Each group is one case.
+test.each([6e6, 1e9])('many groups that recur are exact within %d bytes', async (memoryBytes) => {
+  const moderate = finite.filter((value) => Math.abs(value) < 1e305);
+  const values = fc.array(fc.option(moderate, { freq: 3 }), { minLength: 3, maxLength: 3 });
+  const seed = Math.floor(Math.random() * 2 ** 31);
+  const groups = fc.sample(values, { seed, numRuns: Math.max(10_000, numRuns) });
+  const rows = [0, 1, 2].flatMap((at) => groups.map((group, k) => ({ k, v: group[at] ?? null })));
+  const totals = fromRows([rows])
+    .flatMap((all) => all)
+    .groupBy('k')
+    .aggregate((a) => ({
+      sum: a.sum('v'),
+      min: a.min('v'),
+      // A string cannot be packed, so a group may leave the packed table later.
+      text: a.max(({ v }) => (v === 31 || v === 32 ? String(v) : null)),
+      n: a.count(),
+    }));
+  const expected = groups.map((group, k) => {
+    const numbers = group.filter((v) => v !== null);
+    const min = numbers.length === 0 ? null : Math.min(...numbers);
+    const text = [32, 31].find((v) => numbers.includes(v))?.toString() ?? null;
+    return JSON.stringify({ k, sum: exactSum(numbers), min, text, n: 3 });
+  });
+  const { parts } = await runInMemory(totals, {}, { memoryBytes, reduces: 1 });
+  const actual = parts['part-00000']?.split('\n') ?? [];
+  const wrong = expected.find((line, at) => line !== actual[at]);
+  expect([wrong, actual.length], `seed ${seed}`).toEqual([undefined, groups.length + 1]);
+});
