@@ -70,35 +70,37 @@ export async function commitPart(
       .filter(Boolean)
       .join('/');
   if (writesArchives) {
-    const committed: Part[] = [];
     const archived = await runReading(files, file, listArchive(file.size));
-    for (const { directory: inner, suffix, records, ...range } of archived) {
-      // A binary format compresses its own blocks.
-      const how = suffix === '' ? options : { ...options, compress: undefined };
-      committed.push(await copy(file, range, { name: nameIn(inner, suffix), records }, how));
-    }
-    return committed;
+    return await inParallel(
+      CONCURRENCY,
+      archived,
+      ({ directory: inner, suffix, records, ranges }) => {
+        // A binary format compresses its own blocks.
+        const how = suffix === '' ? options : { ...options, compress: undefined };
+        return copy(file, ranges, { name: nameIn(inner, suffix), records }, how);
+      },
+    );
   }
   assert(summary !== undefined, 'the engine has described the part');
-  const [name, range] = [nameIn(''), { start: 0, length: file.size }];
+  const [name, ranges] = [nameIn(''), [{ start: 0, length: file.size }]];
   if (compress !== undefined)
-    return [await copy(file, range, { name, records: summary.records }, options)];
+    return [await copy(file, ranges, { name, records: summary.records }, options)];
   await committer.commitTask([
-    { name, location: file.location, content: () => chunksOf(file, range, options) },
+    { name, location: file.location, content: () => chunksOf(file, ranges, options) },
   ]);
   return [{ name, bytes: file.size, records: summary.records, sha256: summary.sha256 }];
 }
 
 async function copy(
   file: FileRef,
-  range: ByteRange,
+  ranges: readonly ByteRange[],
   { name, records }: Pick<Part, 'name' | 'records'>,
   options: CommitOptions,
 ): Promise<Part> {
   let [hash, bytes] = [createHash('sha256'), 0];
   const content = async function* (): AsyncGenerator<Uint8Array, void> {
     [hash, bytes] = [createHash('sha256'), 0];
-    const plain = chunksOf(file, range, options);
+    const plain = chunksOf(file, ranges, options);
     // An error of the source destroys the last stream, whose iteration then throws it.
     const stored: AsyncIterable<Uint8Array> =
       options.compress === undefined
@@ -116,11 +118,13 @@ async function copy(
 
 async function* chunksOf(
   file: FileRef,
-  range: ByteRange,
+  ranges: readonly ByteRange[],
   { files, signal }: CommitOptions,
 ): AsyncGenerator<Uint8Array, void> {
-  for await (const chunk of files.read(file, range)) {
-    signal?.throwIfAborted();
-    yield chunk;
+  for (const range of ranges) {
+    for await (const chunk of files.read(file, range)) {
+      signal?.throwIfAborted();
+      yield chunk;
+    }
   }
 }

@@ -114,7 +114,10 @@ export async function planPass(
     ? Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)))
     : 1;
   const waves = Math.ceil(bytes / tasks / BLOCK_BYTES_DEFAULT);
-  const splitBytes = request.splitBytes ?? (tasks > 1 ? Math.ceil(bytes / tasks / waves) : null);
+  const sizedSplitBytes = tasks > 1 ? Math.ceil(bytes / tasks / waves) : null;
+  // The files of a dataset's output must not depend on the block size of its input.
+  const fixedSplitBytes = dataset !== undefined && !isElastic ? BLOCK_BYTES_DEFAULT : null;
+  const splitBytes = request.splitBytes ?? fixedSplitBytes ?? sizedSplitBytes;
   const scans = isElastic && parallelism > 1 && splitBytes !== null;
   const howOf = ({ input, location }: (typeof files)[number]): InputOutline['splitting'] => {
     const { splitting } = outline.inputs[input]!;

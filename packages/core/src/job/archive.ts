@@ -1,13 +1,14 @@
 // Lets a task write several files. Its part is then an archive, so that every engine still stores,
 // verifies and commits one stream of bytes per task (ADR 47):
 //
-//   the content of each file, in order
-//   the index: `[directory, suffix, bytes, records]` for each file, as JSON
+//   pieces of the files, in any order among the files
+//   the index: `[directory, suffix, bytes, records]` for each piece, as JSON
 //   the length of the index in bytes, as 10 digits
 //
 // A task without output writes an empty part.
+import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import { encodeUtf8, utf8Length } from '../bytes/utf8-encode.ts';
+import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';
 import type { ByteRange, Reading } from '../input/format.ts';
@@ -17,48 +18,118 @@ const FOOTER_BYTES = 10;
 
 type Entry = [directory: string, suffix: string, bytes: number, records: number];
 
+/** A file's output becomes a piece at this size. */
+const PIECE_BYTES = 256 * 1024;
+/**
+ * Limits what the files of a task hold in memory together. It does not follow the task's memory budget,
+ * because it decides where row groups end.
+ */
+const HELD_BYTES_MAX = 64 * 1024 * 1024;
+const NO_BYTES = new Uint8Array(0);
+
 /**
  * Writes each pair to a file in the subdirectory that `directoryOf` returns, such as `day=1/shop=a`.
- * A task has one file open at a time, so it must emit the pairs of a directory consecutively.
+ * A task has one file in each directory, and may emit their pairs in any order.
  */
 export function inDirectories(
   format: OutputFormat,
   directoryOf: (key: unknown, value: unknown) => string,
 ): OutputFormat {
-  const suffix = format.binary?.suffix ?? '';
   const openOutput = (): PartFormatter => {
-    const entries = new Map<string, Entry>();
-    let file: { readonly entry: Entry; readonly formatter: PartFormatter } | undefined;
-    const add = (piece: Piece): Piece => {
-      if (file) file.entry[2] += typeof piece === 'string' ? utf8Length(piece) : piece.length;
-      return piece;
-    };
-    const close = (): Piece => add(file?.formatter.footer?.() ?? '');
+    const archive = new ArchiveWriter(format);
     return {
       header: '',
-      format(key, value) {
-        const directory = directoryOf(key, value);
-        let before: Piece = '';
-        if (file?.entry[0] !== directory) {
-          if (!isInside(directory)) throw directoryError(directory, 'is not a relative path');
-          if (entries.has(directory)) throw directoryError(directory, 'was already completed');
-          const footer = close();
-          file = { entry: [directory, suffix, 0, 0], formatter: format.openOutput() };
-          entries.set(directory, file.entry);
-          before = concatenate(footer, add(file.formatter.header));
-        }
-        const record = add(file.formatter.format(key, value));
-        file.entry[3]++;
-        return concatenate(before, record);
-      },
-      footer() {
-        const footer = close();
-        const index = JSON.stringify([...entries.values()]);
-        return concatenate(footer, index + String(utf8Length(index)).padStart(FOOTER_BYTES, '0'));
-      },
+      format: (key, value) => archive.write(directoryOf(key, value), key, value),
+      footer: () => archive.finish(),
     };
   };
   return { archived: format, openOutput };
+}
+
+interface OpenFile {
+  readonly directory: string;
+  readonly formatter: PartFormatter;
+  /** The output since its last piece, and the number of records. */
+  pending: ByteWriter;
+  records: number;
+}
+
+/** Its methods return the next bytes of the archive. */
+class ArchiveWriter {
+  readonly #format: OutputFormat;
+  readonly #files = new Map<string, OpenFile>();
+  readonly #index: Entry[] = [];
+  #heldBytes = 0;
+
+  constructor(format: OutputFormat) {
+    this.#format = format;
+  }
+
+  write(directory: string, key: unknown, value: unknown): Uint8Array {
+    const file = this.#files.get(directory) ?? this.#open(directory);
+    const before = heldBytes(file);
+    append(file.pending, file.formatter.format(key, value));
+    file.records++;
+    this.#heldBytes += heldBytes(file) - before;
+    if (this.#heldBytes > HELD_BYTES_MAX) return this.#flushLargest();
+    if (file.pending.length < PIECE_BYTES) return NO_BYTES;
+    this.#heldBytes -= file.pending.length;
+    return this.#takePiece(file);
+  }
+
+  finish(): Uint8Array {
+    const out = new ByteWriter();
+    for (const file of this.#files.values()) {
+      append(file.pending, file.formatter.footer?.() ?? '');
+      out.writeBytes(this.#takePiece(file));
+      this.#files.delete(file.directory);
+    }
+    const index = JSON.stringify(this.#index);
+    writeUtf8(out, index + String(utf8Length(index)).padStart(FOOTER_BYTES, '0'));
+    return out.bytes.subarray(0, out.length);
+  }
+
+  #open(directory: string): OpenFile {
+    if (!isInside(directory)) {
+      const message = `The output directory ${JSON.stringify(directory)} is not a relative path`;
+      throw new LispingError('LISPING_E_VALUE', message);
+    }
+    const formatter = this.#format.openOutput();
+    const file = { directory, formatter, pending: new ByteWriter(), records: 0 };
+    append(file.pending, formatter.header);
+    this.#files.set(directory, file);
+    this.#heldBytes += heldBytes(file);
+    return file;
+  }
+
+  /** Empties the files that hold most, until half of the limit is free. */
+  #flushLargest(): Uint8Array {
+    const out = new ByteWriter();
+    for (const file of [...this.#files.values()].sort((a, b) => heldBytes(b) - heldBytes(a))) {
+      if (this.#heldBytes <= HELD_BYTES_MAX / 2) break;
+      this.#heldBytes -= heldBytes(file);
+      append(file.pending, file.formatter.buffer?.flush() ?? '');
+      out.writeBytes(this.#takePiece(file));
+    }
+    return out.bytes.subarray(0, out.length);
+  }
+
+  #takePiece(file: OpenFile): Uint8Array {
+    const { directory, pending, records } = file;
+    this.#index.push([directory, this.#format.binary?.suffix ?? '', pending.length, records]);
+    file.pending = new ByteWriter();
+    file.records = 0;
+    return pending.bytes.subarray(0, pending.length);
+  }
+}
+
+function heldBytes({ pending, formatter }: OpenFile): number {
+  return pending.length + (formatter.buffer?.bytes() ?? 0);
+}
+
+function append(out: ByteWriter, output: string | Uint8Array): void {
+  if (output instanceof Uint8Array) out.writeBytes(output);
+  else writeUtf8(out, String(output));
 }
 
 /** A file of a binary format needs its extension, and is invalid if it is empty. An archive gives both. */
@@ -66,28 +137,14 @@ export function archivedIfBinary<T>(output: T): T | OutputFormat {
   return isOutputFormat(output) && output.binary ? inDirectories(output, () => '') : output;
 }
 
-type Piece = string | Uint8Array;
-
-function concatenate(left: Piece, right: Piece): Piece {
-  if (left === '' || right === '') return left === '' ? right : left;
-  const [a, b] = [left, right].map((each) => (typeof each === 'string' ? encodeUtf8(each) : each));
-  const both = new Uint8Array(a!.length + b!.length);
-  both.set(a!);
-  both.set(b!, a!.length);
-  return both;
-}
-
 function isInside(directory: string): boolean {
   return directory === '' || directory.split('/').every((name) => !/^\.{0,2}$|[\\\0]/.test(name));
 }
 
-function directoryError(directory: string, problem: string): LispingError {
-  const message = `The output directory ${JSON.stringify(directory)} ${problem}`;
-  return new LispingError('LISPING_E_VALUE', message);
-}
-
 /** A file in an archive. */
-export interface ArchivedFile extends ByteRange {
+export interface ArchivedFile {
+  /** Its pieces, in order. */
+  readonly ranges: ByteRange[];
   readonly directory: string;
   /** The extension of a binary format, such as `.parquet`, or else empty. */
   readonly suffix: string;
@@ -106,13 +163,15 @@ export function* listArchive(size: number): Reading<ArchivedFile[]> {
   const end = footer - length;
   const index = length > 0 && end >= 0 ? parseJson(decodeUtf8(yield { start: end, length })) : null;
   let start = 0;
-  const files = (Array.isArray(index) && index.every(isEntry) ? index : []).map(
-    ([directory, suffix, bytes, records]) => {
-      start += bytes;
-      return { directory, suffix, records, start: start - bytes, length: bytes };
-    },
-  );
-  if (files.length > 0 && start === end) return files;
+  const files = new Map<string, ArchivedFile>();
+  const entries = Array.isArray(index) && index.every(isEntry) ? index : [];
+  for (const [directory, suffix, bytes, records] of entries) {
+    const file = files.get(directory) ?? { directory, suffix, ranges: [], records: 0 };
+    if (bytes > 0) file.ranges.push({ start, length: bytes });
+    files.set(directory, { ...file, records: file.records + records });
+    start += bytes;
+  }
+  if (files.size > 0 && start === end) return [...files.values()];
   throw new LispingError('LISPING_E_SEGMENT_CORRUPT', "The list of a task's files is corrupt");
 }
 

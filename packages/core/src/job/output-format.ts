@@ -13,6 +13,13 @@ export interface PartFormatter {
    * binary format returns bytes, which are valid until the next call.
    */
   format(key: unknown, value: unknown): string | Uint8Array;
+  /** @internal Present if the formatter holds records back. */
+  readonly buffer?: {
+    /** Estimates their memory, from the records alone. */
+    bytes(): number;
+    /** Writes them now, and releases that memory. */
+    flush(): Uint8Array;
+  };
   /** @internal Returns what follows the last record. It is not called for a part without records. */
   footer?(): string | Uint8Array;
 }

@@ -1,6 +1,5 @@
 // Plans the last pass of an output. The order of its rows must be the same on every engine.
 import {
-  encodeRow,
   inDirectories,
   isLispingError,
   withOverrides,
@@ -9,8 +8,9 @@ import {
 } from '@lisping/core';
 import { partitionName } from '@lisping/formats';
 import { limit } from '../operators/groups.ts';
-import { getterOf, hashOf, rowOf, SEPARATOR, sortable } from '../operators/keys.ts';
-import { nodeOf, type Node, type Shuffle, type Step } from '../operators/node.ts';
+import { KeyCache } from '../operators/key-cache.ts';
+import { getterOf, hashOf, sortable } from '../operators/keys.ts';
+import type { Node, Step } from '../operators/node.ts';
 import { Operator } from '../operators/operator.ts';
 import { stepOf } from '../operators/steps.ts';
 import type { Block, Pass } from './pass.ts';
@@ -52,13 +52,8 @@ export function planSinks(sinks: readonly Sink[]): Block {
       format: withErrorsAt(operator, written),
       text: format.builtIn ?? 'custom',
     };
-    if (partitionBy.length > 0)
-      planner.add(node, { ...planner.reducePass(byDirectory(sink, order)), output });
-    else
-      planner.add(node, {
-        ...(order === null ? unsorted(planner, node) : sorted(planner, order)),
-        output,
-      });
+    const pass = order === null ? unsorted(planner, node) : sorted(planner, order);
+    planner.add(node, { ...pass, output });
   });
   return planner.program;
 }
@@ -115,80 +110,33 @@ function totalSort(planner: Planner, { operator, parent, ordering }: Sort): Pass
   return { ...pass, sample: planner.add(parent, { inputs: [branches], shuffle, steps: [] }) };
 }
 
-/** A row for the shuffle by directory: its sort key, and the rows that it has become. */
-type Keyed = [order: string, rows: unknown[]];
-
-/** Sends the rows of each directory to one reducer, which can then write one file at a time. */
-function byDirectory(sink: Sink, sortedBy: SortChain | null): Node<Shuffle> {
-  const { operator, node, partitionBy } = sink;
-  const directoryOf = directoryGetter(sink);
-  const shuffle: Shuffle = {
-    kind: 'shuffle',
-    inputs: [
-      {
-        node: sortedBy === null ? node : withSortKeys(sortedBy),
-        open: (emit) => (row) => {
-          const [order, rows] = sortedBy === null ? ['', [row]] : (row as Keyed);
-          const directories = rows.map(directoryOf);
-          for (const directory of new Set(directories))
-            emit(
-              directory,
-              order + SEPARATOR + encodeRow(rows.filter((_, at) => directories[at] === directory)),
-            );
-        },
-      },
-    ],
-    sortsValues: true,
-    open: (push) => (_, values: Iterable<string>) => {
-      for (const value of values) for (const row of rowOf(value) as unknown[]) push(row);
-    },
-    showKey: (directory) => directory,
-  };
-  return nodeOf(new Operator('partitionBy', operator.site), shuffle, partitionBy.join(', '));
-}
-
-/** The steps may change a row's directory, so they run before the shuffle, and keep its sort key. */
-function withSortKeys({ sort: { operator, parent, ordering }, steps }: SortChain): Node {
-  const first = stepOf(
-    new Operator('sort key', operator.site),
-    parent,
-    (push) => (row) => push([sortable(ordering.keyOf(row), row), [row]]),
-  );
-  return steps.reduce(
-    (node, step) =>
-      stepOf(step.operator, node, (push, task) => {
-        const results: unknown[] = [];
-        const take = step.open((row) => results.push(row), task);
-        return (given) => {
-          const [order, rows] = given as Keyed;
-          for (const row of rows) take(row);
-          push([order, results.splice(0)]);
-        };
-      }),
-    first,
-  );
-}
-
 function directoryGetter({ operator, partitionBy }: Sink): (row: unknown) => string {
   const getters = partitionBy.map((column) => getterOf(operator, column));
-  return (row) => {
+  const cache = new KeyCache<string>();
+  const directoryOf = (row: unknown): string => {
     try {
       return getters.map((get, at) => partitionName(partitionBy[at]!, get(row))).join('/');
     } catch (error) {
       throw operator.invalid('value', error);
     }
   };
+  return (row) => {
+    let entry = cache.root();
+    for (const get of getters) entry = cache.follow(entry, get(row));
+    return entry === null ? directoryOf(row) : (entry.value ??= directoryOf(row));
+  };
 }
 
+/** Each task writes its own file in each directory, so partitions need no shuffle. */
 function partitioned(sink: Sink): OutputFormat {
   const { format, partitionBy } = sink;
   const rest = (row: unknown): unknown =>
     Object.fromEntries(
       Object.entries(row as object).filter(([name]) => !partitionBy.includes(name)),
     );
-  const inner = aroundWrite(format.without?.(partitionBy) ?? format, (write, row) =>
-    write(rest(row)),
-  );
+  // A format with a schema takes only its own columns from a row.
+  const inner =
+    format.without?.(partitionBy) ?? aroundWrite(format, (write, row) => write(rest(row)));
   return inDirectories(inner, directoryGetter(sink));
 }
 

@@ -11,6 +11,8 @@ import type { Output } from '../terminal/output.ts';
 import { passTotals } from './pass-totals.ts';
 
 const MAX_LISTED = 8;
+const SMALL_FILE_BYTES = 1024 * 1024;
+const MANY_FILES = 500;
 
 type JobResult = RunResult | SubmitResult;
 
@@ -44,6 +46,8 @@ export function formatJobSummary(
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
   lines.push(row('Duration', formatDuration(wallMilliseconds), output));
   if (!isSubmit) lines.push(...reportRows(result, output));
+  if (result.partitions !== undefined)
+    lines.push(...smallFilesNote(result.partitions, parts, output));
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
   return (
@@ -64,6 +68,18 @@ function partitionRows(changes: PartitionChanges, output: Output): string[] {
   const unlisted = replaced.length - rows.length;
   if (unlisted > 0) rows.push(row('Replaced', `${formatCount(unlisted)} more; see --json`, output));
   return [row('Partitions', counts, output), ...rows];
+}
+
+function smallFilesNote(
+  { added, replaced }: PartitionChanges,
+  parts: JobResult['parts'],
+  output: Output,
+): string[] {
+  const small = parts.filter(({ bytes }) => bytes < SMALL_FILE_BYTES).length;
+  // Sorting cannot give fewer files than there are partitions.
+  if (small < MANY_FILES || small < 2 * (added + replaced)) return [];
+  const text = `${formatCount(small)} files are smaller than 1 MiB, since each task writes one in each partition. For fewer files, call sortBy() with the partition columns before write().`;
+  return [row('Note', text, output)];
 }
 
 function keptShare({ bytesBefore, bytesAfter }: ReplacedDirectory): number {
