@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 
 const require = (name: string): never => createRequire(import.meta.url)(name) as never;
 
-export const zlib = (): typeof import('node:zlib') => require('node:zlib');
+export const zlib = (): typeof import('node:zlib') & NativeZstd => require('node:zlib');
 export const pako = (): typeof import('pako') => require('pako');
 export const fzstd = (): typeof import('fzstd') => require('fzstd');
 export const hysnappy = (): typeof import('hysnappy') => require('hysnappy');
@@ -29,6 +29,11 @@ export const hyparquetDataPage = (): typeof import('hyparquet/src/datapage.js') 
   require('hyparquet/src/datapage.js');
 export const hyparquetWriter = (): typeof import('hyparquet-writer/src/index.js') =>
   require('hyparquet-writer/src/index.js');
+
+/** Node has this function from version 22.15. */
+interface NativeZstd {
+  readonly zstdDecompressSync?: (bytes: Uint8Array, options: { maxOutputLength: number }) => Buffer;
+}
 
 /** The synchronous block decoder of unbzip2-stream, which has no types. */
 interface Bzip2 {

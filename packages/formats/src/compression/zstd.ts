@@ -1,7 +1,7 @@
 // Decodes Zstandard frames (RFC 8878). fzstd decodes the blocks, but it neither limits the window nor
 // verifies the size and checksum, so this module reads the frame around them.
 import { fzstd } from '../libraries.ts';
-import type { ByteQueue, Reading } from './decoder.ts';
+import { ByteQueue, type Reading } from './decoder.ts';
 import { Xxh64 } from './xxh64.ts';
 
 const MAGIC = 0xfd2fb528;
@@ -28,6 +28,28 @@ export function* decodeZstdFrame(
   yield* input.skipPadding();
 }
 
+/**
+ * Returns the header if `bytes` is exactly one data frame within the limits of this module, and
+ * otherwise null. It does not decode the blocks.
+ */
+export function headerOfOnlyFrame(bytes: Uint8Array): FrameHeader | null {
+  const input = new ByteQueue();
+  input.push(bytes);
+  input.end();
+  try {
+    return skipOnlyFrame(input).next().value ?? null;
+  } catch {
+    return null;
+  }
+}
+
+function* skipOnlyFrame(input: ByteQueue): Reading<FrameHeader | null> {
+  if ((yield* input.take(4)).readUInt32LE() !== MAGIC) return null;
+  const header = yield* readHeader(input);
+  for (let isLast = false; !isLast;) ({ isLast } = yield* readBlock(input, header.hasChecksum));
+  return (yield* input.peek(1)).length === 0 ? header : null;
+}
+
 function* decodeDataFrame(
   input: ByteQueue,
   magic: Buffer,
@@ -43,17 +65,11 @@ function* decodeDataFrame(
   });
   let frameStart = [magic, header]; // passed to fzstd along with the first block
   for (let isLast = false; !isLast; frameStart = []) {
-    const blockHeader = yield* input.take(3);
-    // From the lowest bit: the last-block flag (1 bit), the type (2 bits) and the size (21 bits).
-    const fields = blockHeader.readUIntLE(0, 3);
-    isLast = (fields & 1) === 1;
-    const blockType = (fields >> 1) & 3;
-    const blockSize = fields >> 3;
-    if (blockSize > BLOCK_BYTES_MAX) throw new Error('invalid zstd data');
-    const block = yield* input.take(blockType === RLE_BLOCK ? 1 : blockSize);
-    const checksum = yield* input.take(isLast && hasChecksum ? 4 : 0);
+    const block = yield* readBlock(input, hasChecksum);
+    const { checksum } = block;
+    isLast = block.isLast;
     decoder.push(
-      new Uint8Array(Buffer.concat([...frameStart, blockHeader, block, checksum])),
+      new Uint8Array(Buffer.concat([...frameStart, block.header, block.content, checksum])),
       isLast,
     );
     if (checksum.length > 0 && checksum.readUInt32LE() !== Number(hash.digest() & 0xffffffffn)) {
@@ -63,13 +79,38 @@ function* decodeDataFrame(
   if (contentSize !== null && size !== contentSize) throw new Error('incorrect length');
 }
 
+interface Block {
+  readonly header: Buffer;
+  readonly content: Buffer;
+  /** The frame's checksum, which can follow only the last block. It is otherwise empty. */
+  readonly checksum: Buffer;
+  readonly isLast: boolean;
+}
+
+function* readBlock(input: ByteQueue, hasChecksum: boolean): Reading<Block> {
+  const header = yield* input.take(3);
+  // From the lowest bit: the last-block flag (1 bit), the type (2 bits) and the size (21 bits).
+  const fields = header.readUIntLE(0, 3);
+  const isLast = (fields & 1) === 1;
+  const type = (fields >> 1) & 3;
+  const size = fields >> 3;
+  if (size > BLOCK_BYTES_MAX) throw new Error('invalid zstd data');
+  const content = yield* input.take(type === RLE_BLOCK ? 1 : size);
+  const checksum = yield* input.take(isLast && hasChecksum ? 4 : 0);
+  return { header, content, checksum, isLast };
+}
+
+interface FrameHeader {
+  readonly header: Buffer;
+  readonly contentSize: number | null;
+  readonly hasChecksum: boolean;
+}
+
 /**
  * Reads a frame header (section 3.1.1.1): a byte of flags, then the window descriptor, dictionary id
  * and content size. The flags give the length of each of these fields, which may be zero.
  */
-function* readHeader(
-  input: ByteQueue,
-): Reading<{ header: Buffer; contentSize: number | null; hasChecksum: boolean }> {
+function* readHeader(input: ByteQueue): Reading<FrameHeader> {
   const [flags = 0, windowDescriptor = 0] = yield* input.peek(2);
   const isSingleSegment = (flags & 0x20) !== 0; // the content size replaces the window descriptor
   const dictionaryAt = isSingleSegment ? 1 : 2;
