@@ -258,6 +258,18 @@ describe('output', () => {
     ]);
   });
 
+  test('the bytes of a file do not depend on the files before it', () => {
+    const bytesOf = (seed: number): string => {
+      const part = parquet({ schema: { s: 'string' } }).openOutput();
+      const digits = fc.sample(fc.noBias(fc.nat(9)), { seed, numRuns: 3000 });
+      part.format({ s: digits.join('') }, undefined);
+      return Buffer.from(part.footer!()).toString('base64');
+    };
+    // A shared compressor changes only a few of these files.
+    const seeds = Array.from({ length: 60 }, (_, at) => at + 1);
+    expect(seeds.map(bytesOf)).toEqual(seeds.toReversed().map(bytesOf).toReversed());
+  });
+
   test('a task without rows writes no file, which would be invalid', async () => {
     expect(readdirSync(await write([]))).toEqual(['_SUCCESS']);
   });

@@ -2,7 +2,7 @@
 import { isDate, json, LispingError, type PartFormatter } from '@lisping/core';
 import { optionError } from '../options.ts';
 import type { Column } from '../schema/schema.ts';
-import { isRow, spread, valuesOf } from '../schema/write-row.ts';
+import { createValuesOf, isRow, spread } from '../schema/write-row.ts';
 import type { CsvOptions } from './options.ts';
 
 const NAMES = ['columns', 'header', 'delimiter', 'schema', 'nulls', 'optional'];
@@ -26,15 +26,16 @@ export function openCsvOutput(options: CsvOptions, typed?: readonly Column[]): P
     special.some((each) => text.includes(each)) ? `"${text.replaceAll('"', '""')}"` : text;
   const line = (fields: readonly unknown[]): string =>
     `${fields.map((field) => quoted(textOf(field))).join(delimiter) || '""'}\n`;
+  const valuesOf = typed && createValuesOf(typed);
   return {
     header: header && columns !== undefined ? line(columns) : '',
     quote: '"',
     format(key, value) {
-      const items = value === undefined ? [key] : [key, value];
-      if (typed !== undefined) {
-        const values = valuesOf(items, typed);
+      if (valuesOf !== undefined) {
+        const values = valuesOf(key, value);
         return line(values.map((each) => (isDate(each) ? each.toISOString() : (each ?? nullText))));
       }
+      const items = value === undefined ? [key] : [key, value];
       return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
     },
   };

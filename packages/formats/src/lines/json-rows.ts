@@ -6,7 +6,7 @@ import type { OnMalformed } from '../malformed.ts';
 import { mismatchOf, partitionValue, reportMissing } from '../schema/read-row.ts';
 import type { Column } from '../schema/schema.ts';
 import { FROM_TEXT } from '../schema/text-values.ts';
-import { isRow, valuesOf } from '../schema/write-row.ts';
+import { createValuesOf, isRow } from '../schema/write-row.ts';
 
 /** `exact` is the same field, with its digits as a string if it is an integer beyond 2^53. */
 type FromJson = (field: unknown, exact: unknown) => unknown;
@@ -82,15 +82,24 @@ function asWritten(field: unknown, exact: unknown): unknown {
 
 /** Without columns, a line is the key, or `[key, value]` if there is a value. */
 export function jsonOutput(columns: readonly Column[] | null): OutputFormat {
-  const toObject = columns && createToObject<unknown>(columns.map(({ name }) => name));
+  const rowOf = columns === null ? untypedRow : createTypedRow(columns);
   const format = (key: unknown, value: unknown): string => {
-    const items = value === undefined ? [key] : [key, value];
-    const row = toObject?.(valuesOf(items, columns!)) ?? (value === undefined ? key : items);
+    const row = rowOf(key, value);
     // This validates the row, and is its JSON unless something needed a tag.
     const encoded = encodeRow(row);
     return `${encoded.includes('"~') ? jsonOf(row) : encoded}\n`;
   };
   return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
+}
+
+function untypedRow(key: unknown, value: unknown): unknown {
+  return value === undefined ? key : [key, value];
+}
+
+function createTypedRow(columns: readonly Column[]): (key: unknown, value: unknown) => unknown {
+  const valuesOf = createValuesOf(columns);
+  const toObject = createToObject<unknown>(columns.map(({ name }) => name));
+  return (key, value) => toObject(valuesOf(key, value));
 }
 
 function jsonOf(value: unknown): string {

@@ -6,11 +6,11 @@ import {
   type Reading,
 } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet-writer';
-import { hyparquetWriter } from '../libraries.ts';
+import { hyparquetWriter, hysnappy } from '../libraries.ts';
 import { jsonOutput } from '../lines/json-rows.ts';
 import { optionError } from '../options.ts';
 import type { Column } from '../schema/schema.ts';
-import { valuesOf } from '../schema/write-row.ts';
+import { createValuesOf, type ValuesOf } from '../schema/write-row.ts';
 import { readFooter } from './footer.ts';
 
 const GROUP_ROWS_MAX = 100_000;
@@ -20,26 +20,48 @@ const VALUE_BYTES = 32;
 /** parquet-java ignores the statistics of strings unless this has the form "NAME version N". */
 const CREATED_BY = 'lisping version 1';
 
-const TYPES: Readonly<Record<Column['type'], Omit<SchemaElement, 'name'>>> = {
-  string: { type: 'BYTE_ARRAY', converted_type: 'UTF8', logical_type: { type: 'STRING' } },
-  int: { type: 'INT64' },
-  number: { type: 'DOUBLE' },
-  bigint: { type: 'INT64' },
-  boolean: { type: 'BOOLEAN' },
+/** How a column type is written. */
+interface StoredType {
+  readonly element: Omit<SchemaElement, 'name'>;
+  /** Converts a value that has the type of its column, and is not null. The default keeps it. */
+  convert?(value: unknown, column: string): unknown;
+  /** Whether the values of a row group need the encoding PLAIN. By default, the library chooses. */
+  needsPlain?(values: readonly unknown[]): boolean;
+}
+
+const TYPES: Readonly<Record<Column['type'], StoredType>> = {
+  string: {
+    element: { type: 'BYTE_ARRAY', converted_type: 'UTF8', logical_type: { type: 'STRING' } },
+    convert: checkWellFormed,
+  },
+  int: { element: { type: 'INT64' }, convert: (value: number) => BigInt(value) },
+  number: {
+    element: { type: 'DOUBLE' },
+    // A dictionary turns -0 into 0.
+    needsPlain: (values) => values.some((value) => Object.is(value, -0)),
+  },
+  bigint: { element: { type: 'INT64' }, convert: checkInt64 },
+  // Spark before 3.3 cannot read run-length encoded booleans.
+  boolean: { element: { type: 'BOOLEAN' }, needsPlain: () => true },
   date: {
-    type: 'INT64',
-    converted_type: 'TIMESTAMP_MILLIS',
-    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'MILLIS' },
+    element: {
+      type: 'INT64',
+      converted_type: 'TIMESTAMP_MILLIS',
+      logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'MILLIS' },
+    },
+    // The job may modify a Date after emitting it.
+    convert: (value: Date) => BigInt(value.getTime()),
   },
 };
 
 export function parquetOutput(columns: readonly Column[]): OutputFormat {
   if (columns.length === 0)
     throw optionError('parquet', 'a file needs a column', 'Partition by fewer columns.');
+  const valuesOf = createValuesOf(columns);
   return {
     builtIn: 'parquet',
     binary: { suffix: '.parquet', asText: jsonOutput(columns), countRecords },
-    openOutput: () => openFile(columns),
+    openOutput: () => openFile(columns, valuesOf),
   };
 }
 
@@ -47,7 +69,8 @@ function* countRecords(size: number): Reading<number> {
   return (yield* readFooter(size)).groups.reduce((sum, { rows }) => sum + rows, 0);
 }
 
-function openFile(columns: readonly Column[]): PartFormatter {
+function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter {
+  const types = columns.map(({ type }) => TYPES[type]);
   let file: ReturnType<typeof createWriter> | undefined;
   let group: unknown[][] = columns.map(() => []);
   let bytes = 0;
@@ -55,11 +78,13 @@ function openFile(columns: readonly Column[]): PartFormatter {
     const { out, writer } = (file ??= createWriter(columns));
     const columnData = columns.map(({ name, type }, at) => {
       const data = group[at]!;
-      // Spark before 3.3 cannot read run-length encoded booleans, and a dictionary turns -0 into 0.
-      const isPlain = type === 'boolean' || data.some((value) => Object.is(value, -0));
+      const isPlain = TYPES[type].needsPlain?.(data) ?? false;
       return { name, data, offsetIndex: false, ...(isPlain && { encoding: 'PLAIN' as const }) };
     });
+    // A compressor keeps its hash table, so a shared one would make the bytes depend on other files.
+    writer.compressors.SNAPPY = hysnappy().snappyCompressor();
     void writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX }); // `out` is synchronous
+    writer.compressors.SNAPPY = hysnappy().snappyCompress; // an open file keeps no compressor's memory
     if (isLast) void writer.finish();
     [group, bytes] = [columns.map(() => []), 0];
     const written = out.getBytes();
@@ -69,12 +94,18 @@ function openFile(columns: readonly Column[]): PartFormatter {
   return {
     header: '',
     format(key, value) {
-      const items = value === undefined ? [key] : [key, value];
-      const values = valuesOf(items, columns).map((each, at) => stored(each, columns[at]!));
-      values.forEach((each, at) => {
+      const values = valuesOf(key, value);
+      // All values are converted first, so that a refused row leaves nothing in the group.
+      for (let at = 0; at < values.length; at++) {
+        const type = types[at]!;
+        if (type.convert !== undefined && values[at] !== null)
+          values[at] = type.convert(values[at], columns[at]!.name);
+      }
+      for (let at = 0; at < values.length; at++) {
+        const each = values[at];
         group[at]!.push(each);
         bytes += VALUE_BYTES + (typeof each === 'string' ? 2 * each.length : 0);
-      });
+      }
       return group[0]!.length < GROUP_ROWS_MAX && bytes < GROUP_BYTES_MAX ? '' : flush(false);
     },
     footer: () => flush(true),
@@ -84,23 +115,21 @@ function openFile(columns: readonly Column[]): PartFormatter {
 function createWriter(columns: readonly Column[]) {
   const { ByteWriter, ParquetWriter } = hyparquetWriter();
   const schema = columns.map(({ name, type, isNullable }): SchemaElement => {
-    return { name, repetition_type: isNullable ? 'OPTIONAL' : 'REQUIRED', ...TYPES[type] };
+    return { name, repetition_type: isNullable ? 'OPTIONAL' : 'REQUIRED', ...TYPES[type].element };
   });
   schema.unshift({ name: 'schema', num_children: columns.length });
   const out = new ByteWriter();
   return { out, writer: new ParquetWriter({ writer: out, schema, createdBy: CREATED_BY }) };
 }
 
-/** Converts a value that has the type of its column. The job may modify a Date after emitting it. */
-function stored(value: unknown, { name, type }: Column): unknown {
-  if (value === null || type === 'number' || type === 'boolean') return value;
-  if (typeof value === 'string') {
-    if (!/\p{Surrogate}/u.test(value)) return value;
-    const problem = `column "${name}" has a lone surrogate, which UTF-8 cannot encode`;
-    throw new InvalidValueError(problem, 'Call toWellFormed() on the string to replace it.');
-  }
-  if (typeof value !== 'bigint') return BigInt(Number(value));
+function checkWellFormed(value: string, column: string): string {
+  if (!/\p{Surrogate}/u.test(value)) return value;
+  const problem = `column "${column}" has a lone surrogate, which UTF-8 cannot encode`;
+  throw new InvalidValueError(problem, 'Call toWellFormed() on the string to replace it.');
+}
+
+function checkInt64(value: bigint, column: string): bigint {
   if (BigInt.asIntN(64, value) === value) return value;
-  const problem = `column "${name}" has 64 bits in Parquet, but its value is ${value}`;
+  const problem = `column "${column}" has 64 bits in Parquet, but its value is ${value}`;
   throw new InvalidValueError(problem, "Declare it as 'string', and convert it with String().");
 }
