@@ -1,5 +1,5 @@
 // The fast paths must be invisible. The CSV scanner is compared with csv-parse alone, and compiled
-// JSON shapes with JSON.parse alone. LISPING_FAST_PATH_RUNS sets the number of cases.
+// JSON shapes with JSON.parse alone. FC_RUNS sets the number of cases.
 import { spawnSync } from 'node:child_process';
 import { type FormatContext, type InputFormat, LispingError } from '@lisping/core';
 import { Parser } from 'csv-parse';
@@ -7,9 +7,11 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { utf8Csv } from '../src/csv/csv.ts';
 import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
-import { createDecoder, csv, jsonLines } from '../src/index.ts';
+import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
+import { textFormat } from '../src/text/text-format.ts';
+import { readSplits } from './support/read-splits.ts';
 
-const numRuns = Number(process.env['LISPING_FAST_PATH_RUNS'] ?? 500);
+const numRuns = Number(process.env['FC_RUNS'] ?? 500);
 const TIMEOUT = 300_000 + 50 * numRuns;
 const HOSTILE_NAMES = ['"', '\\', '`${process.exit(9)}`', '": process.exit(9), "', '\\u0061', '.*'];
 const NAMES = [
@@ -30,6 +32,8 @@ afterEach(() => void vi.restoreAllMocks());
 /** Keeps what `toEqual` or JSON would ignore: the order of keys, the prototype, holes and -0. */
 function snapshot(value: unknown): unknown {
   if (typeof value === 'number') return { number: Object.is(value, -0) ? '-0' : String(value) };
+  if (typeof value === 'bigint') return { bigint: String(value) };
+  if (value instanceof Date) return { date: value.getTime() };
   if (typeof value !== 'object' || value === null) return value ?? { missing: String(value) };
   const entries = Object.entries(value).map(([key, member]) => [key, snapshot(member)]);
   return [
@@ -154,6 +158,136 @@ describe('CSV', () => {
       { numRuns },
     );
   });
+
+  const digits = fc.string({
+    unit: fc.constantFrom(...'0123456789'.split('')),
+    minLength: 1,
+    maxLength: 18,
+    size: 'max',
+  });
+  const day = fc
+    .tuple(
+      fc.constantFrom('0000', '1900', '2000', '2023'),
+      fc.nat(13),
+      fc.constantFrom(0, 1, 28, 29, 30, 31),
+    )
+    .map((parts) => parts.map((part) => String(part).padStart(2, '0')).join('-'));
+  const VALUES = {
+    string: fc.oneof(plain, quoted),
+    int: digits,
+    number: fc
+      .tuple(digits, fc.nat(18))
+      .map(([text, at]) => `${text.slice(0, at)}.${text.slice(at)}`),
+    bigint: digits,
+    boolean: fc.constantFrom('true', 'FALSE'),
+    date: fc.tuple(day, fc.constantFrom('', '', '', 'T08:30Z')).map((parts) => parts.join('')),
+  };
+  const oddValue = fc.oneof(
+    field,
+    textOf('0', '1', '9', '-', '+', '.', 'e', '/', ':', ' '),
+    fc.constantFrom('', '""', 'NA', '0', '-0', '"7"', '2000-01-01', '2000-01-0:', '2000/01/01'),
+  );
+  const types = fc.constantFrom('string', 'int', 'number', 'bigint', 'boolean', 'date');
+  const tables = fc
+    .array(fc.record({ type: types, mark: fc.constantFrom('', '?'), isRead: fc.boolean() }), {
+      minLength: 1,
+      maxLength: 4,
+    })
+    .chain((columns) => {
+      const names = ['a', 'é', '__proto__', '1'].slice(0, columns.length);
+      const values = fc.tuple(...columns.map(({ type }) => rarely(oddValue, VALUES[type], 12)));
+      const odd = fc.oneof(
+        row,
+        filler,
+        fc.constantFrom('\n', `${names.join(',')}\n`, `"${names.join('","')}"\n`),
+      );
+      const usual = fc
+        .tuple(values, fc.constantFrom('\n', '\r\n'))
+        .map(([fields, end]) => fields.join(',') + end);
+      const schema: Schema = Object.fromEntries(
+        columns.map(({ type, mark }, i) => [names[i]!, `${type}${mark}` as const]),
+      );
+      return fc.record({
+        schema: fc.constant(schema),
+        selected: fc.constant(names.filter((_, i) => columns[i]!.isRead)),
+        text: fc
+          .array(rarely(odd, usual, 12), { maxLength: 24, size: 'max' })
+          .map((rows) => `${names.join(',')}\n${rows.join('')}`),
+      });
+    });
+
+  test('with a schema, the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
+    const extras = fc.record({
+      nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
+      skipLines: rarely(fc.constant(1), fc.constant(0)),
+    });
+    const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
+    fc.assert(
+      fc.property(
+        dialects,
+        extras,
+        encodings,
+        tables,
+        chunkSizes,
+        (dialect, extra, encoding, table, sizes) => {
+          const { columns: _, ...syntax } = dialect;
+          const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
+          const { all } = checked.table!;
+          const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
+          const formatOf = (isScannable: boolean) =>
+            textFormat(
+              utf8Csv({ ...checked, table: selected, isScannable }),
+              { encoding },
+              checked.quotedNewlines,
+            );
+          const file = corrupt(
+            table.text.replaceAll(',', checked.delimiter).replaceAll('"', checked.quote || '"'),
+          );
+          expect(read(formatOf(true), file, sizes)).toEqual(read(formatOf(false), file, sizes));
+        },
+      ),
+      { numRuns },
+    );
+  });
+
+  test('a field that is not read is not decoded, and neither is a number or a date', () => {
+    const decode = vi.fn(createDecoder());
+    for (const quotedNewlines of [true, false]) {
+      const format = csv({ schema: { n: 'number', day: 'date' }, header: true, quotedNewlines });
+      const file = Buffer.from(`n,day,note\n${'1.5,2026-03-02,"a, b"\n'.repeat(1000)}`);
+      const split = { file: 'f', fileSize: file.length, start: 0, length: file.length };
+      const emit = vi.fn();
+      format.open(split, emit, { decode, warn() {}, count() {} }).write(file);
+      expect(emit).toHaveBeenLastCalledWith(
+        { n: 1.5, day: new Date('2026-03-02') },
+        file.length - 22,
+      );
+    }
+    expect(decode.mock.calls.length).toBeLessThan(10);
+  });
+
+  test(
+    'splits of lines get the same records and warnings with the scanner',
+    { timeout: TIMEOUT },
+    () => {
+      fc.assert(
+        fc.property(tables, fc.integer({ min: 10, max: 200 }), ({ schema, text }, splitBytes) => {
+          const checked = checkCsvOptions({
+            schema,
+            header: true,
+            quotedNewlines: false,
+            malformed: 'skip',
+          });
+          const readWith = (isScannable: boolean) =>
+            readSplits(utf8Csv({ ...checked, isScannable }), corrupt(text), splitBytes, 64).map(
+              ({ records, counters, warnings }) => [snapshot(records), counters, warnings.sort()],
+            );
+          expect(readWith(true)).toEqual(readWith(false));
+        }),
+        { numRuns: Math.ceil(numRuns / 5) },
+      );
+    },
+  );
 
   test('a record that is too long for the scanner is read by csv-parse', () => {
     readBoth({}, `a,b\n"${'x\n'.repeat(600_000)}",c\nd,e\n`);
@@ -336,9 +470,10 @@ describe('in a process of its own', () => {
       '--disallow-code-generation-from-strings',
       `const print = (record) => console.log(JSON.stringify(record));
       read(csv({ header: true }), '__proto__,b\\n1,2\\n', print);
+      read(csv({ schema: { ['__proto__']: 'string', b: 'string' } }), '1,2\\n'.repeat(9), print);
       read(jsonLines(), ${JSON.stringify(line)}.repeat(100), print);`,
     );
-    expect(stdout).toBe(line.repeat(101));
+    expect(stdout).toBe(line.repeat(110));
   });
 
   test('a dropped parser is freed before the task yields', () => {

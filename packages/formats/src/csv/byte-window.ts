@@ -1,6 +1,6 @@
 // A sliding window over a byte stream, addressed by file position.
 
-/** Retains recent bytes. It never overwrites them, so the caller may keep the views that it gets. */
+/** Retains recent bytes. The caller may keep the views that it gets until it calls `compact`. */
 export class ByteWindow {
   #buffer = Buffer.alloc(0);
   #base: number; // the file position of `#buffer[0]`
@@ -22,6 +22,12 @@ export class ByteWindow {
     }
     this.#buffer.set(chunk, this.#end - this.#base);
     this.#end += chunk.length;
+  }
+
+  /** Reuses the released space. A new buffer for each chunk would cause many full collections. */
+  compact(): void {
+    this.#buffer.copyWithin(0, this.#start - this.#base, this.#end - this.#base);
+    this.#base = this.#start;
   }
 
   /** Releases the bytes before `position`, which must not be requested again. */

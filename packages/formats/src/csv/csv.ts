@@ -1,8 +1,9 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import type { FormatContext, InputFormat, OutputFormat } from '@lisping/core';
 import { afterHeader, csvHeaderLength } from './header.ts';
-import { readCsvLines } from './line-reader.ts';
+import { readCsvLines, type CsvLineReader } from './line-reader.ts';
+import { openCsvLines } from './line-split.ts';
 import {
   checkCsvOptions,
   type CheckedCsvOptions,
@@ -10,7 +11,7 @@ import {
   type CsvOptions,
   type CsvTableOptions,
 } from './options.ts';
-import type { CsvRecord } from './record.ts';
+import type { CsvRecord, EmitRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
 import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
@@ -127,10 +128,16 @@ export function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
     };
   }
   const hasPreamble = checked.header || checked.skipLines > 0;
-  const format = lineFormat<CsvRecord>('csv', (file, emit, context) => {
+  const read = (file: string, emit: EmitRecord, context: FormatContext): CsvLineReader => {
     const reader = readCsvLines(checked, file, emit, context);
     return hasPreamble ? afterHeader(reader, file, context) : reader;
-  });
+  };
+  const format: InputFormat<CsvRecord> = {
+    ...lineFormat('csv', read),
+    ...(checked.isScannable && {
+      open: (split, emit, context) => openCsvLines(split, read(split.file, emit, context), context),
+    }),
+  };
   if (!hasPreamble) return format;
   return { ...format, headerLength: (head) => csvHeaderLength(checked, head) };
 }

@@ -1,8 +1,7 @@
 // Gives every split of a CSV file the column names from the start of the file.
 import { assert, type FormatContext } from '@lisping/core';
-import type { LineReader } from '../lines/line-format.ts';
 import { createTextLines } from '../lines/text-lines.ts';
-import { isRow } from './line-reader.ts';
+import { DECLINED, isRow, type CsvLineReader } from './line-reader.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
 /**
@@ -27,7 +26,11 @@ export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): n
 }
 
 /** Passes `reader` the lines of `context.header`, and then the split's lines that follow those. */
-export function afterHeader(reader: LineReader, file: string, context: FormatContext): LineReader {
+export function afterHeader(
+  reader: CsvLineReader,
+  file: string,
+  context: FormatContext,
+): CsvLineReader {
   const { header = new Uint8Array(0) } = context;
   const { length } = header;
   // Invalid bytes in these lines are reported once, by the split that contains them.
@@ -38,6 +41,8 @@ export function afterHeader(reader: LineReader, file: string, context: FormatCon
   let hasStart = length > 0; // whether `reader` has seen the start of the file
   return {
     ...reader,
+    scanLine: (bytes, from, to, offset) =>
+      hasStart && offset >= length ? reader.scanLine(bytes, from, to, offset) : DECLINED,
     line(text, offset) {
       hasStart ||= offset === 0;
       assert(hasStart, 'a split of a CSV file receives its header');

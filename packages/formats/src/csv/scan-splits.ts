@@ -25,12 +25,12 @@ export function* scanSplits(
   let at = hasMore()
     ? (csvHeaderLength(options, yield { start: 0, length: HEADER_BYTES_MAX }) ?? size)
     : size;
-  let quotes = 0;
+  let quotes = 0; // only its parity is exact
   while (at < size && hasMore()) {
     const before = starts.at(-1)! + splitBytes - at;
     const bytes = yield { start: at, length: before > 0 ? Math.min(before, CHUNK_BYTES) : 4096 };
     let used = before > 0 ? bytes.length : 0;
-    if (before > 0 && quote >= 0) quotes += count(bytes, quote);
+    if (before > 0 && quote >= 0) quotes += parityOf(bytes, quote);
     while (used < bytes.length) {
       const byte = bytes[used++];
       if (byte === quote) quotes++;
@@ -43,16 +43,23 @@ export function* scanSplits(
   return starts.map((start, index) => ({ start, length: (starts[index + 1] ?? size) - start }));
 }
 
-/** Counts a byte four at a time, with the test of Warren, "Hacker's Delight", section 6-1. */
-function count(bytes: Uint8Array, byte: number): number {
-  const [ONES, LOW_BITS] = [0x0101_0101, 0x7f7f_7f7f];
-  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let [at, found] = [0, 0];
-  for (const last = bytes.length - 4; at <= last; at += 4) {
-    const other = words.getInt32(at, true) ^ Math.imul(byte, ONES);
-    const matches = ~(((other & LOW_BITS) + LOW_BITS) | other | LOW_BITS);
-    found += Math.imul(matches >>> 7, ONES) >>> 24;
+/** Returns 1 if a byte occurs an odd number of times, and 0 otherwise. */
+function parityOf(bytes: Uint8Array, byte: number): number {
+  const aligned = bytes.byteOffset % 4 === 0 ? bytes : new Uint8Array(bytes);
+  const words = new Int32Array(aligned.buffer, aligned.byteOffset, aligned.length >> 2);
+  // A word has an even number of bytes, so the other bytes have the same parity as the matches.
+  const tests = xorOfTests(words, Math.imul(byte, 0x0101_0101));
+  let odd = (tests >> 7) ^ (tests >> 15) ^ (tests >> 23) ^ (tests >> 31);
+  for (const each of bytes.subarray(4 * words.length)) if (each === byte) odd ^= 1;
+  return odd & 1;
+}
+
+/** A test sets the high bit of each byte that differs from the pattern (Warren, "Hacker's Delight", 6-1). */
+function xorOfTests(words: Int32Array, pattern: number): number {
+  let all = 0;
+  for (let at = 0, length = words.length | 0, mask = pattern | 0; at < length; at++) {
+    const other = words[at]! ^ mask;
+    all ^= ((other & 0x7f7f_7f7f) + 0x7f7f_7f7f) | other;
   }
-  for (; at < bytes.length; at++) if (bytes[at] === byte) found++;
-  return found;
+  return all;
 }
