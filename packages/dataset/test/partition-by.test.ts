@@ -37,3 +37,15 @@ test('each of many directories gets a header, and its rows in the sorted order',
   const { parts } = await runInMemory(sorted.write(format, { partitionBy: ['b', 'a'] }));
   expect([Object.keys(parts).length, parts['b=1/a=9/part-00000']]).toEqual([1000, 'n\n1009\n9\n']);
 });
+
+test('interleaved rows keep their order in files that are written in several pieces', async () => {
+  const rows = Array.from({ length: 90 }, (_, n) => ({ p: n % 3, n, text: 'x'.repeat(20_000) }));
+  const program = fromRows(rows).write(jsonLines(), { partitionBy: ['p'] });
+  const { parts, mapOnly } = await runInMemory(program);
+  const linesOf = (p: number): string[] =>
+    rows.filter((row) => row.p === p).map(({ n, text }) => `${JSON.stringify({ n, text })}\n`);
+  expect(mapOnly).toEqual(['']);
+  expect(parts).toEqual(
+    Object.fromEntries([0, 1, 2].map((p) => [`p=${p}/part-00000`, linesOf(p).join('')])),
+  );
+});

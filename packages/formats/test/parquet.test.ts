@@ -61,6 +61,30 @@ function parse(
   return { ...seen, splits: splits.length, size: bytes.length };
 }
 
+test(
+  'partitions that hold too much together get several row groups',
+  { tags: 'long' },
+  async () => {
+    const output = join(root, 'interleaved');
+    const table = parquet({ schema: { n: 'int', text: 'string' } });
+    // Each partition stays below the limit of a row group, but all 8 exceed that of a task.
+    const rows = fromRows(Array.from({ length: 400 }, (_, n) => n)).map((n) => ({
+      p: n % 8,
+      n,
+      text: String(n).padEnd(100_000),
+    }));
+    await run(rows.write(table, { partitionBy: ['p'] }), { output });
+    const all = `'${output}/*/*.parquet'`;
+    const isRight = 'p = n % 8 AND trim(text)::INT = n';
+    expect(await duckdb(`SELECT count(DISTINCT n)::INT AS n FROM ${all} WHERE ${isRight}`)).toEqual(
+      [[400]],
+    );
+    expect(
+      await duckdb(`SELECT max(row_group_id)::INT AS last FROM parquet_metadata(${all})`),
+    ).toEqual([[1]]);
+  },
+);
+
 describe('input', () => {
   // prettier-ignore
   const TYPES: [sql: string, value: unknown, type: string | null][] = [

@@ -88,6 +88,9 @@ function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter
     if (isLast) void writer.finish();
     [group, bytes] = [columns.map(() => []), 0];
     const written = out.getBytes();
+    // A task may have many files open, so none keeps the buffer of its last row group.
+    out.buffer = new ArrayBuffer(0);
+    out.view = new DataView(out.buffer);
     out.index = 0; // `offset` keeps counting
     return written;
   };
@@ -108,6 +111,7 @@ function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter
       }
       return group[0]!.length < GROUP_ROWS_MAX && bytes < GROUP_BYTES_MAX ? '' : flush(false);
     },
+    buffer: { bytes: () => bytes, flush: () => (bytes === 0 ? new Uint8Array(0) : flush(false)) },
     footer: () => flush(true),
   };
 }
