@@ -250,6 +250,12 @@ describe('CSV', () => {
     );
   });
 
+  test('a number or a date in `nulls` is null', () => {
+    const format = csv({ schema: { n: 'int?', day: 'date?' }, nulls: ['99', '9999-12-31'] });
+    const { records } = read(format, '99,9999-12-31\n'.repeat(5));
+    expect(records.at(-1)).toBe(`56 ${JSON.stringify(snapshot({ n: null, day: null }))}`);
+  });
+
   test('a field that is not read is not decoded, and neither is a number or a date', () => {
     const decode = vi.fn(createDecoder());
     for (const quotedNewlines of [true, false]) {
