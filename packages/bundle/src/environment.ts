@@ -122,6 +122,7 @@ export function watchReads(
     get: (target, name) => (onRead(name), Reflect.get(target, name) as unknown),
     has: (target, name) => (onRead(name), Reflect.has(target, name)),
     set: (target, name, value) => (assigned.add(name), Reflect.set(target, name, value)),
+    deleteProperty: (target, name) => (assigned.delete(name), Reflect.deleteProperty(target, name)),
   });
   return { watched, reads };
 }
