@@ -117,7 +117,7 @@ test('writes more partitions than it can have open files', () => {
   execFileSync('sh', limited, { cwd: sandbox.path, stdio: 'pipe' });
   const files = sandbox.readDirectory('many');
   expect(Object.keys(files).filter((name) => name.startsWith('p='))).toHaveLength(300);
-  expect(files['p=7/part-00000']).toBe('{"n":307}\n{"n":7}\n');
+  expect(files['p=7/part-00000']).toBe('{"n":7}\n{"n":307}\n');
 });
 
 const table = csv({ header: true, schema: { id: 'bigint', n: 'int' } });
