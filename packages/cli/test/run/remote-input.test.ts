@@ -23,7 +23,10 @@ test('gives the same parts as a local file', async () => {
   const { memory } = new FileSystems(() => expect.unreachable());
   await memory.create('hdfs:///in.txt', contentOf(bytes.toString()));
   const [status, read] = [memory.status.bind(memory), memory.read.bind(memory)];
-  memory.status = async (location) => ({ ...(await status(location))!, blockSize: 10_000 });
+  memory.status = async (location) => {
+    const found = await status(location);
+    return found && { ...found, blockSize: 10_000 };
+  };
   memory.read = (file, range) => (offsets.push(range.start), read(file, range));
   const running = { lisping: jobApi, 'lisping/job': jobApi };
   const host = { running, connector: () => async () => memory };
