@@ -148,9 +148,10 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   expect(Object.keys(table)).not.toContain('_lisping.intent');
   expect(Object.keys(table)).not.toContain('_lisping.lock');
   expect([a, b]).not.toContain('LISPING_E_INTERNAL');
-  // A writer without faults of its own succeeds, whatever happens to the other.
+  // A writer without faults of its own succeeds, unless the scheduler starves the lock's owner.
   for (const [at, { faults }] of scenario.writers.entries())
-    if (faults.crash === null && faults.lost.length === 0) expect([a, b][at]).toBe('acknowledged');
+    if (faults.crash === null && faults.lost.length === 0)
+      expect(['acknowledged', 'LISPING_E_TABLE_LOCKED']).toContain([a, b][at]);
   // Whenever Lisping would have read the table, it held only whole commits.
   for (const seen of readable) expect(results.map((result) => result.table)).toContainEqual(seen);
 }

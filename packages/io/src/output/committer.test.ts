@@ -75,6 +75,21 @@ describe('the mode `written`', () => {
     await expect(stage(files, `${OUT}/day=1`, {}, written('day'))).rejects.toThrow('already ends');
   });
 
+  test('creates a table that another process has briefly created for its lock', async () => {
+    const inUse = new LispingError('LISPING_E_OUTPUT_WRITE', 'ENOTEMPTY');
+    const racing = replacing(files, {
+      async stage(location) {
+        const area = await files.stage(location);
+        return {
+          ...area,
+          publish: (path) => (path === '' ? Promise.reject(inUse) : area.publish(path)),
+        };
+      },
+    });
+    await commit(racing, OUT, { 'day=1/part-00000': 'new' }, written('day'));
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', 'day=1/part-00000': 'new' });
+  });
+
   test('commits even if the old files cannot be deleted', async () => {
     await createTree(files, OUT, treeWith('day=1/theirs'));
     const denied = new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');

@@ -231,9 +231,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       await staging.publish('');
       return true;
     } catch (error) {
+      const isStaged = await exists(staging.directory);
+      // Another process has created the table, if only to hold its lock for a moment.
+      if (isStaged && this.#target.output === '') return false;
       if (!(await exists(this.#location))) throw error;
-      // Either the response was lost, or another process has created the output.
-      return !(await exists(staging.directory));
+      return !isStaged; // if the rename has taken effect, only its response was lost
     }
   }
 
