@@ -29,7 +29,7 @@ export interface ColumnSource {
   readonly constant: unknown;
 }
 
-export type RowAt = (row: number) => object;
+type RowAt = (row: number) => object;
 
 /**
  * Takes a vector for each column that is read from the file, or null if a value in it does not fit.

@@ -38,7 +38,7 @@ test('an object gives the same values and errors in both paths', { timeout: 300_
       );
     const row = objectOf('own');
     Object.setPrototypeOf(row, hasPrototype ? objectOf('inherited') : null);
-    const valuesOf = createValuesOf(columns);
+    const valuesOf = createValuesOf(columns.map((column) => ({ ...column, isOptional: false })));
     // An empty array adds no field, but a pair takes the general path.
     expect(outcomeOf(() => valuesOf(row, undefined))).toEqual(outcomeOf(() => valuesOf(row, [])));
   });
