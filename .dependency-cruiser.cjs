@@ -67,7 +67,7 @@ module.exports = {
       from: {},
       to: { couldNotResolve: true },
     },
-    only('core', 'The core has no dependencies.'),
+    only('core', 'The core is pure, and needs only decimal arithmetic.', npm('big.js')),
     only(
       'formats',
       'Formats are pure parsers that are bundled with the job.',
