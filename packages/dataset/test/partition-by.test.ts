@@ -11,7 +11,6 @@ test.each([
   ['..', 'p=..'],
   ['/../../a b', 'p=%2F..%2F..%2Fa b'],
   ['..\\a\0\n%2F', 'p=..%5Ca%00%0A%252F'],
-  ['', 'p=__HIVE_DEFAULT_PARTITION__'],
   [null, 'p=__HIVE_DEFAULT_PARTITION__'],
   ['__HIVE_DEFAULT_PARTITION__', 'p=%5F_HIVE_DEFAULT_PARTITION__'],
   [new Date('2026-03-02T00:00Z'), 'p=2026-03-02'],
@@ -23,7 +22,8 @@ test.each([
 test.each([
   ['é'.repeat(127), 'is too long'],
   ['/'.repeat(85), 'is too long'],
-  ['\ud800', 'cannot name a directory'],
+  ['\ud800', 'has a lone surrogate'],
+  ['', 'cannot tell from null'],
   [['..'], 'cannot name a directory'],
   [Number.NaN, 'cannot name a directory'],
 ])('rejects a value that no directory can hold (%#)', async (value, message) => {

@@ -8,18 +8,19 @@ import { expect, test } from 'vitest';
 import { readRuns } from '../src/parquet/runs.ts';
 import { converterOf } from '../src/parquet/values.ts';
 import { vectorValues } from '../src/parquet/vectors.ts';
-import type { Column } from '../src/schema/schema.ts';
 import { convertValue } from '../src/schema/typed-values.ts';
 import { createToRows } from '../src/schema/vectors.ts';
+import type { ScalarType } from '../src/types/column-type.ts';
+import { parseScalar, SCALAR_NAMES } from '../src/types/declaration.ts';
 
 const numRuns = Number(process.env['FC_RUNS'] ?? 500);
 
 const few = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T[]> =>
   fc.array(value, { minLength: 1, maxLength: 3 });
 const near = (center: bigint): fc.Arbitrary<bigint> => fc.bigInt(center - 2000n, center + 2000n);
-const int32s = few(fc.oneof(fc.integer(), fc.integer({ min: -1e8 - 2, max: 1e8 + 2 }))).map(
-  (values) => Int32Array.from(values),
-);
+const int32s = few(
+  fc.oneof(fc.integer(), ...[1e8 + 2, 4e6].map((max) => fc.integer({ min: -max, max }))),
+).map((values) => Int32Array.from(values));
 const int64s = few(
   fc.oneof(
     fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
@@ -58,17 +59,12 @@ const pages = fc.oneof(
     few(fc.constantFrom('1', '1.5', 'true', '2026-03-02', '')),
   ),
 );
-const types = fc.constantFrom<Column['type']>(
-  'int',
-  'number',
-  'date',
-  'bigint',
-  'string',
-  'boolean',
-);
+const types = fc
+  .constantFrom(...SCALAR_NAMES, 'decimal(18,2)', 'decimal(38,24)')
+  .map((name) => parseScalar(name, 'x')!.type);
 
 /** Converts one value through its exact form, which needs no schema. Undefined if it does not fit. */
-function plainValue(node: SchemaTree, type: Column['type'], physical: unknown): unknown {
+function plainValue(node: SchemaTree, type: ScalarType, physical: unknown): unknown {
   try {
     return convertValue(type, converterOf(node)(physical as never));
   } catch {
@@ -88,7 +84,7 @@ test('a page gives the rows of its single values, or declines if one does not fi
     const typed = vectorValues(node, type, values);
     expect(typed === null).toBe(expected.includes(undefined));
     if (typed === null) return;
-    const column = { name: 'x', type, isNullable: true, isOptional: false };
+    const column = { name: 'x', path: 'x', type, isNullable: true, isOptional: false };
     const indexes = Int32Array.of(...expected.keys(), -1);
     const toRows = createToRows([{ column, index: 0, constant: null }]);
     const rowAt = toRows([{ values: typed, indexes, hasNulls: true }]);

@@ -8,8 +8,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { duckdb } from '../../../tools/duckdb.ts';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
-import { createDecoder, parquet } from '../src/index.ts';
-import { parquetColumns } from '../src/parquet/parquet.ts';
+import { createDecoder, mapOf, nullable, parquet, type Schema } from '../src/index.ts';
+import { preview } from '../src/preview/preview.ts';
+import { orNull } from '../src/types/declaration.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -87,27 +88,27 @@ test(
 
 describe('input', () => {
   // prettier-ignore
-  const TYPES: [sql: string, value: unknown, type: string | null][] = [
+  const TYPES: [sql: string, value: unknown, type: Schema[string]][] = [
     ['true', true, 'boolean'],
-    ['(-2147483648)::INTEGER', -(2 ** 31), 'int'],
+    ['(-2147483648)::INTEGER', -(2 ** 31), 'int32'],
     ['4294967295::UINTEGER', 2 ** 32 - 1, 'int'],
-    ['9007199254740993::BIGINT', 2n ** 53n + 1n, 'int'],
-    ['18446744073709551615::UBIGINT', 2n ** 64n - 1n, 'int'],
+    ['9007199254740993::BIGINT', 2n ** 53n + 1n, 'bigint'],
+    ['18446744073709551615::UBIGINT', 2n ** 64n - 1n, 'decimal(20,0)'],
     ["'nan'::DOUBLE", Number.NaN, 'number'],
-    ['0.5::FLOAT', 0.5, 'number'],
-    ['-0.05::DECIMAL(4, 2)', '-0.05', 'number'],
-    ['9999999999999999.99::DECIMAL(18, 2)', '9999999999999999.99', 'number'],
-    ['-1234567890123456789012345678.0123456789', '-1234567890123456789012345678.0123456789', 'number'],
+    ['0.5::FLOAT', 0.5, 'float32'],
+    ['-0.05::DECIMAL(4, 2)', '-0.05', 'decimal(4,2)'],
+    ['9999999999999999.99::DECIMAL(18, 2)', '9999999999999999.99', 'decimal(18,2)'],
+    ['-1234567890123456789012345678.0123456789', '-1234567890123456789012345678.0123456789', 'decimal(38,10)'],
     ["chr(65279) || 'é😀'", '\uFEFFé😀', 'string'],
-    ["'\\xFF\\x00'::BLOB", Uint8Array.of(255, 0), 'string'],
+    ["'\\xFF\\x00'::BLOB", Uint8Array.of(255, 0), 'bytes'],
     ["'00112233-4455-6677-8899-aabbccddeeff'::UUID", '00112233-4455-6677-8899-aabbccddeeff', 'string'],
-    ["DATE '1969-12-31'", new Date('1969-12-31'), 'date'],
-    ["TIMESTAMP_MS '2026-03-02 08:30:00.123'", new Date('2026-03-02T08:30:00.123Z'), 'date'],
-    ["TIMESTAMP '1969-12-31 23:59:59.999999'", '1969-12-31T23:59:59.999999Z', 'date'],
-    ["TIMESTAMP_NS '2023-11-14 22:13:20.000000001'", '2023-11-14T22:13:20.000000001Z', 'date'],
-    ['[[1, NULL], [], NULL]', [[1, null], [], null], null],
-    ["MAP {'__proto__': 1.50, 'b': NULL}", [['__proto__', '1.50'], ['b', null]], null],
-    ["{'a.b': {'c': 1}, 'a': {'b.c': [2::BIGINT]}}", { 'a.b': { c: 1 }, a: { 'b.c': [2n] } }, null],
+    ["DATE '1969-12-31'", new Date('1969-12-31'), 'day'],
+    ["TIMESTAMP_MS '2026-03-02 08:30:00.123'", new Date('2026-03-02T08:30:00.123Z'), 'datetime'],
+    ["TIMESTAMP '1969-12-31 23:59:59.999999'", '1969-12-31T23:59:59.999999Z', 'datetime'],
+    ["TIMESTAMP_NS '2023-11-14 22:13:20.000000001'", '2023-11-14T22:13:20.000000001Z', 'string'],
+    ['[[1, NULL], [], NULL]', [[1, null], [], null], [nullable(['int32?'])]],
+    ["MAP {'__proto__': 1.50, 'b': NULL}", [['__proto__', '1.50'], ['b', null]], mapOf('string', 'decimal(3,2)?')],
+    ["{'a.b': {'c': 1}, 'a': {'b.c': [2::BIGINT]}}", { 'a.b': { c: 1 }, a: { 'b.c': [2n] } }, { 'a.b': { c: 'int32?' }, a: { 'b.c': ['int?'] } }],
   ];
 
   test.each(['V1', 'V2'])('keeps every value exact, with the encodings of %s', async (version) => {
@@ -120,9 +121,14 @@ describe('input', () => {
       Object.fromEntries(TYPES.map(([, value], c) => [`c${c}`, at === 1 ? null : value]));
     expect(parse(parquet(), file).rows).toEqual(Array.from({ length: 40 }, (_, at) => rowOf(at)));
     const bytes = readFileSync(file);
-    expect([...complete(bytes, parquetColumns(bytes.length)).values()]).toEqual(
-      TYPES.map(([, , type]) => type && `${type}?`),
+    const shown = complete(
+      bytes,
+      preview({ path: file, size: bytes.length }, [file], 1, () => {}),
     );
+    expect(Object.values(shown.options.schema!)).toEqual(
+      TYPES.map(([, , type]) => orNull(type, true)),
+    );
+    expect(shown.notes.join().match(/c\d+/g)).toEqual(['c2', 'c4', 'c12', 'c14', 'c16']);
   });
 
   const WIDE = `SELECT range AS id, md5(id::TEXT) AS a, 7 AS same, md5(a) AS b FROM range(10000)`;

@@ -1,8 +1,8 @@
 // Tests typed rows: reading and writing them, and splitting a CSV file by its quotes.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import { decimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { csv, jsonLines, partitionName, type Schema } from '../src/index.ts';
+import { csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 function read(format: InputFormat<unknown>, text: string, path = 'f') {
@@ -18,9 +18,16 @@ function write(format: OutputFormat<never>, pairs: readonly (readonly unknown[])
 const at = (time: string): Date => new Date(`2026-03-02T${time}Z`);
 
 // prettier-ignore
-describe.each<[Schema[string], valid: Record<string, unknown>, invalid: string[]]>([
+describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid: string[]]>([
   ['int', { '-7': -7, '+007': 7, '-0': 0, '9007199254740991': 2 ** 53 - 1 }, ['', ' ', '1.0', '1e3', '0x1', '9007199254740992']],
-  ['number', { '0.3': 0.3, '-.5e1': -5, '5.': 5, '0.1234567890123456789': 0.123_456_789_012_345_68 }, ['', '.', '1.2.3', ' 1', 'NaN', 'Infinity', '1e999']],
+  ['number', { '0.3': 0.3, '-.5e1': -5, '5.': 5, '0.1234567890123456789': 0.123_456_789_012_345_68 }, ['', '.', '1.2.3', ' 1', 'NaN', 'Infinity', '1e999', '9007199254740993', '9007199254740993.0']],
+  ['int32', { '-2147483648': -(2 ** 31) }, ['2147483648', '1.5']],
+  ['float32', { '0.1': Math.fround(0.1), '16777216': 2 ** 24 }, ['16777217', '9007199254740994', '1e39']],
+  ['decimal(5,2)', { '+999.990': decimal('999.99'), '1E-2': decimal('0.01'), '-0': decimal(0) }, ['', '1000', '0.001', 'NaN']],
+  ['day', { '2026-03-02': '2026-03-02' }, ['2026-02-30', '2026-03-02T08:30', '+012026-03-02']],
+  ['timestamp', { '2026-03-02 09:30:00.000001000+01': '2026-03-02T08:30:00.000001Z', '2026-03-02': '2026-03-02T00:00:00.000000Z' }, ['2026-03-02T08:30:00.0000001Z', '9999-12-31T23:30-01']],
+  ['datetime', { '2026-03-02 08:30:00.5': '2026-03-02T08:30:00.500000' }, ['2026-03-02T08:30Z', '2026-03-02T08:30+01']],
+  ['bytes', { '/wA=': Uint8Array.of(255, 0), '': Uint8Array.of() }, ['*', '/wA=x']],
   ['bigint', { '-18446744073709551617': -(2n ** 64n) - 1n }, ['', '1n', '1.0']],
   ['boolean', { TRUE: true, false: false }, ['', '1', 'yes']],
   ['date', { '2026-03-02': at('00:00'), '2026-03-02 08:30': at('08:30'), '2026-03-02T08:30:01.5-0130': at('10:00:01.500') }, ['', '2026-02-30', '2026-3-2', '03/02/2026', '2026-03-02T25:00']],
@@ -62,6 +69,9 @@ test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?:
   ['a column from the path, without a header', csv({ schema }), '2026-03-02\n', DATED, { path: 'id=1/f' }],
   ['a property from the path', objects, '{}\n', ONE, { path: 'id=1/day=__HIVE_DEFAULT_PARTITION__/f' }],
   ['a column of the file before that of the path', table, 'id,day\n1,\n', ONE, { path: 'day=2026-03-02/f' }],
+  ['every digit of a decimal', jsonLines({ schema: { a: ['decimal(20,19)'] } }), '{"a":[1.0000000000000000001,"2"]}\n', [{ a: [decimal('1.0000000000000000001'), decimal(2)] }]],
+  ['an object as a map', jsonLines({ schema: { a: mapOf('int', { b: 'int?' }) } }), '{"a":{"7":{"c":1}}}\n', [{ a: [[7, { b: null }]] }]],
+  ['a quoted null', csv({ schema: { a: 'string?', b: 'string?', c: 'int?' }, header: false, trim: true }), ' "" , ,""\n', [{ a: '', b: null, c: null }]],
   ['a column called __proto__', jsonLines({ schema: { ['__proto__']: 'int' } }), '{"__proto__":1}\n', [{ ['__proto__']: 1 }]],
 ])('reads %s', (_, format, text, rows, { path, warnings = [] } = {}) => {
   const result = read(format, text, path);
@@ -86,6 +96,7 @@ test.each<[InputFormat<unknown>, text: string, message: string, path?: string]>(
   [objects, '{"id":null}\n', 'Column "id" must be an int, but is null in f at byte 0'],
   [objects, '{"ID":1}\n', 'Column "id" must be an int, but is missing in f at byte 0'],
   [objects, '{"id":1,"day":0}\n', 'Column "day" must be a date, but is 0 in f at byte 0'],
+  [jsonLines({ schema: { geo: { lat: 'number' } } }), '{"geo":{"lat":9007199254740993}}\n', 'Column "geo.lat" must be a number, but is 9007199254740993 in f at byte 0'],
   [objects, '[1]\n', 'Expected a JSON object in f at byte 0'],
 ])('rejects case %#', (format, text, message, path) => {
   const expected = expect.objectContaining({ code: 'LISPING_E_RECORD', message });
@@ -103,6 +114,8 @@ test.each([
 test.each([
   [{ schema: { id: 'integer' } }, 'column "id" has an unknown type'],
   [{ schema, optional: ['id'] }, '"optional" must list columns that allow null'],
+  [{ schema: { id: 'decimal(2,3)' } }, 'column "id" has an unknown type'],
+  [{ schema: { tags: ['string'] } }, 'column "tags" is a list, which CSV cannot hold'],
   [{ nulls: ['NA'] }, 'needs a "schema"'],
   [{ skipLines: -1 }, '"skipLines" must be an integer'],
 ])('rejects the options %j', (options, message) => {
@@ -117,7 +130,7 @@ describe('output', () => {
     ],
     [objects, '{"id":1,"day":null}\n{"id":2,"day":"2026-03-02T00:00:00.000Z"}\n'],
   ])("has the schema's columns, from a row or from a job's pair (%#)", (format, text) => {
-    expect(write(format, [[{ other: 0, day: null, id: 1 }], [2, at('00:00')]])).toBe(text);
+    expect(write(format, [[{ day: null, id: 1 }], [2, at('00:00')]])).toBe(text);
   });
 
   test.each([
@@ -129,43 +142,35 @@ describe('output', () => {
     for (const format of [table, objects]) expect(() => write(format, [pair])).toThrow(message);
   });
 
-  const text = fc.string({ unit: fc.constantFrom(...Array.from('a~.%=/\\",;\t\r\n\0 \ufeffé😀')) });
-  const values = {
-    string: text,
-    int: fc.maxSafeInteger(),
-    number: fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => n + 0),
-    bigint: fc.bigInt(),
-    boolean: fc.boolean(),
-    date: fc.date({ noInvalidDate: true }),
-  };
+  const nested = { geo: { lat: 'float32' }, tags: ['day'], votes: mapOf('string', 'int') } as const;
+  const valid = { geo: { lat: 1 }, tags: [], votes: [] };
 
-  const types = Object.entries(values) as [keyof typeof values, fc.Arbitrary<unknown>][];
-
-  test.each(types)('of type %s is read back', (type, arbitrary) => {
-    const columns = { a: type, 'b,': `${type}?` } as const;
-    const formats = [
-      csv({ schema: columns, nulls: ['NA'] }),
-      csv({ schema: columns, nulls: ['NA'], header: true, delimiter: ';' }),
-      jsonLines({ schema: columns }),
-    ];
-    const row = fc.record({ a: arbitrary, 'b,': fc.option(arbitrary) });
-    const property = fc.property(fc.array(row, { minLength: 1 }), (rows) => {
-      const pairs = rows.map((each) => [{ ...each }]);
-      for (const format of formats) expect(read(format, write(format, pairs)).rows).toEqual(rows);
-    });
-    fc.assert(property);
+  // prettier-ignore
+  test.each([
+    [{ tax: 1 }, 'column "tax" is not in the schema of the output'],
+    [{ geo: { lat: 1, lon: 2 } }, 'column "geo.lon" is not in the schema of the output'],
+    [{ geo: { lat: 2 ** 24 + 1 } }, 'column "geo.lat" has the type float32, but its value is 16777217'],
+    [{ geo: null }, 'column "geo" has the type struct, but its value is null'],
+    [{ tags: ['2026-3-2'] }, 'column "tags[]" has the type day, but its value is "2026-3-2"'],
+    [{ votes: { yes: 1 } }, 'column "votes" has the type map, but its value is an object'],
+    [{ votes: [['a', 1], ['a', 2]] }, 'the map "votes" has the key "a" twice'],
+  ])('rejects the row with %j', (change, message) => {
+    for (const format of [jsonLines({ schema: nested }), parquet({ schema: nested })])
+      expect(() => write(format, [[{ ...valid, ...change }]])).toThrow(message);
   });
 
-  test.each(types)('of type %s is read back from a directory', (type, arbitrary) => {
-    const format = jsonLines({ schema: { '../a': `${type}?` } });
-    const property = fc.property(fc.option(arbitrary), (value) => {
-      const name = partitionName('../a', value);
-      expect(name).toMatch(/^\.\.%2Fa=[^/\\\p{Cc}]+$/u);
-      expect(read(format, '{}', `${name}/f`).rows).toEqual([
-        { '../a': value === '' ? null : value },
-      ]);
-    });
-    fc.assert(property);
+  test('of CSV gives a decimal its scale, and quotes a string that spells null', () => {
+    const format = csv({ schema: { price: 'decimal(5,2)?', note: 'string?' }, header: false });
+    const rows = [
+      { price: decimal('1.1'), note: '' },
+      { price: null, note: null },
+    ];
+    expect(
+      write(
+        format,
+        rows.map((row) => [row]),
+      ),
+    ).toBe('1.10,""\n,\n');
   });
 });
 

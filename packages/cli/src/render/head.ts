@@ -7,6 +7,11 @@ import { header, table, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 const CELL_LENGTH = 60;
+/** The functions that return the declarations with these tags. */
+const HELPERS = new Map<unknown, string>([
+  ['map', 'mapOf'],
+  ['nullable', 'nullable'],
+]);
 
 interface Head extends Preview {
   readonly file: string;
@@ -57,7 +62,11 @@ function sourceOf(value: unknown, indent: string): string {
   if (typeof value === 'string')
     return `'${escapeLine(value.replace(/['\\]/g, '\\$&').replaceAll('\r', '\\r').replaceAll('\t', '\\t'))}'`;
   if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value)) return `[${value.map((each) => sourceOf(each, '')).join(', ')}]`;
+  if (Array.isArray(value)) {
+    const items = value.map((each) => sourceOf(each, indent));
+    const helper = items.length > 1 ? HELPERS.get(value[0]) : undefined;
+    return helper ? `${helper}(${items.slice(1).join(', ')})` : `[${items.join(', ')}]`;
+  }
   const properties = Object.entries(value).map(([name, each]) => {
     const key = /^[a-z_$][\w$]*$/i.test(name) ? name : sourceOf(name, '');
     // Unless it is computed, this key sets the prototype.

@@ -83,7 +83,7 @@ interface DatasetPass {
 
 export interface PartitionColumn {
   readonly name: string;
-  /** Its type, if the schema of the output has the column. */
+  /** Its type, such as `int?`, if the schema of the output has the column. */
   readonly type?: string | undefined;
 }
 

@@ -5,8 +5,9 @@ import {
   withOverrides,
   withSite,
   type OutputFormat,
+  type PartitionColumn,
 } from '@lisping/core';
-import { partitionName } from '@lisping/formats';
+import { createPartitionNamer } from '@lisping/formats';
 import { limit } from '../operators/groups.ts';
 import { KeyCache } from '../operators/key-cache.ts';
 import { getterOf, hashOf, sortable } from '../operators/keys.ts';
@@ -48,7 +49,7 @@ export function planSinks(sinks: readonly Sink[]): Block {
     const written = partitionBy.length > 0 ? partitioned(sink) : format;
     const output = {
       directory,
-      partitionBy: partitionBy.map((name) => ({ name, type: format.typeOf?.(name) })),
+      partitionBy: partitionColumnsOf(sink),
       format: withErrorsAt(operator, written),
       text: format.builtIn ?? 'custom',
     };
@@ -110,12 +111,18 @@ function totalSort(planner: Planner, { operator, parent, ordering }: Sort): Pass
   return { ...pass, sample: planner.add(parent, { inputs: [branches], shuffle, steps: [] }) };
 }
 
-function directoryGetter({ operator, partitionBy }: Sink): (row: unknown) => string {
+function partitionColumnsOf({ format, partitionBy }: Sink): PartitionColumn[] {
+  return partitionBy.map((name) => ({ name, type: format.typeOf?.(name) }));
+}
+
+function directoryGetter(sink: Sink): (row: unknown) => string {
+  const { operator, partitionBy } = sink;
+  const namers = partitionColumnsOf(sink).map(createPartitionNamer);
   const getters = partitionBy.map((column) => getterOf(operator, column));
   const cache = new KeyCache<string>();
   const directoryOf = (row: unknown): string => {
     try {
-      return getters.map((get, at) => partitionName(partitionBy[at]!, get(row))).join('/');
+      return getters.map((get, at) => namers[at]!(get(row))).join('/');
     } catch (error) {
       throw operator.invalid('value', error);
     }

@@ -1,6 +1,7 @@
 // The input format for Avro's object container files.
 import type { InputFormat, Reading } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
+import type { Describe } from '../binary/description.ts';
 import { assertMarker, decompressed, parseStart } from '../binary/synced-format.ts';
 import { supported, syncedFormat } from '../binary/synced-format.ts';
 import { tableInput, type ColumnsOption, type Project } from '../binary/table-input.ts';
@@ -39,7 +40,7 @@ interface Header {
  * `LISPING_E_INPUT_READ` for a corrupt file, and `LISPING_E_RECORD` for a missing column or a value
  * that does not fit the schema.
  * @example
- * read('clicks', avro({ schema: { time: 'date', user: 'string?' } }));
+ * read('clicks', avro({ schema: { time: 'timestamp', user: 'string?' } }));
  * job({ input: avro<{ tags: string[] }>(), map(row, emit) { emit(row.tags.length); } });
  */
 export function avro<const S extends Schema>(
@@ -103,16 +104,8 @@ function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
   throw new Error('a block has an incorrect checksum');
 }
 
-/** Returns how a schema declares each column of a file, or null for a column that no type holds. */
-export function* avroColumns(
-  path: string,
-  size: number,
-): Reading<Map<string, Schema[string] | null>> {
+/** Describes the columns of a file, for `lisping head`. */
+export function* avroColumns(path: string, size: number): Reading<[string, Describe][]> {
   const { fields } = yield* parseStart(size, (cursor) => parseHeader(cursor, path));
-  return new Map(
-    fields.map(([name, { column, isNullable }]) => [
-      name,
-      column === undefined ? null : isNullable === true ? (`${column}?` as const) : column,
-    ]),
-  );
+  return fields.map(([name, { describe }]) => [name, describe]);
 }

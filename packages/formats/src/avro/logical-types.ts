@@ -1,35 +1,48 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
+import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
 import { dateOf, decimalText, timestampText } from '../binary/exact-values.ts';
+import { DAY_MS } from '../types/times.ts';
 import type { AvroType } from './types.ts';
 
-const DAY_MS = 86_400_000;
 const SCALE_MAX = 1000;
 
 /** As the specification requires, an unknown or invalid logical type is ignored. */
 export function logicalType(base: AvroType, schema: Readonly<Record<string, unknown>>): AvroType {
-  const { type, logicalType: name, scale = 0, size } = schema;
+  const { type, logicalType: name, precision, scale = 0, size } = schema;
+  const isLocal = String(name).startsWith('local-');
+  const fine = isLocal ? 'datetime' : 'timestamp';
   /** The parameter of `convert` has the underlying type. */
-  const as = (column: AvroType['column'], convert: (value: never) => unknown): AvroType => ({
+  const as = (describe: Describe, convert: (value: never) => unknown): AvroType => ({
     name: base.name,
     read: (decoder) => convert(base.read(decoder) as never),
     skip: base.skip ?? base.read,
-    column,
+    describe,
   });
   switch (`${String(type)} ${String(name).replace(/^local-/, '')}`) {
     case 'bytes decimal':
     case 'fixed decimal':
       if (!Number.isInteger(scale) || Number(scale) < 0 || Number(scale) > SCALE_MAX) return base;
-      return as('number', (bytes: Uint8Array) => decimalText(bytes, Number(scale)));
+      return as(decimalOf(Number(precision), Number(scale)), (bytes: Uint8Array) =>
+        decimalText(bytes, Number(scale)),
+      );
     case 'fixed uuid':
-      return size === 16 ? as('string', uuidText) : base;
+      return size === 16 ? as(widened('uuid', 'string'), uuidText) : base;
     case 'int date':
-      return as('date', (days: number) => dateOf(days * DAY_MS));
+      return as(exactly('day'), (days: number) => dateOf(days * DAY_MS));
     case 'long timestamp-millis':
-      return as('date', (time: bigint) => dateOf(Number(time)));
+      return as(isLocal ? widened(String(name), fine) : exactly('date'), (time: bigint) =>
+        dateOf(Number(time)),
+      );
     case 'long timestamp-micros':
-      return as('date', (time: bigint) => timestampText(time, 6));
+      return as(exactly(fine), (time: bigint) => timestampText(time, 6));
     case 'long timestamp-nanos':
-      return as('date', (time: bigint) => timestampText(time, 9));
+      return as(nanoseconds(String(name), fine), (time: bigint) => timestampText(time, 9));
+    case 'string uuid':
+      return { ...base, describe: widened('uuid', 'string') };
+    case 'int time-millis':
+      return { ...base, describe: widened('time-millis', 'int32') };
+    case 'long time-micros':
+      return { ...base, describe: widened('time-micros', 'int') };
     default:
       return base;
   }

@@ -1,7 +1,9 @@
 // Compiles an Avro schema to a function that decodes its values.
 import type { Cursor } from '../binary/cursor.ts';
+import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
 import { createToObject } from '../compile.ts';
-import { isRow } from '../schema/write-row.ts';
+import { isRow } from '../types/convert.ts';
+import { mapOf, orNull } from '../types/declaration.ts';
 import { logicalType } from './logical-types.ts';
 import { choose, int, items, long, sized, varint, type AvroType, type Decoder } from './types.ts';
 
@@ -9,14 +11,27 @@ const string = (decoder: Decoder): string => decoder.readText(decoder, varint(de
 const skipSized = (cursor: Cursor): number => cursor.skip(varint(cursor));
 
 const PRIMITIVES: readonly AvroType[] = [
-  { name: 'null', read: () => null, isNullable: true },
-  { name: 'boolean', read: boolean, column: 'boolean' },
-  { name: 'int', read: int, column: 'int' },
-  { name: 'long', read: long, column: 'int' },
-  { name: 'float', read: (cursor) => cursor.bytes.readFloatLE(cursor.skip(4)), column: 'number' },
-  { name: 'double', read: (cursor) => cursor.bytes.readDoubleLE(cursor.skip(8)), column: 'number' },
-  { name: 'bytes', read: (cursor) => new Uint8Array(sized(cursor)), skip: skipSized },
-  { name: 'string', read: string, skip: skipSized, column: 'string' },
+  { name: 'null', read: () => null, describe: widened('null', 'string?') },
+  { name: 'boolean', read: boolean, describe: exactly('boolean') },
+  { name: 'int', read: int, describe: exactly('int32') },
+  { name: 'long', read: long, describe: exactly('int') },
+  {
+    name: 'float',
+    read: (cursor) => cursor.bytes.readFloatLE(cursor.skip(4)),
+    describe: exactly('float32'),
+  },
+  {
+    name: 'double',
+    read: (cursor) => cursor.bytes.readDoubleLE(cursor.skip(8)),
+    describe: exactly('number'),
+  },
+  {
+    name: 'bytes',
+    read: (cursor) => new Uint8Array(sized(cursor)),
+    skip: skipSized,
+    describe: exactly('bytes'),
+  },
+  { name: 'string', read: string, skip: skipSized, describe: exactly('string') },
 ];
 
 function boolean(cursor: Cursor): boolean {
@@ -41,16 +56,27 @@ export function compileSchema(root: unknown): AvroType {
     if (!isRow(schema)) return invalid(schema);
     const { type } = schema;
     if (type === 'array' || type === 'map') {
-      const { read } = compile(schema[type === 'map' ? 'values' : 'items'], namespace);
+      const { read, describe } = compile(schema[type === 'map' ? 'values' : 'items'], namespace);
       const item = type === 'map' ? (decoder: Decoder) => [string(decoder), read(decoder)] : read;
-      return { name: type, read: (decoder) => items(decoder, item) };
+      return {
+        name: type,
+        read: (decoder) => items(decoder, item),
+        describe(path, notes) {
+          const inner = describe(type === 'map' ? `${path}.value` : `${path}[]`, notes);
+          return inner && (type === 'map' ? mapOf('string', inner) : [inner]);
+        },
+      };
     }
     if (type !== 'record' && type !== 'error' && type !== 'enum' && type !== 'fixed')
       return logicalType(compile(type, namespace), schema);
     const [given, space] = [textOf(schema['name']), textOf(schema['namespace'] ?? namespace)];
     const name = given.includes('.') || space === '' ? given : `${space}.${given}`;
     // A record can refer to itself before it is complete.
-    named.set(name, { name, read: (decoder) => compiled.read(decoder) });
+    named.set(name, {
+      name,
+      read: (decoder) => compiled.read(decoder),
+      describe: unsupported('it contains itself'),
+    });
     const compiled = compileNamed(schema, name);
     named.set(name, compiled);
     return compiled;
@@ -60,11 +86,16 @@ export function compileSchema(root: unknown): AvroType {
     const { type, size } = schema;
     if (type === 'enum') {
       const symbols = listOf(schema['symbols']).map(textOf);
-      return { name, read: (cursor) => choose(cursor, symbols), column: 'string' };
+      return {
+        name,
+        read: (cursor) => choose(cursor, symbols),
+        describe: widened('enum', 'string'),
+      };
     }
     if (type === 'fixed') {
       const length = Number.isInteger(size) ? Number(size) : invalid(schema);
-      return logicalType({ name, read: (cursor) => new Uint8Array(cursor.take(length)) }, schema);
+      const read = (cursor: Cursor): Uint8Array => new Uint8Array(cursor.take(length));
+      return logicalType({ name, read, describe: widened('fixed', 'bytes') }, schema);
     }
     const namespace = name.slice(0, Math.max(0, name.lastIndexOf('.')));
     const fields = listOf(schema['fields']).map((field) =>
@@ -76,7 +107,12 @@ export function compileSchema(root: unknown): AvroType {
     if (new Set(names).size < names.length) invalid(names);
     const toObject = createToObject<unknown>(names);
     const readers = fields.map(([, { read }]) => read);
-    return { name, fields, read: (decoder) => toObject(readers.map((read) => read(decoder))) };
+    return {
+      name,
+      fields,
+      read: (decoder) => toObject(readers.map((read) => read(decoder))),
+      describe: structOf(fields.map(([field, { describe }]) => [field, describe])),
+    };
   };
   return compile(root, '');
 }
@@ -94,7 +130,11 @@ function union(branches: readonly AvroType[]): AvroType {
     name: 'union',
     read: (decoder) => choose(decoder, readers)(decoder),
     skip: (decoder) => choose(decoder, skippers)(decoder),
-    column: others.length === 1 ? others[0]!.column : undefined,
-    isNullable: others.length < branches.length,
+    describe(path, notes) {
+      const [only] = others;
+      if (only === undefined || others.length > 1) return unsupported('it is a union')(path, notes);
+      const declared = only.describe(path, notes);
+      return declared && orNull(declared, others.length < branches.length);
+    },
   };
 }

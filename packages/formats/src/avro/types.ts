@@ -1,7 +1,7 @@
 // An Avro type, and the encodings of integers and collections (Avro 1.12, "Binary Encoding").
 import { Cursor } from '../binary/cursor.ts';
 import type { ReadText } from '../binary/synced-format.ts';
-import type { ColumnTypes } from '../schema/schema.ts';
+import type { Describe } from '../binary/description.ts';
 
 /** A null or an empty record takes no bytes, so a corrupt count of them would never reach the end. */
 const EMPTY_ITEMS_MAX = 1_000_000;
@@ -29,9 +29,8 @@ export interface AvroType {
   readonly read: (decoder: Decoder) => unknown;
   /** Moves past a value, if that is faster or safer than reading it. */
   readonly skip?: (decoder: Decoder) => unknown;
-  /** The type in a Lisping schema that holds its values, if there is one. */
-  readonly column?: keyof ColumnTypes | undefined;
-  readonly isNullable?: boolean;
+  /** Gives the type in a Lisping schema that holds its values. */
+  readonly describe: Describe;
   /** Present for a record. */
   readonly fields?: readonly (readonly [name: string, type: AvroType])[];
 }

@@ -8,6 +8,7 @@ import { missingColumnError } from '../schema/read-row.ts';
 import { columnsOf, inputOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import { createRowBuilders, type ToRow } from '../schema/typed-values.ts';
 import type { ToRows } from '../schema/vectors.ts';
+import type { ColumnType } from '../types/column-type.ts';
 
 /** The options of `parquet()` and `avro()` without a schema. */
 export interface ColumnsOption {
@@ -20,7 +21,7 @@ export interface ColumnsOption {
 /** What to read from one file, and how to make a record of it. */
 export interface Projection {
   /** Columns that the file has, with their types in the schema, if there is one. */
-  readonly columns: readonly { readonly name: string; readonly type?: Column['type'] }[];
+  readonly columns: readonly { readonly name: string; readonly type?: ColumnType }[];
   readonly toRow: ToRow;
   /** The faster way for a columnar format. It needs a schema. */
   readonly toRows?: ToRows;

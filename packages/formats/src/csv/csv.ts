@@ -5,6 +5,7 @@ import { afterHeader, csvHeaderLength } from './header.ts';
 import { readCsvLines, type CsvLineReader } from './line-reader.ts';
 import { openCsvLines } from './line-split.ts';
 import {
+  asCsvColumn,
   checkCsvOptions,
   type CheckedCsvOptions,
   type CsvDialect,
@@ -43,7 +44,7 @@ import { textFormat } from '../text/text-format.ts';
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
  * @example
- * read('sales', csv({ header: true, schema: { day: 'date', amount: 'number?' }, nulls: ['', 'NA'] }));
+ * read('sales', csv({ header: true, schema: { day: 'day', amount: 'decimal(15,2)?' }, nulls: ['', 'NA'] }));
  * job({ input: csv({ header: true }), map(row, emit) { emit(row['route'] ?? '', 1); } });
  * job({ input: csv({ columns: ['route', 'stop'] }), map(row, emit) { emit(row.stop, 1); } });
  * job({ output: csv({ columns: ['line', 'length'], header: true }), map(line, emit) { emit(line, line.length); } });
@@ -78,7 +79,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     return tableOf(
       'csv',
       table.all,
-      (read) => csvInput({ ...checked, table: { ...table, read } }, options),
+      (read) => csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,

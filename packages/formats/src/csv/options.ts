@@ -1,8 +1,9 @@
 // The options of `csv()`, which are validated when the job is loaded.
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
-import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import { asScalar, columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import type { TextOptions } from '../text/encodings.ts';
+import type { Field, ScalarType } from '../types/column-type.ts';
 
 /** The syntax of a CSV file. */
 export interface CsvDialect extends TextOptions, MalformedOption {
@@ -36,7 +37,10 @@ export interface CsvDialect extends TextOptions, MalformedOption {
 export interface CsvTableOptions {
   /** Finds columns by name, and starts every written part. Without it, they are found by position. */
   readonly header?: boolean;
-  /** The fields that mean null in a `?` column. The first is also written. [default: `['']`] */
+  /**
+   * The fields that mean null in a `?` column, unless they are quoted in a `string` or `bytes` column.
+   * The first is also written. [default: `['']`]
+   */
   readonly nulls?: readonly string[];
 }
 
@@ -70,7 +74,17 @@ export interface CheckedCsvOptions {
   /** The columns that a header may lack. */
   readonly optional: readonly string[];
   /** The columns of the schema, and those among them that the job reads. */
-  readonly table: { readonly all: readonly Column[]; readonly read: readonly Column[] } | null;
+  readonly table: {
+    readonly all: readonly CsvColumn[];
+    readonly read: readonly CsvColumn[];
+  } | null;
+}
+
+export type CsvColumn = Column<ScalarType>;
+
+/** @throws `LISPING_E_FORMAT` for a nested column. */
+export function asCsvColumn<F extends Field>(column: F): F & Field<ScalarType> {
+  return asScalar('csv', column, 'CSV');
 }
 
 const NAMES = [
@@ -152,7 +166,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     );
   const { optional = [] } = options;
   const isByHeader = header && options.schema === undefined && isTexts(optional);
-  const all = isByHeader ? null : columnsOf('csv', options);
+  const all = isByHeader ? null : (columnsOf('csv', options)?.map(asCsvColumn) ?? null);
   if (all !== null && columns !== null)
     throw optionError('csv', '"schema" and "columns" cannot be combined', 'Remove `columns`.');
   if (options.nulls !== undefined && (all === null || !isTexts(nulls))) {

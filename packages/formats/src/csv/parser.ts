@@ -5,9 +5,14 @@ import { parse } from 'csv-parse/sync';
 import { ByteWindow } from './byte-window.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
-/** A row's fields, and the number of bytes consumed up to its end. */
-export interface CsvRow {
+/** The fields of a row. `isQuoted` is valid only until the next row is read. */
+export interface CsvFields {
   readonly fields: string[];
+  isQuoted(index: number): boolean;
+}
+
+/** A row's fields, and the number of bytes consumed up to its end. */
+export interface CsvRow extends CsvFields {
   readonly end: number;
 }
 
@@ -29,7 +34,8 @@ export function createCsvRows(
   onRow: (row: CsvRow) => void,
 ): CsvRows {
   // With both options, csv-parse rejects `"Old" Town`. It is then left to trim only the start of a field.
-  const unread = options.trim && options.relaxQuotes ? new ByteWindow() : null;
+  const trimsEnds = options.trim && options.relaxQuotes;
+  const unread = new ByteWindow();
   let start = 0; // of the next row
   const dialect: Options = {
     bom: options.bom,
@@ -40,7 +46,7 @@ export function createCsvRows(
     comment_no_infix: true, // otherwise `#` would silently truncate a URL
     relax_quotes: options.relaxQuotes,
     ltrim: options.trim,
-    rtrim: options.trim && unread === null,
+    rtrim: options.trim && !trimsEnds,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true, // record.ts checks the count and reports the offset
   };
@@ -49,19 +55,25 @@ export function createCsvRows(
   parser.push = (fields: string[] | null): boolean => {
     if (fields === null) return true;
     const end = parser.info.bytes;
-    if (unread !== null && fields.some(endsWithSpace)) {
-      const bom = options.bom && start === 0;
-      onRow({ fields: trimEnds(fields, unread.between(start, end), { ...dialect, bom }), end });
-    } else onRow({ fields, end });
+    const source = (): Source => [
+      unread.between(start, end),
+      { ...dialect, bom: options.bom && start === 0 },
+    ];
+    let quoted: boolean[] | undefined;
+    onRow({
+      fields: trimsEnds && fields.some(endsWithSpace) ? trimEnds(fields, ...source()) : fields,
+      isQuoted: (index) => (quoted ??= findQuoted(...source()))[index] === true,
+      end,
+    });
     start = end;
     return true;
   };
   return {
     write(chunk) {
-      unread?.add(chunk);
+      unread.add(chunk);
       const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
       parser._transform(bytes, 'binary', throwIfError);
-      unread?.discardBefore(start);
+      unread.discardBefore(start);
     },
     end: () => parser._flush(throwIfError),
   };
@@ -69,6 +81,17 @@ export function createCsvRows(
 
 function throwIfError(error?: Error | null): void {
   if (error) throw error;
+}
+
+/** The bytes of one row, and the options that parse them. */
+type Source = [bytes: Buffer, dialect: Options];
+
+/** Parses a row again to see which fields have quotes. Asking for that in every row is slow. */
+function findQuoted(source: Buffer, dialect: Options): boolean[] {
+  const quoted: boolean[] = [];
+  if (typeof dialect.quote === 'string' && source.includes(dialect.quote))
+    parse(source, { ...dialect, cast: (_, { quoting }) => quoted.push(quoting) });
+  return quoted;
 }
 
 const endsWithSpace = (field: string): boolean => field.trimEnd().length < field.length;

@@ -1,7 +1,9 @@
 // Reads the most common forms of numbers and dates from bytes, which saves creating a string.
-// `FROM_TEXT` defines every type and reads all other forms, so a type does not need a shortcut.
-import type { Column, ColumnTypes } from '../schema/schema.ts';
-import { FROM_TEXT } from '../schema/text-values.ts';
+// Each type's `fromText` defines it and reads all other forms, so a type does not need a shortcut.
+import type { ScalarType } from '../types/column-type.ts';
+import { INT, NUMBER } from '../types/numbers.ts';
+import { DATE, DAY } from '../types/times.ts';
+import type { CsvColumn } from './options.ts';
 
 const [ZERO, POINT, MINUS] = [0x30, 0x2e, 0x2d];
 /** Up to this many digits, they and a power of ten are exact, so their quotient is rounded once. */
@@ -9,26 +11,28 @@ const EXACT_DIGITS = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) => Number(`1e${n}`));
 const DAYS_CACHED_MAX = 65_536;
 
-/** Returns what `FROM_TEXT` would, or else undefined. It accepts only a field that starts with a digit. */
+/** Returns what `fromText` would, or else undefined. It accepts only a field that starts with a digit. */
 export type Shortcut<T = unknown> = (
   bytes: Uint8Array,
   start: number,
   end: number,
 ) => T | undefined;
 
-const SHORTCUTS: { readonly [T in keyof ColumnTypes]?: Shortcut<ColumnTypes[T]> } = {
-  int: (bytes, start, end) => plainDecimal(bytes, start, end, false),
-  number: (bytes, start, end) => plainDecimal(bytes, start, end, true),
-  date: plainDay,
-};
+const SHORTCUTS = new Map<ScalarType, Shortcut>([
+  [INT, (bytes, start, end) => plainDecimal(bytes, start, end, false)],
+  [NUMBER, (bytes, start, end) => plainDecimal(bytes, start, end, true)],
+  [DAY, (bytes, start, end) => plainDay(bytes, start, end)?.text],
+  [DATE, plainDate],
+]);
 
 /** Returns null if the type has no shortcut, or if a field such as 9999 means null. */
 export function shortcutOf(
-  { type, isNullable }: Column,
+  { type, isNullable }: CsvColumn,
   nulls: readonly string[],
 ): Shortcut | null {
+  // A shortcut declines every other spelling of null, since that does not start with a digit.
   if (isNullable && nulls.some((text) => /^\d/.test(text))) return null;
-  return SHORTCUTS[type] ?? null;
+  return SHORTCUTS.get(type) ?? null;
 }
 
 function plainDecimal(
@@ -49,21 +53,33 @@ function plainDecimal(
   return point < 0 ? digits : digits / POWERS_OF_TEN[end - 1 - point]!;
 }
 
-/** The time that `FROM_TEXT` gave for each `YYYY-MM-DD` so far, by its digits. */
-const days = new Map<number, number>();
+function plainDate(bytes: Uint8Array, start: number, end: number): Date | undefined {
+  const day = plainDay(bytes, start, end);
+  return day && new Date(day.time);
+}
 
-function plainDay(bytes: Uint8Array, start: number, end: number): Date | undefined {
+interface Day {
+  readonly text: string;
+  readonly time: number;
+}
+
+/** Each valid `YYYY-MM-DD` so far, by its digits. */
+const days = new Map<number, Day>();
+
+function plainDay(bytes: Uint8Array, start: number, end: number): Day | undefined {
   if (end - start !== 'YYYY-MM-DD'.length) return undefined;
+  if (bytes[start + 4] !== MINUS || bytes[start + 7] !== MINUS) return undefined;
   let digits = 0;
   for (let at = 0; at < 'YYYY-MM-DD'.length; at++) {
+    if (at === 4 || at === 7) continue;
     const digit = bytes[start + at]! - ZERO;
-    if (at === 4 || at === 7 ? digit !== MINUS - ZERO : digit < 0 || digit > 9) return undefined;
-    if (digit >= 0) digits = digits * 10 + digit;
+    if (digit < 0 || digit > 9) return undefined;
+    digits = digits * 10 + digit;
   }
-  const time = days.get(digits);
-  if (time !== undefined) return new Date(time);
-  if (days.size === DAYS_CACHED_MAX) return undefined;
-  const date = FROM_TEXT.date(String.fromCharCode(...bytes.subarray(start, end)));
-  if (date !== undefined) days.set(digits, date.getTime());
-  return date;
+  const known = days.get(digits);
+  if (known !== undefined || days.size === DAYS_CACHED_MAX) return known;
+  const text = String.fromCharCode(...bytes.subarray(start, end));
+  const time = DATE.fromText(text)?.getTime();
+  if (time !== undefined) days.set(digits, { text, time });
+  return days.get(digits);
 }

@@ -1,16 +1,23 @@
 // The output side of `csv()`. The fields of a row are those of the key, then those of the value.
-import { isDate, json, LispingError, type PartFormatter } from '@lisping/core';
+import {
+  InvalidValueError,
+  isDecimal,
+  json,
+  LispingError,
+  type PartFormatter,
+} from '@lisping/core';
 import { optionError } from '../options.ts';
-import type { Column } from '../schema/schema.ts';
-import { createValuesOf, isRow, spread } from '../schema/write-row.ts';
-import type { CsvOptions } from './options.ts';
+import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
+import { isRow } from '../types/convert.ts';
+import { asCsvColumn, type CsvOptions } from './options.ts';
 
 const NAMES = ['columns', 'header', 'delimiter', 'schema', 'nulls', 'optional'];
+const OTHER_NULL_HINT = "Spell null in another way, as in `nulls: ['NULL']`.";
 
 /** @throws `LISPING_E_FORMAT` for an option that applies only to input. */
-export function openCsvOutput(options: CsvOptions, typed?: readonly Column[]): PartFormatter {
-  const { header = false, delimiter = ',', nulls: [nullText = ''] = [] } = options;
-  const columns = typed?.map(({ name }) => name) ?? options.columns;
+export function openCsvOutput(options: CsvOptions, typed?: OutputColumns): PartFormatter {
+  const { header = false, delimiter = ',', nulls = [''] } = options;
+  const columns = typed?.columns.map(({ name }) => name) ?? options.columns;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || NAMES.includes(name)) continue;
     const hint = `Valid options for output: ${NAMES.join(', ')}.`;
@@ -22,22 +29,61 @@ export function openCsvOutput(options: CsvOptions, typed?: readonly Column[]): P
   }
   // A reader would drop a leading byte order mark, and skip a blank line.
   const special = ['"', '\n', '\r', '\ufeff', ...delimiter.split('')];
-  const quoted = (text: string): string =>
-    special.some((each) => text.includes(each)) ? `"${text.replaceAll('"', '""')}"` : text;
-  const line = (fields: readonly unknown[]): string =>
-    `${fields.map((field) => quoted(textOf(field))).join(delimiter) || '""'}\n`;
-  const valuesOf = typed && createValuesOf(typed);
+  const needsQuotes = (text: string): boolean => special.some((each) => text.includes(each));
+  const line = (fields: readonly unknown[]): string => {
+    const texts = fields.map(textOf).map((text) => (needsQuotes(text) ? quoted(text) : text));
+    return `${texts.join(delimiter) || '""'}\n`;
+  };
+  const typedLine = typed && createTypedLine(typed, { delimiter, nulls, needsQuotes });
   return {
     header: header && columns !== undefined ? line(columns) : '',
     quote: '"',
     format(key, value) {
-      if (valuesOf !== undefined) {
-        const values = valuesOf(key, value);
-        return line(values.map((each) => (isDate(each) ? each.toISOString() : (each ?? nullText))));
-      }
+      if (typedLine !== undefined) return typedLine(key, value);
       const items = value === undefined ? [key] : [key, value];
       return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
     },
+  };
+}
+
+function quoted(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`;
+}
+
+interface Syntax {
+  readonly delimiter: string;
+  readonly nulls: readonly string[];
+  readonly needsQuotes: (text: string) => boolean;
+}
+
+/** Writes a row so that a reader with the same options tells each value from null, or else fails. */
+function createTypedLine(
+  output: OutputColumns,
+  { delimiter, nulls, needsQuotes }: Syntax,
+): (key: unknown, value: unknown) => string {
+  const [nullText = ''] = nulls;
+  if (needsQuotes(nullText))
+    throw optionError('csv', 'the first of "nulls" would need quotes', OTHER_NULL_HINT);
+  const encoder: Encoder = ({ type: { toText, isText }, isNullable }) => {
+    return (value, path) => {
+      const text = toText(value, path);
+      if (!nulls.includes(text)) return needsQuotes(text) ? quoted(text) : text;
+      if (isText || !isNullable) return quoted(text);
+      const problem = `column "${path}" is ${text}, which would be read back as null`;
+      throw new InvalidValueError(problem, `Remove '${text}' from \`nulls\`.`);
+    };
+  };
+  const valuesOf = createValuesOf(output, encoder);
+  const [only] = output.columns;
+  return (key, value) => {
+    const line = valuesOf(key, value)
+      .map((text) => text ?? nullText)
+      .join(delimiter);
+    if (line !== '') return `${line}\n`;
+    // A reader skips a blank line, and takes `""` for an empty string if it can.
+    if (only === undefined || !asCsvColumn(only).type.isText) return '""\n';
+    const problem = `the only column, "${only.name}", is null, which would be a blank line`;
+    throw new InvalidValueError(problem, OTHER_NULL_HINT);
   };
 }
 
@@ -68,7 +114,8 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
 
 function textOf(field: unknown): string {
   if (field === null || field === undefined) return '';
-  if (typeof field === 'string' || typeof field === 'bigint') return String(field);
+  if (typeof field === 'string' || typeof field === 'bigint' || isDecimal(field))
+    return field.toString();
   return String(json().encode(field));
 }
 

@@ -1,31 +1,61 @@
 // The rows of JSON Lines: reading them with a schema, and writing them.
-import { describeValue, encodeRow, InvalidValueError, isDate } from '@lisping/core';
-import type { FormatContext, OutputFormat } from '@lisping/core';
+import { describeValue, encodeRow, InvalidValueError, isDate, isDecimal } from '@lisping/core';
+import { mayHaveBigInteger, type FormatContext, type OutputFormat } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
-import { mismatchOf, partitionValue, reportMissing } from '../schema/read-row.ts';
+import {
+  MismatchError,
+  mismatchOf,
+  partitionValue,
+  refuseRead,
+  reportMissing,
+} from '../schema/read-row.ts';
 import type { Column } from '../schema/schema.ts';
-import { FROM_TEXT } from '../schema/text-values.ts';
-import { createValuesOf, isRow } from '../schema/write-row.ts';
+import { copyOfConstant } from '../schema/vectors.ts';
+import { createValuesOf, type Encoder, type OutputColumns } from '../schema/write-row.ts';
+import { leavesOf, type ScalarType } from '../types/column-type.ts';
+import { createConverter, isRow, type Conversion } from '../types/convert.ts';
+import { numericValueOf } from '../types/numbers.ts';
+import { Numeral, withNumerals } from './json-numerals.ts';
 
-/** `exact` is the same field, with its digits as a string if it is an integer beyond 2^53. */
-type FromJson = (field: unknown, exact: unknown) => unknown;
+/** The name of a property, which is text whatever the type of a map's keys. */
+class PropertyName extends Numeral {}
 
-const FROM_JSON: Readonly<Record<Column['type'], FromJson>> = {
-  string: (field) => (typeof field === 'string' ? field : undefined),
-  int: (field) => (Number.isSafeInteger(field) ? Number(field) + 0 : undefined),
-  number: (field) => (Number.isFinite(field) ? field : undefined),
-  bigint: (_, exact) =>
-    typeof exact === 'string' || Number.isSafeInteger(exact)
-      ? FROM_TEXT.bigint(String(exact))
-      : undefined,
-  boolean: (field) => (typeof field === 'boolean' ? field : undefined),
-  date: (field) => (typeof field === 'string' ? FROM_TEXT.date(field) : undefined),
+const FROM_JSON: Conversion = {
+  scalar:
+    ({ type }) =>
+    (value) =>
+      fromJson(type, value),
+  refuse: (field, value) => refuseRead(field, shown(value)),
+  absent: null,
+  // Spark and DuckDB write a map as an object.
+  pairsOf: (_, object) =>
+    Object.entries(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
 };
+
+function fromJson(type: ScalarType, value: unknown): unknown {
+  if (typeof value === 'string') return type.json === 'bare' ? undefined : type.fromText(value);
+  if (value instanceof PropertyName) return type.fromText(value.text);
+  if (type.json === 'quoted' || value === Infinity || value === -Infinity) return undefined;
+  if (!(value instanceof Numeral)) return type.fromValue(value);
+  return type.json === 'decimal'
+    ? type.fromText(value.text)
+    : type.fromValue(numericValueOf(value.text));
+}
+
+/** Returns a value as an error shows it. */
+function shown(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(shown);
+  if (isRow(value))
+    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, shown(each)]));
+  if (!(value instanceof Numeral)) return value;
+  const number = value instanceof PropertyName ? undefined : numericValueOf(value.text);
+  return String(number) === value.text ? number : value.text;
+}
 
 export interface JsonRowReader {
   /** Returns undefined for a line that is skipped as malformed. */
-  read(value: unknown, exact: unknown, text: string, offset: number): unknown;
+  read(value: unknown, text: string, offset: number): unknown;
   /** Reports the columns that no object has had. `searched` describes the lines so far. */
   reportMissing(searched: string): void;
 }
@@ -40,10 +70,18 @@ export function createJsonRowReader(
   const constants = columns.map((column) => partitionValue(column, input));
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
+  const converters = columns.map((column) => createConverter(column, FROM_JSON));
+  const needsNumerals = columns.flatMap(leavesOf).some(({ type }) => type.json === 'decimal');
   let firstNames: string[] | undefined;
+  const valueOf = (object: Record<string, unknown>, column: Column, at: number): unknown => {
+    if (Object.hasOwn(object, column.name)) return converters[at]!(object[column.name]);
+    if (constants[at] !== undefined) return copyOfConstant(column, constants[at]);
+    return column.isNullable ? null : refuseRead(column, undefined);
+  };
   return {
-    read(object, exact, text, offset) {
-      if (!isRow(object) || !isRow(exact)) {
+    read(parsed, text, offset) {
+      const object = needsNumerals || mayHaveBigInteger(text) ? withNumerals(parsed, text) : parsed;
+      if (!isRow(object)) {
         const message = `Expected a JSON object in ${input} at byte ${offset}`;
         return onMalformed({
           message,
@@ -52,21 +90,13 @@ export function createJsonRowReader(
         });
       }
       firstNames ??= Object.keys(object);
-      let invalid: [Column, unknown] | undefined;
-      const values = columns.map((column, at) => {
-        const { name, type, isNullable } = column;
-        const isPresent = Object.hasOwn(object, name);
-        isFound[at] ||= isPresent;
-        const field = isPresent ? object[name] : null;
-        let value: unknown = isPresent ? null : (constants[at] ?? null);
-        if (field !== null) value = FROM_JSON[type](field, exact[name]);
-        if (value === undefined || (value === null && !isNullable))
-          invalid ??= [column, isPresent ? asWritten(field, exact[name]) : undefined];
-        return value;
-      });
-      return invalid
-        ? onMalformed(mismatchOf(...invalid, { input, offset, text }))
-        : toObject(values);
+      columns.forEach(({ name }, at) => (isFound[at] ||= Object.hasOwn(object, name)));
+      try {
+        return toObject(columns.map((column, at) => valueOf(object, column, at)));
+      } catch (error) {
+        if (!(error instanceof MismatchError)) throw error;
+        return onMalformed(mismatchOf(error.field, error.value, { input, offset, text }));
+      }
     },
     reportMissing(searched) {
       for (const column of columns.filter((_, at) => !isFound[at]))
@@ -75,42 +105,67 @@ export function createJsonRowReader(
   };
 }
 
-/** Returns a field as an error shows it: a large integer with all its digits. */
-function asWritten(field: unknown, exact: unknown): unknown {
-  return typeof field === 'number' && typeof exact === 'string' ? BigInt(exact) : field;
-}
-
-/** Without columns, a line is the key, or `[key, value]` if there is a value. */
-export function jsonOutput(columns: readonly Column[] | null): OutputFormat {
-  const rowOf = columns === null ? untypedRow : createTypedRow(columns);
-  const format = (key: unknown, value: unknown): string => {
-    const row = rowOf(key, value);
-    // This validates the row, and is its JSON unless something needed a tag.
-    const encoded = encodeRow(row);
-    return `${encoded.includes('"~') ? jsonOf(row) : encoded}\n`;
-  };
+/** Without a schema, a line is the key, or `[key, value]` if there is a value. */
+export function jsonOutput(output: OutputColumns | null): OutputFormat {
+  const format = output === null ? untypedLine : createTypedLine(output);
   return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
 }
 
-function untypedRow(key: unknown, value: unknown): unknown {
-  return value === undefined ? key : [key, value];
+function untypedLine(key: unknown, value: unknown): string {
+  const row = value === undefined ? key : [key, value];
+  // This validates the row, and is its JSON unless something needed a tag.
+  const encoded = encodeRow(row);
+  return `${encoded.includes('"~') ? jsonOf(row) : encoded}\n`;
 }
 
-function createTypedRow(columns: readonly Column[]): (key: unknown, value: unknown) => unknown {
-  const valuesOf = createValuesOf(columns);
-  const toObject = createToObject<unknown>(columns.map(({ name }) => name));
-  return (key, value) => toObject(valuesOf(key, value));
+const TO_JSON: Encoder = ({ type: { json, toText } }) =>
+  json === 'quoted' ? (value, path) => JSON.stringify(toText(value, path)) : toText;
+
+function createTypedLine(
+  output: OutputColumns,
+  encoder: Encoder = TO_JSON,
+): (key: unknown, value: unknown) => string {
+  const valuesOf = createValuesOf(output, encoder);
+  const labels = output.columns.map(
+    ({ name }, at) => `${at > 0 ? ',' : ''}${JSON.stringify(name)}:`,
+  );
+  return (key, value) => {
+    const values = valuesOf(key, value);
+    let line = '{';
+    for (let at = 0; at < values.length; at++) line += labels[at] + joined(values[at]);
+    return `${line}}\n`;
+  };
+}
+
+/** Shows the rows of a binary format as lines. Unlike JSON, these hold NaN and infinities. */
+export function jsonView(output: OutputColumns): OutputFormat {
+  const format = createTypedLine(output, (field) => {
+    const encode = TO_JSON(field);
+    return (value, path) =>
+      typeof value === 'number' && !Number.isFinite(value) ? `"${value}"` : encode(value, path);
+  });
+  return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
+}
+
+/** Returns the JSON of a value whose scalars are JSON already. */
+function joined(value: unknown): string {
+  return typeof value === 'string' ? value : (containerJson(value, joined) ?? 'null');
+}
+
+/** Returns undefined unless `value` is an array or an object. */
+function containerJson(value: unknown, print: (part: unknown) => string): string | undefined {
+  if (Array.isArray(value)) return `[${value.map(print).join(',')}]`;
+  if (!isRow(value)) return undefined;
+  const members = Object.entries(value).map(
+    ([name, each]) => `${JSON.stringify(name)}:${print(each)}`,
+  );
+  return `{${members.join(',')}}`;
 }
 
 function jsonOf(value: unknown): string {
-  if (typeof value === 'bigint') return String(value);
-  if (Array.isArray(value)) return `[${value.map(jsonOf).join(',')}]`;
-  if (isRow(value)) {
-    const members = Object.entries(value).map(
-      ([name, each]) => `${JSON.stringify(name)}:${jsonOf(each)}`,
-    );
-    return `{${members.join(',')}}`;
-  }
+  if (typeof value === 'bigint' || isDecimal(value)) return value.toString();
+  const container = containerJson(value, jsonOf);
+  if (container !== undefined) return container;
   const number = isDate(value) ? value.getTime() : value;
   if (typeof number === 'number' ? Number.isFinite(number) : !(value instanceof Uint8Array))
     return JSON.stringify(value);

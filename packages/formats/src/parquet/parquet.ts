@@ -1,13 +1,11 @@
 // The Parquet format.
-import type { InputFormat, OutputFormat, Reading } from '@lisping/core';
+import type { InputFormat, OutputFormat } from '@lisping/core';
 import { tableInput, type ColumnsOption } from '../binary/table-input.ts';
 import type { MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import { columnsOf, outputOf } from '../schema/schema.ts';
 import type { Schema, SchemaOptions, Table } from '../schema/schema.ts';
-import { readFooter } from './footer.ts';
 import { parquetInput } from './reader.ts';
-import { schemaTypeOf } from './values.ts';
 import { parquetOutput } from './writer.ts';
 
 /**
@@ -24,7 +22,7 @@ import { parquetOutput } from './writer.ts';
  * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a missing column or a value that
  * does not fit the schema, and `LISPING_E_VALUE` for such a value in the output.
  * @example
- * read('trips', parquet({ schema: { start: 'date', fare: 'number?' } }));
+ * read('trips', parquet({ schema: { start: 'timestamp', fare: 'decimal(9,2)?', stops: ['string'] } }));
  * job({ input: parquet<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { emit(row.tags.length); } });
  */
 export function parquet<const S extends Schema>(
@@ -38,26 +36,11 @@ export function parquet(
   const columns = options.schema === undefined ? null : columnsOf('parquet', options);
   return {
     ...input,
-    ...(columns ? outputOf(columns, parquetOutput) : { openOutput: needsSchema }),
+    ...(columns ? outputOf('parquet', columns, parquetOutput) : { openOutput: needsSchema }),
   };
 }
 
 function needsSchema(): never {
   const hint = "Name the columns and their types: `parquet({ schema: { id: 'int' } })`.";
   throw optionError('parquet', 'output needs a "schema"', hint);
-}
-
-/** Returns how a schema declares each column of a file, or null for a column that no type holds. */
-export function* parquetColumns(size: number): Reading<Map<string, Schema[string] | null>> {
-  const { columns, groups } = yield* readFooter(size);
-  return new Map(
-    columns.map((column, at) => {
-      const type = schemaTypeOf(column);
-      // Most writers mark every column as optional, so the statistics say more.
-      const hasNulls =
-        column.element.repetition_type !== 'REQUIRED' &&
-        groups.some(({ chunks }) => chunks[at]![0]!.meta.statistics?.null_count !== 0n);
-      return [column.element.name, type && (`${type}${hasNulls ? '?' : ''}` as const)];
-    }),
-  );
 }

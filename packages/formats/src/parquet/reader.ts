@@ -12,9 +12,9 @@ import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
 import type { Project, Projection } from '../binary/table-input.ts';
 import { hyparquetAssemble, hyparquetConvert } from '../libraries.ts';
-import type { Column } from '../schema/schema.ts';
 import type { Vector } from '../schema/vectors.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import type { ColumnType } from '../types/column-type.ts';
 import { leavesOf, readFooter, type Chunk, type Group } from './footer.ts';
 import { fillAscending, pagesOf, type Page } from './pages.ts';
 import { converterOf, isText, type Convert } from './values.ts';
@@ -176,7 +176,7 @@ function textDecoder(file: string, group: Group, context: FormatContext): Decode
 
 interface ColumnInGroup {
   readonly node: SchemaTree;
-  readonly type: Column['type'] | undefined;
+  readonly type: ColumnType | undefined;
   readonly chunks: readonly (Chunk & { readonly bytes: Uint8Array })[];
   readonly rows: number;
 }
@@ -252,7 +252,7 @@ function wrongRowsError({ node }: ColumnInGroup): Error {
 }
 
 /** Removes the types and names of a column, so that hyparquet converts nothing but text. */
-function withoutTypes(node: SchemaTree, path: string[], type?: Column['type']): SchemaTree {
+function withoutTypes(node: SchemaTree, path: string[], type?: ColumnType): SchemaTree {
   if (path.length > DEPTH_MAX) throw new Error('a column is nested too deeply');
   const { repetition_type: repetition = 'REQUIRED', type_length: length = 0 } = node.element;
   return {

@@ -9,9 +9,11 @@ import {
   timestampText,
 } from '../binary/exact-values.ts';
 import { hyparquetConvert } from '../libraries.ts';
-import type { Column } from '../schema/schema.ts';
+import type { ColumnType } from '../types/column-type.ts';
+import { NUMBER } from '../types/numbers.ts';
+import { STRING } from '../types/strings.ts';
+import { DATE, DAY_MS } from '../types/times.ts';
 
-export const DAY_MS = 86_400_000;
 const DAY_NS = 86_400_000_000_000n;
 const JULIAN_DAY_OF_1970 = 2_440_588n;
 /** Larger powers of ten are not exact. */
@@ -35,28 +37,17 @@ export function kindOf({
 }
 
 /** Whether a leaf is decoded as UTF-8. Old writers do not mark strings, so a schema can say so. */
-export function isText(element: SchemaElement, wanted?: Column['type']): boolean {
+export function isText(element: SchemaElement, wanted?: ColumnType): boolean {
   const kind = kindOf(element);
-  if (kind === 'BYTE_ARRAY') return wanted === 'string';
+  if (kind === 'BYTE_ARRAY') return wanted === STRING;
   return /BYTE_ARRAY/.test(element.type ?? '') && /^(STRING|UTF8|ENUM|JSON)$/.test(kind);
-}
-
-/** Returns the type with which a schema reads a column, or null if there is none. */
-export function schemaTypeOf({ element, children }: SchemaTree): Column['type'] | null {
-  const kind = kindOf(element);
-  if (children.length > 0 || element.repetition_type === 'REPEATED') return null;
-  if (isText(element, 'string') || kind === 'UUID') return 'string';
-  if (/^(DATE|TIMESTAMP|INT96)/.test(kind)) return 'date';
-  if (/^(DECIMAL|FLOAT|DOUBLE)/.test(kind)) return 'number';
-  if (element.type === 'INT32' || element.type === 'INT64') return 'int';
-  return kind === 'BOOLEAN' ? 'boolean' : null;
 }
 
 /**
  * Converts the values of a column. The fields of its groups are named by their positions. `wanted`
  * is its type in a schema, which can save a detour through text.
  */
-export function converterOf(node: SchemaTree, wanted?: Column['type']): Convert {
+export function converterOf(node: SchemaTree, wanted?: ColumnType): Convert {
   const convert =
     node.children.length === 0 ? leafConverter(node.element, wanted) : groupConverter(node);
   if (node.element.repetition_type === 'REPEATED')
@@ -66,42 +57,66 @@ export function converterOf(node: SchemaTree, wanted?: Column['type']): Convert 
 
 type Fields = Readonly<Record<number, never>>;
 
-function groupConverter({ element, children }: SchemaTree): Convert {
+/** What a group stands for. In old files, the repeated field of a list is the item itself. */
+export type GroupShape =
+  | { readonly kind: 'map'; readonly key: SchemaTree; readonly value: SchemaTree | undefined }
+  | { readonly kind: 'list'; readonly item: SchemaTree }
+  | { readonly kind: 'old list'; readonly repeated: SchemaTree }
+  | { readonly kind: 'struct' };
+
+export function shapeOf({ element, children }: SchemaTree): GroupShape {
   const kind = kindOf(element);
-  const [inner] = children as [SchemaTree];
-  const wraps = children.length === 1 && inner.element.repetition_type === 'REPEATED';
-  if (wraps && kind.startsWith('MAP') && inner.children.length > 0) {
-    const [key, value] = inner.children.map((child) => converterOf(child));
-    return (map: { 0: Fields[] }) =>
-      map[0].map((entry) => [key!(entry[0]!), value ? value(entry[1]!) : null]);
-  }
-  if (wraps && kind === 'LIST') {
-    // In old files, the repeated field is the element itself.
-    const [only, ...others] = inner.children;
-    const isOld =
-      only === undefined ||
-      others.length > 0 ||
-      only.element.repetition_type === 'REPEATED' ||
-      ['array', `${element.name}_tuple`].includes(inner.element.name);
-    const convert = converterOf(isOld ? inner : only);
-    if (isOld) return (list: Fields) => convert(list[0]!);
-    return (list: { 0: Fields[] }) => list[0].map((item) => convert(item[0]!));
-  }
-  const fields = children.map((child) => [child.element.name, converterOf(child)] as const);
-  return (struct: Fields) =>
-    Object.fromEntries(fields.map(([name, convert], at) => [name, convert(struct[at]!)]));
+  const [inner] = children;
+  if (children.length !== 1 || inner?.element.repetition_type !== 'REPEATED')
+    return { kind: 'struct' };
+  const [first, second] = inner.children;
+  if (kind.startsWith('MAP') && first !== undefined)
+    return { kind: 'map', key: first, value: second };
+  if (kind !== 'LIST') return { kind: 'struct' };
+  const isOld =
+    first === undefined ||
+    second !== undefined ||
+    first.element.repetition_type === 'REPEATED' ||
+    ['array', `${element.name}_tuple`].includes(inner.element.name);
+  return isOld ? { kind: 'old list', repeated: inner } : { kind: 'list', item: first };
 }
 
-function leafConverter(element: SchemaElement, wanted: Column['type'] | undefined): Convert {
+function groupConverter(node: SchemaTree): Convert {
+  const shape = shapeOf(node);
+  switch (shape.kind) {
+    case 'map': {
+      const [key, value] = [converterOf(shape.key), shape.value && converterOf(shape.value)];
+      return (map: { 0: Fields[] }) =>
+        map[0].map((entry) => [key(entry[0]!), value ? value(entry[1]!) : null]);
+    }
+    case 'list': {
+      const convert = converterOf(shape.item);
+      return (list: { 0: Fields[] }) => list[0].map((item) => convert(item[0]!));
+    }
+    case 'old list': {
+      const convert = converterOf(shape.repeated);
+      return (list: Fields) => convert(list[0]!);
+    }
+    case 'struct': {
+      const fields = node.children.map(
+        (child) => [child.element.name, converterOf(child)] as const,
+      );
+      return (struct: Fields) =>
+        Object.fromEntries(fields.map(([name, convert], at) => [name, convert(struct[at]!)]));
+    }
+  }
+}
+
+function leafConverter(element: SchemaElement, wanted: ColumnType | undefined): Convert {
   const timestamp = (digits: 6 | 9): ((time: bigint) => unknown) => {
     const unit = 10n ** BigInt(digits - 3);
-    return wanted === 'date'
+    return wanted === DATE
       ? (time) => dateOf(Number(millisecondOf(time, unit)))
       : (time) => timestampText(time, digits);
   };
   switch (kindOf(element)) {
     case 'DECIMAL':
-      return decimalConverter(element, wanted === 'number');
+      return decimalConverter(element, wanted === NUMBER);
     case 'DATE':
       return (days: number) => dateOf(days * DAY_MS);
     case 'TIMESTAMP_MILLIS':

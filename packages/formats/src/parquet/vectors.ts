@@ -1,37 +1,35 @@
 // Converts a whole page or dictionary to the type that a schema gives its column.
 import { isLispingError } from '@lisping/core';
 import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
-import type { Column } from '../schema/schema.ts';
 import { convertValue } from '../schema/typed-values.ts';
-import { toVectorValue, type Vector } from '../schema/vectors.ts';
-import { converterOf, DAY_MS, EXACT_SCALE_MAX, isText, kindOf, scaleOf } from './values.ts';
+import type { Vector } from '../schema/vectors.ts';
+import type { ColumnType, ScalarType } from '../types/column-type.ts';
+import { STRING } from '../types/strings.ts';
+import { dayAt, DAY_MS } from '../types/times.ts';
+import { converterOf, EXACT_SCALE_MAX, isText, kindOf, scaleOf } from './values.ts';
 
 /** The range of a Date, in milliseconds from 1970. */
 const TIME_MAX = 100_000_000 * DAY_MS;
-const INT32_MAX = 2 ** 31 - 1;
 
 /** Returns the values of a `Vector` for a flat column, or null if one of them does not fit `type`. */
 export function vectorValues(
   node: SchemaTree,
-  type: Column['type'],
+  type: ColumnType,
   values: DecodedArray,
 ): Vector['values'] | null {
-  if (type === 'string' && isText(node.element, type)) return values;
+  if (type.kind !== 'scalar') return null;
+  if (type === STRING && isText(node.element, type)) return values;
   return convertNumbers(node.element, type, values) ?? convertEach(node, type, values);
 }
 
-function convertEach(
-  node: SchemaTree,
-  type: Column['type'],
-  values: DecodedArray,
-): unknown[] | null {
+function convertEach(node: SchemaTree, type: ScalarType, values: DecodedArray): unknown[] | null {
   const convert = converterOf(node, type);
   const converted: unknown[] = [];
   try {
     for (const physical of values) {
       const value = convertValue(type, convert(physical as never)); // see `Convert`
       if (value === undefined) return null;
-      converted.push(toVectorValue(type, value));
+      converted.push(type.mutable?.freeze(value) ?? value);
     }
   } catch (error) {
     if (isLispingError(error)) return null; // the row that has the value reports it
@@ -43,20 +41,25 @@ function convertEach(
 /** A shortcut for the usual numeric columns, which creates no bigint or Date. Null if it does not apply. */
 function convertNumbers(
   element: SchemaElement,
-  type: Column['type'],
+  type: ScalarType,
   values: DecodedArray,
-): Float64Array | Int32Array | null {
-  const kind = kindOf(element).replace(/^INT(EGER|_\d+|32|64)$/, 'INT');
+): Vector['values'] | null {
+  const isSignedInteger = /^INT(EGER|_\d+|32|64)$/.test(kindOf(element));
+  const kind = isSignedInteger ? 'INT' : kindOf(element);
   if (values instanceof Float64Array || values instanceof Float32Array) {
-    const isPlain = type === 'number' && (kind === 'DOUBLE' || kind === 'FLOAT');
-    return isPlain ? within(new Float64Array(values), Number.MAX_VALUE) : null;
+    const isExact = /^(DOUBLE as number|FLOAT as (number|float32))$/.test(
+      `${kind} as ${type.name}`,
+    );
+    return isExact ? new Float64Array(values) : null;
   }
   const integers = safeIntegersOf(values);
   if (integers === null) return null;
-  switch (`${kind} as ${type}`) {
+  switch (`${kind} as ${type.name}`) {
     case 'INT as int':
       // V8 would box the elements of a Float64Array in every row, even small integers.
-      return within(integers, INT32_MAX) === null ? integers : new Int32Array(integers);
+      return asInt32(integers) ?? integers;
+    case 'INT as int32':
+      return asInt32(integers);
     case 'INT as number':
       return integers;
     case 'DECIMAL as number': {
@@ -65,6 +68,8 @@ function convertNumbers(
     }
     case 'DATE as date':
       return within(scaleInPlace(integers, DAY_MS, 1), TIME_MAX);
+    case 'DATE as day':
+      return daysOf(integers);
     case 'TIMESTAMP_MILLIS as date':
       return within(integers, TIME_MAX);
     case 'TIMESTAMP_MICROS as date':
@@ -72,6 +77,17 @@ function convertNumbers(
     default:
       return null;
   }
+}
+
+function asInt32(integers: Float64Array): Int32Array | null {
+  const narrowed = new Int32Array(integers);
+  for (let at = 0; at < integers.length; at++) if (narrowed[at] !== integers[at]) return null;
+  return narrowed;
+}
+
+function daysOf(integers: Float64Array): unknown[] | null {
+  const days = Array.from(integers, dayAt);
+  return days.includes(undefined) ? null : days;
 }
 
 /** Returns a copy of signed integers, or null if they are something else or a double would round one. */

@@ -1,16 +1,12 @@
 // Writes Parquet one row group at a time. The bytes depend only on the rows.
-import {
-  InvalidValueError,
-  type OutputFormat,
-  type PartFormatter,
-  type Reading,
-} from '@lisping/core';
+import type { OutputFormat, PartFormatter, Reading } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet-writer';
 import { hyparquetWriter, hysnappy } from '../libraries.ts';
-import { jsonOutput } from '../lines/json-rows.ts';
+import { jsonView } from '../lines/json-rows.ts';
 import { optionError } from '../options.ts';
-import type { Column } from '../schema/schema.ts';
-import { createValuesOf, type ValuesOf } from '../schema/write-row.ts';
+import { createValuesOf } from '../schema/write-row.ts';
+import type { Encoder, OutputColumns, ValuesOf } from '../schema/write-row.ts';
+import { leavesOf, type Field } from '../types/column-type.ts';
 import { readFooter } from './footer.ts';
 
 const GROUP_ROWS_MAX = 100_000;
@@ -20,48 +16,16 @@ const VALUE_BYTES = 32;
 /** parquet-java ignores the statistics of strings unless this has the form "NAME version N". */
 const CREATED_BY = 'lisping version 1';
 
-/** How a column type is written. */
-interface StoredType {
-  readonly element: Omit<SchemaElement, 'name'>;
-  /** Converts a value that has the type of its column, and is not null. The default keeps it. */
-  convert?(value: unknown, column: string): unknown;
-  /** Whether the values of a row group need the encoding PLAIN. By default, the library chooses. */
-  needsPlain?(values: readonly unknown[]): boolean;
-}
+const TO_PARQUET: Encoder = ({ type }) => type.parquet.store;
 
-const TYPES: Readonly<Record<Column['type'], StoredType>> = {
-  string: {
-    element: { type: 'BYTE_ARRAY', converted_type: 'UTF8', logical_type: { type: 'STRING' } },
-    convert: checkWellFormed,
-  },
-  int: { element: { type: 'INT64' }, convert: (value: number) => BigInt(value) },
-  number: {
-    element: { type: 'DOUBLE' },
-    // A dictionary turns -0 into 0.
-    needsPlain: (values) => values.some((value) => Object.is(value, -0)),
-  },
-  bigint: { element: { type: 'INT64' }, convert: checkInt64 },
-  // Spark before 3.3 cannot read run-length encoded booleans.
-  boolean: { element: { type: 'BOOLEAN' }, needsPlain: () => true },
-  date: {
-    element: {
-      type: 'INT64',
-      converted_type: 'TIMESTAMP_MILLIS',
-      logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'MILLIS' },
-    },
-    // The job may modify a Date after emitting it.
-    convert: (value: Date) => BigInt(value.getTime()),
-  },
-};
-
-export function parquetOutput(columns: readonly Column[]): OutputFormat {
-  if (columns.length === 0)
+export function parquetOutput(output: OutputColumns): OutputFormat {
+  if (output.columns.length === 0)
     throw optionError('parquet', 'a file needs a column', 'Partition by fewer columns.');
-  const valuesOf = createValuesOf(columns);
+  const valuesOf = createValuesOf(output, TO_PARQUET);
   return {
     builtIn: 'parquet',
-    binary: { suffix: '.parquet', asText: jsonOutput(columns), countRecords },
-    openOutput: () => openFile(columns, valuesOf),
+    binary: { suffix: '.parquet', asText: jsonView(output), countRecords },
+    openOutput: () => openFile(output.columns, valuesOf),
   };
 }
 
@@ -69,17 +33,16 @@ function* countRecords(size: number): Reading<number> {
   return (yield* readFooter(size)).groups.reduce((sum, { rows }) => sum + rows, 0);
 }
 
-function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter {
-  const types = columns.map(({ type }) => TYPES[type]);
+function openFile(columns: readonly Field[], valuesOf: ValuesOf): PartFormatter {
   let file: ReturnType<typeof createWriter> | undefined;
   let group: unknown[][] = columns.map(() => []);
   let bytes = 0;
   const flush = (isLast: boolean): Uint8Array => {
     const { out, writer } = (file ??= createWriter(columns));
-    const columnData = columns.map(({ name, type }, at) => {
+    const columnData = columns.map((column, at) => {
       const data = group[at]!;
-      const isPlain = TYPES[type].needsPlain?.(data) ?? false;
-      return { name, data, offsetIndex: false, ...(isPlain && { encoding: 'PLAIN' as const }) };
+      const encoding = needsPlain(column, data) && { encoding: 'PLAIN' as const };
+      return { name: column.name, data, offsetIndex: false, ...encoding };
     });
     // A compressor keeps its hash table, so a shared one would make the bytes depend on other files.
     writer.compressors.SNAPPY = hysnappy().snappyCompressor();
@@ -98,16 +61,10 @@ function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter
     header: '',
     format(key, value) {
       const values = valuesOf(key, value);
-      // All values are converted first, so that a refused row leaves nothing in the group.
-      for (let at = 0; at < values.length; at++) {
-        const type = types[at]!;
-        if (type.convert !== undefined && values[at] !== null)
-          values[at] = type.convert(values[at], columns[at]!.name);
-      }
       for (let at = 0; at < values.length; at++) {
         const each = values[at];
         group[at]!.push(each);
-        bytes += VALUE_BYTES + (typeof each === 'string' ? 2 * each.length : 0);
+        bytes += memoryOf(each);
       }
       return group[0]!.length < GROUP_ROWS_MAX && bytes < GROUP_BYTES_MAX ? '' : flush(false);
     },
@@ -116,24 +73,49 @@ function openFile(columns: readonly Column[], valuesOf: ValuesOf): PartFormatter
   };
 }
 
-function createWriter(columns: readonly Column[]) {
+function createWriter(columns: readonly Field[]) {
   const { ByteWriter, ParquetWriter } = hyparquetWriter();
-  const schema = columns.map(({ name, type, isNullable }): SchemaElement => {
-    return { name, repetition_type: isNullable ? 'OPTIONAL' : 'REQUIRED', ...TYPES[type].element };
-  });
-  schema.unshift({ name: 'schema', num_children: columns.length });
+  const schema = [{ name: 'schema', num_children: columns.length }, ...columns.flatMap(elementsOf)];
   const out = new ByteWriter();
   return { out, writer: new ParquetWriter({ writer: out, schema, createdBy: CREATED_BY }) };
 }
 
-function checkWellFormed(value: string, column: string): string {
-  if (!/\p{Surrogate}/u.test(value)) return value;
-  const problem = `column "${column}" has a lone surrogate, which UTF-8 cannot encode`;
-  throw new InvalidValueError(problem, 'Call toWellFormed() on the string to replace it.');
+/** Returns a field's part of the file's schema, in the standard forms of LogicalTypes.md. */
+function elementsOf({ name, type, isNullable }: Field): SchemaElement[] {
+  const own = { name, repetition_type: isNullable ? 'OPTIONAL' : 'REQUIRED' } as const;
+  const collection = (kind: 'LIST' | 'MAP', entry: string, parts: Field[]): SchemaElement[] => [
+    { ...own, num_children: 1, converted_type: kind, logical_type: { type: kind } },
+    { name: entry, repetition_type: 'REPEATED', num_children: parts.length },
+    ...parts.flatMap(elementsOf),
+  ];
+  switch (type.kind) {
+    case 'scalar':
+      return [{ ...own, ...type.parquet.element }];
+    case 'struct':
+      return [{ ...own, num_children: type.fields.length }, ...type.fields.flatMap(elementsOf)];
+    case 'list':
+      return collection('LIST', 'list', [type.item]);
+    case 'map':
+      return collection('MAP', 'key_value', [type.key, type.value]);
+  }
 }
 
-function checkInt64(value: bigint, column: string): bigint {
-  if (BigInt.asIntN(64, value) === value) return value;
-  const problem = `column "${column}" has 64 bits in Parquet, but its value is ${value}`;
-  throw new InvalidValueError(problem, "Declare it as 'string', and convert it with String().");
+/** A dictionary turns -0 into 0, and Spark before 3.3 cannot read run-length encoded booleans. */
+function needsPlain(column: Field, values: readonly unknown[]): boolean {
+  const types = leavesOf(column).map(({ type }) => type.parquet.element.type);
+  if (types.includes('BOOLEAN')) return true;
+  return (types.includes('DOUBLE') || types.includes('FLOAT')) && values.some(hasNegativeZero);
+}
+
+function hasNegativeZero(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, -0);
+  return !(value instanceof Uint8Array) && Object.values(value).some(hasNegativeZero);
+}
+
+/** Estimates the bytes of a converted value. */
+function memoryOf(value: unknown): number {
+  if (typeof value === 'string') return VALUE_BYTES + 2 * value.length;
+  if (typeof value !== 'object' || value === null) return VALUE_BYTES;
+  if (value instanceof Uint8Array) return VALUE_BYTES + value.length;
+  return Object.values(value).reduce((sum: number, part) => sum + memoryOf(part), VALUE_BYTES);
 }

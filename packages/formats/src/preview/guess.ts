@@ -1,47 +1,89 @@
 // Guesses the types of columns, and the dialect of CSV, from a sample of text.
-import type { Column, Schema } from '../schema/schema.ts';
-import { FROM_TEXT } from '../schema/text-values.ts';
+import { digitsOf, parseDecimal } from '@lisping/core';
+import { structOf, unsupported, type Describe } from '../binary/description.ts';
+import { Numeral } from '../lines/json-numerals.ts';
+import type { ScalarType } from '../types/column-type.ts';
+import { isRow } from '../types/convert.ts';
+import { decimalType } from '../types/decimal.ts';
+import { orNull, type ScalarName } from '../types/declaration.ts';
+import { BIGINT, BOOLEAN, INT, NUMBER } from '../types/numbers.ts';
+import { DATETIME, DAY, TIMESTAMP } from '../types/times.ts';
 
 const DELIMITERS = [',', '\t', ';', '|', '\x01'];
 const NULLS = ['NA', 'N/A', 'NULL', 'null', '\\N'];
-/** Text that a type would accept, but not preserve: a leading zero, or parts of a millisecond. */
-const LOSSY = /^[+-]?0\d+$|^\+\d+$|:\d\d\.\d{3}0*[1-9]/;
-/** A number may round this many digits. */
-const LONG_INTEGER = /^-?\d{16,}$/;
+/** Text that a type would accept, but not preserve: an integer with a leading zero or a plus sign. */
+const LOSSY = /^[+-]?0\d+$|^\+\d+$/;
+const ZONE = /:\d\d(?:\.\d+)?(?:Z|[+-][\d:]+)$/;
+/** No double needs more digits, so a longer fraction was not written from one. */
+const DOUBLE_DIGITS = 17;
+/** The largest that Spark, Hive and DuckDB read. */
+const PRECISION = 38;
+const TIMES = [DAY, DATETIME, TIMESTAMP];
+
+type Guess = ScalarName | `${ScalarName}?`;
 
 /** Returns the narrowest type that holds all the fields. Null stands for a missing one. */
-export function guessFromText(
-  fields: readonly (string | null)[],
-  types: readonly Column['type'][] = ['int', 'bigint', 'number', 'boolean', 'date'],
-): Schema[string] {
+export function guessFromText(fields: readonly (string | null)[]): Guess {
   const texts = fields.filter((text) => text !== null);
   if (texts.length === 0) return 'string?';
-  const holds = (type: Column['type'], text: string): boolean =>
-    FROM_TEXT[type](text) !== undefined &&
-    !LOSSY.test(text) &&
-    !(type === 'number' && LONG_INTEGER.test(text));
-  const type = types.find((each) => texts.every((text) => holds(each, text))) ?? 'string';
-  return texts.length < fields.length ? `${type}?` : type;
+  const name = firstFitting([...numericTypesFor(texts), BOOLEAN, ...TIMES], texts) ?? 'string';
+  return texts.length < fields.length ? `${name}?` : name;
 }
 
-/**
- * Returns null if the values are nested or of several kinds. `exact` are the same values, with
- * integers beyond 2^53 as strings.
- */
-export function guessFromJson(
-  values: readonly unknown[],
-  exact: readonly unknown[],
-): Schema[string] | null {
-  const [kind, other] = new Set(values.filter((each) => each !== null).map((each) => typeof each));
-  if (kind === 'object' || other !== undefined) return null;
-  const texts = (exact as (string | number | boolean | null)[]).map((each) => {
-    // Only bare digits are a bigint, and 1e16 is not.
-    if (typeof each === 'number' && !Number.isSafeInteger(each)) return each.toExponential();
-    return each === null ? null : String(each);
-  });
-  if (kind === 'string') return guessFromText(texts, ['date']);
-  const type = guessFromText(texts);
-  return kind === 'number' && type.startsWith('string') ? null : type;
+function numericTypesFor(texts: readonly string[]): ScalarType[] {
+  const decimals = texts.flatMap((text) => (/e/i.test(text) ? [] : (parseDecimal(text) ?? [])));
+  const scale = Math.min(PRECISION, Math.max(0, ...decimals.map((each) => digitsOf(each).after)));
+  const isLong = decimals.some(
+    (each) => String(each).replace(/^[-0.]+|\./g, '').length > DOUBLE_DIGITS,
+  );
+  const exact = decimalType(PRECISION, scale);
+  return isLong ? [INT, BIGINT, exact, NUMBER] : [INT, BIGINT, NUMBER, exact];
+}
+
+function firstFitting(
+  types: readonly ScalarType[],
+  texts: readonly string[],
+): ScalarName | undefined {
+  const holds = (type: ScalarType, text: string): boolean =>
+    type.fromText(text) !== undefined &&
+    !LOSSY.test(text) &&
+    (type !== TIMESTAMP || ZONE.test(text));
+  return types.find((type) => texts.every((text) => holds(type, text)))?.name as
+    ScalarName | undefined;
+}
+
+/** `values` are those of one field, with each number as a `Numeral`. Null stands for a missing one. */
+export function guessFromJson(values: readonly unknown[]): Describe {
+  const present = values.filter((value) => value !== null);
+  return (path, notes) => {
+    const declared = present.length === 0 ? 'string?' : guessPresent(present)(path, notes);
+    return declared && orNull(declared, present.length < values.length);
+  };
+}
+
+function guessPresent(values: readonly unknown[]): Describe {
+  if (values.every((value) => typeof value === 'boolean')) return () => 'boolean';
+  if (values.every((value) => typeof value === 'string'))
+    return () => firstFitting(TIMES, values) ?? 'string';
+  if (values.every((value) => value instanceof Numeral)) {
+    const texts = values.map(({ text }) => text);
+    const name = firstFitting(numericTypesFor(texts), texts);
+    return name === undefined ? unsupported('its numbers are too large') : () => name;
+  }
+  if (values.every(isRow)) return structOf(guessFields(values));
+  if (!values.every(Array.isArray)) return unsupported('its values are of several kinds');
+  return (path, notes) => {
+    const item = guessFromJson(values.flat())(`${path}[]`, notes);
+    return item && [item];
+  };
+}
+
+/** Guesses the type of each property that one of the objects has. */
+export function guessFields(objects: readonly Record<string, unknown>[]): [string, Describe][] {
+  return [...new Set(objects.flatMap(Object.keys))].map((name) => [
+    name,
+    guessFromJson(objects.map((object) => (Object.hasOwn(object, name) ? object[name] : null))),
+  ]);
 }
 
 /** Returns the usual spellings of null that keep a column of these rows from having a type other than string. */

@@ -1,32 +1,37 @@
 // Finds out a file's format and columns, and reads its first rows, for `lisping head`.
-import { isLispingError, isValidUtf8 } from '@lisping/core';
+import { isLispingError, replaceBigIntegers, shorten } from '@lisping/core';
 import type { FormatContext, InputFile, InputFormat, Reading } from '@lisping/core';
 import { avro, avroColumns } from '../avro/avro.ts';
+import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';
 import { jsonLines } from '../lines/json-lines.ts';
+import { withNumerals } from '../lines/json-numerals.ts';
 import { lines } from '../lines/lines.ts';
-import { parquet, parquetColumns } from '../parquet/parquet.ts';
+import { parquetColumns } from '../parquet/describe.ts';
+import { parquet } from '../parquet/parquet.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { partitionValue } from '../schema/read-row.ts';
 import { columnsOf, type Schema } from '../schema/schema.ts';
-import { isRow } from '../schema/write-row.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { AVRO, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
+import { isRow } from '../types/convert.ts';
+import type { Declaration } from '../types/declaration.ts';
 import { firstRecords } from './first-records.ts';
 import {
   guessDelimiter,
-  guessFromJson,
+  guessFields,
   guessFromText,
   guessNulls,
   looksLikeHeader,
 } from './guess.ts';
+import { refine } from './refine.ts';
 
 /** The number of rows from which types are guessed, unless more are shown. */
 const SAMPLE_ROWS = 1000;
 
 type Row = Readonly<Record<string, unknown>>;
 /** The type of each column, or null if no type holds it. */
-type Columns = Map<string, Schema[string] | null>;
+type Columns = Map<string, Declaration | null>;
 
 export interface Preview {
   /** The name of the function that creates the format. */
@@ -35,7 +40,7 @@ export interface Preview {
   readonly options: Readonly<Record<string, unknown>> & { readonly schema?: Schema };
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
-  /** What is a guess, and what the schema leaves out or rounds. */
+  /** What is a guess, and what the schema leaves out or widens. */
   readonly notes: readonly string[];
 }
 
@@ -54,7 +59,8 @@ export function* preview(
   warn: FormatContext['warn'],
 ): Reading<Preview> {
   const wanted = { min: count + 1, max: Math.max(count + 1, SAMPLE_ROWS) }; // one may be a header
-  const content = yield* readContent(file, (format) => firstRecords(format, file, wanted, warn));
+  const read: Read = (format) => firstRecords(format, file, wanted, warn);
+  const content = yield* readContent(file, read, paths.length === 1);
   const { format, options, columns } = content;
   const [rows, notes] = [content.rows.slice(0, count), [...content.notes]];
   if (columns === undefined) return { ...content, rows, columns: Object.keys(rows[0] ?? {}) };
@@ -67,12 +73,7 @@ export function* preview(
     columns.set(name, guessFromText(partitions.map((values) => values.get(name) ?? null)));
   if (inPath.length > 0) notes.push(`From the path, with guessed types: ${inPath.join(', ')}.`);
   const typed = [...columns].flatMap(([name, type]) => (type ? [[name, type] as const] : []));
-  const untyped = [...columns.keys()].filter((name) => columns.get(name) === null);
-  if (untyped.length > 0)
-    notes.push(
-      `A schema has no type for these columns: ${untyped.join(', ')}. To read these too, use ${format}() without a schema.`,
-    );
-  if (typed.length === 0) return { format, options, columns: untyped, rows, notes };
+  if (typed.length === 0) return { format, options, columns: [...columns.keys()], rows, notes };
 
   const schema = Object.fromEntries(typed);
   const constants = columnsOf(format, { schema })!
@@ -87,15 +88,22 @@ export function* preview(
   };
 }
 
-function* readContent({ path, size }: InputFile, read: Read): Reading<Content> {
+function* readContent(
+  { path, size }: InputFile,
+  read: Read,
+  isWholeTable: boolean,
+): Reading<Content> {
   const head = Buffer.from(yield { start: 0, length: Math.min(size, HEAD_BYTES) }).toString(
     'latin1',
   );
   // The rows come first, since the formats report a corrupt file.
-  if (PARQUET.test(head))
-    return tableContent('parquet', yield* read(parquet()), yield* parquetColumns(size));
+  if (PARQUET.test(head)) {
+    const rows = yield* read(parquet());
+    const { columns, rowCount } = yield* parquetColumns(size, isWholeTable);
+    return tableContent('parquet', rows, columns, isWholeTable && rows.length === rowCount);
+  }
   if (AVRO.test(head))
-    return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size));
+    return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size), false);
   if (SEQUENCE_FILE.test(head)) {
     const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
     return { format: 'sequenceFile', options: {}, rows, notes: ['Each record is [key, value].'] };
@@ -104,7 +112,7 @@ function* readContent({ path, size }: InputFile, read: Read): Reading<Content> {
   const filled = texts.filter((text) => text.trim() !== '');
   let problem = 'It has no rows';
   try {
-    if (/^\s*(\{|\[.*\]\s*$)/.test(filled[0] ?? '')) return yield* jsonContent(filled, read);
+    if (looksLikeJson(filled)) return yield* jsonContent(filled, read);
     if (filled.length > 0) return yield* csvContent(filled[0]!, read);
   } catch (error) {
     if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;
@@ -114,37 +122,74 @@ function* readContent({ path, size }: InputFile, read: Read): Reading<Content> {
   return { format: 'lines', options: {}, rows: texts.map((line) => ({ line })), notes };
 }
 
-/** Corrects the declared types where the values do not fit them. */
-function tableContent(format: string, rows: readonly Row[], declared: Columns): Content {
-  const columns = new Map(declared);
-  const rounded: string[] = [];
-  for (const [name, type] of columns) {
-    const has = (test: (value: unknown) => boolean): boolean => rows.some((row) => test(row[name]));
-    if (has((value) => value instanceof Uint8Array && !isValidUtf8(value, 0, value.length)))
-      columns.set(name, null);
-    if (type === null || type.startsWith('string')) continue;
-    if (has((value) => typeof value === 'bigint' && !Number.isSafeInteger(Number(value))))
-      columns.set(name, type.endsWith('?') ? 'bigint?' : 'bigint');
-    if (has((value) => typeof value === 'number' && !Number.isFinite(value)))
-      columns.set(name, null);
-    if (has((value) => typeof value === 'string')) rounded.push(name);
+function tableContent(
+  format: string,
+  rows: readonly Row[],
+  described: readonly (readonly [string, Describe])[],
+  isComplete: boolean,
+): Content {
+  const notes: TypeNotes = { widened: [], omitted: [] };
+  const columns: Columns = new Map();
+  for (const [name, describe] of described) {
+    const declared = describe(name, notes);
+    const [column] = (declared && columnsOf(format, { schema: { [name]: declared } })) ?? [];
+    const values = rows.map((row) => row[name]);
+    columns.set(name, column ? refine(column, values, { notes, isComplete }) : null);
   }
-  const note = `A number or a date can round these columns: ${rounded.join(', ')}. Declare them as 'string' to keep all digits, but then they compare as text.`;
-  return { format, options: {}, columns, rows, notes: rounded.length > 0 ? [note] : [] };
+  return { format, options: {}, columns, rows, notes: sentencesOf(format, notes) };
+}
+
+function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] {
+  const sentences: string[] = [];
+  if (widened.length > 0)
+    sentences.push(`A copy has the same values, but other types, in: ${widened.join(', ')}.`);
+  if (omitted.length > 0)
+    sentences.push(
+      `A schema has no type for these columns: ${omitted.join(', ')}. To read these too, use ${format}() without a schema, in a job().`,
+    );
+  return sentences;
+}
+
+/** Returns undefined if the line is not JSON. */
+function parseLine(text: string): unknown {
+  try {
+    return withNumerals(JSON.parse(text), text);
+  } catch {
+    return undefined;
+  }
+}
+
+function looksLikeJson(texts: readonly string[]): boolean {
+  if (/^\s*(\{|\[.*\]\s*$)/.test(texts[0] ?? '')) return true;
+  return hasMostlyObjects(texts.map(parseLine));
+}
+
+function hasMostlyObjects(values: readonly unknown[]): boolean {
+  return 2 * values.filter(isRow).length > values.length;
 }
 
 function* jsonContent(texts: readonly string[], read: Read): Reading<Content> {
-  const exact = (yield* read(jsonLines({ bigints: 'string' }))).slice(0, texts.length);
+  const values = texts.map(parseLine);
   const content = { format: 'jsonLines', options: {} };
-  if (!exact.every(isRow))
-    return { ...content, rows: exact.map((value) => ({ value })), notes: [] };
-  const plain = texts.map((text) => JSON.parse(text) as Row); // each is one of `exact`
-  const valuesOf = (rows: readonly Row[], name: string): unknown[] =>
-    rows.map((row) => (Object.hasOwn(row, name) ? row[name] : null));
-  const columns: Columns = new Map();
-  for (const name of new Set(exact.flatMap((row) => Object.keys(row))))
-    columns.set(name, guessFromJson(valuesOf(plain, name), valuesOf(exact, name)));
-  return { ...content, columns, rows: exact, notes: [guessed('The types are', exact)] };
+  if (!hasMostlyObjects(values)) {
+    const shown = yield* read(jsonLines({ bigints: 'string' }));
+    return { ...content, rows: shown.map((value) => ({ value })), notes: [] };
+  }
+  const objects = values.filter(isRow);
+  const typeNotes: TypeNotes = { widened: [], omitted: [] };
+  const columns: Columns = new Map(
+    guessFields(objects).map(([name, describe]) => [name, describe(name, typeNotes)]),
+  );
+  const rows = texts
+    .filter((_, at) => isRow(values[at]))
+    .map((text) => JSON.parse(replaceBigIntegers(text, (digits) => `"${digits}"`)) as Row);
+  const notes = [guessed('The types are', objects), ...sentencesOf('jsonLines', typeNotes)];
+  const broken = texts.filter((_, at) => !isRow(values[at]));
+  if (broken[0] === undefined) return { ...content, columns, rows, notes };
+  notes.push(
+    `Of these ${texts.length} lines, ${broken.length} cannot be read as a JSON object, such as ${JSON.stringify(shorten(broken[0], 60))}. With \`malformed: 'skip'\`, a job drops such lines and counts them.`,
+  );
+  return { ...content, options: { malformed: 'skip' }, columns, rows, notes };
 }
 
 function* csvContent(firstLine: string, read: Read): Reading<Content> {
@@ -159,7 +204,7 @@ function* csvContent(firstLine: string, read: Read): Reading<Content> {
     names.map((name, at) => [name, guessFromText(sample.map((fields) => orNull(fields[at])))]),
   );
   const options = {
-    ...(header && { header }),
+    header,
     ...(delimiter !== ',' && { delimiter }),
     ...(nulls.length > 1 && { nulls }),
   };

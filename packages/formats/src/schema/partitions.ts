@@ -1,6 +1,12 @@
 // Hive's `column=value` directories, which hold the columns that a table's files leave out.
-import { describeValue, InvalidValueError, isDate, type PartitionColumn } from '@lisping/core';
-import { FROM_TEXT } from './text-values.ts';
+import { describeValue, InvalidValueError, isDate, isDecimal } from '@lisping/core';
+import type { PartitionColumn } from '@lisping/core';
+import type { Field, ScalarType } from '../types/column-type.ts';
+import { parseScalar } from '../types/declaration.ts';
+import { BIGINT, NUMBER } from '../types/numbers.ts';
+import { checkWellFormed, STRING } from '../types/strings.ts';
+import { DATE } from '../types/times.ts';
+import { createFieldWriter } from './write-row.ts';
 
 const NULL = '__HIVE_DEFAULT_PARTITION__';
 // The characters that Hive's FileUtils.escapePathName escapes.
@@ -33,42 +39,81 @@ export function parsePartitionName(name: string): { column: string; value: strin
 export function normalizePartitionName(
   name: string,
   columns: readonly PartitionColumn[],
-  parseUntyped: (text: string) => unknown = FROM_TEXT.string,
+  parseUntyped: (text: string) => unknown = STRING.fromText,
 ): string {
   const partition = parsePartitionName(name);
   if (partition === null) return name;
   const { column, value } = partition;
-  const type = columns.find((each) => each.name === column)?.type;
-  const parse = Object.entries(FROM_TEXT).find(([known]) => known === type)?.[1] ?? parseUntyped;
-  const typed = value === null ? null : (parse(value) ?? value);
-  return `${escape(column)}=${textOf(typed)}`;
+  const field = fieldOf(columns.find((each) => each.name === column));
+  if (value === null) return nameOf(column, null);
+  const typed = field ? field.type.fromText(value) : parseUntyped(value);
+  if (typed === undefined) return nameOf(column, value);
+  return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed));
 }
 
 /** Reads text as the first type that it could have. */
 export function parseAsAnyType(text: string): unknown {
-  return FROM_TEXT.bigint(text) ?? FROM_TEXT.number(text) ?? FROM_TEXT.date(text);
+  return BIGINT.fromText(text) ?? NUMBER.fromText(text) ?? DATE.fromText(text);
 }
 
-/** Returns the name of the directory for the rows that have this value in this column. */
-export function partitionName(column: string, value: unknown): string {
-  const name = `${escape(column)}=${textOf(value)}`;
-  if (name.length * 3 <= NAME_BYTES_MAX || Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
-  const problem = `column "${column}" is too long for the name of a directory`;
-  throw new InvalidValueError(problem, 'Partition by a column with short values.');
+/**
+ * Returns a function that names the directory for the rows with a value in this column. It throws
+ * `LISPING_E_VALUE` for a value that does not fit the column, or that would not be read back.
+ */
+export function createPartitionNamer(column: PartitionColumn): (value: unknown) => string {
+  const field = fieldOf(column);
+  const textOf = field
+    ? createFieldWriter(
+        field,
+        ({ type }) =>
+          (value, path) =>
+            typedText(type, value, path),
+      )
+    : untypedText;
+  return (value) => {
+    const text = textOf(value);
+    if (text === '') {
+      const problem = `column "${column.name}" is empty, which the name of a directory cannot tell from null`;
+      throw new InvalidValueError(problem, "Replace it with null, or with a value such as 'none'.");
+    }
+    const name = nameOf(
+      column.name,
+      typeof text === 'string' ? checkWellFormed(text, column.name) : null,
+    );
+    if (name.length * 3 <= NAME_BYTES_MAX || Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
+    const problem = `column "${column.name}" is too long for the name of a directory`;
+    throw new InvalidValueError(problem, 'Partition by a column with short values.');
+  };
 }
 
-function textOf(value: unknown): string {
-  if (value === null || value === '') return NULL;
-  if (value === NULL) return `%5F${NULL.slice(1)}`;
-  if (typeof value === 'string' && !/\p{Surrogate}/u.test(value)) return escape(value);
+function fieldOf(column: PartitionColumn | undefined): Field<ScalarType> | undefined {
+  return column?.type === undefined ? undefined : parseScalar(column.type, column.name);
+}
+
+function nameOf(column: string, text: string | null): string {
+  if (text === NULL) return `${escape(column)}=%5F${NULL.slice(1)}`;
+  return `${escape(column)}=${text === null ? NULL : escape(text)}`;
+}
+
+/** As in a key, -0 is 0. */
+function typedText(type: ScalarType, value: unknown, path: string): string {
+  return isDate(value) ? dateText(value) : type.toText(value === 0 ? 0 : value, path);
+}
+
+function untypedText(value: unknown): string | null {
+  if (value === null || typeof value === 'string') return value;
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);
   if (typeof value === 'number' && Number.isFinite(value)) return String(value);
-  if (isDate(value) && !Number.isNaN(value.getTime()))
-    return escape(value.toISOString().replace('T00:00:00.000Z', ''));
+  if (isDecimal(value)) return value.toString();
+  if (isDate(value) && DATE.fits(value)) return dateText(value);
   throw new InvalidValueError(
     `${describeValue(value)} cannot name a directory`,
-    'Partition by columns that hold a string, number, bigint, boolean, Date or null.',
+    'Partition by columns that hold a string, number, bigint, Decimal, boolean, Date or null.',
   );
+}
+
+function dateText(date: Date): string {
+  return date.toISOString().replace('T00:00:00.000Z', '');
 }
 
 function escape(text: string): string {

@@ -1,9 +1,10 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
 import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
+import { isScalar, type Field } from '../types/column-type.ts';
+import { allowNullHint, formOf } from '../types/convert.ts';
 import { partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
-import { FROM_TEXT } from './text-values.ts';
 
 /**
  * Returns the value that the directories of a file give to a column, or undefined if they give none.
@@ -13,7 +14,7 @@ import { FROM_TEXT } from './text-values.ts';
 export function partitionValue(column: Column, file: string): unknown {
   const text = partitionsOf(file).get(column.name);
   if (text === undefined || (text === null && column.isNullable)) return text;
-  const value = text === null ? undefined : FROM_TEXT[column.type](text);
+  const value = text !== null && isScalar(column) ? column.type.fromText(text) : undefined;
   if (value !== undefined) return value;
   const { problem, hint } = describeMismatch(column, text);
   throw new LispingError('LISPING_E_RECORD', `${problem} in the path ${file}`, { hint });
@@ -76,9 +77,25 @@ export function missingColumnError(
   return new LispingError('LISPING_E_RECORD', `${file} has no column "${name}"`, { hint });
 }
 
+/** Ends the conversion of a row. The reader catches it, and reports the record with `mismatchOf`. */
+export class MismatchError extends Error {
+  readonly field: Field;
+  readonly value: unknown;
+
+  constructor(field: Field, value: unknown) {
+    super(`A value does not fit "${field.path}"`);
+    this.field = field;
+    this.value = value;
+  }
+}
+
+export function refuseRead(field: Field, value: unknown): never {
+  throw new MismatchError(field, value);
+}
+
 /** Describes a record with a field that does not fit its column. `field` is undefined if it is missing. */
 export function mismatchOf(
-  column: Column,
+  column: Field,
   field: unknown,
   record: MalformedRecord['record'],
 ): MalformedRecord {
@@ -89,28 +106,15 @@ export function mismatchOf(
 function shownOf(field: unknown): string {
   if (field === undefined) return 'missing';
   if (field instanceof Uint8Array) return 'binary';
-  if (field instanceof Date) return 'a date';
+  if (field instanceof Date) return `the date ${field.toISOString()}`;
   if (typeof field === 'number' || typeof field === 'bigint') return String(field);
   return typeof field === 'string' ? JSON.stringify(field) : recordText(field);
 }
 
-function describeMismatch(
-  { name, type }: Column,
-  field: unknown,
-): { problem: string; hint: string } {
-  const shown = shownOf(field);
-  const problem = `Column "${name}" must be ${type === 'int' ? 'an' : 'a'} ${type}, but is ${shorten(shown, 100)}`;
-  if (field === null || field === undefined)
-    return { problem, hint: `To allow null, declare it as '${type}?'.` };
-  const text = shown.replaceAll('"', '');
-  const isNumber =
-    type === 'int' && FROM_TEXT.int(text) === undefined && FROM_TEXT.number(text) !== undefined;
-  if (isNumber)
-    return {
-      problem,
-      hint: "Declare it as 'number' for fractions, or as 'bigint' for larger integers.",
-    };
-  const form =
-    type === 'date' ? ' A date is written as in 2026-03-02 or 2026-03-02T08:30:00Z.' : '';
-  return { problem, hint: `Correct the input or the column's type.${form}` };
+function describeMismatch(column: Field, field: unknown): { problem: string; hint: string } {
+  const { name } = column.type;
+  const expected = name === 'bytes' ? name : `${name.startsWith('i') ? 'an' : 'a'} ${name}`;
+  const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(shownOf(field), 100)}`;
+  if (field === null || field === undefined) return { problem, hint: allowNullHint(column) };
+  return { problem, hint: `Correct the input or the column's type. ${formOf(column)}`.trim() };
 }

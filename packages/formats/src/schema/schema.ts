@@ -1,38 +1,24 @@
 // Schemas: the names and types of a table's columns, for any format.
 import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
 import { optionError } from '../options.ts';
-
-/** The types of columns, and the values that a job gets for them. */
-export interface ColumnTypes {
-  string: string;
-  /** A safe integer. */
-  int: number;
-  /** A finite number. */
-  number: number;
-  /** Bare digits in text formats, including JSON. */
-  bigint: bigint;
-  /** `true` or `false`, in any case. */
-  boolean: boolean;
-  /** ISO 8601, to the millisecond. Without an offset, the time is UTC. */
-  date: Date;
-}
+import { isScalar, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
+import { PRECISION_MAX } from '../types/decimal.ts';
+import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import type { OutputColumns } from './write-row.ts';
 
 /**
- * The columns that a job reads or writes, in this order. Others are skipped. A `?` allows null.
+ * The columns that a job reads or writes, in this order, with their types. A `?` allows null. Other
+ * columns are skipped in the input, and are an error in the output.
  *
  * A column that a file lacks is taken from the `column=value` directories of its path.
  *
  * @example
- * const schema = { day: 'date', shop: 'string?', amount: 'number' } satisfies Schema;
+ * const schema = { day: 'day', shop: 'string?', amount: 'decimal(15,2)' } satisfies Schema;
  */
-export type Schema = Readonly<Record<string, keyof ColumnTypes | `${keyof ColumnTypes}?`>>;
+export type Schema = Readonly<Record<string, Declaration>>;
 
 /** The type of the rows that have a schema. */
-export type RowOf<S extends Schema> = {
-  -readonly [C in keyof S]: S[C] extends `${infer T extends keyof ColumnTypes}?`
-    ? ColumnTypes[T] | null
-    : ColumnTypes[S[C] & keyof ColumnTypes];
-} & {}; // `& {}` makes errors show the plain row
+export type RowOf<S extends Schema> = { -readonly [C in keyof S]: ValueOf<S[C]> } & {}; // `& {}` makes errors show the plain row
 
 /** A format that reads and writes the rows of a schema. */
 export type Table<S extends Schema> = InputFormat<RowOf<S>> & OutputFormat<RowOf<S>>;
@@ -45,28 +31,24 @@ export interface SchemaOptions<S extends Schema = Schema> {
   readonly optional?: readonly (keyof S & string)[];
 }
 
-export interface Column {
-  readonly name: string;
-  readonly type: keyof ColumnTypes;
-  readonly isNullable: boolean;
+export interface Column<T extends ColumnType = ColumnType> extends Field<T> {
   readonly isOptional: boolean;
 }
 
-const TYPE = /^(string|int|number|bigint|boolean|date)(\??)$/;
+const TYPES_HINT = `Write it as in \`schema: { id: 'int', name: 'string?' }\`. The types are ${SCALAR_NAMES.join(', ')}, and decimal(15,2) with up to ${PRECISION_MAX} digits. ? allows null. Nested types are ['int'], { lat: 'number' }, mapOf(key, value) and nullable(type).`;
 
 /** Returns null if the options have no schema. @throws `LISPING_E_FORMAT` if it is invalid. */
 export function columnsOf(format: string, options: Partial<SchemaOptions>): Column[] | null {
   const { schema, optional = [] } = options;
   if (schema === undefined && options.optional === undefined) return null;
-  const hint =
-    "Write it as in `schema: { id: 'int', name: 'string?' }`. The types are string, int, number, bigint, boolean and date, and ? allows null.";
+  const invalid = (problem: string): never => {
+    throw optionError(format, problem, TYPES_HINT);
+  };
   const entries = typeof schema === 'object' ? Object.entries(schema ?? {}) : [];
-  if (entries.length === 0) throw optionError(format, '"schema" must name some columns', hint);
+  if (entries.length === 0) invalid('"schema" must name some columns');
   const columns = entries.map(([name, declared]): Column => {
-    const [, type, mark] = TYPE.exec(typeof declared === 'string' ? declared : '') ?? [];
-    if (type === undefined) throw optionError(format, `column "${name}" has an unknown type`, hint);
     const isOptional = Array.isArray(optional) && optional.includes(name);
-    return { name, type: type as Column['type'], isNullable: mark === '?', isOptional };
+    return { ...parseColumn(name, declared, invalid), isOptional };
   });
   const allowed = columns.filter(({ isNullable }) => isNullable).map(({ name }) => name);
   if (Array.isArray(optional) && optional.every((name: string) => allowed.includes(name)))
@@ -83,9 +65,9 @@ export function tableOf(
   format: string,
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
-  writer: (columns: readonly Column[]) => OutputFormat,
+  writer: (output: OutputColumns) => OutputFormat,
 ): InputFormat<unknown> & OutputFormat {
-  return { ...inputOf(format, columns, reader), ...outputOf(columns, writer) };
+  return { ...inputOf(format, columns, reader), ...outputOf(format, columns, writer) };
 }
 
 /** The input half of `tableOf`. */
@@ -106,12 +88,33 @@ export function inputOf(
 
 /** The output half of `tableOf`. */
 export function outputOf(
+  format: string,
   columns: readonly Column[],
-  writer: (columns: readonly Column[]) => OutputFormat,
+  writer: (output: OutputColumns) => OutputFormat,
 ): OutputFormat {
   return {
-    ...writer(columns),
-    typeOf: (column) => columns.find(({ name }) => name === column)?.type,
-    without: (names) => writer(columns.filter(({ name }) => !names.includes(name))),
+    ...writer({ columns, inPath: [] }),
+    typeOf(name) {
+      const column = columns.find((each) => each.name === name);
+      if (column === undefined) return undefined;
+      const { type, isNullable } = asScalar(format, column, 'the name of a directory');
+      return isNullable ? `${type.name}?` : type.name;
+    },
+    without: (inPath) =>
+      writer({ columns: columns.filter(({ name }) => !inPath.includes(name)), inPath }),
   };
+}
+
+/** @throws `LISPING_E_FORMAT` if the column is nested, which `place` cannot hold. */
+export function asScalar<F extends Field>(
+  format: string,
+  column: F,
+  place: string,
+): F & Field<ScalarType> {
+  if (isScalar(column)) return column;
+  throw optionError(
+    format,
+    `column "${column.name}" is a ${column.type.name}, which ${place} cannot hold`,
+    'Give each of its parts a column, or keep it inside the files of parquet() or jsonLines().',
+  );
 }

@@ -1,5 +1,6 @@
 // Builds the rows of a schema from columns whose values have been converted and checked in bulk.
 import { compile, COMPILED_COLUMNS_MAX, objectLiteral } from '../compile.ts';
+import type { Field, ScalarType } from '../types/column-type.ts';
 import type { Column } from './schema.ts';
 
 /** Some rows of one column. A row has `values[indexes[row]]`, or null if that index is negative. */
@@ -10,16 +11,19 @@ export interface Vector {
   readonly hasNulls: boolean;
 }
 
-/** The types whose values are mutable, so that rows must not share one from a dictionary. */
-const REBUILT: Partial<
-  Record<Column['type'], { store(value: unknown): unknown; source(stored: string): string }>
-> = {
-  date: { store: Number, source: (time) => `new Date(${time})` },
-};
-
 /** Returns the form in which a vector holds a value. For a Date, that is its time in milliseconds. */
-export function toVectorValue(type: Column['type'], value: unknown): unknown {
-  return REBUILT[type]?.store(value) ?? value;
+export function toVectorValue(column: Field, value: unknown): unknown {
+  return value === null ? null : (mutableOf(column)?.freeze(value) ?? value);
+}
+
+/** Returns a value from a file's path for one row, which the job may then modify. */
+export function copyOfConstant(column: Field, constant: unknown): unknown {
+  const mutable = constant === null ? undefined : mutableOf(column);
+  return mutable === undefined ? constant : mutable.thaw(mutable.freeze(constant) as never);
+}
+
+function mutableOf({ type }: Field): ScalarType['mutable'] {
+  return type.kind === 'scalar' ? type.mutable : undefined;
 }
 
 /** Where a column of the schema comes from: the vector `index`, or `constant` if that is negative. */
@@ -40,23 +44,28 @@ export type ToRows = (vectors: readonly (Vector | null)[]) => RowAt | null;
 /** Generates a function with one object literal, in which every load sees one kind of array. */
 export function createToRows(sources: readonly ColumnSource[]): ToRows {
   if (sources.length > COMPILED_COLUMNS_MAX) return () => null;
-  const parameters = sources.map((_, at) => `{ values: v${at}, indexes: i${at} }`).join(', ');
+  const parameters = sources
+    .map((_, at) => `{ values: v${at}, indexes: i${at}, thaw: t${at} }`)
+    .join(', ');
   const literal = objectLiteral(sources.map((each, at) => [each.column.name, loadOf(each, at)]));
   const bind = compile<RowAt, unknown>(`((${parameters}) => (row) => (${literal}))(...values)`);
   return (vectors) => {
     const given = sources.map(({ column, index, constant }) => {
-      if (index < 0) return { values: constant };
+      const thaw = mutableOf(column)?.thaw;
+      if (index < 0) return { values: toVectorValue(column, constant), thaw };
       const vector = vectors[index] ?? null;
-      return vector?.hasNulls === true && !column.isNullable ? null : vector;
+      return vector === null || (vector.hasNulls && !column.isNullable)
+        ? null
+        : { ...vector, thaw };
     });
     return bind === null || given.includes(null) ? null : bind(given);
   };
 }
 
 /** Returns the source of the expression for the column's value in `row`. */
-function loadOf({ column: { type, isNullable }, index }: ColumnSource, at: number): string {
-  if (index < 0) return `v${at}`;
-  const stored = `v${at}[i${at}[row]]`;
-  const value = REBUILT[type]?.source(stored) ?? stored;
-  return isNullable ? `i${at}[row] < 0 ? null : ${value}` : value;
+function loadOf({ column, index, constant }: ColumnSource, at: number): string {
+  const thawed = (stored: string): string => (mutableOf(column) ? `t${at}(${stored})` : stored);
+  if (index < 0) return constant === null ? 'null' : thawed(`v${at}`);
+  const value = thawed(`v${at}[i${at}[row]]`);
+  return column.isNullable ? `i${at}[row] < 0 ? null : ${value}` : value;
 }

@@ -1,7 +1,7 @@
 // Compares the generated code for one object with the general path.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Column } from './schema.ts';
+import { parseScalar } from '../types/declaration.ts';
 import { createValuesOf } from './write-row.ts';
 
 const numRuns = Number(process.env['LISPING_FAST_PATH_RUNS'] ?? 500);
@@ -10,9 +10,16 @@ const NAMES = ['a', '', '0', '__proto__', 'constructor', '\\', '\u2028', '"+proc
 
 const field = fc.record({
   name: fc.constantFrom(...NAMES),
-  type: fc.constantFrom<Column['type']>('string', 'int', 'number', 'bigint', 'boolean', 'date'),
+  type: fc.constantFrom<keyof typeof FITTING>(
+    'string',
+    'int',
+    'number',
+    'bigint',
+    'boolean',
+    'date',
+  ),
   isNullable: fc.boolean(),
-  place: fc.constantFrom('own', 'own', 'own', 'own', 'inherited', 'missing'),
+  place: fc.constantFrom('own', 'own', 'own', 'own', 'inherited', 'missing', 'surplus', 'path'),
   other: fc.option(
     fc.constantFrom<unknown[]>([null], [undefined], [NaN], [2 ** 53], [new Date(NaN)], ['1'], [{}]),
     { freq: 2 },
@@ -30,15 +37,21 @@ function outcomeOf(run: () => unknown): unknown {
 test('an object gives the same values and errors in both paths', { timeout: 300_000 }, () => {
   const fields = fc.uniqueArray(field, { selector: ({ name }) => name, maxLength: 4 });
   const property = fc.property(fields, fc.boolean(), (columns, hasPrototype) => {
-    const objectOf = (wanted: string): object =>
+    const objectOf = (...wanted: string[]): object =>
       Object.fromEntries(
         columns
-          .filter(({ place }) => place === wanted)
+          .filter(({ place }) => wanted.includes(place))
           .map(({ name, type, other }) => [name, other === null ? FITTING[type] : other[0]]),
       );
-    const row = objectOf('own');
+    const row = objectOf('own', 'surplus', 'path');
     Object.setPrototypeOf(row, hasPrototype ? objectOf('inherited') : null);
-    const valuesOf = createValuesOf(columns.map((column) => ({ ...column, isOptional: false })));
+    const output = {
+      columns: columns
+        .filter(({ place }) => place !== 'surplus' && place !== 'path')
+        .map(({ name, type, isNullable }) => parseScalar(isNullable ? `${type}?` : type, name)!),
+      inPath: columns.filter(({ place }) => place === 'path').map(({ name }) => name),
+    };
+    const valuesOf = createValuesOf(output, ({ type }) => type.toText);
     // An empty array adds no field, but a pair takes the general path.
     expect(outcomeOf(() => valuesOf(row, undefined))).toEqual(outcomeOf(() => valuesOf(row, [])));
   });

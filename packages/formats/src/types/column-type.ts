@@ -1,0 +1,91 @@
+// What the formats know about the type of a column (ADR 62). Each scalar type is one object, which
+// holds all its conversions. A format may add a shortcut, but that must give the same values.
+import type { SchemaElement } from 'hyparquet-writer';
+
+export type ColumnType = ScalarType | ListType | StructType | MapType;
+
+/** A column, or a part of a nested one. */
+export interface Field<T extends ColumnType = ColumnType> {
+  readonly name: string;
+  /** Names it in errors, as in `geo.lat` or `tags[]`. */
+  readonly path: string;
+  readonly type: T;
+  readonly isNullable: boolean;
+}
+
+export interface ListType {
+  readonly kind: 'list';
+  readonly name: 'list';
+  readonly item: Field;
+}
+
+export interface StructType {
+  readonly kind: 'struct';
+  readonly name: 'struct';
+  readonly fields: readonly Field[];
+}
+
+export interface MapType {
+  readonly kind: 'map';
+  readonly name: 'map';
+  readonly key: Field;
+  readonly value: Field;
+}
+
+/**
+ * A type whose values are `T`. No method is given null. One that reads returns undefined if the value
+ * does not fit. One that writes takes a value that `fits`, and the path of its field for errors.
+ */
+export interface ScalarType<T = unknown> {
+  readonly kind: 'scalar';
+  /** As a schema spells it. */
+  readonly name: string;
+  /** A sentence for hints, which says what fits. */
+  readonly form?: string;
+  /** Whether a job may write this value. */
+  fits(this: void, value: unknown): boolean;
+  /** Reads a field of CSV, a string of JSON, or the name of a directory. */
+  fromText(this: void, text: string): T | undefined;
+  /** Reads a value other than a string from Parquet, Avro or JSON. */
+  fromValue(this: void, value: unknown): T | undefined;
+  /** Reads a string from Parquet or Avro, which may stand for a decimal or a time. [default: `fromText`] */
+  fromString?(this: void, text: string): T | undefined;
+  /** @throws `LISPING_E_VALUE` if `fromText` could not read the value back. */
+  toText(this: void, value: T, path: string): string;
+  /**
+   * How JSON holds the text. A bigint and a decimal are bare too, but may be quoted in the input. A
+   * decimal is read from its digits, never from a double.
+   */
+  readonly json: 'quoted' | 'bare' | 'bigint' | 'decimal';
+  /** Whether any text, such as `NA`, could be a value. CSV then tells it from null by its quotes. */
+  readonly isText?: true;
+  readonly parquet: {
+    readonly element: Omit<SchemaElement, 'name'>;
+    /** Returns what hyparquet-writer takes. @throws `LISPING_E_VALUE` if Parquet cannot hold it. */
+    store(this: void, value: T, path: string): unknown;
+  };
+  /** Present if values are mutable. Rows then share only the frozen form, and each gets a thawed copy. */
+  readonly mutable?: {
+    freeze(this: void, value: T): unknown;
+    thaw(this: void, frozen: never): T;
+  };
+}
+
+export function isScalar<F extends Field>(field: F): field is F & Field<ScalarType> {
+  return field.type.kind === 'scalar';
+}
+
+/** Returns the scalar fields within a field. */
+export function leavesOf(field: Field): Field<ScalarType>[] {
+  const { type } = field;
+  switch (type.kind) {
+    case 'scalar':
+      return [{ ...field, type }];
+    case 'list':
+      return leavesOf(type.item);
+    case 'struct':
+      return type.fields.flatMap(leavesOf);
+    case 'map':
+      return [type.key, type.value].flatMap(leavesOf);
+  }
+}

@@ -1,0 +1,106 @@
+// Walks a value along its type, to read or to write it. A format supplies the conversion of scalars.
+import { isDecimal } from '@lisping/core';
+import { createToObject } from '../compile.ts';
+import type { Field, MapType, ScalarType, StructType } from './column-type.ts';
+
+export type Convert = (value: unknown) => unknown;
+
+export interface Conversion {
+  /** The result gets no null, and returns undefined for a value that does not fit. */
+  scalar(field: Field<ScalarType>): Convert;
+  /** Reports a value that does not fit. Undefined is the value of a field that a struct lacks. */
+  refuse(field: Field, value: unknown): never;
+  /** Returns the value of a field that a struct lacks. */
+  readonly absent: null | undefined;
+  /** Checks a struct, or the pairs of a map, whose parts all fit. */
+  checkStruct?(field: Field<StructType>, struct: object): void;
+  checkMap?(field: Field<MapType>, pairs: readonly (readonly unknown[])[]): void;
+  /** Turns an object into the pairs of a map. Without this, only pairs are a map. */
+  pairsOf?(field: Field<MapType>, object: object): unknown[];
+}
+
+/** The converted value shares no array or object with the given one. */
+export function createConverter(field: Field, conversion: Conversion): Convert {
+  const convert = presentConverter(field, conversion);
+  return (value) => {
+    if (value === null && field.isNullable) return null;
+    const isPresent = value !== null && value !== undefined;
+    return (isPresent ? convert(value) : undefined) ?? conversion.refuse(field, value);
+  };
+}
+
+function presentConverter(field: Field, conversion: Conversion): Convert {
+  const { type } = field;
+  switch (type.kind) {
+    case 'scalar':
+      return conversion.scalar({ ...field, type });
+    case 'list': {
+      const item = createConverter(type.item, conversion);
+      return (value) => (Array.isArray(value) ? Array.from(value, item) : undefined);
+    }
+    case 'struct':
+      return structConverter({ ...field, type }, conversion);
+    case 'map':
+      return mapConverter({ ...field, type }, conversion);
+  }
+}
+
+function structConverter(struct: Field<StructType>, conversion: Conversion): Convert {
+  const { fields } = struct.type;
+  const toObject = createToObject<unknown>(fields.map(({ name }) => name));
+  const getters = fields.map((field) => {
+    const convert = createConverter(field, conversion);
+    const absent = field.isNullable ? conversion.absent : undefined;
+    return (object: Record<string, unknown>) =>
+      convert(Object.hasOwn(object, field.name) ? object[field.name] : absent);
+  });
+  return (value) => {
+    if (!isRow(value)) return undefined;
+    const converted = toObject(getters.map((get) => get(value)));
+    conversion.checkStruct?.(struct, value);
+    return converted;
+  };
+}
+
+function mapConverter(map: Field<MapType>, conversion: Conversion): Convert {
+  const convertKey = createConverter(map.type.key, conversion);
+  const convertValue = createConverter(map.type.value, conversion);
+  return (value) => {
+    const pairs = isRow(value) ? conversion.pairsOf?.(map, value) : value;
+    if (!arePairs(pairs)) return undefined;
+    const converted = pairs.map((pair) => [convertKey(pair[0]), convertValue(pair[1])]);
+    conversion.checkMap?.(map, pairs);
+    return converted;
+  };
+}
+
+function arePairs(value: unknown): value is (readonly unknown[])[] {
+  const isPair = (item: unknown): boolean => Array.isArray(item) && item.length === 2;
+  return Array.isArray(value) && Array.from(value).every(isPair);
+}
+
+/** Whether a value is an object with named fields, unlike an array, a Date or a Decimal. */
+export function isRow(value: unknown): value is Record<string, unknown> {
+  return Object.prototype.toString.call(value) === '[object Object]' && !isDecimal(value);
+}
+
+/** Returns a sentence for hints, which says what fits a field. It may be empty. */
+export function formOf({ type }: Field): string {
+  switch (type.kind) {
+    case 'scalar':
+      return type.form ?? '';
+    case 'list':
+      return 'A list is an array.';
+    case 'struct':
+      return 'A struct is an object.';
+    case 'map':
+      return 'A map is an array of [key, value] pairs.';
+  }
+}
+
+/** Returns the hint for a null in a field that does not allow it. */
+export function allowNullHint({ type }: Field): string {
+  return type.kind === 'scalar'
+    ? `To allow null, declare it as '${type.name}?'.`
+    : 'To allow null, put its type in nullable().';
+}
