@@ -70,9 +70,10 @@ function partitionRows(changes: PartitionChanges, output: Output): string[] {
   return [row('Partitions', counts, output), ...rows];
 }
 
-function smallFilesNote(
-  { added, replaced }: PartitionChanges,
-  parts: JobResult['parts'],
+/** Suggests a sort if a partitioned output has very many small files. */
+export function smallFilesNote(
+  { added, replaced }: Pick<PartitionChanges, 'added' | 'replaced'>,
+  parts: readonly { readonly bytes: number }[],
   output: Output,
 ): string[] {
   const small = parts.filter(({ bytes }) => bytes < SMALL_FILE_BYTES).length;

@@ -1,0 +1,25 @@
+// Tests when the summary of a run suggests sorting by the partition columns.
+import { expect, test } from 'vitest';
+import { PLAIN } from '../terminal/output.ts';
+import { smallFilesNote } from './summary.ts';
+
+const MIB = 1024 * 1024;
+
+function files(count: number, bytes: number): { bytes: number }[] {
+  return Array.from({ length: count }, () => ({ bytes }));
+}
+
+test('the note counts the small files, and suggests sortBy()', () => {
+  const parts = [...files(500, MIB - 1), ...files(3, MIB)];
+  const note = smallFilesNote({ added: 200, replaced: 50 }, parts, PLAIN).join('\n');
+  expect(note).toMatch(/Note +500 files are smaller than 1 MiB.*sortBy\(\)/s);
+});
+
+test('there is no note for fewer than 500 small files', () => {
+  const parts = [...files(499, 1), ...files(500, MIB)];
+  expect(smallFilesNote({ added: 1, replaced: 0 }, parts, PLAIN)).toEqual([]);
+});
+
+test('there is no note if sorting could not halve the number of files', () => {
+  expect(smallFilesNote({ added: 200, replaced: 51 }, files(500, 1), PLAIN)).toEqual([]);
+});
