@@ -1,11 +1,13 @@
 // Deep equality for the round-trip check of custom codecs. Class instances are compared by their
 // prototype and enumerable properties.
+import { isDecimal } from '../decimal/decimal.ts';
 import { classOf } from './json-check.ts';
 
 /** Returns whether two values are structurally equal. 0 equals -0, and NaN equals NaN. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b || Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  if (isDecimal(a) && isDecimal(b)) return a.compare(b) === 0;
   if (classOf(a) !== classOf(b)) return false;
   if (ArrayBuffer.isView(a) || Array.isArray(a)) return sameEntries(a, b);
   if (isIterable(a) && isIterable(b)) return deepEqual([...a], [...b]); // Map, Set

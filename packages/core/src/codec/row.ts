@@ -2,7 +2,8 @@
 // (github.com/cognitect/transit-format), a value that JSON lacks becomes a string with a tag:
 //
 //   "~m86400000"  a Date      "~n12"  a bigint      "~zNaN"  NaN, an infinity or -0
-//   "~b00ff"      bytes       "~~a"   the string "~a"
+//   "~b00ff"      bytes       "~~a"   the string "~a"      "~d1.1"  a Decimal
+import { decimal, isDecimal } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import type { BuiltInCodec } from './codec.ts';
@@ -12,8 +13,8 @@ import { stringCodec } from './string-codec.ts';
 const TILDE = 0x7e;
 
 /**
- * Encodes a string, number, bigint, boolean, Date, Uint8Array or null, or an array or plain object
- * of these. The result has no TAB or line break.
+ * Encodes a string, number, bigint, Decimal, boolean, Date, Uint8Array or null, or an array or plain
+ * object of these. The result has no TAB or line break.
  *
  * @throws `LISPING_E_VALUE` for anything else.
  */
@@ -34,7 +35,12 @@ export const ROW_CODEC: BuiltInCodec<unknown> = stringCodec('row', encodeRow, de
 export function isRowLike(value: unknown): boolean {
   if (typeof value !== 'object')
     return value !== undefined && typeof value !== 'function' && typeof value !== 'symbol';
-  return value === null || Array.isArray(value) || classOf(value) === Object.prototype;
+  return (
+    value === null ||
+    Array.isArray(value) ||
+    classOf(value) === Object.prototype ||
+    isDecimal(value)
+  );
 }
 
 /** Writes what `JSON.stringify` would write for the tagged value, but faster. */
@@ -54,6 +60,7 @@ function encodeValue(value: unknown, depth: number): string {
   }
   // As in `structuredClone`, symbols are not properties.
   if (Object.getPrototypeOf(value) !== Object.prototype) {
+    if (isDecimal(value)) return `"~d${value.toString()}"`;
     if (isDate(value)) return `"~m${value.getTime()}"`;
     if (value instanceof Uint8Array)
       return `"~b${Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join('')}"`;
@@ -105,6 +112,7 @@ function untagged(value: unknown): unknown {
   const text = value.slice(2);
   if (value[1] === 'm') return dateAt(Number(text));
   if (value[1] === 'n') return BigInt(text);
+  if (value[1] === 'd') return decimal(text);
   if (value[1] === 'z') return Number(text);
   if (value[1] === 'b')
     return Uint8Array.from(text.match(/../g) ?? [], (hex) => Number(`0x${hex}`));
@@ -132,6 +140,6 @@ function invalidRowError(value: unknown, depth: number): InvalidValueError {
   const what = Array.isArray(value) ? 'an array with holes or properties' : describeValue(value);
   return new InvalidValueError(
     depth === DEPTH_MAX ? 'the object is circular' : `${what} is not allowed in a row`,
-    'Use strings, numbers, bigints, booleans, Dates and null, and arrays or plain objects of these.',
+    'Use strings, numbers, bigints, Decimals, booleans, Dates and null, and arrays or plain objects of these.',
   );
 }

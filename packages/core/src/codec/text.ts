@@ -1,6 +1,7 @@
 // The codec for strings: UTF-8, with backslash, TAB, LF and CR escaped.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { writeEscapedUtf8 } from '../bytes/utf8-encode.ts';
+import { isDecimal } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
@@ -29,7 +30,8 @@ const wire: Wire = {
 
 function notAStringError(value: unknown, role: 'key' | 'value'): InvalidValueError {
   const message = `expected a string, got ${describeValue(value)}`;
-  if (typeof value === 'bigint') return new InvalidValueError(message, 'Convert it with String().');
+  if (typeof value === 'bigint' || isDecimal(value))
+    return new InvalidValueError(message, 'Convert it with String().');
   const isInteger = Number.isSafeInteger(value);
   if (role === 'key') {
     const hint = `Convert it to a string, or set \`key: ${isInteger ? 'int()' : 'json()'}\` in the job.`;

@@ -2,6 +2,7 @@
 import Big from 'big.js';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { DECIMAL_BRAND, hasDecimalBrand } from './brand.ts';
 
 /** What the methods of a `Decimal` take. A number must be a safe integer, since 0.1 is not exact. */
 export type DecimalOperand = Decimal | string | bigint | number;
@@ -31,6 +32,7 @@ export class Decimal {
   static {
     fromBig = (value) => new Decimal(value);
     toBig = (value) => value.big;
+    Object.defineProperty(Decimal.prototype, DECIMAL_BRAND, { value: true });
     // What `console.log` shows.
     Object.defineProperty(Decimal.prototype, Symbol.for('nodejs.util.inspect.custom'), {
       value(this: Decimal) {
@@ -133,8 +135,9 @@ export function decimal(value: DecimalOperand): Decimal {
   );
 }
 
+/** Also recognizes a Decimal of another copy of this module. */
 export function isDecimal(value: unknown): value is Decimal {
-  return value instanceof Decimal;
+  return hasDecimalBrand(value);
 }
 
 /** Returns undefined if the text is not a decimal number. */

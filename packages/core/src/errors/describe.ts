@@ -1,5 +1,6 @@
 // Formats arbitrary user values for error messages.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { hasDecimalBrand } from '../decimal/brand.ts';
 
 /** Enough bytes to fill the excerpt of a record that an error shows. */
 const DECODED_BYTES_MAX = 1000;
@@ -15,7 +16,7 @@ const MESSAGE_LENGTH_MAX = 1000;
 export function describeValue(value: unknown): string {
   switch (typeof value) {
     case 'string':
-      return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
+      return JSON.stringify(excerpt(value));
     case 'bigint':
       return `the BigInt ${value}n`;
     case 'symbol':
@@ -23,13 +24,19 @@ export function describeValue(value: unknown): string {
     case 'function':
       return describeFunction(value);
     case 'object':
-      return describeObject(value);
+      return hasDecimalBrand(value)
+        ? `the Decimal ${excerpt(String(value))}`
+        : describeObject(value);
     case 'number':
       return Object.is(value, -0) ? '-0' : String(value);
     case 'boolean':
     case 'undefined':
       return String(value);
   }
+}
+
+function excerpt(text: string): string {
+  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }
 
 function describeFunction(value: object): string {
