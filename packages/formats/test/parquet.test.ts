@@ -181,7 +181,8 @@ describe('input', () => {
   test.each([
     ['9007199254740993', 'int', 'must be an int, but is 9007199254740993'],
     ['NULL::INTEGER', 'int', 'must be an int, but is null'],
-    ["'nan'::DOUBLE", 'number', 'must be a number, but is NaN'],
+    ['9007199254740993', 'number', 'must be a number, but is 9007199254740993'],
+    ['1.005', 'decimal(4,2)', 'must be a decimal(4,2), but is "1.005"'],
     ['20260302', 'date', 'must be a date, but is 20260302'],
     ['[1]', 'string', 'must be a string, but is [1]'],
   ] as const)('%s does not fit %s', async (sql, type, message) => {
