@@ -6,7 +6,7 @@ import { duckdb } from '../../../../tools/duckdb.ts';
 import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
-import { INPUTS, PLANS, TRIPS } from './plans.ts';
+import { INPUTS, PLANS, TRIPS, TYPED_COLUMNS } from './plans.ts';
 
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
@@ -20,7 +20,7 @@ let runs = 0;
 /** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
 async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', environment = {}) {
   const output = `out-${runs++}`;
-  const paths = plan === 'parquet.mjs' ? [TRIPS_FILE] : Object.keys(INPUTS);
+  const paths = plan === 'parquet.mjs' || plan === 'types.mjs' ? [TRIPS_FILE] : Object.keys(INPUTS);
   const named = paths.map((path) => path.slice('in/'.length));
   const result = await sandbox.lispingWithEnv(
     environment,
@@ -66,6 +66,13 @@ test('the local engine gives the right answers', async () => {
   const columns = 'SELECT id, half, name FROM';
   expect(await duckdb(`${columns} ${written} ORDER BY id`)).toEqual(
     await duckdb(`${columns} (${TRIPS})`),
+  );
+  const grouped = `'${sandbox.file(`out-${ALL.indexOf('types.mjs')}`)}/*.parquet'`;
+  const typed = Object.keys(TYPED_COLUMNS).map((name) => `"${name}", typeof("${name}")`);
+  expect(await duckdb(`SELECT half, ${typed.join()}, total FROM ${grouped} ORDER BY half`)).toEqual(
+    await duckdb(
+      `SELECT half, ${typed.join()}, sum(price) FROM (${TRIPS}) GROUP BY ALL ORDER BY half`,
+    ),
   );
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
@@ -118,6 +125,7 @@ describe.each([
   ['diamond.mjs', 'http', false],
   ['dataset.mjs', 'http', false],
   ['parquet.mjs', 'http', false],
+  ['types.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {

@@ -96,13 +96,45 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   'parquet.mjs': `import { parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string' };
 export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
+
+  // Every type crosses the shuffle, in the key if it can, and in the row.
+  'types.mjs': `import { mapOf, nullable, parquet, read } from 'lisping';
+const keys = {
+  half: 'int', small: 'int32', large: 'bigint', ratio: 'float32', price: 'decimal(20,3)', flag: 'boolean', text: 'string',
+  day: 'day', instant: 'timestamp', wall: 'datetime', moment: 'date',
+};
+const schema = { ...keys, odd: 'number', raw: 'bytes', stops: nullable([{ fare: 'decimal(4,2)?' }]), votes: mapOf('string', ['day']) };
+export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema }))
+  .groupBy(...Object.keys(keys))
+  .aggregate((a) => ({ rows: a.first(1), total: a.sum('price') }))
+  .map(({ rows: [row], ...key }) => ({ ...row, ...key }))
+  .write(parquet({ schema: { ...schema, total: 'decimal(38,3)' } }));`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
 const orders = Object.keys(USERS).flatMap((user, n) => [`${user},${n}\n`, `${user},100\n`]);
 
-/** The input of `parquet.mjs`, which is large enough for two row groups. */
-export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name FROM range(3000)`;
+/** The columns that `types.mjs` reads, besides `half`. They have one value for each half. */
+export const TYPED_COLUMNS = {
+  small: 'half::INTEGER',
+  large: '9007199254740993 + half',
+  ratio: '0.1::FLOAT',
+  price: '(12345678901234567.010 + half)::DECIMAL(20, 3)',
+  flag: 'half = 0',
+  text: "'~é'",
+  day: "DATE '1969-12-31'",
+  instant: "TIMESTAMPTZ '2026-03-02 08:30:00.000001+00'",
+  wall: "TIMESTAMP '1969-12-31 23:59:59.999999'",
+  moment: "TIMESTAMPTZ '2026-03-02 08:30:00.001+00'",
+  odd: "if(half = 0, 'nan', '-inf')::DOUBLE",
+  raw: "unhex('ff00')",
+  stops: "if(half = 0, NULL, [{'fare': 1.10::DECIMAL(4, 2)}, {'fare': NULL}])",
+  votes: "MAP {'b': [DATE '2026-03-02'], 'a': []}",
+};
+const typed = Object.entries(TYPED_COLUMNS).map(([name, sql]) => `${sql} AS "${name}"`);
+
+/** The input of `parquet.mjs` and `types.mjs`, which is large enough for two row groups. */
+export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name, ${typed.join()} FROM range(3000)`;
 
 export const INPUTS = {
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,

@@ -1,6 +1,6 @@
 // Writes Parquet one row group at a time. The bytes depend only on the rows.
 import type { OutputFormat, PartFormatter, Reading } from '@lisping/core';
-import type { SchemaElement } from 'hyparquet-writer';
+import type { ByteWriter, ColumnSource, ParquetWriter, SchemaElement } from 'hyparquet-writer';
 import { hyparquetWriter, hysnappy } from '../libraries.ts';
 import { jsonView } from '../lines/json-rows.ts';
 import { optionError } from '../options.ts';
@@ -44,18 +44,10 @@ function openFile(columns: readonly Field[], valuesOf: ValuesOf): PartFormatter 
       const encoding = needsPlain(column, data) && { encoding: 'PLAIN' as const };
       return { name: column.name, data, offsetIndex: false, ...encoding };
     });
-    // A compressor keeps its hash table, so a shared one would make the bytes depend on other files.
-    writer.compressors.SNAPPY = hysnappy().snappyCompressor();
-    void writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX }); // `out` is synchronous
-    writer.compressors.SNAPPY = hysnappy().snappyCompress; // an open file keeps no compressor's memory
+    writeGroup(writer, columnData);
     if (isLast) void writer.finish();
     [group, bytes] = [columns.map(() => []), 0];
-    const written = out.getBytes();
-    // A task may have many files open, so none keeps the buffer of its last row group.
-    out.buffer = new ArrayBuffer(0);
-    out.view = new DataView(out.buffer);
-    out.index = 0; // `offset` keeps counting
-    return written;
+    return takeBytes(out);
   };
   return {
     header: '',
@@ -73,11 +65,27 @@ function openFile(columns: readonly Field[], valuesOf: ValuesOf): PartFormatter 
   };
 }
 
+function writeGroup(writer: ParquetWriter, columnData: ColumnSource[]): void {
+  // A compressor keeps its hash table, so a shared one would make the bytes depend on other files.
+  writer.compressors.SNAPPY = hysnappy().snappyCompressor();
+  void writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX }); // the destination is synchronous
+  delete writer.compressors.SNAPPY; // an open file keeps no compressor's memory
+}
+
+/** Returns the bytes so far, and releases their buffer, since a task may have many files open. */
+function takeBytes(out: ByteWriter): Uint8Array {
+  const written = out.getBytes();
+  out.buffer = new ArrayBuffer(0);
+  out.view = new DataView(out.buffer);
+  out.index = 0; // `offset` keeps counting
+  return written;
+}
+
 function createWriter(columns: readonly Field[]) {
-  const { ByteWriter, ParquetWriter } = hyparquetWriter();
+  const library = hyparquetWriter();
   const schema = [{ name: 'schema', num_children: columns.length }, ...columns.flatMap(elementsOf)];
-  const out = new ByteWriter();
-  return { out, writer: new ParquetWriter({ writer: out, schema, createdBy: CREATED_BY }) };
+  const out = new library.ByteWriter();
+  return { out, writer: new library.ParquetWriter({ writer: out, schema, createdBy: CREATED_BY }) };
 }
 
 /** Returns a field's part of the file's schema, in the standard forms of LogicalTypes.md. */
