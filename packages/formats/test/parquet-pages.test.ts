@@ -84,7 +84,7 @@ test('a page gives the rows of its single values, or declines if one does not fi
     const typed = vectorValues(node, type, values);
     expect(typed === null).toBe(expected.includes(undefined));
     if (typed === null) return;
-    const column = { name: 'x', path: 'x', type, isNullable: true, isOptional: false };
+    const column = { name: 'x', path: 'x', type, isNullable: true, optional: [] };
     const indexes = Int32Array.of(...expected.keys(), -1);
     const toRows = createToRows([{ column, index: 0, constant: null }]);
     const rowAt = toRows([{ values: typed, indexes, hasNulls: true }]);

@@ -194,6 +194,20 @@ describe('input', () => {
     });
   });
 
+  test('warns about a field that a struct lacks, unless it is optional', async () => {
+    const file = await written("SELECT {'lat': 1} AS geo");
+    const schema = { geo: { latt: 'int?' } } as const;
+    const rows = [{ geo: { latt: null } }];
+    expect(parse(parquet({ schema }), file)).toMatchObject({
+      rows,
+      warnings: ['LISPING_W_MISSING_COLUMN'],
+    });
+    expect(parse(parquet({ schema, optional: ['geo.latt'] }), file)).toMatchObject({
+      rows,
+      warnings: [],
+    });
+  });
+
   test('names the column of a time that a Date cannot hold', async () => {
     const file = await written("SELECT 'infinity'::TIMESTAMP AS t");
     expect(() => parse(parquet(), file)).toThrow(`Column "t" in ${file}: A time is outside`);

@@ -77,7 +77,7 @@ function createTypedLine(
   const [only] = output.columns;
   return (key, value) => {
     const line = valuesOf(key, value)
-      .map((text) => text ?? nullText)
+      .map((text) => (typeof text === 'string' ? text : nullText))
       .join(delimiter);
     if (line !== '') return `${line}\n`;
     // A reader skips a blank line, and takes `""` for an empty string if it can.

@@ -27,7 +27,7 @@ const FROM_JSON: Conversion = {
     (value) =>
       fromJson(type, value),
   refuse: (field, value) => refuseRead(field, shown(value)),
-  absent: null,
+  absent: () => null,
   // Spark and DuckDB write a map as an object.
   pairsOf: (_, object) =>
     Object.entries(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),

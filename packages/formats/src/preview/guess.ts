@@ -53,7 +53,7 @@ function firstFitting(
 }
 
 /** `values` are those of one field, with each number as a `Numeral`. Null stands for a missing one. */
-export function guessFromJson(values: readonly unknown[]): Describe {
+function guessFromJson(values: readonly unknown[]): Describe {
   const present = values.filter((value) => value !== null);
   return (path, notes) => {
     const declared = present.length === 0 ? 'string?' : guessPresent(present)(path, notes);

@@ -48,7 +48,7 @@ export interface FileColumns {
  * @throws `LISPING_E_RECORD` unless the column allows null.
  */
 export function reportMissing(
-  { name, isNullable, isOptional }: Column,
+  { path: name, isNullable, optional }: Column,
   file: string,
   found: readonly string[],
   context: FormatContext,
@@ -58,7 +58,7 @@ export function reportMissing(
       "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
     throw missingColumnError(name, file, found, remedy);
   }
-  if (isOptional) return;
+  if (optional.includes(name)) return;
   context.warn('LISPING_W_MISSING_COLUMN', () => {
     const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
     const { message, hint } = missingColumnError(name, file, found, remedy);

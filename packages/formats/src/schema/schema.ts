@@ -1,7 +1,13 @@
 // Schemas: the names and types of a table's columns, for any format.
 import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
 import { optionError } from '../options.ts';
-import { isScalar, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
+import {
+  childrenOf,
+  isScalar,
+  type ColumnType,
+  type Field,
+  type ScalarType,
+} from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
 import type { OutputColumns } from './write-row.ts';
@@ -27,12 +33,13 @@ export type Table<S extends Schema> = InputFormat<RowOf<S>> & OutputFormat<RowOf
 export interface SchemaOptions<S extends Schema = Schema> {
   /** The names and types of the columns. */
   readonly schema: S;
-  /** The `?` columns that a file may lack without a warning. */
-  readonly optional?: readonly (keyof S & string)[];
+  /** The `?` columns, or fields such as `geo.lat`, that a file may lack without a warning. */
+  readonly optional?: readonly `${keyof S & string}${'' | `.${string}` | `[]${string}`}`[];
 }
 
 export interface Column<T extends ColumnType = ColumnType> extends Field<T> {
-  readonly isOptional: boolean;
+  /** The paths that a file may lack without a warning. */
+  readonly optional: readonly string[];
 }
 
 const TYPES_HINT = `Write it as in \`schema: { id: 'int', name: 'string?' }\`. The types are ${SCALAR_NAMES.join(', ')}, and decimal(15,2) with up to ${PRECISION_MAX} digits. ? allows null. Nested types are ['int'], { lat: 'number' }, mapOf(key, value) and nullable(type).`;
@@ -46,11 +53,11 @@ export function columnsOf(format: string, options: Partial<SchemaOptions>): Colu
   };
   const entries = typeof schema === 'object' ? Object.entries(schema ?? {}) : [];
   if (entries.length === 0) invalid('"schema" must name some columns');
-  const columns = entries.map(([name, declared]): Column => {
-    const isOptional = Array.isArray(optional) && optional.includes(name);
-    return { ...parseColumn(name, declared, invalid), isOptional };
-  });
-  const allowed = columns.filter(({ isNullable }) => isNullable).map(({ name }) => name);
+  const columns = entries.map(([name, declared]): Column => ({
+    ...parseColumn(name, declared, invalid),
+    optional,
+  }));
+  const allowed = columns.flatMap(nullablePaths);
   if (Array.isArray(optional) && optional.every((name: string) => allowed.includes(name)))
     return columns;
   throw optionError(
@@ -58,6 +65,11 @@ export function columnsOf(format: string, options: Partial<SchemaOptions>): Colu
     '"optional" must list columns that allow null',
     'Add ? to their types.',
   );
+}
+
+function nullablePaths(field: Field): string[] {
+  const inner = childrenOf(field).flatMap(nullablePaths);
+  return field.isNullable ? [field.path, ...inner] : inner;
 }
 
 /** Builds a format with a schema from the functions that read and write any of its columns. */

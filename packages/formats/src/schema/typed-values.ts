@@ -9,6 +9,7 @@ import {
   MismatchError,
   mismatchOf,
   refuseRead,
+  reportMissing,
   type FileColumns,
 } from './read-row.ts';
 import type { Column } from './schema.ts';
@@ -20,14 +21,20 @@ export function convertValue(type: ScalarType, value: unknown): unknown {
   return (type.fromString ?? type.fromText)(value);
 }
 
-const FROM_BINARY: Conversion = {
-  scalar:
-    ({ type }) =>
-    (value) =>
-      convertValue(type, value),
-  refuse: refuseRead,
-  absent: null,
-};
+function fromBinary({ optional }: Column, input: string, context: FormatContext): Conversion {
+  return {
+    scalar:
+      ({ type }) =>
+      (value) =>
+        convertValue(type, value),
+    refuse: refuseRead,
+    // All structs of a file have the same fields, so the name may be misspelled.
+    absent(field, struct) {
+      reportMissing({ ...field, optional }, input, Object.keys(struct), context);
+      return null;
+    },
+  };
+}
 
 /** `fields` are the values of `names`. Returns undefined for a row that is skipped as malformed. */
 export type ToRow = (fields: readonly unknown[], offset: number) => object | undefined;
@@ -42,7 +49,12 @@ export function createRowBuilders(
   const { input, names } = file;
   const readers = columns.map((column) => {
     const { index, constant } = locateColumn(column, file, context);
-    return { column, index, constant, convert: createConverter(column, FROM_BINARY) };
+    return {
+      column,
+      index,
+      constant,
+      convert: createConverter(column, fromBinary(column, input, context)),
+    };
   });
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const values: unknown[] = columns.map(() => null);

@@ -5,14 +5,14 @@ import type { Column } from './schema.ts';
 
 /** Some rows of one column. A row has `values[indexes[row]]`, or null if that index is negative. */
 export interface Vector {
-  /** They fit the type of the column, in the form that `toVectorValue` gives. */
+  /** They fit the type of the column, and are frozen if it is mutable. */
   readonly values: ArrayLike<unknown>;
   readonly indexes: Int32Array;
   readonly hasNulls: boolean;
 }
 
 /** Returns the form in which a vector holds a value. For a Date, that is its time in milliseconds. */
-export function toVectorValue(column: Field, value: unknown): unknown {
+function toVectorValue(column: Field, value: unknown): unknown {
   return value === null ? null : (mutableOf(column)?.freeze(value) ?? value);
 }
 

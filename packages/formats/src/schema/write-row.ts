@@ -87,7 +87,6 @@ export function createFieldWriter(field: Field, encoder: Encoder): Convert {
       return (value) => (scalar.type.fits(value) ? encode(value, scalar.path) : undefined);
     },
     refuse,
-    absent: undefined,
     checkStruct({ path, type: { fields } }, struct) {
       const names = Object.keys(struct);
       if (names.length <= fields.length) return;

@@ -13,7 +13,7 @@ export interface Field<T extends ColumnType = ColumnType> {
   readonly isNullable: boolean;
 }
 
-export interface ListType {
+interface ListType {
   readonly kind: 'list';
   readonly name: 'list';
   readonly item: Field;
@@ -75,17 +75,21 @@ export function isScalar<F extends Field>(field: F): field is F & Field<ScalarTy
   return field.type.kind === 'scalar';
 }
 
-/** Returns the scalar fields within a field. */
-export function leavesOf(field: Field): Field<ScalarType>[] {
-  const { type } = field;
+/** Returns the fields directly within a field. */
+export function childrenOf({ type }: Field): readonly Field[] {
   switch (type.kind) {
     case 'scalar':
-      return [{ ...field, type }];
+      return [];
     case 'list':
-      return leavesOf(type.item);
+      return [type.item];
     case 'struct':
-      return type.fields.flatMap(leavesOf);
+      return type.fields;
     case 'map':
-      return [type.key, type.value].flatMap(leavesOf);
+      return [type.key, type.value];
   }
+}
+
+/** Returns the scalar fields within a field. */
+export function leavesOf(field: Field): Field<ScalarType>[] {
+  return isScalar(field) ? [field] : childrenOf(field).flatMap(leavesOf);
 }

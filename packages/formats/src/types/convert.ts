@@ -10,8 +10,8 @@ export interface Conversion {
   scalar(field: Field<ScalarType>): Convert;
   /** Reports a value that does not fit. Undefined is the value of a field that a struct lacks. */
   refuse(field: Field, value: unknown): never;
-  /** Returns the value of a field that a struct lacks. */
-  readonly absent: null | undefined;
+  /** Gives the value of a field that allows null, in a struct that lacks it. Without this, that is refused. */
+  absent?(field: Field, struct: object): null;
   /** Checks a struct, or the pairs of a map, whose parts all fit. */
   checkStruct?(field: Field<StructType>, struct: object): void;
   checkMap?(field: Field<MapType>, pairs: readonly (readonly unknown[])[]): void;
@@ -50,9 +50,10 @@ function structConverter(struct: Field<StructType>, conversion: Conversion): Con
   const toObject = createToObject<unknown>(fields.map(({ name }) => name));
   const getters = fields.map((field) => {
     const convert = createConverter(field, conversion);
-    const absent = field.isNullable ? conversion.absent : undefined;
+    const absent = (object: object): unknown =>
+      field.isNullable ? conversion.absent?.(field, object) : undefined;
     return (object: Record<string, unknown>) =>
-      convert(Object.hasOwn(object, field.name) ? object[field.name] : absent);
+      convert(Object.hasOwn(object, field.name) ? object[field.name] : absent(object));
   });
   return (value) => {
     if (!isRow(value)) return undefined;

@@ -147,7 +147,8 @@ export function parseColumn(
       if (fields.length === 0) return invalid(`the struct "${path}" has no fields`);
       return required({ kind: 'struct', name: 'struct', fields });
     }
-    const [first, second, third]: readonly unknown[] = declared;
+    const items: readonly unknown[] = declared;
+    const [first, second, third] = items;
     if (declared.length === 1)
       return required({ kind: 'list', name: 'list', item: child(first, 'element', '[]') });
     if (declared.length === 2 && first === 'nullable')
