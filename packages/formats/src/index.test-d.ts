@@ -1,6 +1,7 @@
 // Type tests: `map` receives the record type of the job's input format.
-import { job } from '@lisping/core';
+import { type Decimal, job } from '@lisping/core';
 import { bytes, csv, jsonLines, keyValue, wholeFiles } from './index.ts';
+import { mapOf, nullable, parquet, type RowOf } from './index.ts';
 
 type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
@@ -60,3 +61,24 @@ job({
     emit(input.file, text.length);
   },
 });
+
+const payments = {
+  day: 'day?',
+  amount: 'decimal(15,2)',
+  shop: nullable({ name: 'string', logo: 'bytes?' }),
+  tags: ['string'],
+  votes: mapOf('string', ['int32']),
+} as const;
+expectSame<
+  RowOf<typeof payments>,
+  {
+    day: string | null;
+    amount: Decimal;
+    shop: { name: string; logo: Uint8Array | null } | null;
+    tags: string[];
+    votes: [string, number[]][];
+  }
+>(true);
+parquet({ schema: payments, optional: ['day', 'shop.logo'] });
+// @ts-expect-error a decimal needs its digits
+parquet({ schema: { amount: 'decimal' } });

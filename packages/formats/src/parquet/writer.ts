@@ -69,7 +69,8 @@ function writeGroup(writer: ParquetWriter, columnData: ColumnSource[]): void {
   // A compressor keeps its hash table, so a shared one would make the bytes depend on other files.
   writer.compressors.SNAPPY = hysnappy().snappyCompressor();
   void writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX }); // the destination is synchronous
-  delete writer.compressors.SNAPPY; // an open file keeps no compressor's memory
+  // An open file must not keep the compressor's memory. The function that replaces it is never called.
+  writer.compressors.SNAPPY = hysnappy().snappyCompress;
 }
 
 /** Returns the bytes so far, and releases their buffer, since a task may have many files open. */

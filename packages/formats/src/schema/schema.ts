@@ -34,7 +34,7 @@ export interface SchemaOptions<S extends Schema = Schema> {
   /** The names and types of the columns. */
   readonly schema: S;
   /** The `?` columns, or fields such as `geo.lat`, that a file may lack without a warning. */
-  readonly optional?: readonly `${keyof S & string}${'' | `.${string}` | `[]${string}`}`[];
+  readonly optional?: readonly ((keyof S & string) | `${keyof S & string}${'.' | '[]'}${string}`)[];
 }
 
 export interface Column<T extends ColumnType = ColumnType> extends Field<T> {
