@@ -1,4 +1,5 @@
 // Type tests: the type of a row flows from its schema through the operators.
+import { decimal, type Decimal } from '@lisping/core';
 import { csv, lines } from '@lisping/formats';
 import { expectTypeOf } from 'vitest';
 import { desc, read, type Dataset } from './index.ts';
@@ -19,6 +20,30 @@ const byStop = trips.groupBy('stop').aggregate((a) => ({ last: a.max('at') }));
 const overall = trips.aggregate((a) => ({ last: a.max('at') }));
 expectTypeOf(rowOf(byStop)).toEqualTypeOf<{ stop: number; last: Date }>();
 expectTypeOf(rowOf(overall)).toEqualTypeOf<{ last: Date | null }>();
+
+// A sum has the type of its values, and is the number 0 if there may be none.
+declare const bills: Dataset<{ id: bigint; price: Decimal; tip: Decimal | null; n: 1 | null }>;
+const byId = bills.groupBy('id').aggregate((a) => ({
+  ids: a.sum('id'),
+  price: a.sum((bill) => bill.price.times(2)),
+  tip: a.sum('tip'),
+  n: a.sum('n'),
+  top: a.max('price'),
+}));
+expectTypeOf(rowOf(byId)).toEqualTypeOf<{
+  id: bigint;
+  ids: bigint;
+  price: Decimal;
+  tip: Decimal | 0;
+  n: number;
+  top: Decimal;
+}>();
+const totals = byId.aggregate((a) => ({ ids: a.sum('ids'), tip: a.sum('tip'), n: a.sum('n') }));
+expectTypeOf(rowOf(totals)).toEqualTypeOf<{ ids: bigint | 0; tip: Decimal | 0; n: number }>();
+// @ts-expect-error: a mean of Decimals needs a number of places
+bills.aggregate((a) => ({ mean: a.mean('price') }));
+bills.join(stops, 'price', 'id');
+stops.join(bills, (stop) => decimal(stop.id), 'price');
 
 // Numbers and bigints compare by value, and a list of columns is an array.
 trips.join(stops, 'stop', (stop) => BigInt(stop.id));

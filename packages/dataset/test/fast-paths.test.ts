@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { fromRows } from '../src/index.ts';
 import { groupingOf } from '../src/operators/grouping.ts';
 import { Operator } from '../src/operators/operator.ts';
-import { addToSum, emptySum, mergeSums, roundSum, SUM_PACKING } from '../src/operators/sum.ts';
+import { addToSum, emptySum, mergeSums, SUM_PACKING, sumOf } from '../src/operators/sum.ts';
 import type { Sum } from '../src/operators/sum.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -31,11 +31,11 @@ test('a sum equals exactSum, however it is divided and shuffled', () => {
   const json = stringCodec('row', JSON.stringify, (text): unknown => JSON.parse(text));
   const codec = packedCodec(SUM_PACKING, json);
   const shuffled = (sum: Sum): Sum => codec.decode(Buffer.from(codec.encode(sum))) as Sum;
-  const property = fc.property(fc.array(fc.array(finite)), (tasks) => {
+  const property = fc.property(fc.array(fc.array(finite)), (generated) => {
+    const tasks = [...generated, [0.5]]; // a sum of only integers may refuse to round
     const sums = tasks.map((values) => shuffled(values.reduce<Sum>(addToSum, emptySum())));
     const total = sums.reduce(mergeSums, emptySum());
-    expect(total[0]).toBe(tasks.flat().length);
-    expect(outcomeOf(() => roundSum(total))).toBe(outcomeOf(() => exactSum(tasks.flat())));
+    expect(outcomeOf(() => sumOf(total))).toBe(outcomeOf(() => exactSum(tasks.flat())));
   });
   fc.assert(property, { numRuns });
 });
@@ -84,7 +84,10 @@ test('a cached key equals one that is encoded afresh', () => {
 
 // A map task packs accumulators only beyond 8,192 groups. Each group is one case.
 test.each([6e6, 1e9])('many groups that recur are exact within %d bytes', async (memoryBytes) => {
-  const moderate = finite.filter((value) => Math.abs(value) < 1e305);
+  // Three of these neither overflow nor give a sum of integers that would be rounded.
+  const moderate = finite.filter(
+    (value) => Math.abs(value) < (Number.isSafeInteger(value) ? 2 ** 51 : 1e305),
+  );
   const values = fc.array(fc.option(moderate, { freq: 3 }), { minLength: 3, maxLength: 3 });
   const seed = Math.floor(Math.random() * 2 ** 31);
   const groups = fc.sample(values, { seed, numRuns: Math.max(10_000, numRuns) });

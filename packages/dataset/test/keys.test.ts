@@ -1,4 +1,5 @@
 // How keys of different types compare, and the warning about those that never match.
+import { decimal } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { desc, fromRows, read, type Dataset, type Key } from '../src/index.ts';
@@ -31,6 +32,22 @@ test.each<[string, (table: Table) => Dataset<unknown>, unknown[]]>([
   ['a broadcast', (t) => t.semiJoin(tableOf([1n]), 'k', 'k', { broadcast: true }).sortBy().map(scalar), [1n, 1]],
 ])('%s compares numbers and bigints by value, in any order of the rows', async (_, program, expected) => {
   for (const keys of [MIXED, MIXED.toReversed()])
+    expect(await linesOf(program(tableOf(keys)))).toEqual(expected.map(encode));
+});
+
+const [TENTH, HALF, ONE, HUGE] = [decimal('0.1'), decimal('0.5'), decimal(1), decimal(BIG + 1n)];
+const WITH_DECIMALS = [TENTH, decimal('0.10'), 0.1, HALF, ONE, 1, HUGE, BIG + 1n];
+
+// prettier-ignore
+test.each<[string, (table: Table) => Dataset<unknown>, unknown[]]>([
+  ['groupBy', (t) => t.groupBy('k').aggregate((a) => ({ n: a.count() })).map(Object.values), [[TENTH, 2], [0.1, 1], [HALF, 1], [1, 2], [BIG + 1n, 2]]],
+  ['sortBy', (t) => t.sortBy(desc('k')).map(scalar), [HUGE, BIG + 1n, ONE, 1, HALF, 0.1, TENTH, TENTH]],
+  ['distinct', (t) => t.distinct().sortBy('k').map(scalar), [TENTH, 0.1, HALF, ONE, HUGE]],
+  ['min and max', (t) => t.aggregate((a) => ({ min: a.min(scalar), max: a.max(scalar) })), [{ min: TENTH, max: BIG + 1n }]],
+  ['semiJoin', (t) => t.semiJoin(tableOf([TENTH, 1n]), 'k', 'k').map(scalar), [TENTH, TENTH, ONE, 1]],
+  ['a broadcast', (t) => t.semiJoin(tableOf([TENTH, 1n]), 'k', 'k', { broadcast: true }).sortBy('k').map(scalar), [TENTH, TENTH, ONE, 1]],
+])('%s compares Decimals by exact value, in any order of the rows', async (_, program, expected) => {
+  for (const keys of [WITH_DECIMALS, WITH_DECIMALS.toReversed()])
     expect(await linesOf(program(tableOf(keys)))).toEqual(expected.map(encode));
 });
 
@@ -90,6 +107,21 @@ describe.each([false, true])('with broadcast: %s', (broadcast) => {
     [[['a'], ['a', 'b', 'c']], [['a'], ['a', 'b']], null],
   ])('the keys %j and %j give the warning %j', async (left, other, types) => {
     expect(await warningsOf('join', left, other)).toEqual(types === null ? [] : [types]);
+  });
+
+  test.each<[left: Key[], other: Key[], types: string | null]>([
+    [[HALF], [1, 0.1], 'Decimal with one of type number, but 0.1 does not equal'],
+    [[[1], [0.1]], [[1], [ONE]], '[number] with one of type [Decimal], but'],
+    [[TENTH], ['0.1'], 'Decimal with one of type string, which never match'],
+    [[TENTH, 1], [1, BIG + 1n, HALF], null],
+    [[0.1], [1, 1n], null],
+  ])('the numeric keys %o and %o give the warning %j', async (left, other, text) => {
+    const joined = tableOf(left).semiJoin(tableOf(other), 'k', 'k', { broadcast });
+    const { summary } = await runInMemory(joined.write(TYPED));
+    const warnings = summary.warnings.filter(({ code }) => code === 'LISPING_W_JOIN_KEY_TYPES');
+    expect(warnings).toMatchObject(
+      text === null ? [] : [{ message: expect.stringContaining(text) }],
+    );
   });
 
   test('a list of columns has one length', async () => {

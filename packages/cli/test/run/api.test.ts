@@ -114,7 +114,7 @@ test.each([1, 7])(
     const group = job({ reduce: (key: unknown, _, emit) => emit(String(key)) });
     await expect(run(pipeline([keys, group]), { reduces })).rejects.toMatchObject({
       code: 'LISPING_E_KEY',
-      message: expect.stringContaining('both with a number and with a bigint'),
+      message: expect.stringContaining('with two numeric types'),
     });
   },
 );

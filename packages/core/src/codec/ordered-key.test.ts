@@ -1,14 +1,22 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { decimal, fromDouble, fromUnscaled, isDecimal } from '../decimal/decimal.ts';
 import { decodeOrdered, encodeOrdered, numericTypesOf, ORDERED_CODEC } from './ordered-key.ts';
 
 const TYPES = ['Boolean', 'Number', 'Date', 'String', 'Array'];
 const rankOf = (key: unknown): number =>
-  key === null ? -1 : TYPES.indexOf(typeof key === 'bigint' ? 'Number' : key!.constructor.name);
+  key === null
+    ? -1
+    : TYPES.indexOf(typeof key === 'bigint' || isDecimal(key) ? 'Number' : key!.constructor.name);
 
 function compare(a: unknown, b: unknown): number {
   if (rankOf(a) !== rankOf(b)) return Math.sign(rankOf(a) - rankOf(b));
   if (typeof a === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b as string));
+  if (isDecimal(b) && !isDecimal(a)) return 0 - compare(b, a);
+  if (isDecimal(a)) {
+    if (typeof b !== 'number') return a.compare(b as bigint);
+    return Number.isFinite(b) ? a.compare(fromDouble(b)) : -Math.sign(b);
+  }
   if (!Array.isArray(a)) return Number(a! > b!) - Number(a! < b!);
   const other = b as unknown[];
   const orders = a.slice(0, other.length).map((item, at) => compare(item, other[at]));
@@ -21,6 +29,9 @@ const { key } = fc.letrec((tie) => ({
     fc.constantFrom(null, true, false, 0, 1, 16, 0n, -10n, -9n, 10n),
     fc.double({ noNaN: true }).map((n) => n + 0),
     fc.bigInt(),
+    fc
+      .tuple(fc.bigInt(-999n, 999n), fc.nat(3))
+      .map(([digits, scale]) => fromUnscaled(digits, scale)),
     fc.date({ noInvalidDate: true }),
     fc.string({ unit: fc.constantFrom(...'\0\t\n\x10\x11\x12\\a｡'.split(''), '𝒳'), maxLength: 3 }),
     fc.array(tie('key'), { maxLength: 3 }),
@@ -32,7 +43,21 @@ const neighbors = fc
   .tuple(fc.constantFrom(0n, 53n, 54n, 64n, 1023n, 1024n), fc.constantFrom(1n, -1n))
   .chain(([exponent, sign]) => {
     const bigint = fc.bigInt(-5n, 5n).map((offset) => sign * 2n ** exponent + offset);
-    const either = fc.oneof(bigint, bigint.map(Number));
+    const either = fc.oneof(bigint, bigint.map(Number), bigint.map(decimal));
+    return fc.tuple(either, either);
+  });
+
+/** A double, and Decimals that equal it or lie between it and the next ones. */
+const nearDouble = fc
+  .oneof(
+    fc.constantFrom(0, 0.1, -0.1, 1, -1, 1e23),
+    fc.double({ noNaN: true, noDefaultInfinity: true }),
+  )
+  .chain((double) => {
+    const near = fc
+      .tuple(fc.bigInt(-12n, 12n), fc.constantFrom(20, 21, 400))
+      .map(([digits, scale]) => fromDouble(double).plus(fromUnscaled(digits, scale)));
+    const either = fc.oneof(near, fc.constantFrom(double + 0, decimal(String(double))));
     return fc.tuple(either, either);
   });
 
@@ -40,18 +65,21 @@ const TAB = Buffer.from('\t');
 
 test('keys round-trip, and their lines sort in the order of the values', () => {
   const lineOf = (text: string | Uint8Array): Buffer => Buffer.concat([Buffer.from(text), TAB]);
-  const inArrays = neighbors.map((pair) => pair.map((each) => [each, 1n]));
-  const property = fc.property(fc.oneof(fc.tuple(key, key), neighbors, inArrays), ([a, b]) => {
-    const [text, other] = [encodeOrdered(a), encodeOrdered(b)];
-    expect(decodeOrdered(text, numericTypesOf(a))).toEqual(a);
-    expect(text).not.toMatch(/[\t\n\r]/);
-    expect(Buffer.compare(lineOf(text), lineOf(other))).toBe(compare(a, b));
+  const inArrays = fc.oneof(neighbors, nearDouble).map((pair) => pair.map((each) => [each, 1n]));
+  const property = fc.property(
+    fc.oneof(fc.tuple(key, key), neighbors, nearDouble, inArrays),
+    ([a, b]) => {
+      const [text, other] = [encodeOrdered(a), encodeOrdered(b)];
+      expect(decodeOrdered(text, numericTypesOf(a))).toEqual(a);
+      expect(text).not.toMatch(/[\t\n\r]/);
+      expect(Buffer.compare(lineOf(text), lineOf(other))).toBe(compare(a, b));
 
-    const [typed, otherTyped] = [ORDERED_CODEC.encode(a), ORDERED_CODEC.encode(b)];
-    expect(ORDERED_CODEC.decode(Buffer.from(typed))).toEqual(a);
-    if (text !== other)
-      expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
-  });
+      const [typed, otherTyped] = [ORDERED_CODEC.encode(a), ORDERED_CODEC.encode(b)];
+      expect(ORDERED_CODEC.decode(Buffer.from(typed))).toEqual(a);
+      if (text !== other)
+        expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
+    },
+  );
   fc.assert(property, { numRuns: 5000 });
 });
 

@@ -1,13 +1,22 @@
 // Encodes keys of any type as text whose UTF-8 bytes sort in the order of the values, after
 // FoundationDB's tuple layer (design/tuple.md). A value is a tag, its content and `END`:
 //
-//   !  null      #  boolean      $  number or bigint      &  Date      '  string      (  array
+//   !  null      #  boolean      $  number, bigint or Decimal      &  Date      '  string      (  array
 //
-// Equal values have one encoding, so 1n is encoded as 1. A value that no double holds is the next
-// smaller double, followed by its own digits. `numericTypesOf` has what this leaves out.
+// Equal values have one encoding, so 1n and decimal('1.0') are encoded as 1. A value that no double holds
+// is the next smaller double, and then its own exponent and digits. `numericTypesOf` has what this leaves out.
 //
 // Every byte is greater than TAB, so `key TAB value` lines sort in the same order. `END` is the
 // smallest, and is left out at the end of a key.
+import {
+  decimal,
+  digitsOf,
+  fromDouble,
+  fromScientific,
+  isDecimal,
+  toScientific,
+  type Decimal,
+} from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import type { BuiltInCodec } from './codec.ts';
@@ -22,7 +31,9 @@ const ESCAPE = '\x11';
 const SHIFT = 0x40;
 const NUMBER_DIGITS = 16;
 /** The characters of `numericTypesOf`. */
-const [NUMBER, BIGINT] = ['0', '1'];
+const [NUMBER, BIGINT, DECIMAL] = ['0', '1', '2'];
+/** Ends the digits of a negative value. It is greater than any digit, so -0.1 sorts after -0.11. */
+const NEGATIVE_END = ':';
 /** Precedes the numeric types in `ORDERED_CODEC`. It is smaller than `END`. */
 const TYPES = '\x0f';
 const ARRAY_CODE = '('.charCodeAt(0);
@@ -34,8 +45,8 @@ const SIGN_BIT = 1 << 31;
 const bits = new DataView(new ArrayBuffer(8));
 
 /**
- * Encodes a string, number, bigint, boolean, Date or null, or an array of these. Numbers and bigints
- * compare by value. Other types are never equal, and sort in the order of their tags.
+ * Encodes a string, number, bigint, Decimal, boolean, Date or null, or an array of these. The numeric
+ * types compare by exact value. Other types are never equal, and sort in the order of their tags.
  *
  * @throws `LISPING_E_VALUE` for anything else, for NaN, and for an invalid Date.
  */
@@ -73,26 +84,31 @@ function pushNumber(codes: number[], value: unknown): boolean {
 }
 
 /**
- * Says which of the numeric values in a key are bigints, with one character for each. It is empty if
- * none is. Of equal keys, the one with a number where they first differ has the smaller result.
+ * Gives the types of the numeric values in a key, with one character for each. It is empty if all are
+ * numbers. Of equal keys, the first type that differs orders the results: number, bigint, Decimal.
  */
 export function numericTypesOf(key: unknown): string {
-  return hasBigint(key) ? withoutTrailing(allNumericTypes(key), NUMBER) : '';
+  return hasExactType(key) ? withoutTrailing(allNumericTypes(key), NUMBER) : '';
 }
 
-function hasBigint(key: unknown): boolean {
-  return typeof key === 'bigint' || (Array.isArray(key) && key.some(hasBigint));
+function hasExactType(key: unknown): boolean {
+  if (Array.isArray(key)) return key.some(hasExactType);
+  return typeof key === 'bigint' || isDecimal(key);
 }
 
 function allNumericTypes(key: unknown): string {
   if (typeof key === 'bigint') return BIGINT;
   if (typeof key === 'number') return NUMBER;
+  if (isDecimal(key)) return DECIMAL;
   let types = '';
   if (Array.isArray(key)) for (const item of key) types += allNumericTypes(item);
   return types;
 }
 
-/** The inverse of `encodeOrdered` and `numericTypesOf`. -0 becomes 0. */
+/**
+ * The inverse of `encodeOrdered` and `numericTypesOf`. -0 becomes 0. Without `numericTypes`, a numeric
+ * value gets the first type that holds it: number, bigint or Decimal.
+ */
 export function decodeOrdered(text: string, numericTypes = ''): unknown {
   let at = 0;
   let numerics = 0;
@@ -108,8 +124,7 @@ export function decodeOrdered(text: string, numericTypes = ''): unknown {
     at = text.indexOf(END, start) + 1 || text.length + 1;
     const content = text.slice(start, at - 1);
     if (tag !== '$') return decodeScalar(tag, content);
-    const value = decodeNumeric(content);
-    return numericTypes[numerics++] === BIGINT ? BigInt(value) : value;
+    return decodeNumeric(content, numericTypes[numerics++]);
   };
   return next();
 }
@@ -148,11 +163,12 @@ export function encodeValue(key: unknown): string {
     for (const item of key) text += encodeValue(item);
     return text + END;
   }
+  if (isDecimal(key)) return `$${encodeDecimal(key)}${END}`;
   const time = isDate(key) ? key.getTime() : Number.NaN;
   if (!Number.isNaN(time)) return `&${encodeNumber(time)}${END}`;
   throw new InvalidValueError(
     `${isDate(key) ? 'an invalid Date' : describeValue(key)} is not allowed in a key`,
-    'Use a string, number, bigint, boolean, Date or null, or an array of these.',
+    'Use a string, number, bigint, Decimal, boolean, Date or null, or an array of these.',
   );
 }
 
@@ -165,14 +181,18 @@ function decodeScalar(tag: string | undefined, content: string): unknown {
 
 function encodeBigint(value: bigint): string {
   const nearest = Number(value);
-  if (Number.isSafeInteger(nearest)) return encodeNumber(nearest);
-  const isRoundedUp = nearest > value;
-  if (!isRoundedUp && !(nearest < value)) return encodeNumber(nearest);
-  const below = isRoundedUp ? previousDouble(encodeSortable(nearest)) : encodeSortable(nearest);
-  const digits = String(value < 0n ? -value : value);
-  return value < 0n
-    ? below + encodeSortable(-digits.length) + complement(digits)
-    : below + encodeSortable(digits.length) + digits;
+  return Number.isSafeInteger(nearest) ? encodeNumber(nearest) : encodeDecimal(decimal(value));
+}
+
+function encodeDecimal(value: Decimal): string {
+  const nearest = value.toNumber();
+  const excess = Number.isFinite(nearest) ? fromDouble(nearest).compare(value) : nearest;
+  if (excess === 0) return encodeNumber(nearest);
+  const below = excess > 0 ? previousDouble(encodeSortable(nearest)) : encodeSortable(nearest);
+  const { isNegative, digits, exponent } = toScientific(value);
+  return isNegative
+    ? below + encodeSortable(-exponent) + complement(digits) + NEGATIVE_END
+    : below + encodeSortable(exponent) + digits;
 }
 
 /** Consecutive doubles have consecutive sortable encodings. */
@@ -180,11 +200,22 @@ function previousDouble(sortable: string): string {
   return (BigInt(`0x${sortable}`) - 1n).toString(16).padStart(NUMBER_DIGITS, '0');
 }
 
-function decodeNumeric(content: string): number | bigint {
-  if (content.length <= NUMBER_DIGITS) return decodeNumber(content);
-  const isNegative = decodeNumber(content.slice(0, NUMBER_DIGITS)) < 0;
+function decodeNumeric(content: string, type: string | undefined): number | bigint | Decimal {
+  if (content.length <= NUMBER_DIGITS) {
+    const value = decodeNumber(content);
+    if (type === DECIMAL) return fromDouble(value);
+    return type === BIGINT ? BigInt(value) : value;
+  }
+  const exponent = decodeNumber(content.slice(NUMBER_DIGITS, 2 * NUMBER_DIGITS));
   const digits = content.slice(2 * NUMBER_DIGITS);
-  return isNegative ? -BigInt(complement(digits)) : BigInt(digits);
+  const value = digits.endsWith(NEGATIVE_END)
+    ? fromScientific({
+        isNegative: true,
+        digits: complement(digits.slice(0, -1)),
+        exponent: -exponent,
+      })
+    : fromScientific({ isNegative: false, digits, exponent });
+  return type === DECIMAL || digitsOf(value).after > 0 ? value : BigInt(value.toString());
 }
 
 /** The inverse of `encodeNumber`, whose missing digits are zeros. */

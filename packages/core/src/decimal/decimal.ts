@@ -151,6 +151,29 @@ export function fromUnscaled(unscaled: number | bigint, scale: number): Decimal 
   return fromBig(new Exact(`${unscaled}e-${scale}`));
 }
 
+/** Returns the exact value of a finite double, which for 0.1 has 55 digits after the point. */
+export function fromDouble(value: number): Decimal {
+  let [integer, halvings] = [value, 0];
+  for (; !Number.isInteger(integer); halvings++) integer *= 2;
+  return fromUnscaled(BigInt(integer) * 5n ** BigInt(halvings), halvings);
+}
+
+/** A value as `±d.ddd × 10^exponent`. Only the digits of 0 start or end with a zero. */
+export interface Scientific {
+  readonly isNegative: boolean;
+  readonly digits: string;
+  readonly exponent: number;
+}
+
+export function toScientific(value: Decimal): Scientific {
+  const { s: sign, c: digits, e: exponent } = toBig(value);
+  return { isNegative: sign < 0, digits: digits.join(''), exponent };
+}
+
+export function fromScientific({ isNegative, digits, exponent }: Scientific): Decimal {
+  return fromBig(new Exact(`${isNegative ? '-' : ''}0.${digits}e${exponent + 1}`));
+}
+
 /** Counts the digits before and after the point, without leading or trailing zeros. */
 export function digitsOf(value: Decimal): { before: number; after: number } {
   const { c: digits, e: exponent } = toBig(value);

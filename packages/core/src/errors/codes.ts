@@ -87,7 +87,7 @@ export const ERRORS = {
   LISPING_E_ROW: {
     exit: 1,
     title: 'A dataset has an invalid row',
-    hint: 'A row is a string, number, bigint, boolean, Date or null, or an array or plain object of these.',
+    hint: 'A row is a string, number, bigint, Decimal, boolean, Date or null, or an array or plain object of these.',
   },
   LISPING_E_ROW_MODIFIED: {
     exit: 1,
@@ -162,7 +162,7 @@ export const ERRORS = {
   LISPING_E_SUM_RANGE: {
     exit: 1,
     title: 'A sum overflowed',
-    hint: 'sum() is exact up to 2^53 - 1. For larger totals, write a custom fold over decimal strings.',
+    hint: 'Numbers hold every integer only up to 2^53. In a dataset, add bigints. In a job, write a custom fold over strings of digits.',
   },
   LISPING_E_VALUES_TWICE: {
     exit: 1,

@@ -45,7 +45,7 @@ export const WARNINGS = {
     hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
   },
   LISPING_W_JOIN_KEY_TYPES: {
-    summary: 'Some keys of a join have different types, which never match',
+    summary: 'Some keys of a join have different types, so rows may not match',
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
   },
   LISPING_W_LOCALE: {

@@ -27,8 +27,9 @@ export function rejectingEqualKeys(reduce: Reduce): Reduce {
   return (key, values, emit, context) => {
     const encoded = encodeOrdered(key);
     if (previousKeys.get(context) === encoded) {
-      const message = 'The previous job emitted this key both with a number and with a bigint';
-      const hint = 'Convert the keys to one type there, with BigInt() or Number().';
+      const message =
+        'The previous job emitted this key with two numeric types, such as a number and a bigint';
+      const hint = 'Convert the keys to one type there, with BigInt(), Number() or decimal().';
       throw new LispingError('LISPING_E_KEY', message, { hint });
     }
     previousKeys.set(context, encoded);

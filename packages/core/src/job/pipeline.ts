@@ -39,7 +39,8 @@ type Chain<Jobs extends readonly unknown[]> = {
  * Chains jobs so that each reads the output of the previous one. Only the last job's output is kept.
  *
  * A later job without `input` receives each `[key, value]` that the previous job emitted, and may omit
- * `map`. Strings, numbers, bigints, booleans, Dates, null, arrays and plain objects keep their types.
+ * `map`. Strings, numbers, bigints, Decimals, booleans, Dates, null, arrays and plain objects keep
+ * their types.
  * Annotate the `emit` of `reduce`, and TypeScript checks that the next job takes these pairs.
  *
  * A later job with `input` parses the previous job's parts as text. With `keyValue()`, `lines()` or

@@ -1,5 +1,5 @@
 // The types of aggregates.
-import type { Key, Order, Scalar, TypeOf, Value } from './key-types.ts';
+import type { Key, Numeric, Order, Scalar, TypeOf, Value } from './key-types.ts';
 
 /** One column of the result of `aggregate()`. */
 export interface Aggregator<R> {
@@ -18,6 +18,9 @@ export type Results<K, A> = {
       : never;
 } & {};
 
+/** The type of a sum of `V`. A sum of no values is the number 0, whatever their type would be. */
+type Total<V> = V extends null | 0 ? 0 : V extends number ? number : V extends bigint ? bigint : V;
+
 /**
  * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
  * SQL, nulls are ignored. No result depends on the order of the rows.
@@ -29,9 +32,16 @@ export type Results<K, A> = {
 export interface Aggregators<T, Empty> {
   /** The number of rows, or of those for which `where` is true. */
   count(where?: (row: T) => boolean): Aggregator<number>;
-  /** The exact sum, rounded once. It is 0 if there are no values. NaN and infinities are errors. */
-  sum<V extends Value<T, number | null>>(value: V): Aggregator<number>;
-  /** The sum divided by the number of values, or null if there are none. */
+  /**
+   * The exact sum, in the type of the values, or the number 0 if there are none. A sum of fractional
+   * numbers is rounded once. A sum of safe integers is an error if it would be rounded, and so are NaN and
+   * infinities. Safe integers may be mixed with bigints and Decimals.
+   */
+  sum<V extends Value<T, Numeric | null>>(value: V): Aggregator<Total<TypeOf<T, V> | Empty>>;
+  /**
+   * The sum of numbers divided by their count, or null if there are none. For Decimals, use `sum` and
+   * `dividedBy`.
+   */
   mean<V extends Value<T, number | null>>(
     value: V,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;

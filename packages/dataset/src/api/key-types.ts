@@ -1,11 +1,13 @@
 // The types of keys, and of the ways to get a key from a row.
+import type { Decimal } from '@lisping/core';
 
-export type Scalar = string | number | bigint | boolean | Date | null;
+export type Numeric = number | bigint | Decimal;
+export type Scalar = string | Numeric | boolean | Date | null;
 
 /**
- * Keys compare by value: numbers and bigints numerically, so 1 equals 1n, strings by their UTF-8 bytes,
- * arrays by element, and null first. Other types never equal each other, so 1 is not '1'. NaN, an
- * invalid Date and undefined are errors.
+ * Keys compare by value: numbers, bigints and Decimals by their exact values, so 1 equals 1n, strings by
+ * their UTF-8 bytes, arrays by element, and null first. Other types never equal each other, so 1 is not
+ * '1'. NaN, an invalid Date and undefined are errors.
  */
 export type Key = Scalar | readonly [] | readonly Key[];
 
@@ -41,8 +43,8 @@ type Like<K> =
   null | (K extends readonly Key[] ? { readonly [I in keyof K]: Widen<K[I]> | null } : Widen<K>);
 type Widen<K> = K extends string
   ? string
-  : K extends number | bigint
-    ? number | bigint
+  : K extends Numeric
+    ? Numeric
     : K extends boolean
       ? boolean
       : K;

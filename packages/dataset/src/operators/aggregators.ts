@@ -3,6 +3,7 @@ import {
   encodeOrderedValue,
   InvalidValueError,
   isDate,
+  isDecimal,
   numericTypesOf,
   type Packing,
 } from '@lisping/core';
@@ -17,7 +18,16 @@ import {
   type Ordering,
 } from './keys.ts';
 import type { Operator, RowFunction } from './operator.ts';
-import { addToSum, emptySum, mergeSums, roundSum, SUM_PACKING, type Sum } from './sum.ts';
+import {
+  addToMean,
+  addToSum,
+  emptySum,
+  meanOf,
+  mergeSums,
+  SUM_PACKING,
+  sumOf,
+  type Sum,
+} from './sum.ts';
 
 export interface Aggregate<A = unknown> {
   start(): A;
@@ -40,8 +50,8 @@ export function aggregatorsOf(operator: Operator): {
   const factories = {
     count: (where?: unknown) =>
       count(where === undefined ? null : getterOf(operator, asFunction(operator, where))),
-    sum: (value: unknown) => sum(operator, value, (total) => total),
-    mean: (value: unknown) => sum(operator, value, (total, n) => (n === 0 ? null : total / n)),
+    sum: (value: unknown) => sum(operator, value, addToSum, sumOf),
+    mean: (value: unknown) => sum(operator, value, addToMean, meanOf),
     min: (value: unknown) => extreme(getterOf(operator, value), -1),
     max: (value: unknown) => extreme(getterOf(operator, value), 1),
     first: (n: unknown, ...order: unknown[]) =>
@@ -88,18 +98,19 @@ function count(where: Getter | null): Aggregate<number> {
 function sum(
   operator: Operator,
   selector: unknown,
-  result: (sum: number, count: number) => unknown,
+  addValue: typeof addToSum,
+  result: (total: Sum) => unknown,
 ): Aggregate<Sum> {
   const getter = getterOf(operator, selector);
   const createAdd = specialize(
-    String(selector),
+    `${addValue.name} ${String(selector)}`,
     (add: typeof addToSum, get: Getter) => (total: Sum, row: unknown) => add(total, get(row)),
   );
   return {
     start: emptySum,
-    add: createAdd(addToSum, getter),
+    add: createAdd(addValue, getter),
     merge: mergeSums,
-    result: (total) => result(roundSum(total), total[0]),
+    result,
     isBounded: true,
     packing: SUM_PACKING,
   };
@@ -139,10 +150,11 @@ function extreme(get: Getter, sign: 1 | -1): Aggregate {
 
 const SURROGATE = /[\ud800-\udfff]/;
 
-/** Compares two strings or two Dates without encoding them. Returns null if `beats` must decide. */
+/** Compares two strings, Decimals or Dates without encoding them. Returns null if `beats` must decide. */
 function compareAlike(value: unknown, best: unknown): number | null {
   if (typeof value === 'string' && typeof best === 'string')
     return SURROGATE.test(value) ? null : compareUtf8(value, best);
+  if (isDecimal(value) && isDecimal(best)) return value.compare(best);
   const difference = isDate(value) && isDate(best) ? value.getTime() - best.getTime() : Number.NaN;
   return Number.isNaN(difference) ? null : difference;
 }
@@ -151,7 +163,7 @@ function compareAlike(value: unknown, best: unknown): number | null {
 function beats(value: unknown, best: unknown, sign: 1 | -1): boolean {
   const key = encodeOrderedValue(value);
   const order = best === null ? 1 : sign * compareUtf8(key, encodeOrderedValue(best));
-  // Of a number and a bigint that are equal, the number wins, whichever comes first.
+  // Of equal values, a number wins over a bigint, and that over a Decimal, whichever comes first.
   return order > 0 || (order === 0 && numericTypesOf(value) < numericTypesOf(best));
 }
 

@@ -1,11 +1,12 @@
 // Finds the keys of a join that have different types, which TypeScript cannot see in a file without a
 // schema. Each task looks at all of its keys, but only a few examples need to meet in one place.
+import { isDecimal } from '@lisping/core';
 
 export type Side = 'left' | 'other';
 
 /** What one side has had at one position in its keys. Each map gives the first key that showed it. */
 class Position {
-  readonly types = new Map<string, unknown>();
+  readonly types = new Map<ValueType, unknown>();
   /** The lengths of the arrays. */
   readonly lengths = new Map<number, unknown>();
   readonly items: Position[] = [];
@@ -27,8 +28,15 @@ function addOnce<K>(examples: Map<K, unknown>, found: K, key: unknown): boolean 
   return true;
 }
 
-/** A key of each side. */
-type Mismatch = readonly [left: unknown, other: unknown];
+interface Mismatch {
+  readonly keys: readonly [left: unknown, other: unknown];
+  readonly consequence: string;
+}
+
+/** A `float` is a number that is not a safe integer. An `integer` is any other number, or a bigint. */
+type ValueType = 'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date' | 'array';
+const NUMERIC: ReadonlySet<ValueType> = new Set(['integer', 'float', 'Decimal']);
+const NEVER_MATCH = 'which never match';
 
 /** The types of the keys of a join so far. No key is or contains null. */
 export class JoinKeyTypes {
@@ -48,7 +56,9 @@ export class JoinKeyTypes {
   /** Describes two keys whose types differ, if there are any. */
   describeMismatch(): string | undefined {
     const found = findMismatch(this.#sides.left, this.#sides.other, this.#hasFixedLength);
-    return found && `a key of type ${typeOf(found[0])} with one of type ${typeOf(found[1])}`;
+    if (found === undefined) return undefined;
+    const [left, other] = found.keys.map(typeOf);
+    return `a key of type ${left} with one of type ${other}, ${found.consequence}`;
   }
 }
 
@@ -59,8 +69,9 @@ function findMismatch(
 ): Mismatch | undefined {
   // Arrays such as paths vary in length. If those of `other` do, the length is not part of the type.
   const comparesLengths = hasFixedLength || other.lengths.size === 1;
-  let found = differing(left.types, other.types);
-  if (comparesLengths) found ??= differing(left.lengths, other.lengths);
+  let found = findConflict(left.types, other.types, conflictOfTypes);
+  if (comparesLengths)
+    found ??= findConflict(left.lengths, other.lengths, (a, b) => (a === b ? null : NEVER_MATCH));
   for (const [at, item] of left.items.entries()) {
     const otherItem = other.items[at];
     if (otherItem !== undefined) found ??= findMismatch(item, otherItem, false);
@@ -68,18 +79,36 @@ function findMismatch(
   return found;
 }
 
-function differing<K>(left: Map<K, unknown>, other: Map<K, unknown>): Mismatch | undefined {
+function findConflict<K>(
+  left: Map<K, unknown>,
+  other: Map<K, unknown>,
+  conflictOf: (a: K, b: K) => string | null,
+): Mismatch | undefined {
   for (const [found, key] of left)
-    for (const [otherFound, otherKey] of other) if (found !== otherFound) return [key, otherKey];
+    for (const [otherFound, otherKey] of other) {
+      const consequence = conflictOf(found, otherFound);
+      if (consequence !== null) return { keys: [key, otherKey], consequence };
+    }
   return undefined;
 }
 
-/** Numbers and bigints compare by value, so they are one type. */
-function scalarTypeOf(value: unknown): string {
-  if (typeof value === 'bigint') return 'number';
-  return typeof value === 'object' ? 'date' : typeof value;
+/** Numeric types compare by exact value. A float is rarely exactly the decimal that it prints as. */
+function conflictOfTypes(a: ValueType, b: ValueType): string | null {
+  if (a === b) return null;
+  if (!NUMERIC.has(a) || !NUMERIC.has(b)) return NEVER_MATCH;
+  return a === 'integer' || b === 'integer' ? null : "but 0.1 does not equal decimal('0.1')";
+}
+
+function scalarTypeOf(value: unknown): ValueType {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? 'integer' : 'float';
+  if (typeof value === 'string') return 'string';
+  if (typeof value === 'bigint') return 'integer';
+  if (typeof value === 'boolean') return 'boolean';
+  return isDecimal(value) ? 'Decimal' : 'date';
 }
 
 function typeOf(key: unknown): string {
-  return Array.isArray(key) ? `[${key.map(typeOf).join(', ')}]` : scalarTypeOf(key);
+  if (Array.isArray(key)) return `[${key.map(typeOf).join(', ')}]`;
+  const type = scalarTypeOf(key);
+  return type === 'integer' || type === 'float' ? 'number' : type;
 }

@@ -7,6 +7,7 @@ import {
   encodeRow,
   estimateBytes,
   formatCount,
+  numericTypesOf,
   recordText,
 } from '@lisping/core';
 import { JoinKeyTypes, type Side } from './join-key-types.ts';
@@ -16,6 +17,7 @@ import {
   encodeKey,
   getterOf,
   hashOf,
+  SEPARATOR,
   type Getter,
 } from './keys.ts';
 import { nodeOf, type Node, type Shuffle, type Step, type Task } from './node.ts';
@@ -69,7 +71,7 @@ function encodeJoinKey(operator: Operator, key: unknown): string | null {
 
 type LookupKey = string | number | null;
 
-/** The key of a broadcast table. A number needs no encoding there, and a bigint must find its equal. */
+/** The key of a broadcast table. A number needs no encoding there, and other numeric types must find their equal. */
 function lookupKey(operator: Operator, key: unknown): LookupKey {
   const value = canonicalScalar(key);
   return typeof value === 'number' && !Number.isNaN(value) ? value : encodeJoinKey(operator, key);
@@ -95,7 +97,7 @@ function keyTypesOf({ key, otherKey }: Join): JoinKeyTypes {
 function warnOfMismatch(operator: Operator, types: JoinKeyTypes, task: Task): void {
   const mismatch = types.describeMismatch();
   if (mismatch === undefined) return;
-  const message = `${operator.name}() compares ${mismatch}, which never match`;
+  const message = `${operator.name}() compares ${mismatch}`;
   task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
 }
 
@@ -116,7 +118,8 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
           const key = keyOf(row);
           const encoded = encodeJoinKey(operator, key);
           if (encoded === null && !keepsUnmatched) return;
-          if (encoded !== null && types.add(side, key)) emit(EXAMPLES, tag + encoded);
+          if (encoded !== null && types.add(side, key))
+            emit(EXAMPLES, tag + encoded + SEPARATOR + numericTypesOf(key));
           const value = tag + (isKeyOnly ? '' : encodeRow(row));
           // Null is often the most frequent key, so such rows are spread over the reducers.
           emit(encoded ?? UNMATCHED + (hashOf(value) % 1024), value);
@@ -126,8 +129,10 @@ export function shuffleJoin(operator: Operator, join: Join): Node {
   };
   const compareExamples = (examples: Iterable<string>, task: Task): void => {
     const types = keyTypesOf(join);
-    for (const example of examples)
-      types.add(example.startsWith(LEFT) ? 'left' : 'other', decodeOrdered(example.slice(1)));
+    for (const example of examples) {
+      const [encoded = '', numericTypes] = example.slice(1).split(SEPARATOR);
+      types.add(example.startsWith(LEFT) ? 'left' : 'other', decodeOrdered(encoded, numericTypes));
+    }
     warnOfMismatch(operator, types, task);
   };
   const shuffle: Shuffle = {

@@ -1,6 +1,6 @@
 // Remembers what was computed from a key, so that a row of a known group builds no string. The cache is a
 // trie whose edges are the parts of a key. It is bounded, and turns itself off if keys rarely repeat.
-import { isDate } from '@lisping/core';
+import { isDate, isDecimal } from '@lisping/core';
 
 /** A node of the trie. Null stands for a key that is not cached. */
 export interface Entry<T> {
@@ -15,7 +15,7 @@ const LOOKUPS_PER_ENTRY_MIN = 8;
 const STRING_LENGTH_MAX = 256;
 const DEPTH_MAX = 2;
 /** The edges that mark the structure of a key. No part of a key equals them. */
-const [DATE, ARRAY, OBJECT, END] = [{}, {}, {}, {}];
+const [DATE, DECIMAL, ARRAY, OBJECT, END] = [{}, {}, {}, {}, {}];
 
 /**
  * @example
@@ -52,8 +52,10 @@ export class KeyCache<T> {
       for (const item of part) at = this.follow(at, item, depth);
       return at && this.#child(at, END);
     }
-    if (Object.getPrototypeOf(part) !== Object.prototype)
-      return isDate(part) ? this.follow(this.#child(entry, DATE), part.getTime()) : null;
+    if (Object.getPrototypeOf(part) !== Object.prototype) {
+      if (isDate(part)) return this.follow(this.#child(entry, DATE), part.getTime());
+      return isDecimal(part) ? this.follow(this.#child(entry, DECIMAL), part.toString()) : null;
+    }
     let at = this.#child(entry, OBJECT);
     for (const name in part) at = this.follow(this.follow(at, name), part[name as never], depth);
     return at && this.#child(at, END);

@@ -1,12 +1,13 @@
 // Gets keys from rows, and encodes them as text that sorts in their order (ADR 49).
 import {
+  decodeOrdered,
   decodeRow,
   describeValue,
   encodeOrdered,
   encodeOrderedValue,
   encodeRow,
 } from '@lisping/core';
-import { InvalidValueError, isPlainObject, ORDERED_END } from '@lisping/core';
+import { InvalidValueError, isDecimal, isPlainObject, ORDERED_END } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { Descending, Key } from '../api/key-types.ts';
 import type { Operator, RowFunction } from './operator.ts';
@@ -72,8 +73,9 @@ export function encodeKey(operator: Operator, key: unknown): string {
   }
 }
 
-/** -0 becomes 0, and a bigint becomes the number that equals it, if there is one. */
+/** -0 becomes 0, and a numeric value gets the first type that holds it: number, bigint or Decimal. */
 export function canonicalScalar(value: unknown): unknown {
+  if (isDecimal(value)) return decodeOrdered(encodeOrdered(value));
   if (typeof value !== 'bigint') return value === 0 ? 0 : value;
   const nearest = Number(value);
   return Number.isFinite(nearest) && BigInt(nearest) === value ? nearest : value;

@@ -1,59 +1,126 @@
 // The accumulator of `sum` and `mean`. It is exact, so its result does not depend on the order of rows.
-import { describeValue, exactSum, InvalidValueError } from '@lisping/core';
-import type { ExactTotal, Packing } from '@lisping/core';
+import { describeValue, exactSum, InvalidValueError, isDecimal } from '@lisping/core';
+import type { Decimal, ExactTotal, Packing } from '@lisping/core';
 
 /**
- * The number of values, and three terms whose exact sum is theirs. Two doubles hold about 106 bits, so
- * `rest` is rare. Without it, V8 stores the array unboxed.
+ * The exact total is `high + low + rest`. `high` is the sum that `+` would give, and `low` collects its
+ * rounding errors. Only `mean` needs `count`. Only `sum` needs `hasFloat`, which is 1 if any number was not
+ * a safe integer. Without `rest`, V8 stores the array unboxed, and the shuffle packs it.
  */
-export type Sum = [count: number, high: number, low: number, rest?: ExactTotal];
+export type Sum = [count: number, high: number, low: number, hasFloat: number, rest?: Rest];
+const COUNT = 0;
+const HIGH = 1;
+const LOW = 2;
+const HAS_FLOAT = 3;
+const REST = 4;
 
-export function emptySum(): Sum {
-  return [0, 0, 0];
+/** The values that `high` and `low` cannot hold. */
+interface Rest {
+  /**
+   * A number goes here if adding it would round `low` too, or overflow. This is rare, since two doubles
+   * hold about 106 bits.
+   */
+  readonly numbers: ExactTotal;
+  /** Every bigint and Decimal goes here. The total is a Decimal if any of them is. */
+  exact: bigint | Decimal | null;
 }
 
-/** Skips null. @throws `LISPING_E_VALUE` for anything else that is not a finite number. */
+export function emptySum(): Sum {
+  return [0, 0, 0, 0];
+}
+
+/** Skips null. @throws `LISPING_E_VALUE` for anything but a finite number, a bigint or a Decimal. */
 export function addToSum(sum: Sum, value: unknown): Sum {
   if (typeof value === 'number' && Number.isFinite(value)) {
-    sum[0]++;
+    if (!Number.isSafeInteger(value)) sum[HAS_FLOAT] = 1;
     addTerm(sum, value);
-  } else if (value !== null) throw notSummableError(value);
+  } else if (isExact(value)) addExact(sum, value);
+  else if (value !== null)
+    throw invalidTermError('sum() takes finite numbers, bigints, Decimals or null', value);
   return sum;
 }
 
-export function mergeSums(left: Sum, [count, high, low, rest]: Sum): Sum {
-  left[0] += count;
+/** Skips null. @throws `LISPING_E_VALUE` for anything but a finite number. */
+export function addToMean(sum: Sum, value: unknown): Sum {
+  if (typeof value === 'number' && Number.isFinite(value)) {
+    sum[COUNT]++;
+    addTerm(sum, value);
+  } else if (value !== null) throw notAveragedError(value);
+  return sum;
+}
+
+export function mergeSums(left: Sum, [count, high, low, hasFloat, rest]: Sum): Sum {
+  left[COUNT] += count;
+  left[HAS_FLOAT] |= hasFloat;
   addTerm(left, high);
   addTerm(left, low);
-  if (rest !== undefined) exactSum.merge((left[3] ??= exactSum.start()), rest);
+  if (rest === undefined) return left;
+  exactSum.merge(restOf(left).numbers, rest.numbers);
+  if (rest.exact !== null) addExact(left, rest.exact);
   return left;
 }
 
-/** Rounds once, to the nearest double. */
-export function roundSum([, high, low, rest]: Sum): number {
-  if (rest === undefined && Number.isFinite(high + low)) return high + low;
-  return exactSum([high, low, rest ?? 0]);
+/**
+ * Returns a Decimal if any value was one, or else a bigint if any was one, or else a number. The checks
+ * wait for the final total, since a partial one depends on the order of rows.
+ *
+ * @throws `LISPING_E_SUM_RANGE` if a sum of safe integers would be rounded, and `LISPING_E_VALUE` if
+ * bigints or Decimals are mixed with other numbers than safe integers.
+ */
+export function sumOf(sum: Sum): number | bigint | Decimal {
+  const exact = sum[REST]?.exact ?? null;
+  if (exact !== null) {
+    if (sum[HAS_FLOAT] === 1) throw mixedTermsError(exact);
+    return plus(exact, integerTotal(sum));
+  }
+  const rounded = roundedTotal(sum);
+  if (sum[HAS_FLOAT] === 1 || Number.isSafeInteger(rounded)) return rounded;
+  const total = integerTotal(sum);
+  if (total === BigInt(rounded)) return rounded;
+  throw new InvalidValueError(
+    `the sum of these integers is ${total}, which a number would round to ${BigInt(rounded)}`,
+    "Add bigints: give the column the type 'bigint', or write `a.sum((row) => BigInt(row.n))`.",
+    'LISPING_E_SUM_RANGE',
+  );
+}
+
+export function meanOf(sum: Sum): number | null {
+  return sum[COUNT] === 0 ? null : roundedTotal(sum) / sum[COUNT];
 }
 
 export const SUM_PACKING: Packing<Sum> = {
-  width: 3,
+  width: 4,
   pack(sum, numbers, at) {
-    numbers[at] = sum[0];
-    numbers[at + 1] = sum[1];
-    numbers[at + 2] = sum[2];
-    return sum.length === 3;
+    numbers[at + COUNT] = sum[COUNT];
+    numbers[at + HIGH] = sum[HIGH];
+    numbers[at + LOW] = sum[LOW];
+    numbers[at + HAS_FLOAT] = sum[HAS_FLOAT];
+    return sum.length === REST;
   },
-  unpack: (numbers, at) => [numbers[at]!, numbers[at + 1]!, numbers[at + 2]!],
+  unpack: (numbers, at) => [numbers[at]!, numbers[at + 1]!, numbers[at + 2]!, numbers[at + 3]!],
 };
 
+/** Rounds the total of the numbers once, to the nearest double. */
+function roundedTotal([, high, low, , rest]: Sum): number {
+  if (rest === undefined && Number.isFinite(high + low)) return high + low;
+  return exactSum([high, low, rest?.numbers ?? 0]);
+}
+
+/** The total of the numbers, which must all have been safe integers. */
+function integerTotal([, high, low, , rest]: Sum): bigint {
+  let total = BigInt(high) + BigInt(low);
+  for (const part of rest?.numbers.low ?? []) total += BigInt(part);
+  return total;
+}
+
 function addTerm(sum: Sum, value: number): void {
-  const high = sum[1] + value;
-  const error = roundingError(sum[1], value, high);
-  const low = sum[2] + error;
-  if (roundingError(sum[2], error, low) === 0) {
-    sum[1] = high;
-    sum[2] = low;
-  } else exactSum.add((sum[3] ??= exactSum.start()), value);
+  const high = sum[HIGH] + value;
+  const error = roundingError(sum[HIGH], value, high);
+  const low = sum[LOW] + error;
+  if (roundingError(sum[LOW], error, low) === 0) {
+    sum[HIGH] = high;
+    sum[LOW] = low;
+  } else exactSum.add(restOf(sum).numbers, value);
 }
 
 /** Knuth's TwoSum: returns what `rounded`, which is `a + b`, has lost. An overflow gives NaN. */
@@ -62,11 +129,43 @@ function roundingError(a: number, b: number, rounded: number): number {
   return a - (rounded - added) + (b - added);
 }
 
-function notSummableError(value: unknown): InvalidValueError {
+function addExact(sum: Sum, value: bigint | Decimal): void {
+  const rest = restOf(sum);
+  rest.exact = rest.exact === null ? value : plus(rest.exact, value);
+}
+
+function restOf(sum: Sum): Rest {
+  return (sum[REST] ??= { numbers: exactSum.start(), exact: null });
+}
+
+function isExact(value: unknown): value is bigint | Decimal {
+  return typeof value === 'bigint' || isDecimal(value);
+}
+
+function plus(a: bigint | Decimal, b: bigint | Decimal): bigint | Decimal {
+  if (typeof a !== 'bigint') return a.plus(b);
+  return typeof b === 'bigint' ? a + b : b.plus(a);
+}
+
+function invalidTermError(rule: string, value: unknown): InvalidValueError {
   return new InvalidValueError(
-    `sum() and mean() take finite numbers or null, got ${describeValue(value)}`,
-    typeof value === 'bigint'
-      ? 'Add bigints with a.fold(), since Number() rounds them from 2^53 on.'
-      : 'Convert the value with Number(), or replace it with null.',
+    `${rule}, got ${describeValue(value)}`,
+    'Convert the value with Number(), or replace it with null.',
+  );
+}
+
+function notAveragedError(value: unknown): InvalidValueError {
+  const rule = 'mean() takes finite numbers or null';
+  if (!isExact(value)) return invalidTermError(rule, value);
+  return new InvalidValueError(
+    `${rule}, got ${describeValue(value)}`,
+    "An exact mean needs a number of places. Aggregate `{ total: a.sum('price'), n: a.count((row) => row.price !== null) }`, and then compute `decimal(total).dividedBy(n, 2)` in map().",
+  );
+}
+
+function mixedTermsError(exact: bigint | Decimal): InvalidValueError {
+  return new InvalidValueError(
+    `sum() got both ${isDecimal(exact) ? 'Decimals' : 'bigints'} and a number that is not a safe integer, so the total would not be exact`,
+    'Convert the values to one type, as in `decimal(x.toFixed(2))` or `price.toNumber()`.',
   );
 }

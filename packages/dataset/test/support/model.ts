@@ -1,4 +1,5 @@
-// A reference implementation of datasets on arrays. It shares no code with the real one.
+// A reference implementation of datasets on arrays. It shares no logic with the real one.
+import { isDecimal } from '@lisping/core';
 
 type Selector = string | readonly string[] | { descending: string } | ((row: never) => unknown);
 type Context = { counter(name: string): void };
@@ -12,6 +13,7 @@ export function encode(row: unknown): string {
     const value = this[name];
     if (value instanceof Date) return `~m${value.getTime()}`;
     if (typeof value === 'bigint') return `~n${value}`;
+    if (isDecimal(value)) return `~d${value.toString()}`;
     if (typeof value === 'string' && value.startsWith('~')) return `~${value}`;
     return Object.is(value, -0) ? '~z-0' : value;
   });

@@ -1,0 +1,55 @@
+// The types and the exactness of sums, in any order of the rows and any division into tasks.
+import { decimal, decodeRow, encodeRow, type Decimal } from '@lisping/core';
+import { lines } from '@lisping/formats';
+import { expect, test } from 'vitest';
+import { read } from '../src/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+type Term = number | bigint | Decimal | null;
+const MAX = Number.MAX_SAFE_INTEGER;
+const ENCODED = {
+  openOutput: () => ({ header: '', format: (row: unknown) => `${encodeRow(row)}\n` }),
+};
+
+/** Runs the aggregate with all values in one task, reversed, and with a task for each value. */
+function runsOf(method: 'sum' | 'mean', terms: readonly Term[]): (() => Promise<unknown>)[] {
+  const program = read('terms', lines())
+    .aggregate((a) => ({ result: a[method as 'sum']((line) => decodeRow(line) as Term) }))
+    .map(({ result }) => result)
+    .write(ENCODED);
+  const texts = terms.map((term) => `${encodeRow(term)}\n`);
+  return [[texts.join('')], [texts.toReversed().join('')], texts].map((files) => async () => {
+    const { parts } = await runInMemory(program, { terms: files });
+    return decodeRow(Object.values(parts).join(''));
+  });
+}
+
+test.each<[string, Term[], Term]>([
+  ['Decimals', [decimal('0.1'), null, decimal('0.20')], decimal('0.3')],
+  ['Decimals that cancel', [decimal('0.1'), decimal('-0.1')], decimal(0)],
+  ['bigints', [2n ** 64n, 1n], 2n ** 64n + 1n],
+  ['nulls', [null, null], 0],
+  ['bigints and safe integers', [MAX, 2, 0n], 2n ** 53n + 1n],
+  ['all three types', [1, 2n, decimal('0.5')], decimal('3.5')],
+  ['integers whose partial sum is not safe', [MAX, 2, -MAX], 2],
+  ['integers whose total is a double', [MAX, 3], 2 ** 53 + 2],
+  ['fractions, which is rounded', [MAX, 1.5, 0.5], 2 ** 53],
+  ['large doubles, which is rounded', [1e300, 1], 1e300],
+])('the sum of %s', async (_, terms, total) => {
+  for (const run of runsOf('sum', terms)) expect(await run()).toStrictEqual(total);
+});
+
+test.each<['sum' | 'mean', Term[], string, string]>([
+  ['sum', [MAX, 1, 1], 'LISPING_E_SUM_RANGE', 'is 9007199254740993, which'],
+  ['sum', [-MAX, -2], 'LISPING_E_SUM_RANGE', 'is -9007199254740993, which'],
+  ['sum', [decimal(1), 0.5, 0.5], 'LISPING_E_VALUE', 'both Decimals and a number'],
+  ['sum', [1n, 2 ** 53], 'LISPING_E_VALUE', 'both bigints and a number'],
+  ['mean', [1, decimal('1.5')], 'LISPING_E_VALUE', 'got the Decimal 1.5'],
+])('the %s of %o is an error', async (method, terms, code, text) => {
+  for (const run of runsOf(method, terms))
+    await expect(run()).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
+});
+
+test('a mean of integers may be rounded', async () => {
+  for (const run of runsOf('mean', [MAX, 2])) expect(await run()).toBe(2 ** 52);
+});
