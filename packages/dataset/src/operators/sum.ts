@@ -32,7 +32,7 @@ export function emptySum(): Sum {
 /** Skips null. @throws `LISPING_E_VALUE` for anything but a finite number, a bigint or a Decimal. */
 export function addToSum(sum: Sum, value: unknown): Sum {
   if (typeof value === 'number' && Number.isFinite(value)) {
-    if (!Number.isSafeInteger(value)) sum[HAS_FLOAT] = 1;
+    if (sum[HAS_FLOAT] === 0 && !Number.isSafeInteger(value)) sum[HAS_FLOAT] = 1;
     addTerm(sum, value);
   } else if (isExact(value)) addExact(sum, value);
   else if (value !== null)
