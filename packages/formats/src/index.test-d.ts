@@ -1,7 +1,16 @@
 // Type tests: `map` receives the record type of the job's input format.
 import { type Decimal, job } from '@lisping/core';
-import { bytes, csv, jsonLines, keyValue, wholeFiles } from './index.ts';
-import { mapOf, nullable, parquet, type RowOf } from './index.ts';
+import {
+  bytes,
+  csv,
+  jsonLines,
+  keyValue,
+  mapOf,
+  nullable,
+  parquet,
+  type RowOf,
+  wholeFiles,
+} from './index.ts';
 
 type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
