@@ -6,8 +6,11 @@ import { desc, read, type Dataset } from './index.ts';
 
 declare function rowOf<T>(dataset: Dataset<T>): T;
 
-const trips = read('trips', csv({ schema: { stop: 'int', at: 'date', delay: 'number?' } }));
-const stops = read('stops', csv({ schema: { id: 'int', name: 'string' } }));
+const trips = read(
+  'trips',
+  csv({ header: true, schema: { stop: 'int', at: 'date', delay: 'number?' } }),
+);
+const stops = read('stops', csv({ header: true, schema: { id: 'int', name: 'string' } }));
 type Trip = { stop: number; at: Date; delay: number | null };
 type Stop = { id: number; name: string };
 

@@ -1,6 +1,6 @@
-// Formats that users write as classes, and formats that cannot be written.
+// Formats that users write as classes, and formats that cannot be written or read.
 import { job, type InputFormat } from '@lisping/core';
-import { avro, lines } from '@lisping/formats';
+import { avro, csv, lines, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { fromRows, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
@@ -61,4 +61,24 @@ test('names a format that can only be read', () => {
   const message = 'got avro(), which can only be read';
   expect(() => fromRows([1]).write(avro() as never)).toThrow(message);
   expect(() => job({ map() {}, output: avro() as never })).toThrow(message);
+});
+
+test.each([parquet(), avro({ columns: ['id'] })])(
+  'only a job reads $name without a schema',
+  (input) => {
+    expect(() => read('sales', input)).toThrow(
+      expect.objectContaining({
+        code: 'LISPING_E_FORMAT',
+        hint: expect.stringContaining('lisping head'),
+      }),
+    );
+    expect(() => job({ input, map() {} })).not.toThrow();
+  },
+);
+
+test('CSV with a schema needs `header` as input, but not as output', () => {
+  const format = csv({ schema: { n: 'int' } });
+  expect(() => read('sales', format)).toThrow('needs "header"');
+  expect(() => job({ input: format, map() {} })).toThrow('needs "header"');
+  expect(() => fromRows([{ n: 1 }]).write(format)).not.toThrow();
 });

@@ -19,6 +19,7 @@ import {
   type OutputLayout,
   type Part,
 } from '@lisping/io';
+import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from './engine.ts';
 import { runReading } from './program.ts';
 import type { PassOutput } from './run-passes.ts';
@@ -48,13 +49,21 @@ export async function commitOutputs(
   outputs: readonly PassOutput[],
   options: CommitOptions,
 ): Promise<Part[]> {
-  const tasks = outputs.flatMap((output) =>
-    output.parts.map((part, task) => ({ output, part, task })),
-  );
-  const files = await inParallel(CONCURRENCY, tasks, ({ output, part, task }) =>
+  const files: Part[][] = [];
+  for (const output of outputs) files.push(await commitOutput(output, options));
+  return files.flat().sort((a, b) => compareStrings(a.name, b.name));
+}
+
+async function commitOutput(output: PassOutput, options: CommitOptions): Promise<Part[]> {
+  const ofTasks = await inParallel(CONCURRENCY, [...output.parts.entries()], ([task, part]) =>
     commitPart(output, part, task, options),
   );
-  return files.flat().sort((a, b) => compareStrings(a.name, b.name));
+  const files = ofTasks.flat();
+  if (files.length > 0 || output.emptyFile === null) return files;
+  const { name, bytes } = output.emptyFile;
+  await options.committer.commitTask([asOutputFile(output.emptyFile)]);
+  const sha256 = createHash('sha256').update(bytes).digest('hex');
+  return [{ name, bytes: bytes.length, records: 0, sha256 }];
 }
 
 /** Commits the files of one task. */

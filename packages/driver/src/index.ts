@@ -39,4 +39,5 @@ export {
   type RunRequest,
   type RunSummary,
 } from './run-passes.ts';
+export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
 export { commitOutputs, commitPart, outputLayouts } from './commit.ts';

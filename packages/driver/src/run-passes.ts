@@ -14,6 +14,7 @@ import {
   type PassRef,
   type Warning,
 } from '@lisping/core';
+import { emptyFileOf, type EmptyFile } from './empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
 import { outputParts, planPass, type PlanRequest } from './plan.ts';
@@ -58,6 +59,8 @@ export interface RunSummary {
 export interface PassOutput extends Pick<PassPlan, 'step' | 'writesArchives'> {
   readonly directory: string;
   readonly parts: readonly TaskPart[];
+  /** The file to commit if the tasks have written none. */
+  readonly emptyFile: EmptyFile | null;
 }
 
 interface FinishedPass {
@@ -117,7 +120,10 @@ export async function runPasses(
     }));
     if (result.parts === null)
       return { summary: summarize(program, request, finished), outputs: null };
-    if (directory !== null) outputs.push({ step, directory, writesArchives, parts: result.parts });
+    if (directory !== null) {
+      const emptyFile = emptyFileOf(outline, directory);
+      outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
+    }
     await cursor.advance(result, recordsOut(finished[step]), request.roundsMax);
   }
   const summary = summarize(program, request, finished);

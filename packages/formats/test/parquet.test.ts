@@ -315,8 +315,10 @@ describe('output', () => {
     expect(seeds.map(bytesOf)).toEqual(seeds.toReversed().map(bytesOf).toReversed());
   });
 
-  test('a task without rows writes no file, which would be invalid', async () => {
-    expect(readdirSync(await write([]))).toEqual(['_SUCCESS']);
+  test('a result without rows has one file', async () => {
+    const output = await write([]);
+    expect(readdirSync(output)).toEqual(['_SUCCESS', 'part-00000.parquet']);
+    expect(await duckdb(`SELECT count(*) FROM '${output}/*.parquet'`)).toEqual([['0']]);
   });
 
   test.each([

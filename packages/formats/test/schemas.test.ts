@@ -68,7 +68,7 @@ test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?:
   ['a column from the path', table, 'id\n1\n', DATED, { path: 't/day=2026-03-02/f' }],
   ['a column from the path, without a header', csv({ schema }), '2026-03-02\n', DATED, { path: 'id=1/f' }],
   ['a property from the path', objects, '{}\n', ONE, { path: 'id=1/day=__HIVE_DEFAULT_PARTITION__/f' }],
-  ['a column of the file before that of the path', table, 'id,day\n1,\n', ONE, { path: 'day=2026-03-02/f' }],
+  ['a column of the path before that of the file', table, 'id,day\n1,\n', DATED, { path: 'day=2026-03-02/f' }],
   ['every digit of a decimal', jsonLines({ schema: { a: ['decimal(20,19)'] } }), '{"a":[1.0000000000000000001,"2"]}\n', [{ a: [decimal('1.0000000000000000001'), decimal(2)] }]],
   ['an object as a map', jsonLines({ schema: { a: mapOf('int', { b: 'int?' }) } }), '{"a":{"7":{"c":1}}}\n', [{ a: [[7, { b: null }]] }]],
   ['a quoted null', csv({ schema: { a: 'string?', b: 'string?', c: 'int?' }, header: false, trim: true }), ' "" , ,""\n', [{ a: '', b: null, c: null }]],

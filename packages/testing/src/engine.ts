@@ -122,8 +122,9 @@ export async function simulatePasses(
     const hasSeveral = plan.inputs.length > 1;
     const inputs = plan.files
       .filter((file) => hasSeveral || !isSource(file))
-      .map(({ path, location, input }) => ({
+      .map(({ path, basePath, location, input }) => ({
         path,
+        basePath,
         bytes: new Uint8Array(0),
         ...contents.get(location),
         ...(hasSeveral && { input }),

@@ -209,7 +209,7 @@ function sampleRange(
 /** Feeds the parser as the simulator's oracle does, so a record of `lineBlocks()` is one line. */
 function lineByLine(
   job: AnyJob,
-  { path, bytes }: InputBytes,
+  { path, basePath, bytes }: InputBytes,
   start: number,
   end: number,
 ): MapInput {
@@ -222,6 +222,7 @@ function lineByLine(
     open: (onRecord, context) =>
       format.open(split, onRecord, {
         ...context,
+        basePath,
         header: start > 0 ? headerOf(format, path, head) : undefined,
       }),
     read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),

@@ -61,7 +61,7 @@ export const jobFlags = {
   }),
   'split-bytes': sizeFlag({
     summary:
-      'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: the HDFS block size, or 128 MiB]',
+      'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: 128 MiB; for a job() in HDFS, the block size; a dataset may choose less if its output stays the same]',
   }),
   param: nameValueFlag({ ...REPEATABLE, summary: 'Set a value for context.parameter(NAME)' }),
   file: nameValueFlag({

@@ -6,7 +6,7 @@ import { duckdb } from '../../../../tools/duckdb.ts';
 import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
-import { INPUTS, PLANS, TRIPS, TYPED_COLUMNS } from './plans.ts';
+import { INPUTS, inputsOf, PLANS, TRIPS, TYPED_COLUMNS } from './plans.ts';
 
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
@@ -20,13 +20,11 @@ let runs = 0;
 /** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
 async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', environment = {}) {
   const output = `out-${runs++}`;
-  const paths = plan === 'parquet.mjs' || plan === 'types.mjs' ? [TRIPS_FILE] : Object.keys(INPUTS);
-  const named = paths.map((path) => path.slice('in/'.length));
   const result = await sandbox.lispingWithEnv(
     environment,
     ...flags.slice(0, 1),
     plan,
-    ...named.map((name) => `--input=${name.split('.')[0]}=${inputs}/${name}`),
+    ...Object.entries(inputsOf(plan)).map(([name, path]) => `--input=${name}=${inputs}/${path}`),
     '--reduces=2',
     '--split-bytes=80',
     '--param=unused=1',
@@ -74,6 +72,13 @@ test('the local engine gives the right answers', async () => {
       `SELECT half, ${typed.join()}, sum(price) FROM (${TRIPS}) GROUP BY ALL ORDER BY half`,
     ),
   );
+  const empty = `'${sandbox.file(`out-${ALL.indexOf('empty.mjs')}`)}/part-00000.parquet'`;
+  expect(await duckdb(`SELECT count(*), typeof(max(price)) FROM ${empty}`)).toEqual([
+    ['0', 'DECIMAL(9,2)'],
+  ]);
+  expect(local.get('empty.mjs')!.passes[0]!.counters).toMatchObject({
+    'batch file day path shop path': 1,
+  });
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
     _SUCCESS: '',
@@ -126,6 +131,7 @@ describe.each([
   ['dataset.mjs', 'http', false],
   ['parquet.mjs', 'http', false],
   ['types.mjs', 'http', false],
+  ['empty.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {

@@ -109,6 +109,12 @@ export default ({ parameter }) => parameter('throws', 'yes') && read('trips', pa
   .aggregate((a) => ({ rows: a.first(1), total: a.sum('price') }))
   .map(({ rows: [row], ...key }) => ({ ...row, ...key }))
   .write(parquet({ schema: { ...schema, total: 'decimal(38,3)' } }));`,
+
+  // It counts the partition columns that it reads, and keeps no row.
+  'empty.mjs': `import { csv, parquet, read } from 'lisping';
+export default ({ parameter }) => parameter('throws', 'yes') && read('sales', csv({ header: true }))
+  .filter((sale, { counter }) => (counter(Object.entries(sale).flat().join(' ')), false))
+  .write(parquet({ schema: { price: 'decimal(9,2)' } }));`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
@@ -136,7 +142,15 @@ const typed = Object.entries(TYPED_COLUMNS).map(([name, sql]) => `${sql} AS "${n
 /** The input of `parquet.mjs` and `types.mjs`, which is large enough for two row groups. */
 export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name, ${typed.join()} FROM range(3000)`;
 
+/** Returns the path of each input of a plan, within the directory `in`. */
+export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
+  if (plan === 'parquet.mjs' || plan === 'types.mjs') return { trips: 'trips.parquet' };
+  if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
+  return { orders: 'orders.csv', users: 'users.jsonl', refunds: 'refunds.txt' };
+}
+
 export const INPUTS = {
+  'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
   'in/users.jsonl': Object.entries(USERS)
     .map(

@@ -160,8 +160,9 @@ class Session implements ClusterSession {
   ): Promise<void> {
     const { attach, reduces } = this.#options;
     this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
-    const identify = ({ path, blockSize, location }: FileRef): unknown => [
+    const identify = ({ path, basePath, blockSize, location }: FileRef): unknown => [
       path,
+      basePath,
       blockSize,
       this.#sources.get(location),
     ];
@@ -293,6 +294,7 @@ class Session implements ClusterSession {
       files: plan.files.map((file) => ({
         path: file.path,
         size: file.size,
+        ...(file.basePath !== undefined && { basePath: file.basePath }),
         input: file.input,
         source: sourceOf(file),
       })),

@@ -35,6 +35,11 @@ export interface FormatContext {
    * overlap the split, and may be absent if the split starts the file.
    */
   readonly header?: Uint8Array | undefined;
+  /**
+   * The directories at the start of the file's path that the user has named as the input, with a final
+   * `/`. It may be absent if none of them is called `column=value`.
+   */
+  readonly basePath?: string | undefined;
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */
@@ -98,6 +103,13 @@ export interface InputFormat<R> {
    * file. The driver asks only if that is cheap, and if the splits cannot change the output.
    */
   scanSplits?(file: { readonly size: number }, splitBytes: number): Reading<ByteRange[]>;
+  /** @internal Called when a program names it as an input. Throws if its options allow only output. */
+  assertReadable?(): void;
+  /**
+   * @internal For a format without a schema whose records are rows: returns the format that a dataset
+   * reads, which adds the columns of `column=value` directories. Throws if a dataset needs a schema.
+   */
+  asTable?(): InputFormat<R>;
   /** @internal For a format with a schema: returns one that reads only these columns. */
   select?(columns: readonly string[]): InputFormat<unknown>;
   /**

@@ -13,6 +13,8 @@ export interface InputFile {
   readonly size: number;
   /** Absent if the file system has no blocks. */
   readonly blockSize?: number;
+  /** As in `FormatContext`. */
+  readonly basePath?: string;
   /** The index of the pass's input that the file belongs to. [default: 0] */
   readonly input?: number;
 }

@@ -116,10 +116,10 @@ export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'n
   readonly header: string;
 }
 
-/** What is needed to count the records of an output file. `header` and `quote` are as in `PartFormatter`. */
+/** Describes an output file. `header` and `quote` are as in `PartFormatter`, the rest as in `OutputFormat`. */
 export type FileFormatOutline =
   | { readonly kind: 'text'; readonly header: string; readonly quote: string | undefined }
-  | { readonly kind: 'binary' };
+  | { readonly kind: 'binary'; readonly suffix: string; readonly emptyFile: Uint8Array };
 
 export interface InputOutline {
   /** Null reads the mapper's `source`. */
@@ -179,7 +179,9 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
 function outlineFileFormat(output: AnyJob['output']): FileFormatOutline {
   if (!isOutputFormat(output)) return { kind: 'text', header: '', quote: undefined };
   const format = output.archived ?? output;
-  if (format.binary !== undefined) return { kind: 'binary' };
+  const { binary } = format;
+  if (binary !== undefined)
+    return { kind: 'binary', suffix: binary.suffix, emptyFile: binary.emptyFile() };
   const { header, quote } = format.openOutput();
   return { kind: 'text', header, quote };
 }

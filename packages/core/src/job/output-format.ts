@@ -49,6 +49,8 @@ export interface OutputFormat<R = unknown> {
     readonly suffix: string;
     /** Shows the same records as lines. */
     readonly asText: OutputFormat;
+    /** Returns a file without records, which still declares its columns. */
+    emptyFile(): Uint8Array;
     /** Returns the number of records in a file of `size` bytes. */
     countRecords(size: number): Reading<number>;
   };

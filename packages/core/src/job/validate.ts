@@ -129,7 +129,9 @@ export function validateDefinition(definition: unknown): ValidDefinition {
       'Keep `input` to read files, or `source` to read records from memory.',
     );
   }
-  return properties; // every property was checked above
+  const valid: ValidDefinition = properties; // every property was checked above
+  valid.input?.assertReadable?.();
+  return valid;
 }
 
 function checkProperty(name: string, value: unknown): void {

@@ -4,9 +4,11 @@ import {
   declaredInputs,
   describeNonOutput,
   encodeRow,
+  isLispingError,
   isOutputFormat,
   isPlainObject,
   PROGRAM,
+  withSite,
 } from '@lisping/core';
 import type { InputFormat, Pipeline, ProgramHost } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
@@ -27,6 +29,7 @@ import type { Dataset as TypedDataset, Output } from './types.ts';
  * once, also with other formats. Directories called `column=value` below the path are read too.
  *
  * @throws `LISPING_E_JOB_SHAPE` unless the name consists of letters, digits, `_` and `-`.
+ * `LISPING_E_FORMAT` for Parquet or Avro without a schema, and for CSV with a schema but no `header`.
  * @example
  * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
  */
@@ -39,7 +42,16 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
   );
   operator.expect(typeof format?.open === 'function', 'an input format, such as lines()', format);
   declaredInputs()?.add(name);
-  return typed(nodeOf(operator, { kind: 'read', name, format }, name));
+  return typed(nodeOf(operator, { kind: 'read', name, format: asTable(operator, format) }, name));
+}
+
+function asTable<R>(operator: Operator, format: InputFormat<R>): InputFormat<R> {
+  try {
+    format.assertReadable?.();
+    return format.asTable?.() ?? format;
+  } catch (error) {
+    throw isLispingError(error) ? withSite(error, operator.site) : error;
+  }
 }
 
 /**

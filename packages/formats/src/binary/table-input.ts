@@ -3,7 +3,7 @@ import type { FormatContext, InputFormat } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import { createMalformedHandler, skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { assertFormatOptions, optionError } from '../options.ts';
-import { partitionsOf } from '../schema/partitions.ts';
+import { overriddenColumns, partitionsOf } from '../schema/partitions.ts';
 import { missingColumnError } from '../schema/read-row.ts';
 import { columnsOf, inputOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import { createRowBuilders, type ToRow } from '../schema/typed-values.ts';
@@ -51,16 +51,24 @@ export function tableInput(
     const isList = (list: unknown): boolean =>
       Array.isArray(list) && list.every((name) => typeof name === 'string');
     if (isList(wanted ?? []) && isList(optional))
-      return { ...create(untyped(wanted, optional)), select };
+      return { ...create(untyped(wanted, optional)), select, asTable: () => needsSchema(format) };
     const hint = "Write them as in `columns: ['id', 'tags']`.";
     throw optionError(format, '"columns" and "optional" must list names', hint);
   };
   return select(options.columns);
 }
 
+/** Without a schema, the storage would decide the meaning of a column: a decimal would sort as text. */
+function needsSchema(format: string): never {
+  const hint =
+    'Run `lisping head PATH` with the path of this input. It prints the read() call with the schema.';
+  throw optionError(format, 'the input of a dataset needs a "schema"', hint);
+}
+
 function typed(read: readonly Column[], skips: boolean): Project {
   return (input, all, context) => {
-    const columns = read.filter(({ name }) => all.includes(name));
+    const overridden = overriddenColumns(input, context.basePath);
+    const columns = read.filter(({ name }) => all.includes(name) && !overridden.includes(name));
     const file = { input, names: columns.map(({ name }) => name), all };
     const onMalformed = createMalformedHandler(skips, context);
     return { columns, ...createRowBuilders(read, file, context, onMalformed) };
@@ -68,8 +76,8 @@ function typed(read: readonly Column[], skips: boolean): Project {
 }
 
 function untyped(wanted: readonly string[] | undefined, optional: readonly string[]): Project {
-  return (input, all) => {
-    const inPath = partitionsOf(input);
+  return (input, all, { basePath }) => {
+    const inPath = partitionsOf(input, basePath);
     const names = [...new Set(wanted ?? [...all, ...inPath.keys(), ...optional])];
     const missing = names.find(
       (name) => ![...all, ...optional].includes(name) && !inPath.has(name),
@@ -81,8 +89,10 @@ function untyped(wanted: readonly string[] | undefined, optional: readonly strin
         all,
         'Correct the name. If the column may be absent, list it in `optional`.',
       );
-    const inFile = names.filter((name) => all.includes(name));
-    const sources = names.map((name) => [inFile.indexOf(name), inPath.get(name) ?? null] as const);
+    const inFile = names.filter((name) => all.includes(name) && !inPath.get(name)?.overridesFile);
+    const sources = names.map(
+      (name) => [inFile.indexOf(name), inPath.get(name)?.text ?? null] as const,
+    );
     const toObject = createToObject<unknown>(names);
     return {
       columns: inFile.map((name) => ({ name })),

@@ -15,6 +15,8 @@ import {
 import type { CsvRecord, EmitRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
+import { optionError } from '../options.ts';
+import { withPartitionColumns } from '../schema/partition-columns.ts';
 import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
 import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
@@ -29,6 +31,7 @@ import { textFormat } from '../text/text-format.ts';
  *
  * With a `schema`, a record has those columns, with their types. A field that does not fit its column is
  * malformed, and a file that lacks a column without `?` is an error. The same format writes such rows.
+ * To read with a schema, `header` must be given: it finds the columns by name, or else by position.
  *
  * Each file is read by a single map task. To split large files, set `quotedNewlines: false` or
  * `quote: false`.
@@ -79,7 +82,10 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     return tableOf(
       'csv',
       table.all,
-      (read) => csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
+      (read) => ({
+        ...csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
+        assertReadable: () => assertHeaderIsGiven(options),
+      }),
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,
@@ -94,7 +100,15 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
-  return { ...csvInput(checked, options), ...output };
+  return { ...withPartitionColumns(csvInput(checked, options)), ...output };
+}
+
+/** A guess would either read a header as a row, or lose the first row. */
+function assertHeaderIsGiven({ header }: CsvOptions): void {
+  if (header !== undefined) return;
+  const hint =
+    'Add `header: true` if the files start with the column names, or `header: false` to read the columns by position.';
+  throw optionError('csv', 'input with a "schema" needs "header"', hint);
 }
 
 function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<unknown> {

@@ -35,7 +35,10 @@ export interface CsvDialect extends TextOptions, MalformedOption {
 
 /** The options of `csv()` that apply only with a schema. */
 export interface CsvTableOptions {
-  /** Finds columns by name, and starts every written part. Without it, they are found by position. */
+  /**
+   * Whether files start with the column names. Input must set it: the columns are then found by name, or
+   * else by position. [default for output: false]
+   */
   readonly header?: boolean;
   /**
    * The fields that mean null in a `?` column, unless they are quoted in a `string` or `bytes` column.

@@ -3,6 +3,7 @@ import { describeValue, encodeRow, InvalidValueError, isDate, isDecimal } from '
 import { mayHaveBigInteger, type FormatContext, type OutputFormat } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
+import { overriddenColumns } from '../schema/partitions.ts';
 import {
   MismatchError,
   mismatchOf,
@@ -68,13 +69,15 @@ export function createJsonRowReader(
   onMalformed: OnMalformed,
 ): JsonRowReader {
   const constants = columns.map((column) => partitionValue(column, input));
+  const overridden = overriddenColumns(input, context.basePath);
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const converters = columns.map((column) => createConverter(column, FROM_JSON));
   const needsNumerals = columns.flatMap(leavesOf).some(({ type }) => type.json === 'decimal');
   let firstNames: string[] | undefined;
   const valueOf = (object: Record<string, unknown>, column: Column, at: number): unknown => {
-    if (Object.hasOwn(object, column.name)) return converters[at]!(object[column.name]);
+    if (Object.hasOwn(object, column.name) && !overridden.includes(column.name))
+      return converters[at]!(object[column.name]);
     if (constants[at] !== undefined) return copyOfConstant(column, constants[at]);
     return column.isNullable ? null : refuseRead(column, undefined);
   };

@@ -11,11 +11,12 @@ import { parquetOutput } from './writer.ts';
 /**
  * Reads or writes Parquet. Files are split between row groups, and page checksums are verified.
  *
- * With a `schema`, a row has those columns, with their types. Without one, the format only reads: a
+ * With a `schema`, a row has those columns, with their types. A dataset needs one. A `job()` can read without: a
  * row has the file's columns, including nested ones, and then those of its `column=value` directories
  * as strings. No value is then rounded. See the table of types in the guide to Parquet.
  *
- * As output, it writes `part-NNNNN.parquet` with Snappy, and no file for a task without rows.
+ * As output, it writes `part-NNNNN.parquet` with Snappy, and no file for a task without rows. A
+ * result without any rows has one file with its schema, unless it is partitioned.
  *
  * @typeParam T - The type of the rows. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option. A task fails with

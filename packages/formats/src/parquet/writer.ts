@@ -24,9 +24,20 @@ export function parquetOutput(output: OutputColumns): OutputFormat {
   const valuesOf = createValuesOf(output, TO_PARQUET);
   return {
     builtIn: 'parquet',
-    binary: { suffix: '.parquet', asText: jsonView(output), countRecords },
+    binary: {
+      suffix: '.parquet',
+      asText: jsonView(output),
+      emptyFile: () => emptyFile(output.columns),
+      countRecords,
+    },
     openOutput: () => openFile(output.columns, valuesOf),
   };
+}
+
+function emptyFile(columns: readonly Field[]): Uint8Array {
+  const { out, writer } = createWriter(columns);
+  void writer.finish(); // the destination is synchronous
+  return takeBytes(out).slice();
 }
 
 function* countRecords(size: number): Reading<number> {

@@ -15,7 +15,7 @@ const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were re
 /** Returns `max` records, or only `min` or more if they are large. */
 export function* firstRecords<R>(
   format: InputFormat<R>,
-  { path, size }: InputFile,
+  { path, size, basePath }: InputFile,
   { min, max, chunkBytes = CHUNK_BYTES }: { min: number; max: number; chunkBytes?: number },
   warn: FormatContext['warn'],
 ): Reading<R[]> {
@@ -29,7 +29,7 @@ export function* firstRecords<R>(
       bytesAtRecord = bytesRead;
       if (records.push(record) >= max) throw ENOUGH;
     },
-    { decode: createDecoder(), count() {}, warn },
+    { decode: createDecoder(), basePath, count() {}, warn },
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {

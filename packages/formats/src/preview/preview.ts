@@ -67,10 +67,12 @@ export function* preview(
 
   if (paths.length > 1)
     notes.push('Only one file was read. The others may have nulls or more columns.');
-  const partitions = paths.map(partitionsOf);
-  const inPath = [...partitionsOf(file.path).keys()].filter((name) => !columns.has(name));
+  const partitions = paths.map((path) => partitionsOf(path));
+  const inPath = [...partitionsOf(file.path, file.basePath)].flatMap(([name, { overridesFile }]) =>
+    overridesFile || !columns.has(name) ? [name] : [],
+  );
   for (const name of inPath)
-    columns.set(name, guessFromText(partitions.map((values) => values.get(name) ?? null)));
+    columns.set(name, guessFromText(partitions.map((each) => each.get(name)?.text ?? null)));
   if (inPath.length > 0) notes.push(`From the path, with guessed types: ${inPath.join(', ')}.`);
   const typed = [...columns].flatMap(([name, type]) => (type ? [[name, type] as const] : []));
   if (typed.length === 0) return { format, options, columns: [...columns.keys()], rows, notes };

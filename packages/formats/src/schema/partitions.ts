@@ -14,14 +14,33 @@ const NULL = '__HIVE_DEFAULT_PARTITION__';
 const SPECIAL = /[\0-\x1f"#%'*/:=?\\\x7f{[\]^]/g;
 const NAME_BYTES_MAX = 255;
 
-/** Returns the values that the directories of a file give to columns, as text. */
-export function partitionsOf(path: string): Map<string, string | null> {
-  const values = new Map<string, string | null>();
-  for (const name of path.split('/').slice(0, -1)) {
-    const partition = parsePartitionName(name);
-    if (partition !== null) values.set(partition.column, partition.value);
+/** The value that a directory gives to a column. */
+export interface Partition {
+  readonly text: string | null;
+  /**
+   * The directory is below the input path, so its value replaces one in the file, as in Hive. A
+   * directory of the input path itself only fills a column that the file lacks.
+   */
+  readonly overridesFile: boolean;
+}
+
+/** Returns the values that the directories of a file give to columns. `basePath` is as in `FormatContext`. */
+export function partitionsOf(path: string, basePath = ''): Map<string, Partition> {
+  const baseDepth = basePath.split('/').length - 1;
+  const partitions = new Map<string, Partition>();
+  for (const [depth, name] of path.split('/').slice(0, -1).entries()) {
+    const parsed = parsePartitionName(name);
+    if (parsed !== null)
+      partitions.set(parsed.column, { text: parsed.value, overridesFile: depth >= baseDepth });
   }
-  return values;
+  return partitions;
+}
+
+/** Returns the columns whose values in a file are replaced by those in its path. */
+export function overriddenColumns(path: string, basePath: string | undefined): string[] {
+  return [...partitionsOf(path, basePath)].flatMap(([column, { overridesFile }]) =>
+    overridesFile ? [column] : [],
+  );
 }
 
 /** Returns the column and the value, as text, of a directory. Returns null if it is not a partition. */

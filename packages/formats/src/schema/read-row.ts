@@ -3,7 +3,7 @@ import { LispingError, recordText, shorten, type FormatContext } from '@lisping/
 import type { MalformedRecord } from '../malformed.ts';
 import { isScalar, type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { partitionsOf } from './partitions.ts';
+import { overriddenColumns, partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
 
 /**
@@ -12,7 +12,7 @@ import type { Column } from './schema.ts';
  * @throws `LISPING_E_RECORD` if it does not fit the column.
  */
 export function partitionValue(column: Column, file: string): unknown {
-  const text = partitionsOf(file).get(column.name);
+  const text = partitionsOf(file).get(column.name)?.text;
   if (text === undefined || (text === null && column.isNullable)) return text;
   const value = text !== null && isScalar(column) ? column.type.fromText(text) : undefined;
   if (value !== undefined) return value;
@@ -21,15 +21,16 @@ export function partitionValue(column: Column, file: string): unknown {
 }
 
 /**
- * Returns the index of a column in `names`. If that is -1, every row has the `constant` from the file's
- * path, or null.
+ * Returns the index of a column in `names`, or -1 if it is not read from the file. Every row then has
+ * the `constant` from the file's path, or null.
  */
 export function locateColumn(
   column: Column,
   { input, names, all = names }: FileColumns,
   context: FormatContext,
 ): { index: number; constant: unknown } {
-  const index = names.indexOf(column.name);
+  const isOverridden = overriddenColumns(input, context.basePath).includes(column.name);
+  const index = isOverridden ? -1 : names.indexOf(column.name);
   const constant = index < 0 ? partitionValue(column, input) : null;
   if (constant === undefined) reportMissing(column, input, all, context);
   return { index, constant: constant ?? null };

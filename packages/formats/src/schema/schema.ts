@@ -16,7 +16,8 @@ import type { OutputColumns } from './write-row.ts';
  * The columns that a job reads or writes, in this order, with their types. A `?` allows null. Other
  * columns are skipped in the input, and are an error in the output.
  *
- * A column that a file lacks is taken from the `column=value` directories of its path.
+ * A `column=value` directory below the input path gives the value of its column, even if the file has
+ * one. Such a directory in the input path itself only fills a column that the file lacks.
  *
  * @example
  * const schema = { day: 'day', shop: 'string?', amount: 'decimal(15,2)' } satisfies Schema;

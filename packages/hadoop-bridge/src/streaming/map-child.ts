@@ -29,6 +29,8 @@ export interface MapChild {
   readonly inputLength: number;
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
+  /** As in `FormatContext`. */
+  readonly basePath?: string | undefined;
   /** In the mode `manifest`: the task's line, which was all of its standard input. */
   readonly direct?: (ManifestLine & { readonly read: ReadSplit }) | undefined;
   readonly input: ByteStream;
@@ -87,7 +89,12 @@ function splitOf(child: MapChild): CountingInput | null {
   }
 }
 
-function numberedLines({ config: { job, file }, header, input }: MapChild): CountingInput {
+function numberedLines({
+  config: { job, file },
+  header,
+  basePath,
+  input,
+}: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);
   if (openNumbered === undefined)
@@ -99,6 +106,7 @@ function numberedLines({ config: { job, file }, header, input }: MapChild): Coun
       const context: FormatContext = {
         ...taskContext,
         header,
+        basePath,
         count(counter, n) {
           if (counter === NUMBERED_LINES) countedByFormat = (countedByFormat ?? 0) + n;
           else taskContext.count(counter, n);
@@ -122,6 +130,7 @@ function numberedLines({ config: { job, file }, header, input }: MapChild): Coun
 
 function wholeFile({
   config: { job, file },
+  basePath,
   input,
   inputLength,
   settings,
@@ -131,7 +140,7 @@ function wholeFile({
   let whole: WholeFile | undefined;
   return {
     open(record, context) {
-      const parser = inputFormatOf(job).open(split, record, context);
+      const parser = inputFormatOf(job).open(split, record, { ...context, basePath });
       whole =
         settings.input === 'whole-files'
           ? createWholeFile(file, length, parser)

@@ -1,7 +1,7 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
 import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/bundle/environment';
-import { assert, COMBINE_BYTES, type PassOutline } from '@lisping/core';
+import { assert, COMBINE_BYTES, type InputFile, type PassOutline } from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 
@@ -31,8 +31,8 @@ export interface ChildSettings {
   readonly input: InputMode;
   /** See {@link StreamingOptions.headers}. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The path that the job sees and the index of the input, for files where these are not their own and 0. */
-  readonly aliases: Readonly<Record<string, { readonly path: string; readonly input: number }>>;
+  /** What the plan says about a file, by its path on Hadoop, if that path does not say it all. */
+  readonly aliases: Readonly<Record<string, Pick<InputFile, 'path' | 'basePath' | 'input'>>>;
   readonly pairs: PartitionMode;
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;

@@ -73,6 +73,7 @@ export function runTask(options: Task): ChildResult {
       return runMapChild({
         ...common,
         header,
+        basePath: file.basePath,
         direct,
         config: { ...config, file: path },
         inputLength,

@@ -8,7 +8,7 @@ import {
   passName,
 } from '@lisping/core';
 import type { PortableBundle } from '@lisping/bundle';
-import { isSource } from '@lisping/driver';
+import { emptyFileOf, isSource } from '@lisping/driver';
 import type { Engine, OnProgress, PassPlan, PassResult, Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { findFiles, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
@@ -118,6 +118,7 @@ export class HadoopEngine implements Engine {
       this.outputs.push({
         directory,
         count: writesArchives ? null : count,
+        emptyFile: emptyFileOf(plan, directory),
         format:
           plan.fileFormat.kind === 'text'
             ? plan.fileFormat
@@ -183,10 +184,10 @@ export class HadoopEngine implements Engine {
       input: manifest === null ? inputModeOf(plan, hasCompressed(plan)) : 'manifest',
       headers: manifest === null ? await readHeaders(program, index, files, read) : {},
       aliases: Object.fromEntries(
-        (manifest === null ? plan.files : []).flatMap(({ path, input: number }, at) =>
-          path === files[at]!.path && number === 0
+        (manifest === null ? plan.files : []).flatMap(({ path, basePath, input: number }, at) =>
+          path === files[at]!.path && basePath === undefined && number === 0
             ? []
-            : [[files[at]!.path, { path, input: number }]],
+            : [[files[at]!.path, { path, ...(basePath && { basePath }), input: number }]],
         ),
       ),
       parameters,
@@ -248,8 +249,11 @@ export class HadoopEngine implements Engine {
       manifest: null,
     };
     // A mapper tells its input by the path of its file.
-    const inputOfPath = new Map(files.map(({ path, input: number }) => [path, number]));
-    const isAmbiguous = files.some(({ path, input: number }) => inputOfPath.get(path) !== number);
+    const fileOfPath = new Map(files.map((file) => [file.path, file]));
+    const isAmbiguous = files.some(({ path, basePath, input: number }) => {
+      const other = fileOfPath.get(path);
+      return other?.input !== number || other.basePath !== basePath;
+    });
     if (mode !== 'manifest' && !isAmbiguous && !files.some(({ path }) => isS3(path))) {
       // Hadoop needs a file to create the task of a `source`, and rejects an empty compressed one.
       const standIns: string[] = [];

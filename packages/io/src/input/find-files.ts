@@ -87,7 +87,10 @@ async function walkInput(
   const [origin, pattern] = splitOrigin(location);
   const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
   const matches = await runWalk(files, origin, walk, findings);
-  return matches.map(({ path }) => fileAt(origin + path, findings.statuses.get(path)!));
+  return matches.map((match) => ({
+    ...match,
+    ...fileAt(origin + match.path, findings.statuses.get(match.path)!),
+  }));
 }
 
 /** Names the remote file system in the error about a missing input. */

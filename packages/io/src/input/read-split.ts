@@ -46,7 +46,8 @@ export function readSplit<T>(
     let at = start;
     const result = map({
       start,
-      open: (record, context) => openParser(format, file, split, record, { ...context, header }),
+      open: (record, context) =>
+        openParser(format, file, split, record, { ...context, header, basePath: file.basePath }),
       next() {
         onRead?.(Math.min(at - start, length));
         if (at >= file.size) return null;

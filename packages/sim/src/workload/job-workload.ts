@@ -38,6 +38,8 @@ import type { MapResult, PartContent, ReduceResult } from '../cluster/task-resul
 export interface InputBytes {
   /** The name that `context.input.file` and error messages show. */
   readonly path: string;
+  /** As in `FormatContext`. */
+  readonly basePath?: string | undefined;
   /** The contents, already decompressed. */
   readonly bytes: Uint8Array;
   /** The size on disk in bytes, if the file is compressed. Map tasks are ordered by that size. */
@@ -280,7 +282,7 @@ export class JobWorkload {
     const input = inputs[split.file];
     if (input === undefined)
       throw new LispingError('LISPING_E_INTERNAL', `Input ${split.file} is missing`);
-    const { path, bytes } = input;
+    const { path, basePath, bytes } = input;
     const { start, length } = split;
     const range = { file: path, fileSize: bytes.length, start, length };
     let at = start;
@@ -290,7 +292,7 @@ export class JobWorkload {
         const format = inputFormatOf(job);
         const header =
           start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined;
-        return format.open(range, record, { ...context, header });
+        return format.open(range, record, { ...context, header, basePath });
       },
       read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
       next() {

@@ -67,13 +67,25 @@ export function* inputWalk(
         const isLiteral = list.length === 1 && matches.every((match) => match === path);
         if (!isLiteral && (yield* entryAt(given, 'everything')) !== null)
           throw ambiguousPathError(given);
-        for (const file of yield* filesOfMatches(path, matches, recursive)) files.push(file);
+        for (const file of yield* filesOfMatches(path, matches, recursive))
+          files.push(withBasePath(file, path));
       }
     } catch (error) {
       throw yield* addEscapingHint(given, error);
     }
   }
   return files;
+}
+
+/** Notes the directories of a file that `pattern` names before its first wildcard. */
+function withBasePath(file: InputFile, pattern: string): InputFile {
+  const given = pattern.split('/');
+  const directories = file.path.split('/').slice(0, -1);
+  const end = directories.findIndex((name, at) => name !== unescapeName(given[at] ?? '/'));
+  const base = end < 0 ? directories : directories.slice(0, end);
+  return base.some((name) => name.includes('='))
+    ? { ...file, basePath: `${base.join('/')}/` }
+    : file;
 }
 
 /** Expands a glob in Hadoop's order. Only `**` skips hidden files and directories. */

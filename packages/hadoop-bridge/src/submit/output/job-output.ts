@@ -4,14 +4,15 @@
 //                client need not outlive the job (ADR 23).
 //   staged       Any other output in HDFS. Tasks write to the staging area, and the client commits it.
 //   uploaded     An output in S3. Tasks upload their files and leave receipts in HDFS (ADR 52).
-import { isLispingError, LispingError } from '@lisping/core';
+import { compareStrings, isLispingError, LispingError } from '@lisping/core';
+import { asOutputFile } from '@lisping/driver';
 import { parentOf, temporaryPathIn, type Configuration, type Hdfs } from '@lisping/hdfs';
 import { fileAt, inParallel, OutputCommitter, readAll, splitOrigin } from '@lisping/io';
 import type { CommitterOptions, FileSystem, JobSetup, PartitionChanges } from '@lisping/io';
 import type { PendingUpload, S3FileSystem } from '@lisping/s3';
 import { CLUSTER } from '../engine.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './directory.ts';
-import type { StoredPart } from './parts.ts';
+import type { FoundParts, StoredPart } from './parts.ts';
 
 const CONCURRENCY = 8;
 
@@ -28,8 +29,8 @@ export interface JobOutput {
   /** The output directory in S3, if the tasks upload their files. */
   readonly s3Output?: string;
   readonly isInPlace: boolean;
-  /** Takes the parts in `directory`, and returns those in the output. */
-  commit(parts: readonly StoredPart[]): Promise<CommittedOutput>;
+  /** Takes the parts in `directory`, and returns those in the output, in order. */
+  commit(parts: FoundParts): Promise<CommittedOutput>;
   /** Removes what the job has written. No pass may be running. */
   abort(progress: JobProgress): Promise<void>;
 }
@@ -74,6 +75,7 @@ export async function openHdfsOutput(
         work: `${workspace}/work`,
         isInPlace: false,
         async commit(parts) {
+          await committer.commitTask(parts.empty.map(asOutputFile));
           const partitions = await committer.commitJob().catch(inHdfs);
           return { parts: await locateParts(output.files, location, parts), partitions };
         },
@@ -84,14 +86,17 @@ export async function openHdfsOutput(
 }
 
 async function inPlace(output: HdfsOutput): Promise<JobOutput> {
-  const { hdfs, path, configuration, launcherCreatesOutput } = output;
+  const { hdfs, files, path, configuration, launcherCreatesOutput } = output;
   const work = temporaryPathIn(parentOf(path));
   if (!launcherCreatesOutput) await claimOutput(hdfs, path, `${work}-output`, configuration);
   return {
     directory: path,
     work,
     isInPlace: true,
-    commit: async (parts) => ({ parts, partitions: null }),
+    async commit(parts) {
+      for (const { name, bytes } of parts.empty) await hdfs.create(`${path}/${name}`, bytes);
+      return { parts: await locateParts(files, CLUSTER + path, parts), partitions: null };
+    },
     async abort(progress) {
       // Hadoop may have succeeded with an output that is wrong, or that `strict` rejects.
       if (progress === 'succeeded') await removeQuietly(hdfs, path);
@@ -127,10 +132,11 @@ export async function openS3Output(
         isInPlace: false,
         async commit(parts) {
           // Hadoop has kept only the receipts of successful attempts.
-          await inParallel(CONCURRENCY, parts, async ({ file }) => {
+          await inParallel(CONCURRENCY, parts.stored, async ({ file }) => {
             const text = Buffer.from(await readAll(files, file)).toString();
             staging.addUpload(JSON.parse(text) as PendingUpload); // written by uploadPart
           });
+          await committer.commitTask(parts.empty.map(asOutputFile));
           const partitions = await committer.commitJob();
           await removeWork();
           return { parts: await locateParts(bucket, staging.directory, parts), partitions };
@@ -150,12 +156,13 @@ export async function openS3Output(
 function locateParts(
   files: FileSystem,
   output: string,
-  parts: readonly StoredPart[],
+  { stored, empty }: FoundParts,
 ): Promise<StoredPart[]> {
-  return inParallel(CONCURRENCY, parts, async (part) => {
-    const location = `${output}/${part.name}`;
+  const parts = [...stored, ...empty].sort((a, b) => compareStrings(a.name, b.name));
+  return inParallel(CONCURRENCY, parts, async ({ name, format }) => {
+    const location = `${output}/${name}`;
     const status = await files.status(location);
-    if (status !== null) return { ...part, file: fileAt(location, status) };
+    if (status !== null) return { name, format, file: fileAt(location, status) };
     const message = `The output was committed, but another client has since removed ${location}`;
     throw new LispingError('LISPING_E_OUTPUT_TAKEN', message);
   });

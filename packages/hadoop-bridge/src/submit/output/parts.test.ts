@@ -32,7 +32,7 @@ function hdfsWith(names: readonly string[], broken?: string): Files {
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
 const format = { kind: 'text', header: '', quote: undefined } as const;
-const outputs = [{ directory: '', count: PARTS.length, format }];
+const outputs = [{ directory: '', count: PARTS.length, emptyFile: null, format }];
 const fetching = async () => ({
   fetch: await OutputCommitter.open(localFileSystem, join(here, 'out'), { mode: 'unsupported' }),
 });
@@ -42,8 +42,8 @@ async function readOutput(
   output: string,
   options: { fetch: OutputCommitter | null; stop: AbortSignal; compress?: 'gzip' },
 ): ReturnType<typeof readParts> {
-  const parts = await findParts(files, output, outputs, options.compress);
-  return await readParts(files, parts, { ...options, output });
+  const { stored } = await findParts(files, output, outputs, options.compress);
+  return await readParts(files, stored, { ...options, output });
 }
 
 test('leaves no files if one part cannot be read', async () => {

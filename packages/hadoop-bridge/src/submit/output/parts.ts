@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { compareStrings, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+import type { EmptyFile } from '@lisping/driver';
 import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
 import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
 import { createRecordCounter, type TextFormat } from './record-counter.ts';
@@ -31,6 +32,8 @@ export interface WrittenOutput {
   readonly directory: string;
   /** The number of parts, or null if its tasks wrote files in subdirectories. */
   readonly count: number | null;
+  /** The file to commit if the tasks have written none. */
+  readonly emptyFile: EmptyFile | null;
   /** The format of its files. */
   readonly format:
     | TextFormat
@@ -79,15 +82,22 @@ export interface StoredPart extends Pick<WrittenOutput, 'format'> {
   readonly file: FileRef;
 }
 
-/** Lists the parts in order, and checks their number and names. `output` is a URL in HDFS. */
+/** The files that the tasks have stored, and those that the client must add for empty results. */
+export interface FoundParts {
+  readonly stored: readonly StoredPart[];
+  readonly empty: readonly (EmptyFile & Pick<WrittenOutput, 'format'>)[];
+}
+
+/** Lists the parts, and checks their number and names. `output` is a URL in HDFS. */
 export async function findParts(
   files: Files,
   output: string,
   outputs: readonly WrittenOutput[],
   compress: 'gzip' | undefined,
-): Promise<StoredPart[]> {
-  const parts: StoredPart[] = [];
-  for (const { directory, count, format } of outputs) {
+): Promise<FoundParts> {
+  const stored: StoredPart[] = [];
+  const empty: FoundParts['empty'][number][] = [];
+  for (const { directory, count, emptyFile, format } of outputs) {
     const path = directory === '' ? output : `${output}/${directory}`;
     const found = await listParts(files, path, count === null);
     // Tasks that write archives name and compress their files themselves.
@@ -96,9 +106,10 @@ export async function findParts(
       assertCompression(found, compress);
     }
     for (const file of found)
-      parts.push({ name: file.location.slice(output.length + 1), file, format });
+      stored.push({ name: file.location.slice(output.length + 1), file, format });
+    if (found.length === 0 && emptyFile !== null) empty.push({ ...emptyFile, format });
   }
-  return parts.sort((a, b) => compareStrings(a.name, b.name));
+  return { stored: stored.sort((a, b) => compareStrings(a.name, b.name)), empty };
 }
 
 async function readAllParts(

@@ -154,11 +154,11 @@ function totalBytes(inputs: readonly InputBytes[]): number {
 function truncateInput(inputs: readonly InputBytes[], wanted: number): readonly InputBytes[] {
   const kept: InputBytes[] = [];
   let remaining = wanted;
-  for (const { path, bytes } of inputs) {
+  for (const { compressedSize: _compressedSize, bytes, ...file } of inputs) {
     if (remaining <= 0) break;
     const newline = remaining >= bytes.length ? -1 : bytes.indexOf(0x0a, remaining - 1);
     const end = newline < 0 ? bytes.length : newline + 1;
-    kept.push({ path, bytes: bytes.subarray(0, end) });
+    kept.push({ ...file, bytes: bytes.subarray(0, end) });
     remaining -= end;
   }
   return kept;

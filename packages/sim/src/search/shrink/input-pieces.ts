@@ -98,16 +98,12 @@ function rangesBetween(starts: readonly number[], size: number): Range[] {
 
 /** Returns the file with only its header and these ranges. It no longer counts as compressed. */
 function cutTo(
-  { path, bytes, input }: InputBytes,
+  { compressedSize: _compressedSize, bytes, ...file }: InputBytes,
   headerBytes: number,
   ranges: readonly Range[],
 ): InputBytes {
   const parts = [{ start: 0, end: headerBytes }, ...ranges].map(({ start, end }) =>
     bytes.subarray(start, end),
   );
-  return {
-    path,
-    bytes: new Uint8Array(Buffer.concat(parts)),
-    ...(input !== undefined && { input }),
-  };
+  return { ...file, bytes: new Uint8Array(Buffer.concat(parts)) };
 }
