@@ -7,7 +7,9 @@ import { afterAll, expect, test } from 'vitest';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { csv, job, read, run } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { csv, decimal, fromRows, job, read, run } = createRequire(import.meta.url)(
+  'lisping',
+) as typeof Lisping;
 
 const sandbox = createSandbox({
   'shop/sales.csv': 'id,n\n1,5\n',
@@ -132,6 +134,13 @@ test('run() yields rows with their types, from a file or from a function', async
     for await (const row of results) rows.push(row);
     expect(rows).toEqual([[1n, new Date(7), '~m1']]);
   }
+});
+
+test('run() yields the values that neither JSON nor a structured clone holds', async () => {
+  const given = [{ price: decimal('1.10'), raw: Uint8Array.of(255), ratio: Number.NaN }];
+  const rows: unknown[] = [];
+  for await (const row of await run(fromRows(given))) rows.push(row);
+  expect(rows).toEqual(given);
 });
 
 test("a read() in one program does not change another's input", async () => {

@@ -4,8 +4,11 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
+  decodeRow,
   describeThrown,
+  encodeRow,
   isLispingError,
+  isOutputFormat,
   LispingError,
   type AnyJob,
   type Result,
@@ -46,8 +49,31 @@ export function resultsPath(directory: string, task: number): string {
   return join(directory, `results-${task}`);
 }
 
+/** Rows that only go to the caller of `run()` need not fit a file format, as JSON would refuse NaN and bytes. */
+export function withUnprintedRows(job: AnyJob): AnyJob {
+  const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
+  if (job.operators === undefined || !isPlainOutput) return job;
+  const format = (row: unknown): string => `${encodeRow(row)}\n`;
+  return { ...job, output: { openOutput: () => ({ header: '', format }) } };
+}
+
+/** A structured clone cannot hold a Decimal. A result with one is stored as an encoded row, which is a string. */
+function serializeResult([key, value]: Result): Buffer {
+  try {
+    return serialize([key, value]);
+  } catch {
+    return serialize(encodeRow(value === undefined ? [key] : [key, value]));
+  }
+}
+
+function deserializeResult(body: Buffer): Result {
+  const stored: unknown = deserialize(body);
+  const [key, value] = (typeof stored === 'string' ? decodeRow(stored) : stored) as Result; // see above
+  return [key, value];
+}
+
 function encodeResult(result: Result): Buffer {
-  const body = serialize(result);
+  const body = serializeResult(result);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32LE(body.length);
   return Buffer.concat([length, body]);
@@ -86,7 +112,7 @@ function* resultsIn(path: string): Generator<Result> {
         throw new LispingError('LISPING_E_SEGMENT_CORRUPT', `${path} is truncated`);
       }
       at += body.length;
-      yield deserialize(body) as Result; // written by `encodeResult`
+      yield deserializeResult(body);
     }
   } finally {
     closeSync(fd);
