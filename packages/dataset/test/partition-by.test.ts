@@ -11,6 +11,7 @@ test.each([
   ['..', 'p=..'],
   ['/../../a b', 'p=%2F..%2F..%2Fa b'],
   ['..\\a\0\n%2F', 'p=..%5Ca%00%0A%252F'],
+  ['a._COPYING_', 'p=a._COPYING%5F'],
   [null, 'p=__HIVE_DEFAULT_PARTITION__'],
   ['__HIVE_DEFAULT_PARTITION__', 'p=%5F_HIVE_DEFAULT_PARTITION__'],
   [new Date('2026-03-02T00:00Z'), 'p=2026-03-02'],

@@ -2,7 +2,7 @@
 import { decimal, decodeRow, encodeRow, type Decimal } from '@lisping/core';
 import { lines } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { fromRows, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 type Term = number | bigint | Decimal | null;
@@ -52,4 +52,12 @@ test.each<['sum' | 'mean', Term[], string, string]>([
 
 test('a mean of integers may be rounded', async () => {
   for (const run of runsOf('mean', [MAX, 2])) expect(await run()).toBe(2 ** 52);
+});
+
+test('an operator on a Decimal fails with the hint to use its methods', async () => {
+  const program = fromRows([{ price: decimal(1) }]).filter(({ price }) => Number(price) > 5);
+  await expect(runInMemory(program)).rejects.toMatchObject({
+    message: expect.stringContaining('on {"price":"decimal(1)"}'),
+    hint: expect.stringContaining('a.compare(b)'),
+  });
 });

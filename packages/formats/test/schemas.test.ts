@@ -93,6 +93,7 @@ test.each<[InputFormat<unknown>, text: string, message: string, path?: string]>(
   [table, 'id,id\n', 'Duplicate column "id" in f at byte 0'],
   [objects, '{"id":1}\n{"id":"1"}\n', 'Column "id" must be an int, but is "1" in f at byte 9'],
   [objects, '{"id":9007199254740993}\n', 'Column "id" must be an int, but is 9007199254740993 in f at byte 0'],
+  [objects, '{"id":1.0000000000000000001}\n', 'Column "id" must be an int, but is "1.0000000000000000001" in f at byte 0'],
   [objects, '{"id":null}\n', 'Column "id" must be an int, but is null in f at byte 0'],
   [objects, '{"ID":1}\n', 'Column "id" must be an int, but is missing in f at byte 0'],
   [objects, '{"id":1,"day":0}\n', 'Column "day" must be a date, but is 0 in f at byte 0'],
@@ -123,6 +124,11 @@ test.each([
 });
 
 describe('output', () => {
+  test('takes the sum of no values in an exact column', () => {
+    const format = jsonLines({ schema: { a: 'decimal(4,2)', b: 'bigint' } });
+    expect(write(format, [[{ a: 0, b: 0 }]])).toBe('{"a":0.00,"b":0}\n');
+  });
+
   test.each([
     [
       csv({ schema, header: true, nulls: ['NA', ''] }),

@@ -129,7 +129,7 @@ export function decimal(value: DecimalOperand): Decimal {
   if (parsed !== undefined) return parsed;
   throw new InvalidValueError(
     `${describeValue(value)} is not an exact decimal`,
-    typeof value === 'number' && Number.isFinite(value)
+    typeof value === 'number' && Math.abs(value) <= Number.MAX_SAFE_INTEGER
       ? `Write it as a string, as in '${value}'. Round a computed number first, with toFixed().`
       : "Pass a Decimal, a string such as '1.10', a bigint or a safe integer.",
   );

@@ -74,13 +74,17 @@ export function recordText(record: unknown): string {
   if (record instanceof Uint8Array)
     return decodeUtf8(record, 0, Math.min(record.length, DECODED_BYTES_MAX));
   try {
-    return JSON.stringify(record, withBigints) ?? describeValue(record);
+    return JSON.stringify(record, withTypes) ?? describeValue(record);
   } catch {
     return describeValue(record);
   }
 }
 
-function withBigints(_key: string, value: unknown): unknown {
+/** Shows the values that JSON would refuse, or make look like another type. */
+function withTypes(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key]; // before its `toJSON`
+  if (original instanceof Uint8Array) return `${original.length} bytes`;
+  if (hasDecimalBrand(original)) return `decimal(${String(value)})`;
   return typeof value === 'bigint' ? `${value}n` : value;
 }
 

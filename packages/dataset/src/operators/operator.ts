@@ -175,7 +175,8 @@ export class Operator {
     if (isLispingError(cause) && !(cause instanceof InvalidValueError)) return cause;
     const onRow = row === undefined ? '' : `, on ${show(row)}`;
     const message = `${this.name}() threw ${describeThrown(cause)}${onRow}`;
-    return this.error('LISPING_E_OPERATOR_THREW', message, undefined, cause);
+    const hint = isLispingError(cause) ? cause.hint : undefined;
+    return this.error('LISPING_E_OPERATOR_THREW', message, hint, cause);
   }
 
   #asyncError(result: string): LispingError {

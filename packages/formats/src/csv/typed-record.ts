@@ -52,7 +52,8 @@ export function createTypedRecords(
           const asNull = `If ${JSON.stringify(text)} means null, declare the column as '${column.type.name}?'${nulls.includes(text ?? '') ? '' : ', and list that text in `nulls`'}.`;
           onMalformed({
             ...mismatch,
-            ...(text !== undefined && { hint: `${mismatch.hint} ${asNull}` }),
+            // A field with a digit is meant as a value.
+            ...(text !== undefined && !/\d/.test(text) && { hint: `${mismatch.hint} ${asNull}` }),
           });
           return undefined;
         }

@@ -1,6 +1,12 @@
 // The rows of JSON Lines: reading them with a schema, and writing them.
 import { describeValue, encodeRow, InvalidValueError, isDate, isDecimal } from '@lisping/core';
-import { mayHaveBigInteger, type FormatContext, type OutputFormat } from '@lisping/core';
+import {
+  digitsOf,
+  mayHaveBigInteger,
+  parseDecimal,
+  type FormatContext,
+  type OutputFormat,
+} from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
 import { overriddenColumns } from '../schema/partitions.ts';
@@ -39,10 +45,18 @@ function fromJson(type: ScalarType, value: unknown): unknown {
   if (value instanceof PropertyName) return type.fromText(value.text);
   if (type.json === 'quoted' || value === Infinity || value === -Infinity) return undefined;
   if (!(value instanceof Numeral)) return type.fromValue(value);
-  return type.json === 'decimal'
-    ? type.fromText(value.text)
-    : type.fromValue(numericValueOf(value.text));
+  if (type.json === 'decimal') return type.fromText(value.text);
+  if (!type.roundsFractions && isFraction(value)) return undefined;
+  return type.fromValue(numericValueOf(value.text));
 }
+
+function isFraction({ text }: Numeral): boolean {
+  const exact = parseDecimal(text);
+  return exact === undefined || digitsOf(exact).after > 0;
+}
+
+/** Matches every fraction that a double would round to an integer, and few others. */
+const NEARLY_INTEGER = /\.(?:0{7}|9{7})|\d{9}\.|\de-\d{3}/i;
 
 /** Returns a value as an error shows it. */
 function shown(value: unknown): unknown {
@@ -73,7 +87,9 @@ export function createJsonRowReader(
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const converters = columns.map((column) => createConverter(column, FROM_JSON));
-  const needsNumerals = columns.flatMap(leavesOf).some(({ type }) => type.json === 'decimal');
+  const hasDecimals = columns.flatMap(leavesOf).some(({ type }) => type.json === 'decimal');
+  const needsNumerals = (text: string): boolean =>
+    hasDecimals || mayHaveBigInteger(text) || NEARLY_INTEGER.test(text);
   let firstNames: string[] | undefined;
   const valueOf = (object: Record<string, unknown>, column: Column, at: number): unknown => {
     if (Object.hasOwn(object, column.name) && !overridden.includes(column.name))
@@ -83,7 +99,7 @@ export function createJsonRowReader(
   };
   return {
     read(parsed, text, offset) {
-      const object = needsNumerals || mayHaveBigInteger(text) ? withNumerals(parsed, text) : parsed;
+      const object = needsNumerals(text) ? withNumerals(parsed, text) : parsed;
       if (!isRow(object)) {
         const message = `Expected a JSON object in ${input} at byte ${offset}`;
         return onMalformed({
@@ -173,5 +189,9 @@ function jsonOf(value: unknown): string {
   if (typeof number === 'number' ? Number.isFinite(number) : !(value instanceof Uint8Array))
     return JSON.stringify(value);
   const what = isDate(value) ? 'an invalid Date' : describeValue(value);
-  throw new InvalidValueError(`JSON cannot hold ${what}`, 'Replace it with null or a string.');
+  const hint =
+    value instanceof Uint8Array
+      ? "Write it as Base64, with a schema that gives it the type 'bytes'."
+      : 'Replace it with null or a string.';
+  throw new InvalidValueError(`JSON cannot hold ${what}`, hint);
 }

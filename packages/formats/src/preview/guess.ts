@@ -1,5 +1,5 @@
 // Guesses the types of columns, and the dialect of CSV, from a sample of text.
-import { digitsOf, parseDecimal } from '@lisping/core';
+import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
 import { structOf, unsupported, type Describe } from '../binary/description.ts';
 import { Numeral } from '../lines/json-numerals.ts';
 import type { ScalarType } from '../types/column-type.ts';
@@ -14,8 +14,6 @@ const NULLS = ['NA', 'N/A', 'NULL', 'null', '\\N'];
 /** Text that a type would accept, but not preserve: an integer with a leading zero or a plus sign. */
 const LOSSY = /^[+-]?0\d+$|^\+\d+$/;
 const ZONE = /:\d\d(?:\.\d+)?(?:Z|[+-][\d:]+)$/;
-/** No double needs more digits, so a longer fraction was not written from one. */
-const DOUBLE_DIGITS = 17;
 /** The largest that Spark, Hive and DuckDB read. */
 const PRECISION = 38;
 const TIMES = [DAY, DATETIME, TIMESTAMP];
@@ -33,11 +31,14 @@ export function guessFromText(fields: readonly (string | null)[]): Guess {
 function numericTypesFor(texts: readonly string[]): ScalarType[] {
   const decimals = texts.flatMap((text) => (/e/i.test(text) ? [] : (parseDecimal(text) ?? [])));
   const scale = Math.min(PRECISION, Math.max(0, ...decimals.map((each) => digitsOf(each).after)));
-  const isLong = decimals.some(
-    (each) => String(each).replace(/^[-0.]+|\./g, '').length > DOUBLE_DIGITS,
-  );
   const exact = decimalType(PRECISION, scale);
-  return isLong ? [INT, BIGINT, exact, NUMBER] : [INT, BIGINT, NUMBER, exact];
+  const fitsDoubles = decimals.every(survivesDouble);
+  return fitsDoubles ? [INT, BIGINT, NUMBER, exact] : [INT, BIGINT, exact, NUMBER];
+}
+
+/** Whether a copy through a double would print the same value. */
+function survivesDouble(value: Decimal): boolean {
+  return parseDecimal(String(value.toNumber()))?.compare(value) === 0;
 }
 
 function firstFitting(

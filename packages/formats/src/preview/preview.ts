@@ -144,7 +144,9 @@ function tableContent(
 function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] {
   const sentences: string[] = [];
   if (widened.length > 0)
-    sentences.push(`A copy has the same values, but other types, in: ${widened.join(', ')}.`);
+    sentences.push(
+      `A copy has the same values, but other types, in: ${widened.join(', ')}. It fails at a value that does not fit.`,
+    );
   if (omitted.length > 0)
     sentences.push(
       `A schema has no type for these columns: ${omitted.join(', ')}. To read these too, use ${format}() without a schema, in a job().`,

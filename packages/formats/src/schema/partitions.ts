@@ -26,7 +26,7 @@ export interface Partition {
 
 /** Returns the values that the directories of a file give to columns. `basePath` is as in `FormatContext`. */
 export function partitionsOf(path: string, basePath = ''): Map<string, Partition> {
-  const baseDepth = basePath.split('/').length - 1;
+  const baseDepth = basePath.split('/').length - 1; // each of its directories ends with a slash
   const partitions = new Map<string, Partition>();
   for (const [depth, name] of path.split('/').slice(0, -1).entries()) {
     const parsed = parsePartitionName(name);
@@ -111,7 +111,8 @@ function fieldOf(column: PartitionColumn | undefined): Field<ScalarType> | undef
 
 function nameOf(column: string, text: string | null): string {
   if (text === NULL) return `${escape(column)}=%5F${NULL.slice(1)}`;
-  return `${escape(column)}=${text === null ? NULL : escape(text)}`;
+  const name = `${escape(column)}=${text === null ? NULL : escape(text)}`;
+  return name.replace(/\._COPYING_$/, '._COPYING%5F'); // readers would skip an unfinished upload
 }
 
 /** As in a key, -0 is 0. */

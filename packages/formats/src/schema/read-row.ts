@@ -117,5 +117,8 @@ function describeMismatch(column: Field, field: unknown): { problem: string; hin
   const expected = name === 'bytes' ? name : `${name.startsWith('i') ? 'an' : 'a'} ${name}`;
   const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(shownOf(field), 100)}`;
   if (field === null || field === undefined) return { problem, hint: allowNullHint(column) };
-  return { problem, hint: `Correct the input or the column's type. ${formOf(column)}`.trim() };
+  return {
+    problem,
+    hint: `Correct the input or the column's type. ${formOf(column, 'read')}`.trim(),
+  };
 }

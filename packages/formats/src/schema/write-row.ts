@@ -122,7 +122,7 @@ function refuse(field: Field, value: unknown): never {
     `column "${field.path}" has the type ${field.type.name}, but its value is ${describeValue(value)}`,
     value === null
       ? allowNullHint(field)
-      : `Convert the value, or change the schema. ${formOf(field)}`.trim(),
+      : `Convert the value, or change the schema. ${formOf(field, 'write')}`.trim(),
   );
 }
 

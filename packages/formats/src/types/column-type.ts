@@ -40,8 +40,8 @@ export interface ScalarType<T = unknown> {
   readonly kind: 'scalar';
   /** As a schema spells it. */
   readonly name: string;
-  /** A sentence for hints, which says what fits. */
-  readonly form?: string;
+  /** Sentences for the error about a value that does not fit: in the input, or from a job. */
+  readonly hints?: { readonly read: string; readonly write: string };
   /** Whether a job may write this value. */
   fits(this: void, value: unknown): boolean;
   /** Reads a field of CSV, a string of JSON, or the name of a directory. */
@@ -59,6 +59,8 @@ export interface ScalarType<T = unknown> {
   readonly json: 'quoted' | 'bare' | 'bigint' | 'decimal';
   /** Whether any text, such as `NA`, could be a value. CSV then tells it from null by its quotes. */
   readonly isText?: true;
+  /** Whether it takes the nearest value to a fraction. */
+  readonly roundsFractions?: true;
   readonly parquet: {
     readonly element: Omit<SchemaElement, 'name'>;
     /** Returns what hyparquet-writer takes. @throws `LISPING_E_VALUE` if Parquet cannot hold it. */

@@ -86,10 +86,10 @@ export function isRow(value: unknown): value is Record<string, unknown> {
 }
 
 /** Returns a sentence for hints, which says what fits a field. It may be empty. */
-export function formOf({ type }: Field): string {
+export function formOf({ type }: Field, direction: 'read' | 'write'): string {
   switch (type.kind) {
     case 'scalar':
-      return type.form ?? '';
+      return type.hints?.[direction] ?? '';
     case 'list':
       return 'A list is an array.';
     case 'struct':

@@ -1,5 +1,5 @@
 // The types `decimal(precision,scale)`.
-import { digitsOf, isDecimal, parseDecimal, type Decimal } from '@lisping/core';
+import { decimal, digitsOf, isDecimal, parseDecimal, type Decimal } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet-writer';
 import type { ScalarType } from './column-type.ts';
 
@@ -14,8 +14,11 @@ export function isValidDecimalType(precision: number, scale: number): boolean {
   );
 }
 
-/** Its values have up to `precision` digits, of which `scale` follow the point. It never rounds. */
-export function decimalType(precision: number, scale: number): ScalarType<Decimal> {
+/**
+ * Its values have up to `precision` digits, of which `scale` follow the point. It never rounds. A job may also
+ * write the number 0, which is the sum of no values.
+ */
+export function decimalType(precision: number, scale: number): ScalarType<Decimal | 0> {
   const fits = (value: unknown): boolean => {
     if (!isDecimal(value)) return false;
     const { before, after } = digitsOf(value);
@@ -25,15 +28,19 @@ export function decimalType(precision: number, scale: number): ScalarType<Decima
     const value = parseDecimal(text);
     return fits(value) ? value : undefined;
   };
+  const digits = `${precision - scale} digits before the point and ${scale} after it`;
   return {
     kind: 'scalar',
     name: `decimal(${precision},${scale})`,
-    form: `It holds a Decimal with up to ${precision - scale} digits before the point and ${scale} after it. decimal() creates one, and round(${scale}) rounds it.`,
-    fits,
+    hints: {
+      read: `It has up to ${digits}. Declare more digits to read this value.`,
+      write: `It holds a Decimal with up to ${digits}. decimal() creates one, and round(${scale}) rounds it.`,
+    },
+    fits: (value) => value === 0 || fits(value),
     fromText,
     fromValue: (value) =>
       typeof value === 'number' || typeof value === 'bigint' ? fromText(String(value)) : undefined,
-    toText: (value) => value.toFixed(scale),
+    toText: (value) => decimal(value).toFixed(scale),
     json: 'decimal',
     parquet: {
       element: {
@@ -43,7 +50,7 @@ export function decimalType(precision: number, scale: number): ScalarType<Decima
         scale,
         logical_type: { type: 'DECIMAL', precision, scale },
       },
-      store: (value) => BigInt(value.toFixed(scale).replace('.', '')),
+      store: (value) => BigInt(decimal(value).toFixed(scale).replace('.', '')),
     },
   };
 }

@@ -21,14 +21,21 @@ export const BOOLEAN: ScalarType<boolean> = {
 export const INT: ScalarType<number> = {
   ...integerType(Number.isSafeInteger),
   name: 'int',
-  form: "An int is a safe integer. Use 'number' for fractions, and 'bigint' for larger integers.",
+  hints: {
+    read: "An int is a safe integer. Use 'number' or a decimal for fractions, and 'bigint' for larger integers.",
+    write: "An int is a number that is a safe integer. Use 'number' for fractions.",
+  },
   parquet: { element: { type: 'INT64' }, store: (value) => BigInt(value) },
 };
 
 export const INT32: ScalarType<number> = {
   ...integerType((value) => typeof value === 'number' && (value | 0) === value),
   name: 'int32',
-  form: "An int32 has 32 bits. Use 'number' for fractions, and 'int' for larger integers.",
+  hints: {
+    read: "An int32 has 32 bits. Use 'number' or a decimal for fractions, and 'int' for larger integers.",
+    write:
+      "An int32 is a number that has 32 bits. Use 'number' for fractions, and 'int' for larger integers.",
+  },
   parquet: { element: { type: 'INT32' }, store: (value) => value + 0 },
 };
 
@@ -49,10 +56,11 @@ function integerType(
   };
 }
 
+/** A job may also write the number 0, which is the sum of no values. */
 export const BIGINT: ScalarType<bigint> = {
   kind: 'scalar',
   name: 'bigint',
-  fits: (value) => typeof value === 'bigint',
+  fits: (value) => typeof value === 'bigint' || value === 0,
   fromText: (text) => (INTEGER.test(text) ? BigInt(text) : undefined),
   fromValue(value) {
     if (typeof value === 'bigint') return value;
@@ -60,7 +68,10 @@ export const BIGINT: ScalarType<bigint> = {
   },
   toText: (value) => String(value),
   json: 'bigint',
-  parquet: { element: { type: 'INT64' }, store: checkInt64 },
+  parquet: {
+    element: { type: 'INT64' },
+    store: (value: bigint | 0, path) => checkInt64(BigInt(value), path),
+  },
 };
 
 function checkInt64(value: bigint, path: string): bigint {
@@ -75,7 +86,10 @@ function checkInt64(value: bigint, path: string): bigint {
 export const NUMBER: ScalarType<number> = {
   ...floatType((value) => value),
   name: 'number',
-  form: "A number is finite in text, and never a rounded integer. Use 'bigint' or 'decimal(38,2)' for more digits.",
+  hints: {
+    read: "A number is finite in text, and never a rounded integer. Use 'bigint' or 'decimal(38,2)' for more digits.",
+    write: 'toNumber() converts a Decimal, and Number() a bigint or a string. Both may round.',
+  },
   fits: (value) => typeof value === 'number',
   toText: doubleText,
   parquet: { element: { type: 'DOUBLE' }, store: (value) => value },
@@ -84,7 +98,11 @@ export const NUMBER: ScalarType<number> = {
 export const FLOAT32: ScalarType<number> = {
   ...floatType(toFloat32),
   name: 'float32',
-  form: "A float32 is finite in text, and holds every integer only up to 16,777,216. Use 'number' for more.",
+  hints: {
+    read: "A float32 is finite in text, and holds every integer only up to 16,777,216. Use 'number' for more.",
+    write:
+      "A float32 is a number, and holds every integer only up to 16,777,216. Use 'number' for more.",
+  },
   fits: (value) => typeof value === 'number' && toFloat32(value) !== undefined,
   toText: (value, path) => doubleText(shortestFloat32(Math.fround(value)), path),
   parquet: { element: { type: 'FLOAT' }, store: (value) => Math.fround(value) },
@@ -93,7 +111,7 @@ export const FLOAT32: ScalarType<number> = {
 /** `narrow` rounds a double to the type. */
 function floatType(
   narrow: (value: number) => number | undefined,
-): Pick<ScalarType<number>, 'kind' | 'fromText' | 'fromValue' | 'json'> {
+): Pick<ScalarType<number>, 'kind' | 'fromText' | 'fromValue' | 'json' | 'roundsFractions'> {
   const fromValue = (value: unknown): number | undefined => {
     if (typeof value === 'number') return narrow(value);
     if (typeof value !== 'bigint') return undefined;
@@ -105,6 +123,7 @@ function floatType(
     fromText: (text) => (FLOAT.test(text) ? fromValue(numericValueOf(text)) : undefined),
     fromValue,
     json: 'bare',
+    roundsFractions: true,
   };
 }
 
@@ -137,7 +156,10 @@ function shortestFloat32(value: number): number {
 function doubleText(value: number, path: string): string {
   if (!Number.isFinite(value)) {
     const problem = `column "${path}" is ${value}, which text formats cannot hold`;
-    throw new InvalidValueError(problem, 'Replace it with null, or write Parquet.');
+    throw new InvalidValueError(
+      problem,
+      'Replace it with null. Only the files of parquet() hold such a value.',
+    );
   }
   if (Object.is(value, -0)) return '-0';
   // `String` would pad the shortest digits with zeros, and so spell another integer.

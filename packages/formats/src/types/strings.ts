@@ -35,7 +35,7 @@ const copyOf = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
 export const BYTES: ScalarType<Uint8Array> = {
   kind: 'scalar',
   name: 'bytes',
-  form: 'Bytes are a Uint8Array, and Base64 in text.',
+  hints: { read: 'Bytes are Base64 in text.', write: 'Bytes are a Uint8Array.' },
   fits: (value) => value instanceof Uint8Array,
   fromText(text) {
     // The decoder skips invalid characters, so the result is checked.

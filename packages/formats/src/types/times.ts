@@ -15,7 +15,10 @@ const DAYS_CACHED_MAX = 65_536;
 export const DATE: ScalarType<Date> = {
   kind: 'scalar',
   name: 'date',
-  form: 'A date is a Date, and is written as in 2026-03-02 or 2026-03-02T08:30:00Z.',
+  hints: {
+    read: 'A date is written as in 2026-03-02 or 2026-03-02T08:30:00Z.',
+    write: 'A date is a valid Date.',
+  },
   fits: (value) => isDate(value) && !Number.isNaN(value.getTime()),
   fromText(text) {
     const time = text.length === DAY_LENGTH ? timeOfDay(text) : parseTime(text)?.milliseconds;
@@ -38,7 +41,11 @@ export const DATE: ScalarType<Date> = {
 export const DAY: ScalarType<string> = {
   kind: 'scalar',
   name: 'day',
-  form: "A day is a string such as '2026-03-02'.",
+  hints: {
+    read: "A day is written as in 2026-03-02, in the years 0 to 9999. For a time, use 'timestamp' or 'datetime'.",
+    write:
+      "A day is a string such as '2026-03-02'. `date.toISOString().slice(0, 10)` gives that of a Date in UTC.",
+  },
   fits: (value) => typeof value === 'string' && isDay(value),
   fromText: (text) => (isDay(text) ? text : undefined),
   fromValue: (value) => (isDate(value) ? dayAt(value.getTime() / DAY_MS) : undefined),
@@ -57,13 +64,21 @@ export const DAY: ScalarType<string> = {
 export const TIMESTAMP: ScalarType<string> = {
   ...microsecondType('Z'),
   name: 'timestamp',
-  form: "A timestamp is a string such as '2026-03-02T08:30:00.000001Z', with six digits after the point. To keep nanoseconds, use 'string'.",
+  hints: {
+    read: "A timestamp is written as in 2026-03-02T08:30:00.000001Z. To keep nanoseconds, use 'string'.",
+    write:
+      "A timestamp is a string such as '2026-03-02T08:30:00.000001Z', with six digits after the point. `date.toISOString().replace('Z', '000Z')` converts a Date.",
+  },
 };
 
 export const DATETIME: ScalarType<string> = {
   ...microsecondType(''),
   name: 'datetime',
-  form: "A datetime is a string such as '2026-03-02T08:30:00.000001', with six digits after the point. For a time with a zone, use 'timestamp'.",
+  hints: {
+    read: "A datetime is written as in 2026-03-02T08:30:00.000001. For a time with a zone, use 'timestamp'. To keep nanoseconds, use 'string'.",
+    write:
+      "A datetime is a string such as '2026-03-02T08:30:00.000001', with six digits after the point and no zone.",
+  },
 };
 
 function microsecondType(zone: 'Z' | ''): Omit<ScalarType<string>, 'name'> {
