@@ -24,6 +24,12 @@ async function written(query: string, options = '', name = `${files++}.parquet`)
   return path;
 }
 
+/** Builds a file that DuckDB cannot write. `thrift` is its footer, in hexadecimal. */
+function fileOf(pages: readonly Buffer[], thrift: string): Buffer {
+  const [magic, footer] = [Buffer.from('PAR1'), Buffer.from(thrift.replaceAll(' ', ''), 'hex')];
+  return Buffer.concat([magic, ...pages, footer, Buffer.of(footer.length, 0, 0, 0), magic]);
+}
+
 function complete<T>(bytes: Uint8Array, reading: Reading<T>): T {
   let step = reading.next();
   while (!step.done)
@@ -228,19 +234,23 @@ describe('input', () => {
     const size = (2 * (page.length + value.length)).toString(16);
     const chunk = `2608 1c1502 191500 19180163 1500 1602 16${size} 16${size} 2608 0000`;
     const thrift = `1502 192c 480172 150200 1502 2500 180163 00 1602 191c 191c ${chunk} 16${size} 1602 0000`;
-    const footer = Buffer.from(thrift.replaceAll(' ', ''), 'hex');
-    const fileWith = (data: Buffer): { bytes: Buffer } => ({
-      bytes: Buffer.concat([
-        Buffer.from('PAR1'),
-        page,
-        data,
-        footer,
-        Buffer.of(footer.length, 0, 0, 0),
-        Buffer.from('PAR1'),
-      ]),
-    });
+    const fileWith = (data: Buffer): { bytes: Buffer } => ({ bytes: fileOf([page, data], thrift) });
     expect(parse(parquet(), 'f', fileWith(value)).rows).toEqual([{ c: 42 }]);
     expect(() => parse(parquet(), 'f', fileWith(Buffer.of(43, 0, 0, 0)))).toThrow('wrong checksum');
+  });
+
+  test('head names a column whose logical type is unknown', () => {
+    // One required INT32 with the logical type number 100, and no rows.
+    const bytes = fileOf(
+      [],
+      '1502 192c 480172 150200 1502 2500 180163 6c 0cc801 0000 00 1600 190c 00',
+    );
+    const shown = complete(
+      bytes,
+      preview({ path: 'f', size: bytes.length }, ['f'], 1, () => {}),
+    );
+    expect(shown.options.schema).toEqual({ c: 'int32' });
+    expect(shown.notes.join()).toContain('c (without its unknown logical type)');
   });
 
   test('a corrupt file is read or refused, and a truncated one is refused', async () => {

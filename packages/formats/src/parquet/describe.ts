@@ -60,6 +60,23 @@ function listOf(item: Describe): Describe {
 
 /** Describes one value of a node, whatever its repetition. */
 function describeValue(node: SchemaTree, evidence: Evidence): Describe {
+  const describe = describeShape(node, evidence);
+  const lost = lostAnnotation(node.element);
+  return (path, notes) => {
+    if (lost !== undefined) notes.widened.push(`${path} (${lost})`);
+    return describe(path, notes);
+  };
+}
+
+/** Names a logical type that the reader ignores, so that a copy has only the underlying type. */
+function lostAnnotation({ logical_type: logical }: SchemaElement): string | undefined {
+  if (logical === undefined) return undefined;
+  // hyparquet gives no name to a logical type that it does not know.
+  if (!Object.hasOwn(logical, 'type')) return 'without its unknown logical type';
+  return /^(VARIANT|FILE)$/.test(logical.type) ? `${logical.type} as a struct` : undefined;
+}
+
+function describeShape(node: SchemaTree, evidence: Evidence): Describe {
   if (node.children.length === 0) return describeLeaf(node.element, evidence.statisticsOf(node));
   const shape = shapeOf(node);
   switch (shape.kind) {
@@ -77,15 +94,10 @@ function describeValue(node: SchemaTree, evidence: Evidence): Describe {
         return keys && values && mapOf(keys, values);
       };
     }
-    case 'struct': {
-      const struct = structOf(
+    case 'struct':
+      return structOf(
         node.children.map((child) => [child.element.name, describeField(child, evidence)]),
       );
-      return (path, notes) => {
-        if (kindOf(node.element) === 'VARIANT') notes.widened.push(`${path} (VARIANT as a struct)`);
-        return struct(path, notes);
-      };
-    }
   }
 }
 
