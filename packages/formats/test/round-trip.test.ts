@@ -175,7 +175,7 @@ function tables(depth: number) {
 
 /** The only reasons for which a format may refuse these rows. */
 const REFUSALS =
-  /text formats cannot hold|has 64 bits in Parquet|twice$|would be read back as null|would be a blank line|cannot tell from null/;
+  /text formats cannot hold|has 64 bits in Parquet|twice$|would be read back as null|would be a blank line|cannot tell from null|look like UTF-16/;
 
 interface WrittenFile {
   readonly path: string;
@@ -241,6 +241,16 @@ test.each<[string, depth: number, (schema: Schema) => Table]>([
   });
   fc.assert(property, { numRuns });
   expect(accepted).toBeGreaterThan(numRuns / 2);
+});
+
+test.each([
+  ['UTF-16', Array.from({ length: 8 }, () => '\0')],
+  ['Parquet', ['PAR1\x15']],
+])('CSV refuses first rows that a reader would take for %s', (_, strings) => {
+  const rows = strings.map((a) => ({ a }));
+  const format = csv({ schema: { a: 'string' }, header: false });
+  expect(write(format, rows)).toBeNull();
+  expectRows(format, write(format, [{ a: 'text' }, ...rows])![0]!);
 });
 
 function schemaFromHead(bytes: Buffer): Schema {

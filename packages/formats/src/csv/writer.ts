@@ -8,6 +8,7 @@ import {
 } from '@lisping/core';
 import { optionError } from '../options.ts';
 import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
+import { HEAD_BYTES, looksLikeUtf8 } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
 import { asCsvColumn, type CsvOptions } from './options.ts';
 
@@ -35,14 +36,30 @@ export function openCsvOutput(options: CsvOptions, typed?: OutputColumns): PartF
     return `${texts.join(delimiter) || '""'}\n`;
   };
   const typedLine = typed && createTypedLine(typed, { delimiter, nulls, needsQuotes });
+  const headerLine = header && columns !== undefined ? line(columns) : '';
+  const checkStart = createStartCheck(headerLine);
   return {
-    header: header && columns !== undefined ? line(columns) : '',
+    header: headerLine,
     quote: '"',
     format(key, value) {
-      if (typedLine !== undefined) return typedLine(key, value);
+      if (typedLine !== undefined) return checkStart(typedLine(key, value));
       const items = value === undefined ? [key] : [key, value];
       return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
     },
+  };
+}
+
+/** Passes on the lines of a file, unless they start it in a way that a reader refuses as not UTF-8 text. */
+function createStartCheck(headerLine: string): (line: string) => string {
+  let start = headerLine;
+  return (line) => {
+    if (start.length >= HEAD_BYTES) return line;
+    start += line;
+    if (looksLikeUtf8(Buffer.from(start).toString('latin1', 0, HEAD_BYTES))) return line;
+    throw new InvalidValueError(
+      'the first rows would make the file look like UTF-16 or binary data',
+      "Remove the control characters from the strings, or write them as 'bytes'.",
+    );
   };
 }
 

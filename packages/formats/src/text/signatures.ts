@@ -20,7 +20,8 @@ const readWith = (format: string): string =>
 const AS_BYTES = 'To get the bytes of each file, use `wholeFiles({ bytes: true })`.';
 const EXCLUDE = `Choose an input pattern that matches only the text files. ${AS_BYTES}`;
 
-export const PARQUET: RegExp = /^PAR[1E]\x15/;
+/** The first page starts with its header or, if that is encrypted, with the header's length. */
+export const PARQUET: RegExp = /^PAR[1E](\x15|[^]{2}\0\0)/;
 export const AVRO: RegExp = /^Obj\x01[^]*(\x16avro\.schema|\0)/;
 export const SEQUENCE_FILE: RegExp = /^SEQ[\x04-\x06]/;
 
@@ -101,6 +102,16 @@ const ENCODINGS: readonly (readonly [pattern: RegExp, encoding: string])[] = [
   [/^\xfe\xff|^(\0[\t\n\r -~]){8}/, 'utf-16be'],
 ];
 
+/** Whether `assertText` accepts this start of a file as UTF-8. */
+export function looksLikeUtf8(head: string): boolean {
+  const isBinary = BINARY.some(([pattern]) => pattern.test(head));
+  return !isBinary && (encodingOf(head) ?? 'utf-8') === 'utf-8';
+}
+
+function encodingOf(head: string): string | undefined {
+  return ENCODINGS.find(([pattern]) => pattern.test(head))?.[1];
+}
+
 /**
  * Checks the start of a file, given as Latin-1. `encoding` is null for lines that are not decoded.
  *
@@ -113,7 +124,7 @@ export function assertText(file: string, head: string, encoding: Encoding | null
     const message = `Cannot read ${file} as text: it is ${description}`;
     throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, { hint });
   }
-  const found = ENCODINGS.find(([pattern]) => pattern.test(head))?.[1];
+  const found = encodingOf(head);
   if (found === undefined || found === (encoding?.kind ?? 'utf-8')) return;
   const message = `Cannot read ${file} as ${encoding?.name ?? 'lines of bytes'}: it is ${found.toUpperCase()} text`;
   throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, {
