@@ -17,7 +17,7 @@ const sandbox = createSandbox({
   'delays.csv': 'delay,gate\nNA,A\n-3,B\n',
   'regions.csv': 'id,region\n1,NA\n2,EU\n',
   'events.jsonl':
-    '{"id":9007199254740993,"code":"12","tags":[]}\n{"id":1,"at":"2026-03-02T08:30:00Z"}\n',
+    '{"id":9007199254740993,"code":"12","tags":[],"any":1}\n{"id":1,"at":"2026-03-02T08:30:00Z","any":"x"}\n',
   'avro/a-empty': '',
   'avro/b': testdata('avro/sales-snappy.avro'),
   'words.seq': testdata('sequence-file/words-block-gzip.seq'),
@@ -29,7 +29,7 @@ const sandbox = createSandbox({
   ]),
 });
 beforeAll(async () => {
-  const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops`;
+  const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops, 2::TINYINT AS seats`;
   await duckdb(`COPY (${query}) TO '${sandbox.file('trips.parquet')}'`);
 });
 afterAll(() => sandbox.remove());
@@ -42,32 +42,32 @@ test.concurrent.for([
       "it's\\": 'number',
       ['__proto__']: 'boolean',
       n: 'bigint?',
-      day: 'date',
+      day: 'day',
       year: 'int?',
     },
     /a guess from the first 2 rows/,
-    String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02T00:00:00.000Z","year":2026}`,
+    String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02","year":2026}`,
   ],
   ['delays.csv', { delay: 'int?', gate: 'string' }, /a guess/, '{"delay":null,"gate":"A"}'],
   ['regions.csv', { id: 'int', region: 'string' }, /a guess/, '{"id":1,"region":"NA"}'],
   ['bare.tsv', { column1: 'int', column2: 'string' }, /a guess/, '{"column1":1,"column2":"a"}'],
   [
     'events.jsonl',
-    { id: 'bigint', code: 'string?', at: 'date?' },
-    /a guess.*A schema has no type for these columns: tags\./,
-    '{"id":9007199254740993,"code":"12","at":null}',
+    { id: 'bigint', code: 'string?', tags: ['nullable', ['string?']], at: 'timestamp?' },
+    /a guess.*A schema has no type for these columns: any \(/,
+    '{"id":9007199254740993,"code":"12","tags":[],"at":null}',
   ],
   [
     'avro',
-    { id: 'bigint', shop: 'string?', day: 'date' },
-    /Only one file.*A schema has no type for these columns: tags\./,
-    '{"id":9007199254740992,"shop":null,"day":"2026-03-01T00:00:00.000Z"}',
+    { id: 'bigint', shop: 'string?', day: 'day', tags: ['int32'] },
+    /^Only one file/,
+    '{"id":9007199254740992,"shop":null,"day":"2026-03-01","tags":[0,-1]}',
   ],
   [
     '*.parquet',
-    { id: 'int', fare: 'number', note: 'string?' },
-    /can round these columns: fare\..*these columns: stops\./,
-    '{"id":7,"fare":1.25,"note":null}',
+    { id: 'int', fare: 'decimal(4,2)', note: 'string?', stops: ['int32'], seats: 'int32' },
+    /^A copy has the same values, but other types, in: seats \([^)]*\)\.$/,
+    '{"id":7,"fare":1.25,"note":null,"stops":[1],"seats":2}',
   ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],
   ['server.log', undefined, /shown as lines/, '"started"'],
@@ -78,7 +78,7 @@ test.concurrent.for([
     check((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
     check((shown['notes'] as string[]).join(' ')).toMatch(notes);
     const name = path.replace(/\W/g, '');
-    const program = `import { read, ${String(shown['format'])} } from 'lisping';\nexport default ${String(shown['call'])};`;
+    const program = `import { nullable, read, ${String(shown['format'])} } from 'lisping';\nexport default ${String(shown['call'])};`;
     writeFileSync(sandbox.file(`${name}.ts`), program);
     const ran = await sandbox.lisping(
       'run',
