@@ -6,7 +6,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { desc, fromRows, outputs, read } from '../src/index.ts';
 import type { Aggregators, Dataset, Key, RowContext, SortKey } from '../src/index.ts';
-import { encode, Model, NotConvergedError, TooManyRowsError } from './support/model.ts';
+import {
+  encode,
+  Model,
+  NotConvergedError,
+  RoundedSumError,
+  TooManyRowsError,
+} from './support/model.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 type Scalar = Exclude<Key, readonly unknown[]>;
@@ -230,6 +236,8 @@ type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
 
 function jsonField(value: Scalar): string {
   if (Object.is(value, -0)) return '-0';
+  // Plain digits would spell an integer that the number only approximates.
+  if (typeof value === 'number' && Math.abs(value) >= 2 ** 53) return value.toExponential();
   return typeof value === 'bigint' ? String(value) : JSON.stringify(value);
 }
 
@@ -308,8 +316,10 @@ async function check(given: Case): Promise<void> {
     expected = runModel(given);
   } catch (error) {
     fc.pre(!(error instanceof TooManyRowsError));
-    if (!(error instanceof NotConvergedError)) throw error;
-    await expect(runDataset(given)).rejects.toMatchObject({ code: 'LISPING_E_ITERATIONS' });
+    if (!(error instanceof NotConvergedError || error instanceof RoundedSumError)) throw error;
+    // A program may have both faults, and its passes need not run in the model's order.
+    const code = expect.toBeOneOf(['LISPING_E_ITERATIONS', 'LISPING_E_SUM_RANGE']);
+    await expect(runDataset(given)).rejects.toMatchObject({ code });
     return;
   }
   const [bytes, otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {

@@ -100,6 +100,14 @@ function exactSum(values: unknown[]): number {
   return Number(`${total * 5n ** 1074n}e-1074`);
 }
 
+function checkedSum(values: unknown[]): number {
+  const total = exactSum(values);
+  if (!values.every(Number.isSafeInteger)) return total;
+  const exact = values.reduce((sum: bigint, value) => sum + BigInt(Number(value)), 0n);
+  if (exact !== BigInt(total)) throw new RoundedSumError();
+  return total;
+}
+
 const ofValues =
   (f: Aggregate) =>
   (selector: Selector): Aggregate =>
@@ -109,7 +117,7 @@ const ofValues =
 const AGGREGATORS = {
   count: (where?: (row: unknown) => boolean) => (rows: unknown[]) =>
     rows.filter((row) => where?.(row) ?? true).length,
-  sum: ofValues(exactSum),
+  sum: ofValues(checkedSum),
   mean: ofValues((values) => (values.length === 0 ? null : exactSum(values) / values.length)),
   min: ofValues(extreme(0)),
   max: ofValues(extreme(-1)),
@@ -133,6 +141,7 @@ function matches(row: unknown, others: unknown[], key: Selector, otherKey: Selec
 
 export class TooManyRowsError extends Error {}
 export class NotConvergedError extends Error {}
+export class RoundedSumError extends Error {}
 
 /** A dataset. It computes its rows when they are needed, and again only if a loop has changed them. */
 export class Model {
