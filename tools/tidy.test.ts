@@ -48,6 +48,7 @@ function forbiddenSyntax(text: string): string[] {
     if (
       ts.isBinaryExpression(node) &&
       node.operatorToken.kind === ts.SyntaxKind.AsteriskAsteriskToken &&
+      !ts.isBigIntLiteral(node.left) &&
       !(isWhole(node.left) && (node.left.getText() === '2' || isWhole(node.right)))
     )
       found.push('**');
@@ -85,6 +86,7 @@ describe('the core is synchronous and exact', () => {
 
   test('the check accepts exact code', () => {
     expect(forbiddenSyntax('export const big = 10 ** 6 + 2 ** bits; function* g() {}')).toEqual([]);
+    expect(forbiddenSyntax('export const exact = 5n ** exponent;')).toEqual([]);
   });
 });
 
