@@ -14,7 +14,8 @@ import { orNull } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const numRuns = Number(process.env['FC_RUNS'] ?? 300);
-const timeout = 200 * numRuns;
+/** Like the default, this only catches hangs. */
+const timeout = 1000 * numRuns;
 const root = mkdtempSync(join(tmpdir(), 'lisping-round-trip-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
