@@ -25,7 +25,7 @@ export function describeValue(value: unknown): string {
       return describeFunction(value);
     case 'object':
       return hasDecimalBrand(value)
-        ? `the Decimal ${excerpt(value.toString())}`
+        ? `the Decimal ${excerpt(String(value))}`
         : describeObject(value);
     case 'number':
       return Object.is(value, -0) ? '-0' : String(value);
