@@ -96,10 +96,10 @@ export async function simulatePasses(
   const copies = new LocalCopies(fileSystems, directory);
   const contents = new Map<string, Omit<InputBytes, 'path'>>();
   /** The driver plans with the size that a compressed file has on disk. */
-  const store = ({ path, bytes, compressedSize }: InputBytes): FileRef => {
+  const store = ({ path, basePath, bytes, compressedSize }: InputBytes): FileRef => {
     const file = fileSystems.memory.add(path, bytes);
     contents.set(file.location, { bytes, ...(compressedSize !== undefined && { compressedSize }) });
-    return { ...file, size: compressedSize ?? file.size };
+    return { ...file, ...(basePath && { basePath }), size: compressedSize ?? file.size };
   };
   const files = new Map<string, FileRef[]>();
   const ofPasses: Record<string, FileRef> = {};

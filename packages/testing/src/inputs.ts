@@ -83,9 +83,10 @@ export async function loadInputs(
     for (const file of files) {
       const isEmbedded = fileSystems.memory.holds(file);
       const bytes = await readAll(fileSystems, file);
-      const { path, blockSize } = file;
+      const { path, basePath, blockSize } = file;
       inputs.push({
         ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)),
+        basePath,
         name,
         isEmbedded,
         blockSize,
@@ -142,12 +143,15 @@ function decompressed(path: string, bytes: Uint8Array): InputBytes {
 
 function recordedInput({
   path,
+  basePath,
   hash,
   content,
   name = '',
 }: ReplayRecord['inputs'][number]): SimInput {
-  if (content !== undefined)
-    return { path, name, isEmbedded: true, bytes: new Uint8Array(Buffer.from(content, 'base64')) };
+  if (content !== undefined) {
+    const bytes = new Uint8Array(Buffer.from(content, 'base64'));
+    return { path, basePath, name, isEmbedded: true, bytes };
+  }
   if (!isRegularFile(path)) {
     const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
     throw new LispingError('LISPING_E_INPUT_MISSING', message, {
@@ -156,7 +160,7 @@ function recordedInput({
   }
   const input = readWhole(path);
   if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
-  return { ...input, name, isEmbedded: false };
+  return { ...input, basePath, name, isEmbedded: false };
 }
 
 /** A replay reads a side file at its recorded path, unless the user names another. */

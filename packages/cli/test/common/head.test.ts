@@ -66,7 +66,7 @@ test.concurrent.for([
   [
     '*.parquet',
     { id: 'int', fare: 'decimal(4,2)', note: 'string?', stops: ['int32'], seats: 'int32' },
-    /^A copy has the same values, but other types, in: seats \([^)]*\)\.$/,
+    /^A copy has the same values, but other types, in: seats \([^)]*\)\. It fails at a value that does not fit\.$/,
     '{"id":7,"fare":1.25,"note":null,"stops":[1],"seats":2}',
   ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],

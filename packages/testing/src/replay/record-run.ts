@@ -60,12 +60,14 @@ export function recordOf(
 
 export function inputRecord({
   path,
+  basePath,
   bytes,
   name,
   isEmbedded,
 }: SimInput): ReplayRecord['inputs'][number] {
   const content = isEmbedded && { content: Buffer.from(bytes).toString('base64') };
-  return { path, hash: contentHash(bytes), ...content, ...(name !== '' && { name }) };
+  const place = { ...(name !== '' && { name }), ...(basePath && { basePath }) };
+  return { path, hash: contentHash(bytes), ...content, ...place };
 }
 
 function recordedKnobs(results: readonly SimulationResult[]): { readonly knobs?: Knobs } {
