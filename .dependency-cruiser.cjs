@@ -51,6 +51,25 @@ const simRules = Object.entries(simLayers).map(([folder, allowed]) => ({
   },
 }));
 
+/** The stages of packages/dataset/src, each with what else it may import there. */
+const datasetStages = {
+  api: ['logical/', 'compile\\.ts'],
+  logical: [],
+  rules: ['logical/'],
+  planner: ['logical/'],
+  operators: ['logical/', 'planner/pass\\.ts', 'api/types\\.ts'],
+};
+const datasetRules = Object.entries(datasetStages).map(([folder, allowed]) => ({
+  name: `dataset-${folder}-stage`,
+  comment: `Within dataset, ${folder}/ may import only: ${allowed.join(', ') || 'itself'}.`,
+  severity: 'error',
+  from: { path: `^packages/dataset/src/${folder}/`, pathNot: test },
+  to: {
+    path: '^packages/dataset/src/',
+    pathNot: `^packages/dataset/src/(${[`${folder}/`, ...allowed].join('|')})`,
+  },
+}));
+
 module.exports = {
   forbidden: [
     {
@@ -77,6 +96,7 @@ module.exports = {
       npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer'),
     ),
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
+    ...datasetRules,
     only(
       'bundle',
       'The bundler and the loader are independent of the engines.',

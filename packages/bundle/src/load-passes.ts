@@ -55,8 +55,8 @@ export function withOwnInputs<T>(load: () => T): T {
 
 /** Makes a setup function throw if it leaves a callback behind, which would run after the task. */
 function withSynchronousSetup(job: AnyJob): AnyJob {
-  const { mapSetup, reduceSetup, operators } = job;
-  if (operators !== undefined || (mapSetup ?? reduceSetup) === null) return job;
+  const { mapSetup, reduceSetup, facts } = job;
+  if (facts.isPure || (mapSetup ?? reduceSetup) === null) return job;
   const checked = <C>(name: string, setup: ((context: C) => unknown) | null) =>
     setup &&
     ((context: C): undefined => {

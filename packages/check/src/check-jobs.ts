@@ -118,7 +118,7 @@ async function checkSample(
   let stop: LispingError | undefined;
 
   const runPass: Engine['runPass'] = async (plan) => {
-    const { index: pass, reduces, dataset, loops = [] } = plan;
+    const { index: pass, reduces, facts, loops = [] } = plan;
     const job = jobs[pass]!;
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const options = { pass, job, seed, reduces, parameters, files, locate, progress, onLate, env };
@@ -137,7 +137,7 @@ async function checkSample(
       !upstream.some((each) => partial.has(each)),
     );
     const { records } = sample.selected;
-    if (records.length === 0 && !dataset && pass === 0) throw noRecordsError(job);
+    if (records.length === 0 && !facts.hasRows && pass === 0) throw noRecordsError(job);
     for (const [at, { origin }] of plan.inputs.entries()) {
       const own = records.filter(({ input = 0 }) => input === at);
       const largest = selections.get(origin?.input) ?? [];
@@ -156,8 +156,7 @@ async function checkSample(
     const isFirst = !passes.get(pass)?.recordsIn;
     if (isFirst) passes.set(pass, checkedPass(plan, sample));
     // The sample of a total sort has the same functions and rows as the sort.
-    const isDue =
-      records.length > 0 && !dataset?.isSample && (isFirst || settings.sample === 'all');
+    const isDue = records.length > 0 && !facts.isSample && (isFirst || settings.sample === 'all');
     const tested = isDue || error !== null ? await testPass(sample) : [];
     const failed = tested.find(({ status }) => status === 'failed');
     failure ??= failed && propertyError(failed).with({ pass: plan.pass });
@@ -166,7 +165,10 @@ async function checkSample(
     if (error === null && isFirst) skew.push(measureSkew(sample.scanned));
     if (error !== null) stop = inconclusiveError(tested[0]!).with({ pass: plan.pass });
     const isEmpty =
-      error === null && !dataset && records.length > 0 && parts.every(({ length }) => length === 0);
+      error === null &&
+      !facts.hasRows &&
+      records.length > 0 &&
+      parts.every(({ length }) => length === 0);
     hasEmptyPass ||= isEmpty;
     return {
       parts:
@@ -198,11 +200,11 @@ async function checkSample(
   if (selected.length === 0) throw noRecordsError({ ...jobs[0]!, name: summary.job });
   const error = failure ?? stop;
   const untested = [...passes.values()]
-    .filter(({ index, recordsIn }) => recordsIn === 0 && !program.passes[index]!.dataset?.isSample)
+    .filter(({ index, recordsIn }) => recordsIn === 0 && !program.passes[index]!.facts.isSample)
     .map((pass) => untestedWarning(pass, size.isWhole));
   return {
     job: summary.job,
-    ...(jobs[0]!.operators && { isDataset: true }),
+    ...(jobs.some(({ facts }) => facts.hasRows) && { hasRows: true }),
     seed,
     verdict: failure ? 'failed' : stop ? 'inconclusive' : 'passed',
     sample: { records: selected.length, bytes: bytesOf(selected), inputBytes, ...size },
@@ -215,10 +217,10 @@ async function checkSample(
 }
 
 function checkedPass(
-  { index, name, reduces, dataset }: PassPlan,
+  { index, name, reduces, operators }: PassPlan,
   { scanned, outcome }: Sample,
 ): CheckedPass {
-  const operator = dataset?.shuffle ?? dataset?.inputs[0]?.at(-1);
+  const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);
   const where = operator && scanned.locate(errorAt(operator.site));
   const recordsOut = outcome.counters[`lisping.${reduces === 0 ? 'map' : 'reduce'}_output_records`];
   const counts = { recordsIn: scanned.records.length, recordsOut: recordsOut ?? 0 };
@@ -275,7 +277,7 @@ function untestedOn({ job, records, run }: Subject): Partial<Record<PropertyName
     return Object.fromEntries(
       NEED_PAIRS.map((name) => [
         name,
-        `Not tested: ${job.operators ? 'no row reached it' : 'map() emitted nothing'}`,
+        `Not tested: ${job.facts.hasRows ? 'no row reached it' : 'map() emitted nothing'}`,
       ]),
     );
   }

@@ -136,8 +136,9 @@ export function createSubject(options: SubjectOptions): Subject {
   return subject;
 }
 
-/** Setup and cleanup functions exist to keep state for the duration of a task. */
+/** Setup and cleanup functions exist to keep state for the duration of a task, unless the job must be pure. */
 export function keepsTaskState(job: AnyJob): boolean {
+  if (job.facts.isPure) return false;
   return (job.mapSetup ?? job.mapCleanup ?? job.reduceSetup ?? job.reduceCleanup) !== null;
 }
 
@@ -183,8 +184,8 @@ export function watchingReduce<P extends Plan>(
 }
 
 /** Returns a key as the user wrote it. A dataset encodes its keys. */
-export function keyText({ operators }: AnyJob, key: unknown): string {
-  return operators ? operators.showKey(String(key)) : recordText(key);
+export function keyText({ showKey }: AnyJob, key: unknown): string {
+  return showKey ? showKey(String(key)) : recordText(key);
 }
 
 /** Maps the records in the given order, up to any error, and stores the pairs of each. */

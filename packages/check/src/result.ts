@@ -99,8 +99,8 @@ export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
 export interface CheckResult {
   /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
   readonly job: string;
-  /** Present if the program is a dataset. */
-  readonly isDataset?: true;
+  /** Present if the passes take and give rows, as those of a dataset do, and not pairs. */
+  readonly hasRows?: true;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
   /**

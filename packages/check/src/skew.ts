@@ -10,8 +10,9 @@ const TYPICAL_REDUCES = 8;
 /** Returns null if the pass shuffles nothing, or fails. */
 export function measureSkew(subject: Subject): Skew | null {
   const { job, records, pass } = subject;
-  // The other shuffles of a dataset combine or sort, so a heavy key does no harm.
-  if (subject.reduces === 0 || (job.operators && !job.sortValues)) return null;
+  // A shuffle of rows that does not sort its values combines them, or has whole rows as keys,
+  // so a heavy key does no harm.
+  if (subject.reduces === 0 || (job.facts.hasRows && !job.sortValues)) return null;
   const isFree = subject.reduces === 1 && job.reduces === null && job.partition === null;
   const reduces = isFree ? TYPICAL_REDUCES : subject.reduces;
   const emitted = groupsOf(subject, reduces, false);
@@ -54,7 +55,7 @@ function groupsOf(subject: Subject, reduces: number, combines: boolean): Group[]
       reduce: (key, values, _emit, { task }) => {
         let pairs = 0;
         for (const _ of values) pairs++;
-        const shown = job.operators?.showKey(String(key)) ?? recordText(key);
+        const shown = job.showKey?.(String(key)) ?? recordText(key);
         groups.set(encodedText(job.key, key), { key: shown, task, pairs });
       },
     }),

@@ -1,5 +1,5 @@
 // The exports of @lisping/dataset.
-export { fromRows, outputs, read } from './api/dataset.ts';
+export { desc, fromRows, outputs, read } from './api/dataset.ts';
 export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
 export type { Descending, Key, SortKey } from './api/key-types.ts';
 export type {
@@ -11,4 +11,3 @@ export type {
   RowContext,
   Sorted,
 } from './api/types.ts';
-export { desc } from './operators/keys.ts';

@@ -4,7 +4,9 @@ import { packedCodec, stringCodec } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromRows } from '../src/index.ts';
-import { groupingOf } from '../src/operators/grouping.ts';
+import { currentCall } from '../src/logical/call.ts';
+import type { GroupKey } from '../src/logical/expressions.ts';
+import { createGrouping } from '../src/operators/grouping.ts';
 import { Operator } from '../src/operators/operator.ts';
 import { addToSum, emptySum, mergeSums, SUM_PACKING, sumOf } from '../src/operators/sum.ts';
 import type { Sum } from '../src/operators/sum.ts';
@@ -69,13 +71,13 @@ test('a cached key equals one that is encoded afresh', () => {
     fc.array(fc.oneof(scalar, fc.array(scalar, { maxLength: 1 })), { maxLength: 2 }),
   );
   const key = fc.oneof(part, fc.dictionary(fc.constantFrom('a', '1', 'b'), part, { maxKeys: 2 }));
-  const operator = new Operator('groupBy');
+  const operator = new Operator(currentCall('groupBy'), { isAudited: false });
   const rows = fc.array(fc.record({ a: key, b: part }), { minLength: 10 });
-  const selectors = fc.constantFrom<unknown[]>(['a', 'b'], [({ a }: { a: unknown }) => a]);
+  const selectors = fc.constantFrom<GroupKey['by']>(['a', 'b'], ({ a }: { a: unknown }) => a);
   const property = fc.property(selectors, rows, (by, all) => {
-    const cached = groupingOf(operator, by);
+    const cached = createGrouping(operator, by);
     for (const row of [...all, ...all]) {
-      const expected = outcomeOf(() => groupingOf(operator, by).keyOf(row));
+      const expected = outcomeOf(() => createGrouping(operator, by).keyOf(row));
       expect(outcomeOf(() => cached.keyOf(row))).toEqual(expected);
     }
   });

@@ -207,7 +207,7 @@ export function validateInputs(
 ): void {
   const names = inputNamesOf(passes);
   if (names.length === 0 && inputs.length > 0) {
-    if (passes[0]?.dataset)
+    if (passes[0]?.operators)
       throw usageError('Cannot use --input: the program has no read()', 'Remove `--input`.');
     const message = `Cannot use --input: job "${passes[0]?.name}" has a source`;
     throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
@@ -239,8 +239,8 @@ async function bindInputs(
     const hint = `Pass \`${flags}\`${names.length > 1 ? `, or ${directory}` : ''}. Write a path that starts with NAME= as ./PATH.`;
     const error = usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
     const [read] = passes.flatMap(
-      ({ inputs, dataset }) =>
-        dataset?.inputs.find(
+      ({ inputs, operators }) =>
+        operators?.inputs.find(
           (_, at) => input !== undefined && inputs[at]!.origin?.input === input,
         ) ?? [],
     );
@@ -249,7 +249,7 @@ async function bindInputs(
   const entriesOf = (directory: string, name: string): Promise<string[]> =>
     expand(`${directory}/{${escapeName(name)},${escapeName(name)}.*}`);
   // A program that uses one table of a module accepts the same flags as one that uses them all.
-  const unused = passes[0]?.dataset?.declared.filter((name) => !names.includes(name)) ?? [];
+  const unused = passes[0]?.program?.declaredInputs.filter((name) => !names.includes(name)) ?? [];
   const holdsUnused = async (path: InputSource): Promise<boolean> =>
     typeof path === 'string' &&
     (await Promise.all(unused.map((name) => entriesOf(path, name)))).flat().length > 0;

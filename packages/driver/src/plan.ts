@@ -40,24 +40,25 @@ const TASK_BYTES_MIN = 4 * 1024 * 1024;
 
 /**
  * Returns the number of reduce tasks of each pass, given the value of `--reduces`. The
- * flag applies only to those that do not set `reduces`. `sized` is the default for a dataset.
+ * flag applies only to those that do not set `reduces`. `sized` is the default for a pass that is
+ * independent of splits.
  *
- * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks, or a dataset for none.
+ * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks, or a sized pass for none.
  */
 export function reducesOf(
   passes: readonly PassOutline[],
   wanted: number | undefined,
   sized = 1,
 ): number[] {
-  return passes.map(({ name, reduces, hasReduce, dataset }) => {
-    if ((passes.length > 1 || dataset || hasReduce) && reduces !== null) return reduces;
-    if (dataset && wanted === 0)
+  return passes.map(({ name, reduces, hasReduce, facts: { independentOfSplits } }) => {
+    if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
+    if (independentOfSplits && wanted === 0)
       throw new LispingError(
         'LISPING_E_USAGE',
         `Cannot use --reduces 0: "${name}" needs a reduce task`,
         { hint: 'Remove `--reduces`.' },
       );
-    if (hasReduce) return wanted ?? (dataset ? sized : 1);
+    if (hasReduce) return wanted ?? (independentOfSplits ? sized : 1);
     if (wanted === undefined || wanted === 0) return 0;
     const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
     const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
@@ -96,7 +97,8 @@ export async function planPass(
 ): Promise<PassPlan> {
   const { outline, step, pass } = cursor;
   const { inputs, parameters, environment } = request;
-  const { index, dataset, directory } = outline;
+  const { index, directory } = outline;
+  const { independentOfSplits } = outline.facts;
   const filesOf = ({ origin }: InputOutline): readonly FileRef[] => {
     if (origin === null) return [SOURCE];
     return origin.input === undefined
@@ -107,16 +109,18 @@ export async function planPass(
     filesOf(each).map((file) => ({ ...file, input })),
   );
 
-  // Unless its map tasks write the output, a dataset's splits can be sized for the engine.
+  // Splits that change no record can be sized for the engine, unless each becomes a file of the output.
   const bytes = bytesOf(files);
-  const isElastic = dataset !== undefined && (outline.hasReduce || directory === null);
+  const mapsWriteOutput = !outline.hasReduce && directory !== null;
+  const isElastic = independentOfSplits && !mapsWriteOutput;
+  const hasFixedSplits = independentOfSplits && mapsWriteOutput;
   const tasks = isElastic
     ? Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)))
     : 1;
   const waves = Math.ceil(bytes / tasks / BLOCK_BYTES_DEFAULT);
   const sizedSplitBytes = tasks > 1 ? Math.ceil(bytes / tasks / waves) : null;
-  // The files of a dataset's output must not depend on the block size of its input.
-  const fixedSplitBytes = dataset !== undefined && !isElastic ? BLOCK_BYTES_DEFAULT : null;
+  // The files of such an output must not depend on the block size of its input.
+  const fixedSplitBytes = hasFixedSplits ? BLOCK_BYTES_DEFAULT : null;
   const splitBytes = request.splitBytes ?? fixedSplitBytes ?? sizedSplitBytes;
   const scans = isElastic && parallelism > 1 && splitBytes !== null;
   const howOf = ({ input, location }: (typeof files)[number]): InputOutline['splitting'] => {
@@ -140,8 +144,7 @@ export async function planPass(
   }
   const splits = planSplits(files, splitBytes, (file) => splitting[file]!);
   // The rows of the output are then in the order of the input, whatever the size of a split.
-  if (dataset !== undefined && !isElastic)
-    splits.sort((a, b) => a.file - b.file || a.start - b.start);
+  if (hasFixedSplits) splits.sort((a, b) => a.file - b.file || a.start - b.start);
 
   const sideFiles = { ...inputs.sideFiles };
   for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {

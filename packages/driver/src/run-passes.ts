@@ -91,8 +91,8 @@ export async function runPasses(
   const outputs: PassOutput[] = [];
   for (const cursor = new PassCursor(program.passes); !cursor.isAtEnd;) {
     const { outline, pass, step } = cursor;
-    const { name, directory, writesArchives, dataset } = outline;
-    if (dataset?.isSample && outputParts(request) === 1) {
+    const { name, directory, writesArchives, facts } = outline;
+    if (facts.isSample && outputParts(request) === 1) {
       cursor.skip();
       continue;
     }
@@ -133,15 +133,12 @@ export async function runPasses(
 
 /** Returns the name under which a run is reported. */
 export function nameOf(passes: readonly PassOutline[]): string {
-  return passes[0]?.dataset ? 'dataset' : passes.map(({ name }) => name).join(' + ');
+  return passes[0]?.program?.name ?? passes.map(({ name }) => name).join(' + ');
 }
 
 function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] {
-  const warnings = [...request.warnings, ...(request.inputs.warnings ?? [])];
-  const [message, ...more] = passes[0]?.dataset?.ignoredSorts ?? [];
-  if (message !== undefined)
-    warnings.push({ ...createWarning('LISPING_W_SORT_IGNORED', message), count: 1 + more.length });
-  return warnings;
+  const ofProgram = passes[0]?.program?.warnings ?? [];
+  return [...request.warnings, ...(request.inputs.warnings ?? []), ...ofProgram];
 }
 
 function summarize(
@@ -162,7 +159,7 @@ function summarize(
   };
   const isFlagUnused =
     request.reduces !== undefined &&
-    program.passes.every(({ reduces, dataset }) => reduces !== null && dataset === undefined);
+    program.passes.every(({ reduces, facts }) => reduces !== null && !facts.independentOfSplits);
   const passes = finished.map(({ plan, result, headers, wallMilliseconds }) => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
     // In a pipeline, the flag is meant for the other jobs, if there are any.
@@ -187,13 +184,13 @@ function summarize(
         'param',
         request.parameters,
         totals,
-        program.passes[0]?.dataset?.parameters,
+        program.passes[0]?.program?.parametersRead,
       ),
       ...unusedWarnings('file', request.inputs.sideFiles, totals),
     );
     const empty = finished.filter((each) => recordsOut(each) === 0);
     const isEmpty = finished.every((each) => each.plan.directory === null || empty.includes(each));
-    if (isEmpty && empty[0]!.plan.dataset) {
+    if (isEmpty && empty[0]!.plan.facts.hasRows) {
       const hint = 'Check the --input paths, and the rows into and out of each pass.';
       warnings.push(createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint));
     } else if (isEmpty)
@@ -201,7 +198,7 @@ function summarize(
   }
   const inputRecords = ({ plan, result, received }: FinishedPass): number => {
     const isRepeated =
-      plan.dataset?.isSample || plan.inputs.every(({ origin }) => origin?.pass !== undefined);
+      plan.facts.isSample || plan.inputs.every(({ origin }) => origin?.pass !== undefined);
     return isRepeated ? 0 : (result.counters['lisping.map_input_records'] ?? 0) - received;
   };
   return {

@@ -255,7 +255,7 @@ function sumResults(
     failedJobs: sum(results, (result) => result.failedJobs),
     tasks: { map: sumTasks(results, 'map'), reduce: sumTasks(results, 'reduce') },
     traceHash: hashOfHashes(results.map((result) => result.traceHash)),
-    checks: jobs[0]!.operators
+    checks: jobs.some(({ links }) => links?.program)
       ? mergeChecks(results)
       : results.flatMap((result, pass) =>
           result.checks.map((check) => ({

@@ -1,7 +1,14 @@
 // Reads the input and the side files of a simulation. A replay id is untrusted, so the files that it
 // names must be local, and must have the recorded content.
 import { readFileSync } from 'node:fs';
-import { compressionOf, isUrl, LispingError, withInput, type PassOutline } from '@lisping/core';
+import {
+  compressionOf,
+  isUrl,
+  LispingError,
+  NO_FACTS,
+  withInput,
+  type PassOutline,
+} from '@lisping/core';
 import {
   resolveInputs,
   type ResolvedInputs,
@@ -42,7 +49,14 @@ export function alone(pass: PassOutline): PassOutline {
     origin: origin && { input: inputName(pass.inputs.length > 1 ? index : undefined) },
   }));
   // Its splits are then in the order in which the shrinker plans them.
-  return { ...pass, inputs, sideFiles: {}, directory: '', loops: [], dataset: undefined };
+  const unlinked = {
+    sideFiles: {},
+    directory: '',
+    loops: [],
+    operators: undefined,
+    program: undefined,
+  };
+  return { ...pass, ...unlinked, inputs, facts: NO_FACTS };
 }
 
 /** `index` is undefined for the only input of a pass. */

@@ -59,7 +59,7 @@ export function testProperties(
   onProgress: (progress: SimProgress) => void = () => {},
 ): TestedPass {
   const { job } = simulation;
-  if (job.operators && !hasCustomFold(job)) return { properties: [] };
+  if (job.facts.independentOfSplits && !hasCustomFold(job)) return { properties: [] };
   const shared = propertiesOf(job).filter(([name]) => SHARED.has(name));
   onProgress({ kind: 'properties', done: 0, total: shared.length });
   const sample: Sample = sampleInput(simulation, {

@@ -96,7 +96,8 @@ export type WorkerProgress =
 /** Describes the run before it starts. */
 export interface SimHeader {
   readonly job: string;
-  readonly isDataset?: true;
+  /** As in `PassFacts`. */
+  readonly hasRows?: true;
   readonly seed: string;
   readonly replicas: number;
   readonly failRate: number;

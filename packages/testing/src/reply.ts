@@ -18,7 +18,7 @@ export function titleOf(
 ): SimHeader {
   return {
     job: workload?.model.name ?? nameOf(program.passes),
-    ...(program.passes[0]?.dataset && { isDataset: true }),
+    ...(program.passes.some(({ facts }) => facts.hasRows) && { hasRows: true }),
     seed: request.seed,
     replicas: request.replicas,
     failRate: request.failRate,

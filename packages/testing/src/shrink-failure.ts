@@ -179,8 +179,9 @@ function recordOf(
   record: ReplayRecord,
   options: SimulationOptions,
 ): ReplayRecord {
-  const { links } = options.job;
-  const readsOwnInput = links === undefined || (links.index === 0 && links.dataset === undefined);
+  // The driver chooses the splits of a pass that is independent of them, so a replay must name its pass.
+  const { links, facts } = options.job;
+  const readsOwnInput = (links?.index ?? 0) === 0 && !facts.independentOfSplits;
   return {
     ...record,
     inputs:

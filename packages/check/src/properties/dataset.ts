@@ -1,6 +1,6 @@
 // The properties of a pass of a dataset program. Its operators do not depend on splits or the order of
 // values, so only the user's functions are tested.
-import { decodeRow, errorAt, recordText } from '@lisping/core';
+import { decodeRow, errorAt, recordText, withInput, type AnyJob } from '@lisping/core';
 import { shrinkable } from '../difference.ts';
 import type { Subject } from '../harness.ts';
 import { withConditions } from '../instrument/conditions.ts';
@@ -10,16 +10,20 @@ import { shrink } from '../shrink.ts';
 import { environment } from './environment.ts';
 import { fold } from './fold.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
-import { GROUPING, mergedByReduce } from './key-equality.ts';
+import { mergedByReduce } from './key-equality.ts';
 import { retry } from './retry.ts';
 import { sideEffects } from './side-effects.ts';
 import { state } from './state.ts';
+
+function audited(job: AnyJob, input: number | undefined): AnyJob {
+  return job.audited ? withInput(job.audited(), input) : job;
+}
 
 /** Calls each function twice on each row. */
 const purity = property('purity', (subject) => {
   const conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
   const found = shrink(shrinkable(subject), (records) => {
-    const run = () => subject.job.operators!.audit(() => subject.run({ splits: [records] }));
+    const run = () => subject.run({ splits: [records], adapt: audited });
     const { error } = withConditions(conditions, run).result;
     // A timeout is no evidence, and a side effect has its own property.
     const isOther =
@@ -52,26 +56,27 @@ const FOLD_HINT =
 const customFold = (subject: Subject): Finding => {
   if (!hasCustomFold(subject.job)) return skipped('No aggregate is an a.fold()');
   const finding = inRows(fold, FOLD_HINT)(subject);
-  const where =
-    finding.counterexample && subject.locate(errorAt(subject.job.links!.dataset!.shuffle!.site));
+  const [shuffle] = subject.job.links?.operators?.reduce ?? [];
+  const where = finding.counterexample && shuffle && subject.locate(errorAt(shuffle.site));
   return { ...(where && { where }), ...finding };
 };
 
 const stateless = (subject: Subject): Finding => {
   const finding = inRows(state, STATE_HINT)(subject);
   if (finding.counterexample === undefined) return finding;
-  const { inputs, shuffle, steps } = subject.job.links!.dataset!;
-  const suspects = [...inputs.flat(), ...(shuffle ? [shuffle] : []), ...steps]
-    .filter(({ text }) => !/^(read|fromRows|select|distinct|collect|write|sort key)\b/.test(text))
+  const { inputs = [], reduce = [] } = subject.job.links?.operators ?? {};
+  const suspects = [...inputs.flat(), ...reduce]
+    .filter(({ callsUserCode }) => callsUserCode)
     .map((operator) => {
       const where = subject.locate(errorAt(operator.site));
       return operator.text + (where ? ` (${where.file}:${where.line})` : '');
     });
+  if (suspects.length === 0) return finding;
   return { ...finding, message: `${finding.message}, in ${[...new Set(suspects)].join(' or ')}` };
 };
 
 const keyEquality = property('key-equality', (subject) =>
-  GROUPING.test(subject.job.name) && subject.reduces > 0
+  subject.job.facts.groupsByKey && subject.reduces > 0
     ? (mergedByReduce(subject) ?? passed('No two groups are written with the same key'))
     : skipped('No rows are grouped'),
 );
@@ -86,9 +91,8 @@ export const DATASET_PROPERTIES: readonly (readonly [PropertyName, Property])[] 
   ['side-effects', sideEffects],
 ];
 
-/** The built-in aggregates are known to obey the laws, and all but `first` are bounded. */
-export function hasCustomFold({ combine, name }: Subject['job']): boolean {
-  return name.startsWith('aggregate') && combine.kind === 'fold' && combine.isBounded !== true;
+export function hasCustomFold({ combine }: AnyJob): boolean {
+  return combine.kind === 'fold' && combine.isBuiltIn !== true;
 }
 
 /** Restates the finding of a job's property: it decodes intermediate rows, and replaces the hint. */
@@ -96,7 +100,7 @@ function inRows(test: Property, hint?: string): (subject: Subject) => Finding {
   return (subject) => {
     const { counterexample, ...finding } = test(subject);
     if (counterexample === undefined) return finding;
-    const isEncoded = subject.job.links!.dataset!.format === null;
+    const isEncoded = subject.job.links?.directory === null;
     const outputs = counterexample.outputs.map(({ label, lines }) => ({
       label,
       lines: isEncoded ? lines.map(showEncodedRow) : lines,

@@ -27,8 +27,8 @@ export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>>
 type Properties = readonly (readonly [PropertyName, Property])[];
 
 /** In the order in which they are tested. The job runs without an error on `subject.records`. */
-export function propertiesOf({ operators }: AnyJob): Properties {
-  return operators ? DATASET_PROPERTIES : JOB_PROPERTIES;
+export function propertiesOf({ facts }: AnyJob): Properties {
+  return facts.independentOfSplits ? DATASET_PROPERTIES : JOB_PROPERTIES;
 }
 
 const JOB_PROPERTIES: Properties = [

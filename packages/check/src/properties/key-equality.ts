@@ -116,8 +116,8 @@ export function mergedByReduce(subject: Subject): Finding | null {
     subject.run(watchingReduce(plan, ({ keyBytes }) => some.includes(keyBytes)));
   const finalLines = (some: readonly string[]): number =>
     finalOutcome(subject, outputOf(some)).lines.length;
-  const isMergedLater = job.operators
-    ? later.some(({ name }) => GROUPING.test(name))
+  const isMergedLater = job.facts.hasRows
+    ? later.some(({ facts }) => facts.groupsByKey)
     : later.length > 0 && finalLines(keys) === 1;
   if (isMergedLater) return null;
   const [a, b, both] = [...texts, spelling].map((text) => JSON.stringify(text));
@@ -128,13 +128,10 @@ export function mergedByReduce(subject: Subject): Finding | null {
   return {
     status: 'warning',
     message: `The keys ${a} and ${b} differ only in case or whitespace. They are reduced separately, but both are written as ${both}`,
-    hint: `Keys are grouped by their bytes, so the output has that key twice. Normalize the key ${job.operators ? 'before groupBy() or distinct()' : 'in map(), not in reduce()'}, as with toLowerCase() or trim().`,
+    hint: `Keys are grouped by their bytes, so the output has that key twice. Normalize the key ${job.facts.hasRows ? 'before groupBy() or distinct()' : 'in map(), not in reduce()'}, as with toLowerCase() or trim().`,
     counterexample: { records: describeRecords([...new Set(causes)]), outputs: [] },
   };
 }
-
-/** Matches the name of a dataset's pass that gives its rows group by group. */
-export const GROUPING: RegExp = /^(aggregate|distinct|flatMapGroups)/;
 
 /** Returns the strings in a key or an output, which may be JSON text or a line with tabs. */
 function fieldsOf(item: unknown): string[] {

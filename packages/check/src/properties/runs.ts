@@ -24,7 +24,7 @@ export function runs({
   const base = { name: 'runs', pass: scanned.pass } as const;
   const error = outcome.error ?? rejected;
   if (error === null) {
-    const message = scanned.job.operators
+    const message = scanned.job.facts.hasRows
       ? 'The passes run without an error'
       : `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
     return { ...base, status: 'passed', message };
@@ -55,12 +55,10 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
   const found = subject.records.filter(
     ({ file, offset }) => file === at.input && offset === at.offset,
   );
-  const { operators } = subject.job;
+  const { showKey } = subject.job;
   const bytes = Buffer.from(at.text).toString('latin1');
   const hasKey = ({ key, keyBytes }: Pair): boolean =>
-    operators && subject.reduces > 0
-      ? operators.showKey(String(key)) === at.text
-      : keyBytes === bytes;
+    showKey && subject.reduces > 0 ? showKey(String(key)) === at.text : keyBytes === bytes;
   const suspects =
     found.length > 0 ? found : subject.records.filter((each) => subject.pairsOf(each).some(hasKey));
   // Each candidate would wait for the timeout.

@@ -146,7 +146,7 @@ function sinceFirstRun(subject: Subject): Counterexample | null {
   for (const record of records) {
     const counts = [history.firstPairs.get(record), subject.pairsOf(record).length];
     if (counts[0] === undefined || counts[0] === counts[1]) continue;
-    const what = subject.job.operators ? 'rows' : 'pairs emitted';
+    const what = subject.job.facts.hasRows ? 'rows' : 'pairs emitted';
     const outputs = RUNS.map((label, run) => ({ label, lines: [`${what}: ${counts[run]}`] }));
     return { records: describeRecords([record]), outputs };
   }

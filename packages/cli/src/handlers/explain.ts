@@ -71,27 +71,28 @@ async function findInputs(
 }
 
 function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {
-  const { index, name, inputs, directory, dataset, sideFiles, hasCombine, hasReduce } = pass;
-  const located = ({ site, ...operator }: OperatorRef) => ({
-    ...operator,
+  const { index, name, inputs, directory, operators, facts, sideFiles } = pass;
+  const located = ({ text, side, site }: OperatorRef) => ({
+    text,
+    side,
     where: locator.find(errorAt(site)),
   });
-  const mapping = [{ text: 'map' }, ...(hasCombine ? [{ text: 'combine' }] : [])];
-  const reducing = dataset && dataset.shuffle && [dataset.shuffle, ...dataset.steps].map(located);
+  const mapping = [{ text: 'map' }, ...(pass.hasCombine ? [{ text: 'combine' }] : [])];
+  const reducing = pass.hasReduce ? [{ text: 'reduce' }] : [];
   return {
     index,
     name,
     inputs: inputs.map(({ origin }, at) => ({
       ...origin,
-      operators: dataset?.inputs[at]!.map(located) ?? mapping,
+      operators: operators ? (operators.inputs[at] ?? []).map(located) : mapping,
     })),
     sideInputs: Object.values(sideFiles),
-    reduce: reducing ?? (hasReduce ? [{ text: 'reduce' }] : []),
-    isSample: dataset?.isSample ?? false,
+    reduce: operators?.reduce.map(located) ?? reducing,
+    isSample: facts.isSample,
     output:
       directory === null
         ? null
-        : { directory, format: dataset?.format ?? null, parts: reduces > 0 ? reduces : null },
+        : { directory, format: operators?.format ?? null, parts: reduces > 0 ? reduces : null },
   };
 }
 

@@ -1,6 +1,7 @@
 // The engine's form of a job: validated, with defaults filled in and type parameters erased.
 import type { Codec } from '../codec/codec.ts';
 import type { Packing } from '../codec/packed.ts';
+import type { Warning } from '../errors/warnings.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { Context, MapContext } from './context.ts';
@@ -24,6 +25,8 @@ export type AnyCombine =
       readonly fold: FoldDefinition<unknown, unknown>;
       /** The fold keeps no value, and its accumulators hardly grow. */
       readonly isBounded?: boolean;
+      /** The fold has no code of the user's, so it is known to obey the laws. */
+      readonly isBuiltIn?: boolean;
       /** Present if the accumulators of a bounded fold usually consist of numbers. */
       readonly packing?: Packing | undefined;
     }
@@ -54,31 +57,65 @@ export interface PassLoop {
   readonly site: string;
 }
 
-/** An operator of a dataset, and the stack trace of its definition. */
+/** An operator in the tasks of a pass. */
 export interface OperatorRef {
+  /** For people, such as `join on id`. */
   readonly text: string;
+  /** The stack trace of its definition. */
   readonly site: string;
+  readonly callsUserCode: boolean;
   /** The pass whose output it loads into memory. */
   readonly side?: number | undefined;
 }
 
-/** A pass of a dataset program. Its output does not depend on how its work is divided. */
-interface DatasetPass {
-  /** The operators in the map tasks of each input. */
+/** The operators that a pass was compiled from. */
+export interface PassOperators {
+  /** Those in the map tasks of each input. An input that only seeds the reduce has no entry. */
   readonly inputs: readonly (readonly OperatorRef[])[];
-  readonly shuffle: OperatorRef | null;
-  /** The operators in the reduce tasks. */
-  readonly steps: readonly OperatorRef[];
+  /** Those in the reduce tasks, starting with the shuffle. Empty if the pass is map-only. */
+  readonly reduce: readonly OperatorRef[];
   /** The name of the output format, or null if the pass is intermediate. */
   readonly format: string | null;
-  /** A message for each sortBy() of the program that has no effect. */
-  readonly ignoredSorts: readonly string[];
-  /** The pass is needed only if the output has several parts. */
+}
+
+/** What is known about a pass from the way in which it was built. */
+export interface PassFacts {
+  /**
+   * Its records do not depend on the splits, the number of reduce tasks or the order of values. So the
+   * driver may choose these, and no check needs to vary them.
+   */
+  readonly independentOfSplits: boolean;
+  /** The user's functions must keep no state, and can start no work that outlasts them. */
+  readonly isPure: boolean;
+  /** It takes and writes rows. Its keys and values are an encoding of them, which the user never sees. */
+  readonly hasRows: boolean;
+  /** Directories called `column=value` are part of its inputs, in any format. */
+  readonly readsPartitions: boolean;
+  /** Its reduce brings together the records that have the same key of the user's. */
+  readonly groupsByKey: boolean;
+  /** It repeats the map of a later pass to sample its keys, and is needed only if the output has several parts. */
   readonly isSample: boolean;
-  /** The parameters that the program has read to describe its passes. */
-  readonly parameters: readonly string[];
-  /** The names of all inputs that the job file has declared, including unused ones. */
-  readonly declared: readonly string[];
+}
+
+/** Nothing is known about a pass that the user has written by hand. */
+export const NO_FACTS: PassFacts = {
+  independentOfSplits: false,
+  isPure: false,
+  hasRows: false,
+  readsPartitions: false,
+  groupsByKey: false,
+  isSample: false,
+};
+
+/** What a compiler has found out about a whole program. */
+export interface ProgramFacts {
+  /** The name under which it is reported. */
+  readonly name: string;
+  readonly warnings: readonly Warning[];
+  /** The parameters that it has read to describe its passes. */
+  readonly parametersRead: readonly string[];
+  /** The names of all inputs that its job file has declared, including unused ones. */
+  readonly declaredInputs: readonly string[];
 }
 
 export interface PartitionColumn {
@@ -100,7 +137,9 @@ export interface PassLinks {
   readonly partitionBy?: readonly PartitionColumn[] | undefined;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;
-  readonly dataset?: DatasetPass | undefined;
+  /** These two are absent if the user has written the passes by hand. */
+  readonly operators?: PassOperators | undefined;
+  readonly program?: ProgramFacts | undefined;
 }
 
 /** The parts of a job that read and map one input. */
@@ -145,13 +184,11 @@ export interface AnyJob {
   readonly links?: PassLinks;
   /** Present if the pass has several inputs. A map task selects one with `withInput`. */
   readonly mappers?: readonly Mapper[] | undefined;
-  /** Present in a pass of a dataset program. */
-  readonly operators?: {
-    /** Converts a key to the form in which the user knows it. */
-    readonly showKey: (key: string) => string;
-    /** During `action`, a function that is impure or modifies its row is an error. */
-    readonly audit: <T>(action: () => T) => T;
-  };
+  readonly facts: PassFacts;
+  /** Present if the keys are an encoding: converts one to the form in which the user knows it. */
+  readonly showKey?: (key: string) => string;
+  /** Present if `facts.isPure`: returns a copy in which a function that is impure, or modifies its row, is an error. */
+  readonly audited?: () => AnyJob;
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
   readonly instantiate?: () => AnyJob;
 }

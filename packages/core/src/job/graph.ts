@@ -97,7 +97,8 @@ export function withInput(job: AnyJob, input = 0): AnyJob {
 }
 
 /** What the driver needs to know about a pass, as plain data. */
-export interface PassOutline extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'name' | 'reduces'> {
+export interface PassOutline
+  extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'name' | 'reduces' | 'facts'> {
   readonly inputs: readonly InputOutline[];
   readonly hasCombine: boolean;
   /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
@@ -140,13 +141,13 @@ const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}
 
 /** `index` is the position of the job among those that run. */
 export function outlineOf(job: AnyJob, index: number): PassOutline {
-  const { name, reduces, output, links: { origins, ...links } = ONLY_PASS } = job;
+  const { name, reduces, facts, output, links: { origins, ...links } = ONLY_PASS } = job;
   const inputs = origins.map((origin, at): InputOutline => {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
     if (source !== null) return { origin: null, splitting: 'none' };
     const whole = input?.scanSplits === undefined ? 'none' : 'scan';
-    const hasPartitions = links.dataset !== undefined || input?.select !== undefined;
+    const hasPartitions = facts.readsPartitions || input?.select !== undefined;
     return {
       origin,
       splitting: input?.splittable === false ? whole : splitting,
@@ -161,6 +162,7 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     index,
     name,
     reduces,
+    facts,
     inputs,
     hasCombine: job.combine.kind !== 'none',
     shuffle: {

@@ -4,7 +4,7 @@ import { ORDERED_CODEC } from '../codec/ordered-key.ts';
 import { ROW_CODEC } from '../codec/row.ts';
 import { text } from '../codec/text.ts';
 import { isFold } from '../fold/fold.ts';
-import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
+import { asJob, NO_FACTS, type AnyCombine, type AnyJob } from './any-job.ts';
 import { archivedIfBinary } from './archive.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
@@ -132,6 +132,7 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     source: valid.source ?? null,
     final: valid.final ?? null,
     sortValues,
+    facts: NO_FACTS,
   });
 }
 

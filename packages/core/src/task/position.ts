@@ -23,6 +23,6 @@ export function recordAt({ input, offset, text }: Position): RecordRef {
 /** Returns an encoded key as an error shows it. The user has not chosen the ordered encoding. */
 export function keyText(job: AnyJob, bytes: Uint8Array, start: number, end: number): string {
   const text = decodeUtf8(bytes, start, end);
-  if (job.operators) return job.operators.showKey(unescapeText(text));
+  if (job.showKey) return job.showKey(unescapeText(text));
   return codecName(job.key) === 'ordered' ? recordText(decodeTyped(text)) : text;
 }

@@ -8,16 +8,17 @@ import {
   type Packing,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
+import type { Aggregation, CustomFold, Selector } from '../logical/expressions.ts';
 import {
   compareUtf8,
+  createSortKey,
   getterOf,
-  orderingOf,
   rowOf,
   sortable,
   type Getter,
-  type Ordering,
+  type SortKeyOf,
 } from './keys.ts';
-import type { Operator, RowFunction } from './operator.ts';
+import type { Operator } from './operator.ts';
 import {
   addToMean,
   addToSum,
@@ -34,54 +35,31 @@ export interface Aggregate<A = unknown> {
   add(total: A, row: unknown): A;
   merge(left: A, right: A): A;
   result(total: A): unknown;
-  /** See `Accumulation`. */
+  /** The accumulator neither grows with the rows nor keeps one. */
   readonly isBounded: boolean;
   /** Present if the accumulator usually consists of numbers. */
   readonly packing?: Packing<A>;
-  /** It has no order of its own, so a user may expect it to follow an earlier `sortBy`. */
-  readonly wantsOrder?: boolean;
+  /** The user has written it, so it may break the laws of a fold. */
+  readonly isCustom?: true;
 }
 
-/** Returns the implementation of `Aggregators`, and a test for its results. */
-export function aggregatorsOf(operator: Operator): {
-  a: object;
-  isAggregate: (value: unknown) => value is Aggregate;
-} {
-  const factories = {
-    count: (where?: unknown) =>
-      count(where === undefined ? null : getterOf(operator, asFunction(operator, where))),
-    sum: (value: unknown) => sum(operator, value, addToSum, sumOf),
-    mean: (value: unknown) => sum(operator, value, addToMean, meanOf),
-    min: (value: unknown) => extreme(getterOf(operator, value), -1),
-    max: (value: unknown) => extreme(getterOf(operator, value), 1),
-    first: (n: unknown, ...order: unknown[]) =>
-      first(asCount(operator, n), orderingOf(operator, order)),
-    fold: (fold: Partial<Record<'start' | 'add' | 'merge', unknown>> | undefined) =>
-      custom(operator, fold),
-  };
-  const made = new Set<unknown>();
-  const entries = Object.entries<(...args: never[]) => unknown>(factories).map(([name, create]) => [
-    name,
-    (...args: never[]) => {
-      const aggregate = create(...args);
-      made.add(aggregate);
-      return aggregate;
-    },
-  ]);
-  return {
-    a: Object.fromEntries(entries) as object,
-    isAggregate: (value): value is Aggregate => made.has(value),
-  };
-}
-
-export function asFunction(operator: Operator, f: unknown): RowFunction {
-  operator.expect(typeof f === 'function', 'a function', f);
-  return f as RowFunction;
-}
-
-export function asCount(operator: Operator, n: unknown): number {
-  operator.expect(Number.isSafeInteger(n) && Number(n) >= 0, 'an integer of at least 0', n);
-  return Number(n);
+export function createAggregate(operator: Operator, aggregation: Aggregation): Aggregate {
+  switch (aggregation.kind) {
+    case 'count':
+      return count(aggregation.where && operator.bind(aggregation.where));
+    case 'sum':
+      return sum(operator, aggregation.value, addToSum, sumOf);
+    case 'mean':
+      return sum(operator, aggregation.value, addToMean, meanOf);
+    case 'min':
+      return extreme(getterOf(operator, aggregation.value), -1);
+    case 'max':
+      return extreme(getterOf(operator, aggregation.value), 1);
+    case 'first':
+      return first(aggregation.n, createSortKey(operator, aggregation.order.columns));
+    case 'fold':
+      return custom(operator, aggregation.fold);
+  }
 }
 
 function count(where: Getter | null): Aggregate<number> {
@@ -97,7 +75,7 @@ function count(where: Getter | null): Aggregate<number> {
 
 function sum(
   operator: Operator,
-  selector: unknown,
+  selector: Selector,
   addValue: typeof addToSum,
   result: (total: Sum) => unknown,
 ): Aggregate<Sum> {
@@ -170,7 +148,7 @@ function beats(value: unknown, best: unknown, sign: 1 | -1): boolean {
 /** Up to 2n sortable rows, and the last of the first n when they were last sorted. */
 type First = [rows: string[], bound: string | null];
 
-export function first(n: number, { keyOf, text }: Ordering): Aggregate<First> {
+export function first(n: number, keyOf: SortKeyOf): Aggregate<First> {
   const trimmed = (rows: string[]): First => {
     const kept = rows.sort(compareUtf8).slice(0, n);
     return [kept, kept[n - 1] ?? null];
@@ -186,19 +164,10 @@ export function first(n: number, { keyOf, text }: Ordering): Aggregate<First> {
     merge: ([left], [right]) => trimmed(left.concat(right)),
     result: ([rows]) => trimmed(rows)[0].map(rowOf),
     isBounded: false,
-    wantsOrder: text === '',
   };
 }
 
-function custom(
-  operator: Operator,
-  fold: Partial<Record<'start' | 'add' | 'merge', unknown>> = {},
-): Aggregate {
-  const [start, add, merge] = (['start', 'add', 'merge'] as const).map((name) => {
-    const f = fold[name];
-    operator.expect(typeof f === 'function', `a fold whose ${name} is a function`, f);
-    return (f as (...args: unknown[]) => unknown).bind(fold);
-  });
+function custom(operator: Operator, { start, add, merge }: CustomFold): Aggregate {
   const checked = (total: unknown): unknown => {
     if (total !== undefined) return total;
     throw new InvalidValueError(
@@ -207,11 +176,11 @@ function custom(
     );
   };
   return {
-    start: () => checked(operator.callOnce(() => start!())),
-    add: (total, row) => checked(operator.callOnce(() => add!(total, row), row)),
-    merge: (left, right) => checked(operator.callOnce(() => merge!(left, right))),
+    start: () => checked(operator.callOnce(() => start())),
+    add: (total, row) => checked(operator.callOnce(() => add(total, row), row)),
+    merge: (left, right) => checked(operator.callOnce(() => merge(left, right))),
     result: (total) => total,
     isBounded: false,
-    wantsOrder: true,
+    isCustom: true,
   };
 }

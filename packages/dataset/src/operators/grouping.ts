@@ -1,8 +1,9 @@
 // The keys of groups: how a row gives one, and how a reduce task gets it back.
 import { decodeOrdered, isPlainObject, numericTypesOf } from '@lisping/core';
 import { createToObject } from '@lisping/formats';
+import type { GroupKey } from '../logical/expressions.ts';
 import { detached, KeyCache, type Entry } from './key-cache.ts';
-import { compareUtf8, describeSelectors, encodeKey, getterOf, type Getter } from './keys.ts';
+import { compareUtf8, encodeKey, getterOf, type Getter } from './keys.ts';
 import type { Operator } from './operator.ts';
 
 /**
@@ -18,7 +19,6 @@ export interface EncodedKey {
 
 /** The key of a `groupBy`. */
 export interface Grouping {
-  readonly text: string;
   /** Present if the key is encoded as an array of these columns. */
   readonly columns?: readonly string[];
   readonly keyOf: (row: unknown) => EncodedKey;
@@ -26,25 +26,19 @@ export interface Grouping {
 }
 
 const EMPTY_KEY: EncodedKey = { key: '', form: '' };
-export const ONE_GROUP: Grouping = { text: '', keyOf: () => EMPTY_KEY, decode: () => ({}) };
+export const ONE_GROUP: Grouping = { keyOf: () => EMPTY_KEY, decode: () => ({}) };
 
 /** Starts the encoding of a key that is an object. Its form is its names as JSON, and then its types. */
 const OBJECT = '{';
 
-export function groupingOf(operator: Operator, selectors: readonly unknown[]): Grouping {
-  const text = `by ${describeSelectors(selectors)}`;
-  const getters = selectors.map((selector) => getterOf(operator, selector));
-  if (selectors.length > 0 && selectors.every((selector) => typeof selector === 'string'))
-    return { text, ...byColumns(operator, selectors, getters) };
-  operator.expect(selectors.length === 1, 'the names of columns, or one function', selectors[1]);
-  return { text, ...byFunction(operator, getters[0]!) };
+export function createGrouping(operator: Operator, by: GroupKey['by']): Grouping {
+  return typeof by === 'function'
+    ? byFunction(operator, operator.bind(by))
+    : byColumns(operator, by);
 }
 
-function byColumns(
-  operator: Operator,
-  columns: readonly string[],
-  getters: readonly Getter[],
-): Omit<Grouping, 'text'> {
+function byColumns(operator: Operator, columns: readonly string[]): Grouping {
+  const getters = columns.map((column) => getterOf(operator, column));
   const cache = new KeyCache<EncodedKey>();
   const toKey = createToObject(columns);
   const values: unknown[] = getters.map(() => null);
@@ -62,7 +56,7 @@ function byColumns(
   };
 }
 
-function byFunction(operator: Operator, get: Getter): Omit<Grouping, 'text'> {
+function byFunction(operator: Operator, get: Getter): Grouping {
   const cache = new KeyCache<EncodedKey>();
   return {
     keyOf(row) {

@@ -6,37 +6,23 @@ import {
   encodeOrdered,
   encodeOrderedValue,
   encodeRow,
+  InvalidValueError,
+  isDecimal,
+  isPlainObject,
+  ORDERED_END,
 } from '@lisping/core';
-import { InvalidValueError, isDecimal, isPlainObject, ORDERED_END } from '@lisping/core';
 import { specialize } from '@lisping/formats';
-import type { Descending, Key } from '../api/key-types.ts';
-import type { Operator, RowFunction } from './operator.ts';
+import { isDescending, type Selector, type SortColumn } from '../logical/expressions.ts';
+import type { Operator } from './operator.ts';
 
 /** Joins the fields of a shuffled value. It is in no encoded key or row. */
 export const SEPARATOR = '\x0e';
 
 export type Getter = (row: unknown) => unknown;
 
-/**
- * Reverses a column or a value in `sortBy` or `first`. Nulls then come last.
- *
- * @example
- * words.sortBy(desc('count'), 'word');
- * words.sortBy((row) => desc(row.word.length));
- */
-export function desc<const K extends Key>(key: K): Descending<K> {
-  return { descending: key };
-}
-
-function isDescending(value: unknown): value is Descending<unknown> {
-  return typeof value === 'object' && value !== null && 'descending' in value;
-}
-
-/** `selector` is the name of a column, or a function of the row. */
-export function getterOf(operator: Operator, selector: unknown): Getter {
-  if (typeof selector === 'function') return operator.bind(selector as RowFunction);
-  operator.expect(typeof selector === 'string', 'the name of a column or a function', selector);
-  const name = selector as string;
+export function getterOf(operator: Operator, selector: Selector): Getter {
+  if (typeof selector === 'function') return operator.bind(selector);
+  const name = selector;
   const fail: Getter = (row) => {
     const isObject = typeof row === 'object' && row !== null && isPlainObject(row);
     const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object with ${Object.keys(row).join(', ') || 'no columns'}` : describeValue(row)}`;
@@ -56,15 +42,6 @@ export function getterOf(operator: Operator, selector: unknown): Getter {
   return createGetter(name, fail);
 }
 
-/** Describes columns and functions for `lisping explain`. */
-export function describeSelectors(selectors: readonly unknown[]): string {
-  const describe = (selector: unknown): string => {
-    if (isDescending(selector)) return `${describe(selector.descending)} desc`;
-    return typeof selector === 'string' ? selector : 'a function';
-  };
-  return selectors.flat().map(describe).join(', ');
-}
-
 export function encodeKey(operator: Operator, key: unknown): string {
   try {
     return encodeOrdered(key);
@@ -81,25 +58,15 @@ export function canonicalScalar(value: unknown): unknown {
   return Number.isFinite(nearest) && BigInt(nearest) === value ? nearest : value;
 }
 
-/** The order of a `sortBy`. */
-export interface Ordering {
-  readonly text: string;
-  /** No key is a prefix of another, so anything may follow one. */
-  readonly keyOf: (row: unknown) => string;
-}
+/** Returns text that sorts in the order of a `sortBy`. No key is a prefix of another, so anything may follow one. */
+export type SortKeyOf = (row: unknown) => string;
 
-export function orderingOf(operator: Operator, order: readonly unknown[]): Ordering {
-  const parts = order.map((part): Getter => {
-    if (!isDescending(part)) return getterOf(operator, part);
-    operator.expect(
-      typeof part.descending === 'string',
-      'a column in desc(), or `(row) => desc(...)`',
-      part.descending,
-    );
-    const get = getterOf(operator, part.descending);
-    return (row) => ({ descending: get(row) });
+export function createSortKey(operator: Operator, columns: readonly SortColumn[]): SortKeyOf {
+  const parts = columns.map((column): Getter => {
+    const get = getterOf(operator, column.selector);
+    return column.isDescending ? (row) => ({ descending: get(row) }) : get;
   });
-  const keyOf = (row: unknown): string => {
+  return (row) => {
     let key = '';
     try {
       for (const get of parts) key += encodeSortKey(get(row));
@@ -108,7 +75,6 @@ export function orderingOf(operator: Operator, order: readonly unknown[]): Order
     }
     return key;
   };
-  return { text: describeSelectors(order), keyOf };
 }
 
 function encodeSortKey(key: unknown): string {

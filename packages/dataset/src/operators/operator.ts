@@ -1,101 +1,55 @@
-// One call of a dataset method in the user's program. It calls the user's functions, and gives their
-// errors the operator's name and place.
+// Calls the user's functions for one method call, and gives their errors its name and place.
 import {
   describeThrown,
   describeValue,
   encodeRow,
   InvalidValueError,
   isLispingError,
-} from '@lisping/core';
-import {
   isRowLike,
-  LispingError,
   recordText,
   shorten,
-  withSite,
   type ErrorCode,
+  type LispingError,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { RowContext } from '../api/types.ts';
+import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
+import type { RowFunction } from '../logical/expressions.ts';
 
-/** A function of the user's, whose arguments are not known here. */
-export type RowFunction = (row: never, context: never) => unknown;
 export type Call = (row: unknown, context?: RowContext) => unknown;
 export type Push = (row: unknown) => void;
 
 const SHOWN_LENGTH = 200;
 
-/** The arguments of each method, for hints. Those of the joins are the default. */
-const EXAMPLES: Readonly<Record<string, string>> = {
-  read: "'sales', lines()",
-  fromRows: '[{ id: 1 }]',
-  outputs: '{ totals, rejected: rejected.write(lines()) }',
-  map: '(row) => row.price * 2',
-  flatMap: "(line) => line.split(' ')",
-  filter: '(row) => row.price > 0',
-  select: "'shop', 'price'",
-  union: 'other',
-  distinct: '',
-  groupBy: "'shop', 'day'",
-  aggregate:
-    "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price'), top: a.first(3, desc('price')) })",
-  flatMapGroups: '(key, rows) => [...rows].slice(0, 3)',
-  crossJoin: 'totals',
-  sortBy: "desc('price'), 'shop'",
-  limit: '10',
-  iterate: '(current) => step(current), { times: 10 }',
-  write: "jsonLines(), { partitionBy: ['day'] }",
-};
-
-let isAudited = false;
+/** Creates the operator for a call. All operators of a job are audited, or none. */
+export type CreateOperator = (call: MethodCall) => Operator;
 
 export class Operator {
+  /** For `lisping check`: each function runs twice, and must not modify its row. */
+  readonly isAudited: boolean;
+  readonly #call: MethodCall;
+
+  constructor(call: MethodCall, { isAudited }: { readonly isAudited: boolean }) {
+    this.#call = call;
+    this.isAudited = isAudited;
+  }
+
   /** The method, such as `filter`. */
-  readonly name: string;
-  /** The stack trace of its call. */
-  readonly site: string;
-
-  constructor(name: string, site: string = new Error().stack ?? '') {
-    this.name = name;
-    this.site = site;
-  }
-
-  /** For `lisping check`: during `action`, each function runs twice, and must not modify its row. */
-  static audit<T>(action: () => T): T {
-    isAudited = true;
-    try {
-      return action();
-    } finally {
-      isAudited = false;
-    }
-  }
-
-  get isAudited(): boolean {
-    return isAudited;
+  get name(): string {
+    return this.#call.method;
   }
 
   error(code: ErrorCode, message: string, hint?: string, cause?: unknown): LispingError {
-    return withSite(new LispingError(code, message, { hint, cause }), this.site);
-  }
-
-  /** Checks an argument of the method. */
-  expect(isValid: boolean, expected: string, given: unknown): void {
-    if (isValid) return;
-    const message = `${this.name}() expects ${expected}, got ${describeValue(given)}`;
-    throw this.error(
-      'LISPING_E_JOB_SHAPE',
-      message,
-      `Write it as in \`${this.name}(${EXAMPLES[this.name] ?? "other, 'id', 'otherId'"})\`.`,
-    );
+    return callError(this.#call, code, message, { hint, cause });
   }
 
   /** Returns `call` for one function, as code into which V8 can inline that function. */
   bind(f: RowFunction): Call {
+    if (this.isAudited) return (row, context) => this.call(f, row, context);
     const createCall = specialize(
       String(f),
       (operator: Operator, own: RowFunction): Call =>
         (row, context) => {
-          if (operator.isAudited) return operator.call(own, row, context);
           let result: unknown;
           try {
             result = own(row as never, context as never);
@@ -117,7 +71,7 @@ export class Operator {
   /** Calls a function of the user's that must be pure. */
   call(f: RowFunction, row: unknown, context?: RowContext): unknown {
     const result = this.callOnce(f, row, context);
-    if (!isAudited) return result;
+    if (!this.isAudited) return result;
     const silent: unknown = context && Object.create(context, { counter: { value() {} } });
     const [first, again] = [result, this.callOnce(f, row, silent as RowContext)];
     if (snapshotOf(first) === snapshotOf(again)) return result;
@@ -127,7 +81,7 @@ export class Operator {
 
   /** Calls a function of the user's that may change something other than the row, if it has one. */
   callOnce(f: RowFunction, row?: unknown, context?: RowContext): unknown {
-    const before = isAudited && { snapshot: snapshotOf(row), text: recordText(row) };
+    const before = this.isAudited && { snapshot: snapshotOf(row), text: recordText(row) };
     let result: unknown;
     try {
       result = f(row as never, context as never);
@@ -146,7 +100,7 @@ export class Operator {
   /** Passes on each row of the iterable that a function returns. */
   each(f: RowFunction, row: unknown, context: RowContext, push: Push): void {
     const listed: RowFunction = (...args) => [...this.#iterable(f(...args))];
-    const rows = this.#iterable(this.call(isAudited ? listed : f, row, context));
+    const rows = this.#iterable(this.call(this.isAudited ? listed : f, row, context));
     try {
       for (const result of rows) this.pass(result, push);
     } catch (cause) {
@@ -164,11 +118,8 @@ export class Operator {
     }
   }
 
-  /** Restates an error about a key or a row. Other errors already name their operator. */
   invalid(what: 'key' | 'row' | 'value', error: unknown): unknown {
-    if (!(error instanceof InvalidValueError)) return error;
-    const code = ({ key: 'LISPING_E_KEY', row: 'LISPING_E_ROW', value: error.code } as const)[what];
-    return this.error(code, `Invalid ${what} in ${this.name}(): ${error.problem}`, error.hint);
+    return restateInvalid(this.#call, what, error);
   }
 
   threw(cause: unknown, row: unknown): unknown {

@@ -52,7 +52,7 @@ export function resultsPath(directory: string, task: number): string {
 /** Rows that only go to the caller of `run()` need not fit a file format, as JSON would refuse NaN and bytes. */
 export function withUnprintedRows(job: AnyJob): AnyJob {
   const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
-  if (job.operators === undefined || !isPlainOutput) return job;
+  if (!job.facts.hasRows || !isPlainOutput) return job;
   const format = (row: unknown): string => `${encodeRow(row)}\n`;
   return { ...job, output: { openOutput: () => ({ header: '', format }) } };
 }

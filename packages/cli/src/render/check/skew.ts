@@ -15,14 +15,13 @@ const HOT_KEY_SHARE = 0.1;
 export function skewLines(
   skew: CheckResult['skew'][number],
   isWhole: boolean,
-  isDataset: boolean,
+  hasRows: boolean,
   output: Output,
 ): string[] {
   const { pairs, keys, combined, partitions } = skew;
-  const unit = isDataset ? 'row' : 'pair';
+  const unit = hasRows ? 'row' : 'pair';
   // A dataset has many passes, so only those with a hot key are shown.
-  if (isDataset && skew.heaviest[0]!.pairs < Math.max(HOT_KEY_ROWS, pairs * HOT_KEY_SHARE))
-    return [];
+  if (hasRows && skew.heaviest[0]!.pairs < Math.max(HOT_KEY_ROWS, pairs * HOT_KEY_SHARE)) return [];
   const source = isWhole
     ? 'in the whole input'
     : `in a sample of ${plural(skew.records, 'record')}`;
@@ -41,7 +40,7 @@ export function skewLines(
       ),
     );
   }
-  if (isDataset) return lines;
+  if (hasRows) return lines;
   const saving =
     combined === null
       ? 'None: every pair is shuffled'

@@ -32,7 +32,7 @@ export function formatCheckSummary(
   },
   output: Output,
 ): string {
-  const { properties, warnings, sample, skew, isDataset = false } = result;
+  const { properties, warnings, sample, skew, hasRows = false } = result;
   const shown = distinctFindings(result);
   const linesOf = (some: readonly PropertyResult[]): string[] =>
     some.map((property) => propertyLine(property, shown.includes(property), output));
@@ -40,8 +40,8 @@ export function formatCheckSummary(
     const title = `  ${output.style('bold', passTitle(pass))}`;
     const skewed = skew
       .filter((entry) => entry.pass === pass.index)
-      .flatMap((entry) => skewLines(entry, sample.isWhole, isDataset, output));
-    if (isDataset) return [title + rowCounts(pass, output), ...skewed].join('\n');
+      .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows, output));
+    if (hasRows) return [title + rowCounts(pass, output), ...skewed].join('\n');
     const lines = linesOf(properties.filter((property) => property.pass === pass.index));
     return sections([hasSeveralPasses(result) ? [title, ...lines] : lines, skewed]);
   });
@@ -68,7 +68,7 @@ export function formatCheckSummary(
     shown.filter((property) => property.status === status),
   );
   return `${sections([
-    ...(isDataset ? [passes, linesOf(worstByName(properties))] : passes.map((text) => [text])),
+    ...(hasRows ? [passes, linesOf(worstByName(properties))] : passes.map((text) => [text])),
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
@@ -95,8 +95,8 @@ function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Out
 }
 
 /** Names the passes of a dataset in which some functions may not have run. */
-function untestedRows({ isDataset, passes, verdict }: CheckResult, output: Output): string[] {
-  if (!isDataset || verdict !== 'passed') return [];
+function untestedRows({ hasRows, passes, verdict }: CheckResult, output: Output): string[] {
+  if (!hasRows || verdict !== 'passed') return [];
   const problem = 'gave no rows, so its last operators may not have run';
   return passes
     .filter(({ recordsIn, recordsOut }) => recordsIn > 0 && recordsOut === 0)
@@ -154,10 +154,10 @@ function formatFinding(property: PropertyResult, result: CheckResult, output: Ou
 
 /** One bug often violates several properties that have the same fix. Only the first is shown. */
 function distinctFindings(result: CheckResult): PropertyResult[] {
-  const { isDataset, properties } = result;
+  const { hasRows, properties } = result;
   const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');
   const causeOf = ({ pass, where, status, hint, message }: PropertyResult): string =>
-    `${isDataset && where ? JSON.stringify(where) : pass} ${status} ${hint ?? message}`;
+    `${hasRows && where ? JSON.stringify(where) : pass} ${status} ${hint ?? message}`;
   return findings.filter(
     (finding) =>
       finding === stoppedAt(result) ||

@@ -73,7 +73,7 @@ function dataflowLines({ title, passes, model }: SimReply, { style, width }: Out
   return [...new Map(passes.map((pass) => [pass.index, pass])).values()].map((pass) => {
     const { index, name, round } = pass;
     const [map, reduce] = [formatCount(pass.maps), formatCount(pass.reduces)];
-    if (title.isDataset) {
+    if (title.hasRows) {
       const counts = [plural(pass.maps, 'map'), plural(pass.reduces, 'reduce')];
       if (round !== undefined) counts.push(plural(round, 'round'));
       return `  ${escapeLine(`Pass ${index + 1}: ${name}`)}  ${style('dim', counts.join(', '))}`;

@@ -12,7 +12,7 @@ export function watchNumberOrder(
   counters: CounterSet,
 ): ((text: string, isFirst: boolean) => void) | null {
   const codec = codecName(job.value);
-  if (!job.sortValues || job.operators || !['json', 'int', 'text'].includes(codec)) return null;
+  if (!job.sortValues || job.facts.hasRows || !['json', 'int', 'text'].includes(codec)) return null;
   let previous = '';
   return (text, isFirst) => {
     const before = previous;

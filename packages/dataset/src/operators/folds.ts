@@ -1,17 +1,23 @@
-// The operators that bring the rows of a key together.
-import { decodeOrdered, decodeRow, encodeRow, recordText, rejectArrayUse } from '@lisping/core';
-import type { Packing } from '@lisping/core';
+// The shuffles that fold the rows of each key, so that their map tasks can combine them.
+import {
+  assert,
+  decodeOrdered,
+  decodeRow,
+  encodeRow,
+  recordText,
+  type Packing,
+} from '@lisping/core';
 import { createToObject } from '@lisping/formats';
-import { first, type Aggregate } from './aggregators.ts';
+import type { Aggregation } from '../logical/expressions.ts';
+import { createAggregate, first, type Aggregate } from './aggregators.ts';
 import { isObject, ONE_GROUP, type EncodedKey, type Grouping } from './grouping.ts';
-import { canonicalScalar, compareUtf8, rowOf, SEPARATOR, sortable, type Ordering } from './keys.ts';
-import { nodeOf, type Node, type Shuffle } from './node.ts';
-import type { Operator, Push, RowFunction } from './operator.ts';
+import { canonicalScalar, compareUtf8, type SortKeyOf } from './keys.ts';
+import type { Operator, Push } from './operator.ts';
+import type { Shuffle } from './task.ts';
 
 interface Folding {
   readonly grouping: Grouping;
   readonly aggregates: readonly Aggregate[];
-  readonly single?: Shuffle['single'];
   /** Receives a key with the result of each aggregate. */
   readonly finish: (key: EncodedKey, results: unknown[], push: Push) => void;
 }
@@ -46,11 +52,7 @@ function packingOf(aggregates: readonly Aggregate[]): Packing<Totals> | undefine
   };
 }
 
-function folded(
-  operator: Operator,
-  parent: Node,
-  { grouping, aggregates, single, finish }: Folding,
-): Node<Shuffle> {
+function folded(operator: Operator, { grouping, aggregates, finish }: Folding): Shuffle {
   const { length } = aggregates;
   const formOf = (totals: Totals): string | null => totals[length] as string | null;
   const checked =
@@ -87,51 +89,40 @@ function folded(
   const resultsOf = checked((totals: Totals) =>
     aggregates.map((each, at) => each.result(totals[at])),
   );
-  const shuffle: Shuffle = {
-    kind: 'shuffle',
-    inputs: [
-      {
-        node: parent,
-        open: (emit) => (row) => {
-          const { key, form } = grouping.keyOf(row);
-          emit(key, [form, row]);
-        },
+  return {
+    openMap: [
+      (emit) => (row) => {
+        const { key, form } = grouping.keyOf(row);
+        emit(key, [form, row]);
       },
     ],
     fold: {
-      start,
-      add,
-      merge,
+      fold: { start, add, merge },
       isBounded: aggregates.every(({ isBounded }) => isBounded),
+      isBuiltIn: aggregates.every(({ isCustom }) => isCustom !== true),
       packing: packingOf(aggregates),
     },
-    ...(single && { single }),
-    open: (push) => (key, values: Iterable<Totals>) => {
+    openReduce: (push) => (key, values: Iterable<Totals>) => {
       let merged: Totals | undefined;
       for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
-      finish({ key, form: formOf(merged!) ?? '' }, resultsOf(merged!), push);
+      assert(merged !== undefined, 'a key has at least one value');
+      finish({ key, form: formOf(merged) ?? '' }, resultsOf(merged), push);
     },
     showKey: (key) => recordText(grouping.decode(key)),
   };
-  return nodeOf(operator, shuffle, grouping.text);
 }
 
-/** Without a grouping, it aggregates all rows. */
 export function aggregate(
   operator: Operator,
-  parent: Node,
-  grouping: Grouping | null,
-  columns: Readonly<Record<string, Aggregate>>,
-): Node<Shuffle> {
-  const aggregates = Object.values(columns);
-  const toRow = resultBuilder(operator, grouping ?? ONE_GROUP, Object.keys(columns));
-  const node = folded(operator, parent, {
-    grouping: grouping ?? ONE_GROUP,
-    aggregates,
-    single: grouping === null ? 'always' : undefined,
+  grouping: Grouping,
+  columns: Readonly<Record<string, Aggregation>>,
+): Shuffle {
+  const toRow = resultBuilder(operator, grouping, Object.keys(columns));
+  return folded(operator, {
+    grouping,
+    aggregates: Object.values(columns).map((each) => createAggregate(operator, each)),
     finish: (key, results, push) => operator.pass(toRow(key, results), push),
   });
-  return { ...node, wantsOrder: aggregates.some((each) => each.wantsOrder) };
 }
 
 /** Returns the function that makes a row of a group's key and the results of its aggregates. */
@@ -161,22 +152,16 @@ function resultBuilder(
 }
 
 /** Gives the first `n` rows, in order. Each map task keeps only those. */
-export function limit(
-  operator: Operator,
-  parent: Node,
-  ordering: Ordering,
-  n: number,
-): Node<Shuffle> {
-  return folded(operator, parent, {
-    grouping: { ...ONE_GROUP, text: `${n} by ${ordering.text}` },
-    aggregates: [first(n, ordering)],
-    single: 'if-any',
+export function top(operator: Operator, keyOf: SortKeyOf, n: number): Shuffle {
+  return folded(operator, {
+    grouping: ONE_GROUP,
+    aggregates: [first(n, keyOf)],
     finish: (_, [rows], push) => (rows as unknown[]).forEach((row) => push(row)),
   });
 }
 
 /** Of equal rows, it keeps the one with the smallest encoding. */
-export function distinct(operator: Operator, parent: Node): Node {
+export function distinct(operator: Operator): Shuffle {
   const smallest: Aggregate<string | null> = {
     start: () => null,
     add: (best, row) => smaller(best, encodeRow(row)),
@@ -184,9 +169,8 @@ export function distinct(operator: Operator, parent: Node): Node {
     result: (best) => decodeRow(best!),
     isBounded: true,
   };
-  return folded(operator, parent, {
+  return folded(operator, {
     grouping: {
-      text: '',
       keyOf: (row) => ({ key: encodeRow(canonical(row)), form: '' }),
       decode: decodeRow,
     },
@@ -203,77 +187,4 @@ function canonical(row: unknown): unknown {
       .sort(compareUtf8)
       .map((name) => [name, canonical(row[name])]),
   );
-}
-
-export function flatMapGroups(
-  operator: Operator,
-  parent: Node,
-  grouping: Grouping,
-  ordering: Ordering,
-  f: RowFunction,
-): Node<Shuffle> {
-  const call = f as unknown as (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
-  const shuffle: Shuffle = {
-    kind: 'shuffle',
-    inputs: [
-      {
-        node: parent,
-        open: (emit) => (row) => {
-          const { key, form } = grouping.keyOf(row);
-          emit(key, sortable(ordering.keyOf(row), row) + SEPARATOR + form);
-        },
-      },
-    ],
-    sortsValues: true,
-    open:
-      (push, { context }) =>
-      (encoded, values: Iterable<string>) => {
-        const iterator = values[Symbol.iterator]();
-        const head = iterator.next().value as string;
-        const key = grouping.decode(encoded, head.slice(head.lastIndexOf(SEPARATOR) + 1));
-        const rows = new Rows(operator, head, iterator);
-        if (!operator.isAudited)
-          return operator.each((_, each) => call(key, rows, each), key, context, push);
-        const group = { key, rows: [...rows] };
-        operator.each((_, each) => call(key, group.rows.values(), each), group, context, push);
-      },
-    showKey: (key) => recordText(grouping.decode(key)),
-  };
-  return nodeOf(
-    operator,
-    shuffle,
-    grouping.text + (ordering.text && `, sorted by ${ordering.text}`),
-  );
-}
-
-/** The rows of a group. Unlike a generator, it does not look empty when it is iterated again. */
-class Rows implements Iterable<unknown> {
-  static {
-    rejectArrayUse(this.prototype, 'The rows of a group', 'rows');
-  }
-
-  readonly #operator: Operator;
-  #head: string | undefined;
-  readonly #rest: Iterator<string>;
-
-  constructor(operator: Operator, head: string, rest: Iterator<string>) {
-    [this.#operator, this.#head, this.#rest] = [operator, head, rest];
-  }
-
-  [Symbol.iterator](): Iterator<unknown> {
-    const head = this.#head;
-    this.#head = undefined;
-    if (head !== undefined) return this.#decode(head);
-    const hint = 'They are streamed. To reuse them, copy them first: `const all = [...rows]`.';
-    throw this.#operator.error(
-      'LISPING_E_VALUES_TWICE',
-      'The rows of a group were iterated twice',
-      hint,
-    );
-  }
-
-  *#decode(head: string): Generator<unknown> {
-    for (let value: unknown = head; typeof value === 'string'; value = this.#rest.next().value)
-      yield rowOf(value.slice(0, value.lastIndexOf(SEPARATOR)));
-  }
 }

@@ -1,0 +1,132 @@
+// Checks the arguments of a method, since a job file need not be type-checked, and converts them to the
+// data of a plan.
+import { assertKnownOptions, describeValue } from '@lisping/core';
+import { callError, type MethodCall } from '../logical/call.ts';
+import { isDescending } from '../logical/expressions.ts';
+import type { GroupKey, JoinKey, Order, Selector, SortColumn } from '../logical/expressions.ts';
+import type { Join } from '../logical/nodes.ts';
+
+/** The arguments of each method, for hints. */
+const EXAMPLES: Readonly<Record<string, string>> = {
+  read: "'sales', lines()",
+  fromRows: '[{ id: 1 }]',
+  outputs: '{ totals, rejected: rejected.write(lines()) }',
+  map: '(row) => row.price * 2',
+  flatMap: "(line) => line.split(' ')",
+  filter: '(row) => row.price > 0',
+  select: "'shop', 'price'",
+  union: 'other',
+  distinct: '',
+  groupBy: "'shop', 'day'",
+  aggregate:
+    "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price'), top: a.first(3, desc('price')) })",
+  flatMapGroups: '(key, rows) => [...rows].slice(0, 3)',
+  join: "other, 'id', 'otherId'",
+  leftJoin: "other, 'id', 'otherId'",
+  fullJoin: "other, 'id', 'otherId'",
+  semiJoin: "other, 'id', 'otherId'",
+  antiJoin: "other, 'id', 'otherId'",
+  crossJoin: 'totals',
+  sortBy: "desc('price'), 'shop'",
+  limit: '10',
+  iterate: '(current) => step(current), { times: 10 }',
+  write: "jsonLines(), { partitionBy: ['day'] }",
+};
+
+/** @throws `LISPING_E_JOB_SHAPE` unless `isValid`. */
+export function expectArgument(
+  call: MethodCall,
+  isValid: boolean,
+  expected: string,
+  given: unknown,
+): asserts isValid {
+  if (isValid) return;
+  const message = `${call.method}() expects ${expected}, got ${describeValue(given)}`;
+  const example = EXAMPLES[call.method];
+  const hint = example === undefined ? undefined : `Write it as in \`${call.method}(${example})\`.`;
+  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+}
+
+/** The result takes any arguments, since those of a function cannot be checked. */
+export function asFunction(
+  call: MethodCall,
+  f: unknown,
+  expected = 'a function',
+): (...args: unknown[]) => unknown {
+  expectArgument(call, typeof f === 'function', expected, f);
+  return f as (...args: unknown[]) => unknown;
+}
+
+export function asCount(call: MethodCall, n: unknown): number {
+  const isCount = typeof n === 'number' && Number.isSafeInteger(n) && n >= 0;
+  expectArgument(call, isCount, 'an integer of at least 0', n);
+  return n;
+}
+
+export function asColumns(call: MethodCall, names: readonly unknown[]): string[] {
+  const expected = 'the names of different columns';
+  expectArgument(call, names.length > 0, expected, undefined);
+  return names.map((name, at) => {
+    expectArgument(call, typeof name === 'string' && names.indexOf(name) === at, expected, name);
+    return name;
+  });
+}
+
+export function asSelector(call: MethodCall, selector: unknown): Selector {
+  if (typeof selector === 'string') return selector;
+  return asFunction(call, selector, 'the name of a column or a function');
+}
+
+export function asOrder(call: MethodCall, order: readonly unknown[]): Order {
+  const columns = order.map((part): SortColumn => {
+    if (!isDescending(part)) return { selector: asSelector(call, part), isDescending: false };
+    const { descending: column } = part;
+    const expected = 'a column in desc(), or `(row) => desc(...)`';
+    expectArgument(call, typeof column === 'string', expected, column);
+    return { selector: column, isDescending: true };
+  });
+  return { call, columns };
+}
+
+export function asGroupKey(call: MethodCall, given: readonly unknown[]): GroupKey {
+  const selectors = given.map((each) => asSelector(call, each));
+  const [first, second] = selectors;
+  if (first !== undefined && selectors.every((each) => typeof each === 'string'))
+    return { call, by: selectors };
+  const isOneFunction = typeof first === 'function' && second === undefined;
+  expectArgument(call, isOneFunction, 'the names of columns, or one function', second);
+  return { call, by: first };
+}
+
+export function asJoinKeys(call: MethodCall, left: unknown, other: unknown): Join['keys'] {
+  const hasKeys = left !== undefined && other !== undefined;
+  expectArgument(call, hasKeys, 'a key for each of the two datasets', undefined);
+  const isSameLength =
+    !Array.isArray(left) || !Array.isArray(other) || left.length === other.length;
+  expectArgument(call, isSameLength, 'lists with the same number of columns', other);
+  return { left: asJoinKey(call, left), other: asJoinKey(call, other) };
+}
+
+function asJoinKey(call: MethodCall, key: unknown): JoinKey {
+  return Array.isArray(key) ? key.map((each) => asSelector(call, each)) : asSelector(call, key);
+}
+
+export function asBroadcastHint(call: MethodCall, type: Join['type'], options: unknown): boolean {
+  const namesType = typeof options === 'string' || 'how' in Object(options);
+  const expected = 'no type of join, since leftJoin() and others are methods';
+  expectArgument(call, !namesType, expected, options);
+  const names = type === 'full' ? [] : ['broadcast'];
+  assertKnownOptions(call.method, options, { code: 'LISPING_E_JOB_SHAPE', names });
+  const broadcast: unknown = Reflect.get(Object(options), 'broadcast') ?? false;
+  expectArgument(call, typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
+  return broadcast;
+}
+
+export function asPartitionColumns(call: MethodCall, given: unknown = []): string[] {
+  expectArgument(call, Array.isArray(given), 'an array in partitionBy', given);
+  const columns = given.length === 0 ? [] : asColumns(call, given);
+  const hidden = columns.find((name) => /^[_.]|^$/.test(name));
+  const expected = 'partition columns that do not start with _ or ., which readers skip';
+  expectArgument(call, hidden === undefined, expected, hidden);
+  return columns;
+}

@@ -1,0 +1,70 @@
+// Describes nodes for people, in `lisping explain`, progress and errors. No code reads these texts.
+import type { GroupKey, JoinKey, Order } from './expressions.ts';
+import type { Join, Node } from './nodes.ts';
+
+/** Returns the method and its main arguments, such as `join on id`. */
+export function describeNode(node: Node): string {
+  if (node.kind === 'sample') return `sample for sortBy ${describeOrder(node.order)}`;
+  return `${node.call.method} ${describeArguments(node)}`.trimEnd();
+}
+
+function describeArguments(node: Node): string {
+  switch (node.kind) {
+    case 'read':
+      return node.columns === null ? node.name : `${node.name} (${node.columns.join(', ')})`;
+    case 'select':
+      return node.columns.join(', ');
+    case 'aggregate':
+      return node.key === null ? '' : describeGroupKey(node.key);
+    case 'flatMapGroups': {
+      const order = node.groupOrders.at(-1);
+      const sorted = order?.columns.length ? `, sorted by ${describeOrder(order)}` : '';
+      return describeGroupKey(node.key) + sorted;
+    }
+    case 'join':
+      return describeJoin(node, { isBroadcast: node.hasBroadcastHint });
+    case 'broadcastJoin':
+      return describeJoin(node, { isBroadcast: true });
+    case 'sort':
+    case 'totalSort':
+    case 'sample':
+      return describeOrder(node.order);
+    case 'limit':
+      return String(node.n);
+    case 'top':
+      return `${node.n} by ${describeOrder(node.order)}`;
+    case 'rows':
+    case 'map':
+    case 'flatMap':
+    case 'filter':
+    case 'union':
+    case 'distinct':
+    case 'loop':
+    case 'variable':
+    case 'write':
+    case 'byteOrder':
+      return '';
+  }
+}
+
+export function describeOrder({ columns }: Order): string {
+  return columns
+    .map(({ selector, isDescending }) => describeKey(selector) + (isDescending ? ' desc' : ''))
+    .join(', ');
+}
+
+function describeJoin({ keys }: Join, { isBroadcast }: { readonly isBroadcast: boolean }): string {
+  if (keys === null) return '';
+  return `on ${describeKey(keys.left)}${isBroadcast ? ' (broadcast)' : ''}`;
+}
+
+function describeGroupKey({ by }: GroupKey): string {
+  return `by ${describeKey(by)}`;
+}
+
+function describeKey(key: JoinKey): string {
+  return [key]
+    .flat()
+    .map((selector) => (typeof selector === 'string' ? selector : 'a function'))
+    .join(', ');
+}

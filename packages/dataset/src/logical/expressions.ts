@@ -1,0 +1,46 @@
+// The arguments of operators, as data. The user's functions are the only code in a plan.
+import type { MethodCall } from './call.ts';
+
+/** A function of the user's, whose arguments are not known here. */
+export type RowFunction = (row: never, context: never) => unknown;
+
+/** Takes a value from a row: the name of a column, or a function of the row. */
+export type Selector = string | RowFunction;
+
+/** Whether `desc()` has reversed a column, or a value that a function returns. */
+export function isDescending(value: unknown): value is { readonly descending: unknown } {
+  return typeof value === 'object' && value !== null && 'descending' in value;
+}
+
+export interface SortColumn {
+  readonly selector: Selector;
+  readonly isDescending: boolean;
+}
+
+/** The arguments of one `sortBy`. Rules pass this object on, so two nodes with the same one have the same order. */
+export interface Order {
+  readonly call: MethodCall;
+  readonly columns: readonly SortColumn[];
+}
+
+/** The arguments of one `groupBy`. */
+export interface GroupKey {
+  readonly call: MethodCall;
+  readonly by: readonly string[] | RowFunction;
+}
+
+/** A list of selectors gives a key that is an array. */
+export type JoinKey = Selector | readonly Selector[];
+
+export interface CustomFold {
+  readonly start: () => unknown;
+  readonly add: (total: unknown, row: unknown) => unknown;
+  readonly merge: (left: unknown, right: unknown) => unknown;
+}
+
+/** One column of an `aggregate`, such as `a.sum('price')`. */
+export type Aggregation =
+  | { readonly kind: 'count'; readonly where: RowFunction | null }
+  | { readonly kind: 'sum' | 'mean' | 'min' | 'max'; readonly value: Selector }
+  | { readonly kind: 'first'; readonly n: number; readonly order: Order }
+  | { readonly kind: 'fold'; readonly fold: CustomFold };

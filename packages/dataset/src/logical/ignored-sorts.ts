@@ -1,0 +1,76 @@
+// Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is used
+// only by an output, by `limit`, or by the `flatMapGroups` of sorted groups.
+import { describeNode, describeOrder } from './describe.ts';
+import type { Aggregation, Order } from './expressions.ts';
+import type { Node, Plan } from './nodes.ts';
+import { keepsOrder, sourceOfOrder } from './properties.ts';
+import { nodesOf, parentsOf } from './traverse.ts';
+
+/** An order that a node receives, and neither keeps nor uses. */
+interface LostOrder {
+  readonly order: Order;
+  readonly problem: string;
+}
+
+const REPLACED = 'has no effect, since a later sortBy() replaces its order';
+
+/** Returns one message for each such call, in the order of the program. */
+export function findIgnoredSorts(plan: Plan): string[] {
+  const nodes = nodesOf(plan);
+  const used = new Set(nodes.flatMap(ordersUsedBy));
+  const messages = new Map<Order, string>();
+  for (const node of nodes) {
+    for (const { order, problem } of ordersLostAt(node)) {
+      const isMistake = mayDependOnOrder(node) || !used.has(order);
+      if (isMistake && !messages.has(order))
+        messages.set(order, `sortBy(${describeOrder(order)}) ${problem}`);
+    }
+  }
+  return [...messages.values()];
+}
+
+/** Returns the orders in which the rows of the parents arrive. */
+function ordersReceivedBy(node: Node): Order[] {
+  return parentsOf(node)
+    .map(sourceOfOrder)
+    .flatMap((source) => (source.kind === 'sort' ? [source.order] : []));
+}
+
+function usesOrderOfRows({ kind }: Node): boolean {
+  return kind === 'write' || kind === 'limit';
+}
+
+function ordersUsedBy(node: Node): readonly Order[] {
+  if (node.kind === 'flatMapGroups') return node.groupOrders.slice(-1);
+  return usesOrderOfRows(node) ? ordersReceivedBy(node) : [];
+}
+
+function ordersLostAt(node: Node): LostOrder[] {
+  if (keepsOrder(node) || usesOrderOfRows(node)) return [];
+  const ignored = `has no effect on "${describeNode(node)}"`;
+  const groupOrders = 'groupOrders' in node ? node.groupOrders : [];
+  return [
+    ...ordersReceivedBy(node).map((order) => ({
+      order,
+      problem: node.kind === 'sort' ? REPLACED : ignored,
+    })),
+    ...groupOrders.map((order) => ({
+      order,
+      problem: order === groupOrders.at(-1) ? ignored : REPLACED,
+    })),
+  ];
+}
+
+/**
+ * Whether a node has no order of its own, though its result may depend on one. The user may expect it to
+ * follow an earlier `sortBy`, so losing that order is a mistake even if it has another use.
+ */
+function mayDependOnOrder(node: Node): boolean {
+  if (node.kind === 'flatMapGroups') return node.groupOrders.length === 0;
+  return node.kind === 'aggregate' && Object.values(node.columns).some(lacksOrder);
+}
+
+function lacksOrder(aggregation: Aggregation): boolean {
+  if (aggregation.kind === 'first') return aggregation.order.columns.length === 0;
+  return aggregation.kind === 'fold';
+}

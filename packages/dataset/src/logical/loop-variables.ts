@@ -1,0 +1,33 @@
+// Finds the loops within which each node must be computed.
+import { callError } from './call.ts';
+import type { Node, Plan, VariableNode } from './nodes.ts';
+import { nodesOf, parentsOf } from './traverse.ts';
+
+/** The variables of the enclosing loops on which each node of a plan depends. */
+export class LoopVariables {
+  readonly #variables = new Map<Node, ReadonlySet<VariableNode>>();
+
+  constructor(plan: Plan) {
+    for (const node of nodesOf(plan)) this.of(node);
+  }
+
+  of(node: Node): ReadonlySet<VariableNode> {
+    const known = this.#variables.get(node);
+    if (known !== undefined) return known;
+    const variables = new Set(parentsOf(node).flatMap((parent) => [...this.of(parent)]));
+    if (node.kind === 'variable') variables.add(node);
+    if (node.kind === 'loop') variables.delete(node.variable);
+    this.#variables.set(node, variables);
+    return variables;
+  }
+}
+
+/** @throws `LISPING_E_JOB_SHAPE` if an output depends on a dataset that exists only within a loop. */
+export function assertNoVariableEscapes(plan: Plan): void {
+  const variables = new LoopVariables(plan);
+  const [escaped] = plan.flatMap((write) => [...variables.of(write)]);
+  if (escaped === undefined) return;
+  const message = 'A dataset from inside iterate() is used after the loop';
+  const hint = 'Use only the dataset that iterate() returns.';
+  throw callError(escaped.call, 'LISPING_E_JOB_SHAPE', message, { hint });
+}

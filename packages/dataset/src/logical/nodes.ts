@@ -1,0 +1,169 @@
+// The logical plan: a graph with one node for each operator. A node is immutable data that refers to the
+// nodes whose rows it takes. A dataset that is used twice is one node, so the identity of nodes matters.
+import type { InputFormat, OutputFormat } from '@lisping/core';
+import type { MethodCall } from './call.ts';
+import type { Aggregation, GroupKey, JoinKey, Order, RowFunction } from './expressions.ts';
+
+/** The outputs of a program. */
+export type Plan = readonly WriteNode[];
+
+export type Node =
+  | SourceNode
+  | StepNode
+  | ShuffleNode
+  | UnionNode
+  | LoopNode
+  | VariableNode
+  | SortNode
+  | LimitNode
+  | WriteNode;
+
+/** An operator that has no parent. */
+export type SourceNode = ReadNode | RowsNode;
+
+/** An operator that takes one row at a time, and so can run in any task. */
+export type StepNode = MapNode | FlatMapNode | FilterNode | SelectNode | BroadcastJoinNode;
+
+/** An operator that brings rows together, and so needs a map and a reduce. */
+export type ShuffleNode =
+  | AggregateNode
+  | DistinctNode
+  | FlatMapGroupsNode
+  | JoinNode
+  | TopNode
+  | TotalSortNode
+  | SampleNode
+  | ByteOrderNode;
+
+interface BaseNode<Kind extends string> {
+  readonly kind: Kind;
+  readonly call: MethodCall;
+}
+
+interface UnaryNode<Kind extends string> extends BaseNode<Kind> {
+  readonly parent: Node;
+}
+
+// The nodes that the API creates.
+
+export interface ReadNode extends BaseNode<'read'> {
+  /** The name of the input. */
+  readonly name: string;
+  readonly format: InputFormat<unknown>;
+  /** The columns that `format` has been narrowed to, or null. */
+  readonly columns: readonly string[] | null;
+}
+
+export interface RowsNode extends BaseNode<'rows'> {
+  readonly rows: readonly unknown[];
+}
+
+export interface MapNode extends UnaryNode<'map'> {
+  readonly f: RowFunction;
+}
+
+export interface FlatMapNode extends UnaryNode<'flatMap'> {
+  readonly f: RowFunction;
+}
+
+export interface FilterNode extends UnaryNode<'filter'> {
+  readonly f: RowFunction;
+}
+
+export interface SelectNode extends UnaryNode<'select'> {
+  readonly columns: readonly string[];
+}
+
+export interface UnionNode extends BaseNode<'union'> {
+  readonly parents: readonly Node[];
+}
+
+export type DistinctNode = UnaryNode<'distinct'>;
+
+export interface AggregateNode extends UnaryNode<'aggregate'> {
+  /** Null aggregates all rows into one, even if there are none. */
+  readonly key: GroupKey | null;
+  /** The calls of `sortBy` on the groups, which have no effect here. */
+  readonly groupOrders: readonly Order[];
+  readonly columns: Readonly<Record<string, Aggregation>>;
+}
+
+export interface FlatMapGroupsNode extends UnaryNode<'flatMapGroups'> {
+  readonly key: GroupKey;
+  /** The calls of `sortBy` on the groups. The last one orders their rows. */
+  readonly groupOrders: readonly Order[];
+  readonly f: (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
+}
+
+/** What the two ways to run a join have in common. */
+export interface Join {
+  readonly call: MethodCall;
+  readonly type: 'inner' | 'left' | 'full' | 'semi' | 'anti';
+  readonly left: Node;
+  readonly other: Node;
+  /** Null matches every row with every other. */
+  readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
+}
+
+export interface JoinNode extends BaseNode<'join'>, Join {
+  /** The user has asked for a broadcast. */
+  readonly hasBroadcastHint: boolean;
+}
+
+/** The rules replace it, since it has an effect only if its order is used. */
+export interface SortNode extends UnaryNode<'sort'> {
+  readonly order: Order;
+}
+
+/** The rules replace it. Its parent is a `sort` or another `limit`. */
+export interface LimitNode extends UnaryNode<'limit'> {
+  readonly n: number;
+}
+
+/** `next` and `changes` are computed from `variable`, which starts as `initial`. */
+export interface LoopNode extends BaseNode<'loop'> {
+  readonly variable: VariableNode;
+  readonly initial: Node;
+  readonly next: Node;
+  /** The loop ends once this has no rows. Null runs all `rounds`. */
+  readonly changes: Node | null;
+  readonly rounds: number;
+}
+
+/** The rows with which a round of a loop starts. */
+export type VariableNode = BaseNode<'variable'>;
+
+export interface WriteNode extends UnaryNode<'write'> {
+  readonly format: OutputFormat;
+  readonly partitionBy: readonly string[];
+  /** Relative to the output of the run. */
+  readonly directory: string;
+}
+
+// The nodes that rules create.
+
+/** Every task loads all rows of `other`. */
+export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {}
+
+/** The first `n` rows, in order and in one part. */
+export interface TopNode extends UnaryNode<'top'> {
+  readonly order: Order;
+  readonly n: number;
+}
+
+/** Orders the rows within and across parts. */
+export interface TotalSortNode extends UnaryNode<'totalSort'> {
+  readonly order: Order;
+}
+
+// The nodes that the planner creates.
+
+/** The sort keys from which a total sort chooses the range of each part. */
+export interface SampleNode extends UnaryNode<'sample'> {
+  readonly order: Order;
+}
+
+/** Gives rows an order that does not depend on how earlier passes were divided. */
+export interface ByteOrderNode extends UnaryNode<'byteOrder'> {
+  readonly isInOnePart: boolean;
+}

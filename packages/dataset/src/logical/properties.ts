@@ -1,0 +1,109 @@
+// What rules and the planner need to know about each kind of node.
+import type { Aggregation, JoinKey, Order } from './expressions.ts';
+import type { BroadcastJoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
+
+const STEPS: Readonly<Record<StepNode['kind'], true>> = {
+  map: true,
+  flatMap: true,
+  filter: true,
+  select: true,
+  broadcastJoin: true,
+};
+
+const SHUFFLES: Readonly<Record<ShuffleNode['kind'], true>> = {
+  aggregate: true,
+  distinct: true,
+  flatMapGroups: true,
+  join: true,
+  top: true,
+  totalSort: true,
+  sample: true,
+  byteOrder: true,
+};
+
+export function isStep(node: Node): node is StepNode {
+  return node.kind in STEPS;
+}
+
+export function isShuffle(node: Node): node is ShuffleNode {
+  return node.kind in SHUFFLES;
+}
+
+/** Returns the parent whose rows pass through a step. */
+export function streamedParent(step: StepNode): Node {
+  return step.kind === 'broadcastJoin' ? step.left : step.parent;
+}
+
+/** Whether sorted rows are still sorted after the node. No join promises that, however it runs. */
+export function keepsOrder(node: Node): node is Exclude<StepNode, BroadcastJoinNode> {
+  return isStep(node) && node.kind !== 'broadcastJoin';
+}
+
+/** Returns the nearest node, at or above this one, that decides the order of its rows. */
+export function sourceOfOrder(node: Node): Node {
+  return keepsOrder(node) ? sourceOfOrder(node.parent) : node;
+}
+
+/** Whether a node gives exactly one row from its reduce, even if its parent has none. */
+export function isGlobalAggregate(node: Node): boolean {
+  return node.kind === 'aggregate' && node.key === null;
+}
+
+/** Whether a shuffle must have a single reduce task. */
+export function hasOneReduce(node: ShuffleNode): boolean {
+  if (node.kind === 'byteOrder') return node.isInOnePart;
+  return node.kind === 'top' || node.kind === 'sample' || isGlobalAggregate(node);
+}
+
+/** Whether the result of a shuffle has a group for each of the user's keys. */
+export function groupsByKey({ kind }: ShuffleNode): boolean {
+  return kind === 'aggregate' || kind === 'distinct' || kind === 'flatMapGroups';
+}
+
+/** Whether a task calls a function of the user's for this node. */
+export function callsUserCode(node: Node): boolean {
+  switch (node.kind) {
+    case 'map':
+    case 'flatMap':
+    case 'filter':
+    case 'flatMapGroups':
+      return true;
+    case 'aggregate':
+      return (
+        typeof node.key?.by === 'function' || Object.values(node.columns).some(aggregatesWithCode)
+      );
+    case 'join':
+    case 'broadcastJoin':
+      return node.keys !== null && hasFunction([node.keys.left, node.keys.other]);
+    case 'sort':
+    case 'top':
+    case 'totalSort':
+    case 'sample':
+      return sortsWithCode(node.order);
+    case 'read':
+    case 'rows':
+    case 'select':
+    case 'union':
+    case 'distinct':
+    case 'limit':
+    case 'loop':
+    case 'variable':
+    case 'write':
+    case 'byteOrder':
+      return false;
+  }
+}
+
+function aggregatesWithCode(aggregation: Aggregation): boolean {
+  if (aggregation.kind === 'count') return aggregation.where !== null;
+  if (aggregation.kind === 'first') return sortsWithCode(aggregation.order);
+  return aggregation.kind === 'fold' || hasFunction([aggregation.value]);
+}
+
+function sortsWithCode({ columns }: Order): boolean {
+  return hasFunction(columns.map(({ selector }) => selector));
+}
+
+function hasFunction(keys: readonly JoinKey[]): boolean {
+  return keys.flat().some((selector) => typeof selector === 'function');
+}

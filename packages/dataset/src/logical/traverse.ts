@@ -1,0 +1,70 @@
+// Walks and rewrites a plan, whatever its operators are.
+import { assert } from '@lisping/core';
+import type { Node, Plan, WriteNode } from './nodes.ts';
+
+/** Returns a node like this one, in which `replace` has replaced each parent. */
+export function mapParents(node: Node, replace: (parent: Node) => Node): Node {
+  if ('parent' in node) return { ...node, parent: replace(node.parent) };
+  switch (node.kind) {
+    case 'read':
+    case 'rows':
+    case 'variable':
+      return node;
+    case 'union':
+      return { ...node, parents: node.parents.map(replace) };
+    case 'join':
+    case 'broadcastJoin':
+      return { ...node, left: replace(node.left), other: replace(node.other) };
+    case 'loop':
+      return {
+        ...node,
+        initial: replace(node.initial),
+        next: replace(node.next),
+        changes: node.changes && replace(node.changes),
+      };
+  }
+}
+
+export function parentsOf(node: Node): Node[] {
+  const parents: Node[] = [];
+  mapParents(node, (parent) => {
+    parents.push(parent);
+    return parent;
+  });
+  return parents;
+}
+
+/** Lists each node of a plan once, after its parents. */
+export function nodesOf(plan: Plan): Node[] {
+  const nodes = new Set<Node>();
+  const visit = (node: Node): void => {
+    if (nodes.has(node)) return;
+    parentsOf(node).forEach(visit);
+    nodes.add(node);
+  };
+  plan.forEach(visit);
+  return [...nodes];
+}
+
+/** Returns how often each node is the parent of another. */
+export function countUses(plan: Plan): ReadonlyMap<Node, number> {
+  const uses = new Map<Node, number>();
+  for (const parent of nodesOf(plan).flatMap(parentsOf))
+    uses.set(parent, (uses.get(parent) ?? 0) + 1);
+  return uses;
+}
+
+/**
+ * Rewrites each node once, after its parents, like Spark's `transformUp`. A node that was shared stays
+ * shared. `rewrite` gets a node with its new parents, and that node as it is in `plan`.
+ */
+export function transformUp(plan: Plan, rewrite: (node: Node, original: Node) => Node): Plan {
+  const rewritten = new Map<Node, Node>();
+  const resultOf = (node: Node): Node => rewritten.get(node) ?? node;
+  for (const node of nodesOf(plan)) rewritten.set(node, rewrite(mapParents(node, resultOf), node));
+  return plan.map((write): WriteNode => {
+    const result = resultOf(write);
+    assert(result.kind === 'write', 'a rule keeps the outputs of a plan');
+    return result;
+  });
+}

@@ -1,0 +1,306 @@
+// Creates the job that runs a pass. Each of its tasks opens the pass's operators in its setup function.
+import {
+  asJob,
+  assert,
+  decodeRow,
+  encodeRow,
+  packedCodec,
+  shorten,
+  stringCodec,
+  text,
+  withOverrides,
+  type AnyJob,
+  type Codec,
+  type Context,
+  type InputFormat,
+  type MapContext,
+  type Mapper,
+  type ProgramHost,
+} from '@lisping/core';
+import type { RowContext } from '../api/types.ts';
+import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
+import { describeNode } from '../logical/describe.ts';
+import { groupsByKey, hasOneReduce, isGlobalAggregate } from '../logical/properties.ts';
+import {
+  mainNodeOf,
+  type Branch,
+  type FusedStep,
+  type MapOnlyPass,
+  type Pass,
+  type ShufflePass,
+  type Source,
+} from '../planner/pass.ts';
+import { createShuffle, createStep } from './index.ts';
+import { hashOf } from './keys.ts';
+import { Operator, type CreateOperator, type Push } from './operator.ts';
+import { createOutput, ENCODED_ROWS } from './output.ts';
+import { createRangePartitioner } from './sort.ts';
+import type { Emit, Reduce, Shuffle, Task } from './task.ts';
+
+const NAME_LENGTH_MAX = 60;
+
+export interface JobOptions {
+  readonly host: ProgramHost;
+  /** Returns the name of the side file with the output of an earlier pass. */
+  readonly sideFileOf: (pass: Pass) => string;
+  /** As in `Operator`. */
+  readonly isAudited: boolean;
+}
+
+/** The mappers are those of the pass's branches, in order. A source may follow them. */
+export interface PassJob {
+  readonly job: AnyJob;
+  readonly mappers: readonly Mapper[];
+}
+
+export function createJob(pass: Pass, options: JobOptions): PassJob {
+  return new JobBuilder(pass, options).build();
+}
+
+/** The parts of a job in which the two kinds of pass differ. */
+interface Phases extends Pick<
+  AnyJob,
+  | 'combine'
+  | 'value'
+  | 'sortValues'
+  | 'partition'
+  | 'reduces'
+  | 'reduceSetup'
+  | 'reduce'
+  | 'showKey'
+> {
+  readonly mappers: readonly Mapper[];
+}
+
+/**
+ * An aggregate of no rows still gives a row, but Hadoop does not run a reducer without input. So this
+ * source emits one pair.
+ */
+const SEED: Mapper = {
+  input: null,
+  source: [],
+  map() {},
+  mapSetup: null,
+  mapCleanup: (emit) => emit(''),
+};
+
+class JobBuilder {
+  readonly #pass: Pass;
+  readonly #options: JobOptions;
+  readonly #createOperator: CreateOperator;
+
+  constructor(pass: Pass, options: JobOptions) {
+    this.#pass = pass;
+    this.#options = options;
+    this.#createOperator = (call) => new Operator(call, options);
+  }
+
+  build(): PassJob {
+    const pass = this.#pass;
+    const { mappers, ...phases } =
+      pass.kind === 'shuffle' ? this.#withShuffle(pass) : this.#mapOnly(pass);
+    const [firstMapper] = mappers;
+    assert(firstMapper !== undefined, 'a pass has a branch');
+    const { output } = pass;
+    const job = asJob({
+      ...firstMapper,
+      ...phases,
+      name: nameOf(pass),
+      key: text(),
+      reduceCleanup: null,
+      output: output ? createOutput(this.#createOperator(output.call), output) : ENCODED_ROWS,
+      final: null,
+      facts: {
+        independentOfSplits: true,
+        isPure: true,
+        hasRows: true,
+        readsPartitions: true,
+        groupsByKey: pass.kind === 'shuffle' && groupsByKey(pass.shuffle),
+        isSample: pass.kind === 'shuffle' && pass.shuffle.kind === 'sample',
+      },
+    });
+    return { job, mappers };
+  }
+
+  #mapOnly({ branches }: MapOnlyPass): Phases {
+    return {
+      mappers: branches.map((branch) => this.#mapper(branch, (emit) => this.#openWriter(emit))),
+      combine: { kind: 'none' },
+      value: text(),
+      sortValues: false,
+      partition: null,
+      reduces: 0,
+      reduceSetup: null,
+      reduce: null,
+    };
+  }
+
+  #withShuffle({ shuffle: node, inputs, steps, sample }: ShufflePass): Phases {
+    const shuffle = createShuffle(node, this.#createOperator);
+    let partOf = hashPartOf;
+    const mappers = shuffle.openMap.flatMap((openMap, parent) =>
+      (inputs[parent] ?? []).map((branch) =>
+        this.#mapper(branch, (emit, context) => {
+          if (sample !== null) partOf = createRangePartitioner(() => this.#read(sample, context));
+          return openMap(emit);
+        }),
+      ),
+    );
+    const reducer = new RunningTask((emit: Emit, context: Context): Reduce => {
+      const push = this.#openSteps(steps, this.#openWriter(emit), context);
+      return shuffle.openReduce(push, this.#task(node.call, context));
+    });
+    return {
+      mappers: isGlobalAggregate(node) ? [...mappers, SEED] : mappers,
+      combine: shuffle.fold ? { kind: 'fold', ...shuffle.fold } : { kind: 'none' },
+      value: valueCodec(node.call, shuffle),
+      sortValues: shuffle.sortsValues === true,
+      // The codecs give the keys and values of the shuffle.
+      partition: (key, parts) => partOf(key as string, parts),
+      reduces: hasOneReduce(node) ? 1 : null,
+      reduceSetup: (context) => reducer.open(context),
+      reduce: (key, values, emit) => reducer.to(emit)(key as string, values as Iterable<never>),
+      showKey: shuffle.showKey,
+    };
+  }
+
+  /** `openLast` opens the operator that takes the rows of the branch's last step. */
+  #mapper({ source, steps }: Branch, openLast: (emit: Emit, context: Context) => Push): Mapper {
+    const node = source.kind === 'input' ? source.node : null;
+    const task = new RunningTask((emit: Emit, context: MapContext): Push => {
+      const fileOf = node?.kind === 'read' ? () => context.input.file : undefined;
+      return this.#openSteps(steps, openLast(emit, context), context, fileOf);
+    });
+    const blamed = mainNodeOf(this.#pass)?.call;
+    return {
+      input: formatOf(source),
+      readsRows: node === null,
+      source: node?.kind === 'rows' ? node.rows : null,
+      mapSetup: (context) => task.open(context),
+      map(row, emit) {
+        try {
+          task.to(emit)(row);
+        } catch (error) {
+          throw blamed ? restateInvalid(blamed, 'row', error) : error;
+        }
+      },
+      mapCleanup: null,
+    };
+  }
+
+  /** `fileOf` is given if the rows come straight from a file. */
+  #openSteps(
+    steps: readonly FusedStep[],
+    last: Push,
+    context: Context,
+    fileOf?: () => string,
+  ): Push {
+    this.#options.host.onTask?.(context);
+    return steps.reduceRight((push, { node, isRepeated, side }) => {
+      const task = this.#task(node.call, context, { isRepeated, side, fileOf });
+      return createStep(node, this.#createOperator)(push, task);
+    }, last);
+  }
+
+  #openWriter(emit: Emit): Push {
+    if (this.#pass.output === null) return (row) => emit(encodeRow(row), undefined);
+    return (row) => emit(row as string, undefined); // the output format takes any row as its key
+  }
+
+  #task(
+    call: MethodCall,
+    context: Context,
+    { isRepeated, side, fileOf }: Partial<FusedStep> & { fileOf?: (() => string) | undefined } = {},
+  ): Task {
+    const forRows: RowContext = {
+      parameter: (...args) => context.parameter(...args),
+      counter: isRepeated ? () => {} : (...args) => context.counter(...args),
+      get input() {
+        if (fileOf === undefined) throw noFileError(call);
+        return { file: fileOf() };
+      },
+    };
+    return {
+      context: forRows,
+      memoryBytes: context.memoryBytes ?? this.#options.host.memoryBytes,
+      warn: context.warn,
+      sideRows: () => (side ? this.#read(side, context) : []),
+    };
+  }
+
+  /** Yields the encoded rows of an earlier pass. */
+  #read(pass: Pass, context: Context): Iterable<string> {
+    const { host, sideFileOf } = this.#options;
+    return host.readLines(context.file(sideFileOf(pass)));
+  }
+}
+
+/** Holds the operators of a task between the calls of its job. A job runs one task at a time. */
+class RunningTask<C extends Context, Entry> {
+  readonly #openOperators: (emit: Emit, context: C) => Entry;
+  #entry: Entry | null = null;
+  #emit: Emit = () => {};
+
+  constructor(openOperators: (emit: Emit, context: C) => Entry) {
+    this.#openOperators = openOperators;
+  }
+
+  open(context: C): void {
+    this.#entry = this.#openOperators((key, value) => this.#emit(key, value), context);
+  }
+
+  /** Returns the first operator, and connects the last one to the `emit` of the current call. */
+  to(emit: Emit): Entry {
+    assert(this.#entry !== null, 'a task calls its setup function first');
+    this.#emit = emit;
+    return this.#entry;
+  }
+}
+
+function nameOf(pass: Pass): string {
+  const node = mainNodeOf(pass);
+  const name = node === undefined ? 'copy' : describeNode(node);
+  return shorten(name.replaceAll(/\p{Cc}|\p{Surrogate}/gu, ' '), NAME_LENGTH_MAX);
+}
+
+/** Hadoop's hash would send all keys with the same last character to one of 31 partitions. */
+function hashPartOf(key: string, parts: number): number {
+  return key === '' ? 0 : hashOf(key) % parts;
+}
+
+/** The values of a shuffle are text, or the accumulators of its fold. */
+function valueCodec(call: MethodCall, { fold }: Shuffle): Codec<unknown> {
+  if (fold === undefined) return text();
+  const encode = (totals: unknown): string => {
+    try {
+      return encodeRow(totals);
+    } catch (error) {
+      throw restateInvalid(call, 'value', error);
+    }
+  };
+  const asRows = stringCodec('row', encode, decodeRow);
+  return fold.packing === undefined ? asRows : packedCodec(fold.packing, asRows);
+}
+
+function formatOf(source: Source): InputFormat<unknown> | null {
+  if (source.kind !== 'input' || source.node.kind !== 'read') return null;
+  return source.isRepeated ? silent(source.node.format) : source.node.format;
+}
+
+/** Keeps a format that reads its files a second time from counting and warning again. */
+function silent(format: InputFormat<unknown>): InputFormat<unknown> {
+  const quiet = { count() {}, warn() {} };
+  const openNumbered = format.openNumbered?.bind(format);
+  return withOverrides(format, {
+    open: (split, emit, context) => format.open(split, emit, { ...context, ...quiet }),
+    ...(openNumbered && {
+      openNumbered: (file, emit, context) => openNumbered(file, emit, { ...context, ...quiet }),
+    }),
+  });
+}
+
+function noFileError(call: MethodCall): Error {
+  const message = `${call.method}() uses context.input, but its rows do not come straight from a file`;
+  const hint = 'Add the file to the row in a map() directly after read().';
+  return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+}

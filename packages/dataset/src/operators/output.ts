@@ -1,0 +1,89 @@
+// The format with which a pass writes its rows.
+import {
+  archivedIfBinary,
+  inDirectories,
+  isLispingError,
+  withOverrides,
+  withSite,
+  type OutputFormat,
+  type PartitionColumn,
+} from '@lisping/core';
+import { createPartitionNamer } from '@lisping/formats';
+import { restateInvalid, type MethodCall } from '../logical/call.ts';
+import type { WriteNode } from '../logical/nodes.ts';
+import { KeyCache } from './key-cache.ts';
+import { getterOf } from './keys.ts';
+import type { Operator } from './operator.ts';
+
+/** Intermediate output has one encoded row per line. */
+export const ENCODED_ROWS: OutputFormat = {
+  openOutput: () => ({ header: '', format: (row) => `${String(row)}\n` }),
+};
+
+export function createOutput(operator: Operator, write: WriteNode): OutputFormat {
+  const format = write.partitionBy.length > 0 ? partitioned(operator, write) : write.format;
+  return archivedIfBinary(withErrorsAt(write.call, format));
+}
+
+export function partitionColumnsOf({ format, partitionBy }: WriteNode): PartitionColumn[] {
+  return partitionBy.map((name) => ({ name, type: format.typeOf?.(name) }));
+}
+
+function directoryGetter(operator: Operator, write: WriteNode): (row: unknown) => string {
+  const columns = partitionColumnsOf(write).map((column) => ({
+    get: getterOf(operator, column.name),
+    nameOf: createPartitionNamer(column),
+  }));
+  const cache = new KeyCache<string>();
+  const directoryOf = (row: unknown): string => {
+    try {
+      return columns.map(({ get, nameOf }) => nameOf(get(row))).join('/');
+    } catch (error) {
+      throw operator.invalid('value', error);
+    }
+  };
+  return (row) => {
+    let entry = cache.root();
+    for (const { get } of columns) entry = cache.follow(entry, get(row));
+    return entry === null ? directoryOf(row) : (entry.value ??= directoryOf(row));
+  };
+}
+
+/** Each task writes its own file in each directory, so partitions need no shuffle. */
+function partitioned(operator: Operator, node: WriteNode): OutputFormat {
+  const { format, partitionBy } = node;
+  const rest = (row: unknown): unknown =>
+    Object.fromEntries(
+      Object.entries(row as object).filter(([name]) => !partitionBy.includes(name)),
+    );
+  // A format with a schema takes only its own columns from a row.
+  const inner =
+    format.without?.(partitionBy) ?? aroundWrite(format, (write, row) => write(rest(row)));
+  return inDirectories(inner, directoryGetter(operator, node));
+}
+
+function withErrorsAt(call: MethodCall, format: OutputFormat): OutputFormat {
+  return aroundWrite(format, (write, row) => {
+    try {
+      return write(row);
+    } catch (error) {
+      const invalid = restateInvalid(call, 'row', error);
+      throw isLispingError(invalid) ? withSite(invalid, call.site) : invalid;
+    }
+  });
+}
+
+type Write = (row: unknown) => string | Uint8Array;
+
+function aroundWrite(
+  format: OutputFormat,
+  around: (write: Write, row: unknown) => ReturnType<Write>,
+): OutputFormat {
+  return withOverrides(format, {
+    openOutput() {
+      const part = format.openOutput();
+      const write: Write = (row) => part.format(row, undefined);
+      return withOverrides(part, { format: (row) => around(write, row) });
+    },
+  });
+}

@@ -1,0 +1,38 @@
+// The interface between operators and the tasks in which they run.
+import type { AnyCombine, Context } from '@lisping/core';
+import type { RowContext } from '../api/types.ts';
+import type { Push } from './operator.ts';
+
+/** What a task offers to one operator. */
+export interface Task {
+  readonly context: RowContext;
+  /** The budget for the rows that the operator holds. */
+  readonly memoryBytes: number;
+  readonly warn: Context['warn'];
+  /** Yields the encoded rows that a broadcast join loads. */
+  readonly sideRows: () => Iterable<string>;
+}
+
+/** Opens a step in a task. It returns the function that takes the task's rows, and gives its own to `push`. */
+export type Step = (push: Push, task: Task) => Push;
+
+export type Emit = (key: string, value: unknown) => void;
+
+/** Takes a key with its values. */
+export type Reduce = (key: string, values: Iterable<never>) => void;
+
+/**
+ * An operator that is one map and one reduce. Keys are text, and so are values without a `fold`. The
+ * first reduce task gets the key ''.
+ */
+export interface Shuffle {
+  /** For each parent: opens the map side in a task, and returns the function that takes its rows. */
+  readonly openMap: readonly ((emit: Emit) => Push)[];
+  /** Combines the values of a key. */
+  readonly fold?: Omit<AnyCombine & { readonly kind: 'fold' }, 'kind'>;
+  readonly sortsValues?: true;
+  /** Opens the reduce side in a task. */
+  readonly openReduce: (push: Push, task: Task) => Reduce;
+  /** Returns a key as the user knows it. */
+  readonly showKey: (key: string) => string;
+}

@@ -1,0 +1,13 @@
+// join(left, other)  →  broadcastJoin(left, other)
+//
+// This applies if the user has asked for it, and to a cross join, which has no key to shuffle by.
+import type { Plan } from '../logical/nodes.ts';
+import { transformUp } from '../logical/traverse.ts';
+
+export function broadcastJoins(plan: Plan): Plan {
+  return transformUp(plan, (node) => {
+    if (node.kind !== 'join') return node;
+    const { hasBroadcastHint, ...join } = node;
+    return hasBroadcastHint || join.keys === null ? { ...join, kind: 'broadcastJoin' } : node;
+  });
+}

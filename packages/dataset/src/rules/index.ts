@@ -1,0 +1,28 @@
+// The rules that rewrite a logical plan before it is cut into passes. The model is Scalding's
+// OptimizationRules. A rule never changes the rows of an output.
+import type { Plan } from '../logical/nodes.ts';
+import { broadcastJoins } from './broadcast-joins.ts';
+import { limitToTop } from './limit-to-top.ts';
+import { pushSelectIntoRead } from './push-select-into-read.ts';
+import { removeEmptyLoops } from './remove-empty-loops.ts';
+import { removeUnusedSorts } from './remove-unused-sorts.ts';
+import { skipSortAfterTop } from './skip-sort-after-top.ts';
+import { sortOutputs } from './sort-outputs.ts';
+
+type Rule = (plan: Plan) => Plan;
+
+/** Each runs once, in this order. */
+const RULES: readonly Rule[] = [
+  removeEmptyLoops,
+  pushSelectIntoRead,
+  broadcastJoins,
+  // These four replace every `limit` and `sort`, which the planner does not accept.
+  limitToTop,
+  sortOutputs,
+  removeUnusedSorts,
+  skipSortAfterTop,
+];
+
+export function applyRules(plan: Plan): Plan {
+  return RULES.reduce((rewritten, rule) => rule(rewritten), plan);
+}

@@ -1,0 +1,16 @@
+// limit(sort(rows))  →  sort(top(rows))
+//
+// Each map task of a `top` keeps only n rows, so the others are never shuffled. The new sort says that
+// the result has an order. Later rules remove it in most plans.
+import { assert } from '@lisping/core';
+import type { Plan } from '../logical/nodes.ts';
+import { transformUp } from '../logical/traverse.ts';
+
+export function limitToTop(plan: Plan): Plan {
+  return transformUp(plan, (node) => {
+    if (node.kind !== 'limit') return node;
+    const { call, parent: sort, n } = node;
+    assert(sort.kind === 'sort', 'a limit follows a sort, or a limit that has become one');
+    return { ...sort, parent: { kind: 'top', call, parent: sort.parent, order: sort.order, n } };
+  });
+}
