@@ -1,0 +1,149 @@
+// The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
+import { type FormatContext, LispingError } from '@lisping/core';
+import type { OnMalformed } from '../malformed.ts';
+import { guessDelimiter } from '../preview/guess.ts';
+import { partitionsOf } from '../schema/partitions.ts';
+import type { CheckedCsvOptions } from './options.ts';
+
+/** This many rows at the start of a split must be passed to `checkDelimiter`. */
+export const DELIMITER_ROWS = 2;
+
+/** Further into a split, a row of another length does not suggest a title. */
+const TITLE_ROWS_MAX = 20;
+const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
+
+/** The place of a row in its split. */
+interface RowPosition {
+  /** Counts the rows of the split from 1, including the header. */
+  readonly number: number;
+  readonly offset: number;
+}
+
+/** Reports the problems of one split. */
+export class CsvDiagnostics {
+  readonly #options: CheckedCsvOptions;
+  readonly #input: string;
+  readonly #context: FormatContext;
+  readonly #onMalformed: OnMalformed;
+  /** The first row if it is one field, and otherwise empty. */
+  #firstLine = '';
+
+  constructor(
+    options: CheckedCsvOptions,
+    input: string,
+    context: FormatContext,
+    onMalformed: OnMalformed,
+  ) {
+    this.#options = options;
+    this.#input = input;
+    this.#context = context;
+    this.#onMalformed = onMalformed;
+  }
+
+  /** Warns if the first two rows are each one field, which another delimiter would divide alike. */
+  checkDelimiter(fields: readonly string[], { number, offset }: RowPosition): void {
+    const line = fields.length === 1 ? fields.join('') : '';
+    if (number === 1) {
+      this.#firstLine = line;
+      return;
+    }
+    const { header, columns, table } = this.#options;
+    const areColumnsGiven = columns !== null || (table !== null && !header);
+    const hint = delimiterHint(this.#firstLine, this.#options);
+    if (hint === null || areColumnsGiven) return;
+    const guess = guessDelimiter(this.#firstLine);
+    if (line.split(guess).length !== this.#firstLine.split(guess).length) return;
+    this.#context.warn('LISPING_W_DELIMITER', () => ({
+      message: `${this.#input} was read as one column, but has ${JSON.stringify(guess)} in its rows, as at byte ${offset}`,
+      hint: `${hint} If it has one column, name that in \`columns\`${header ? ', and replace `header` with `skipLines: 1`' : ''}.`,
+    }));
+  }
+
+  warnOfRepeatedHeader(offset: number): void {
+    this.#context.warn('LISPING_W_HEADER_ROW', () => ({
+      message: `The row in ${this.#input} at byte ${offset} repeats the header`,
+      ...(!this.#options.header && {
+        hint: 'If the files start with a header, set `skipLines: 1`.',
+      }),
+    }));
+  }
+
+  warnOfSurplusFields(expected: number, actual: number, offset: number): void {
+    this.#context.warn('LISPING_W_SURPLUS_FIELDS', () => {
+      const message = `${this.#describeWidth(expected, actual, offset)}. The surplus fields were dropped`;
+      const { header, table } = this.#options;
+      const hasColumnsInPath = !header && table !== null && expected < table.all.length;
+      if (!hasColumnsInPath) return { message };
+      const inPath = [...partitionsOf(this.#input).keys()].join(', ');
+      const hint = `The columns that the path names (${inPath}) are not expected in the file. If the file has them too, give them other names in the schema.`;
+      return { message, hint };
+    });
+  }
+
+  warnOfBlankRow(offset: number): void {
+    this.#context.warn('LISPING_W_BLANK_ROW', () => ({
+      message: `${this.#input} has one column, and its blank line at byte ${offset} was skipped`,
+    }));
+  }
+
+  /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
+  reportWidth(expected: number, fields: readonly string[], { number, offset }: RowPosition): void {
+    const { header, delimiter } = this.#options;
+    const hints = [
+      ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
+      delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
+      'To accept rows of any length, set `relaxColumnCount: true`.',
+    ];
+    this.#onMalformed({
+      message: this.#describeWidth(expected, fields.length, offset),
+      record: { input: this.#input, offset, text: fields.join(delimiter) },
+      hint: hints.join(' '),
+    });
+  }
+
+  /** Reports a syntax error. Returns only if the row is to be skipped, which a header never is. */
+  reportSyntax(problem: string, text: string, { number, offset }: RowPosition): void {
+    const message = `Invalid CSV in ${this.#input} at byte ${offset}: ${problem}`;
+    const guessed = number <= DELIMITER_ROWS ? delimiterHint(text, this.#options) : null;
+    const hint = `${guessed ?? ''} ${quoteHint(this.#options)}`.trim();
+    const details = { record: { input: this.#input, offset, text }, hint };
+    const { header, columns } = this.#options;
+    if (header && columns === null && number === 1)
+      throw new LispingError('LISPING_E_RECORD', message, details);
+    this.#onMalformed({ message, ...details });
+  }
+
+  duplicateColumnError(name: string, header: readonly string[], offset: number): LispingError {
+    const message = `Duplicate column "${name}" in ${this.#input} at byte ${offset}`;
+    return new LispingError('LISPING_E_RECORD', message, {
+      record: { input: this.#input, offset, text: header.join(this.#options.delimiter) },
+      hint: `Give each column a unique name. ${TITLE_HINT}`,
+    });
+  }
+
+  /** Adds the likely cause to an error about a header that has none of the columns to read. */
+  unrelatedHeaderError(error: LispingError, header: readonly string[]): LispingError {
+    const cause = delimiterHint(header.join(this.#options.delimiter), this.#options) ?? TITLE_HINT;
+    return error.replacing({ hint: `${error.hint} ${cause}` });
+  }
+
+  #describeWidth(expected: number, actual: number, offset: number): string {
+    return `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual} in ${this.#input} at byte ${offset}`;
+  }
+}
+
+/** Lists the remedies for a syntax error that the job does not use yet. */
+function quoteHint({ quote, escape, quotedNewlines, relaxQuotes }: CheckedCsvOptions): string {
+  return [
+    `If quotes are part of the data, set ${relaxQuotes ? '' : '`relaxQuotes: true` or '}\`quote: false\`.`,
+    ...(escape === quote ? ['If they are escaped with a backslash, set `escape`.'] : []),
+    ...(quotedNewlines ? [] : ['If fields contain line breaks, set `quotedNewlines: true`.']),
+  ].join(' ');
+}
+
+/** Suggests the delimiter that a line seems to have, unless the job uses it already. */
+function delimiterHint(line: string, { delimiter }: CheckedCsvOptions): string | null {
+  const guess = guessDelimiter(line);
+  if (delimiter.includes(guess) || !line.includes(guess)) return null;
+  return `The file may need \`delimiter: ${JSON.stringify(guess)}\`.`;
+}
