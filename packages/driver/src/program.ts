@@ -13,7 +13,7 @@ import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 
 export interface Program {
   readonly passes: readonly PassOutline[];
-  /** Calls the `planSplits` or `scanSplits` of the format of one input. */
+  /** Calls the `planSplits` or `csv.scanSplits` of the format of one input. */
   planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
   /** Reads the headers of those files whose format takes its columns from them. */
   readHeaders(request: HeaderRequest): Promise<readonly Header[]>;
@@ -61,14 +61,14 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
       return runReading(
         files,
         file,
-        input!.planSplits?.(file, splitBytes) ?? input!.scanSplits!(file, splitBytes),
+        input!.planSplits?.(file, splitBytes) ?? input!.csv!.scanSplits!(file, splitBytes),
       );
     },
     async readHeaders({ pass, files: given }) {
       const headers: Header[] = [];
       for (const file of given) {
-        const columns = withInput(jobs[pass]!, file.input).input?.columns;
-        if (columns === undefined) continue;
+        const columns = withInput(jobs[pass]!, file.input).input?.csv?.columns;
+        if (!columns) continue;
         const first = firstRecords(
           columns.rows(),
           file,
@@ -76,7 +76,7 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
           () => {},
         );
         try {
-          const [row] = (await runReading(files, file, first)) as string[][]; // see `InputFormat.columns`
+          const [row] = (await runReading(files, file, first)) as string[][]; // see `CsvInput.columns`
           if (row)
             headers.push({ file, names: row.filter((name) => !columns.optional.includes(name)) });
         } catch (error) {

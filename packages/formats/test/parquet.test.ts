@@ -144,12 +144,12 @@ describe('input', () => {
     async (codec) => {
       const file = await written(WIDE, `CODEC ${codec}, ROW_GROUP_SIZE 2048`);
       const format = parquet({ schema: { same: 'int', id: 'int', a: 'string' } });
-      const whole = parse(format.select!(['id', 'same']), file);
+      const whole = parse(format.table!.select!(['id', 'same']), file);
       expect(whole.rows).toEqual(Array.from({ length: 10_000 }, (_, id) => ({ id, same: 7 })));
       expect(whole.fetched).toBeLessThan(whole.size / 4);
       expect(new Set(whole.offsets).size).toBe(10_000);
       const { rows, offsets } = whole;
-      expect(parse(format.select!(['id', 'same']), file, { splitBytes: 1 })).toMatchObject({
+      expect(parse(format.table!.select!(['id', 'same']), file, { splitBytes: 1 })).toMatchObject({
         rows,
         offsets,
         splits: 5,

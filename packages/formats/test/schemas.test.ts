@@ -56,7 +56,7 @@ test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?:
   ['columns by name', table, 'x,day,x,id\n,2026-03-02,,1\n', DATED],
   ['columns by position', csv({ schema }), '1,2026-03-02\n', DATED],
   ['nulls, only in a ? column', csv({ schema: { a: 'string', b: 'string?', c: 'string?' }, nulls: ['-', 'NA'] }), 'NA,NA,\n', [{ a: 'NA', b: null, c: '' }]],
-  ['only the selected columns', table.select!(['id']), 'id,day\n1,never\n', [{ id: 1 }]],
+  ['only the selected columns', table.table!.select!(['id']), 'id,day\n1,never\n', [{ id: 1 }]],
   ['skipLines', csv({ schema, header: true, skipLines: 2 }), '"title\r\n\r\nid,day\r\n1,\r\n', ONE],
   ['skipLines without a schema', csv({ skipLines: 1 }), 'title\na,b\n', [['a', 'b']]],
   ['a missing ? column', table, 'id\n1\n', ONE, { warnings: [MISSING] }],

@@ -146,7 +146,7 @@ function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
   const size = fileSize(file);
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
   const format = inputFormatOf(job);
-  if ((!format.splittable && format.scanSplits === undefined) || compressionOf(file.path) !== null)
+  if ((!format.splittable && !format.csv?.scanSplits) || compressionOf(file.path) !== null)
     return sampleRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
   const head = sampleRange(reader, file, 0, size, share);
   // A window could start inside a record that spans lines.
@@ -172,7 +172,7 @@ function plannedStarts({ job, open }: Reader, file: SampledFile, count: number):
   const format = inputFormatOf(job);
   const size = format.planSplits ? fileSize(file) : Math.min(fileSize(file), SCAN_BYTES_MAX);
   const [input, splitBytes] = [{ path: file.path, size }, Math.ceil(size / count)];
-  const plan = format.planSplits?.(input, splitBytes) ?? format.scanSplits!(input, splitBytes);
+  const plan = format.planSplits?.(input, splitBytes) ?? format.csv!.scanSplits!(input, splitBytes);
   let step = runParser(file.path, () => plan.next());
   while (step.done !== true) {
     const { start, length } = step.value;

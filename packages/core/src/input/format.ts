@@ -53,7 +53,7 @@ export interface RecordParser {
   /**
    * Present if the parser chooses what to read. It returns a range within the file, or null once the
    * split is complete. The next `write` gets exactly those bytes, and may retain but not modify them.
-   * The format must be splittable, and must not have `openNumbered`.
+   * The format must be splittable, and must not be a copy of a line-based one, such as `lines()`.
    */
   nextRange?(): ByteRange | null;
   /** Called at the end of the file, or after `write` has returned false. */
@@ -75,21 +75,13 @@ export type OnRecord<R> = (record: R, offset: number, buffer?: DataView, start?:
  * @example
  * const format: InputFormat<string> = lines();
  */
-export interface InputFormat<R> {
+export interface InputFormat<R> extends TextInput<R> {
   /** The name of the format, such as `csv`. */
   readonly name: string;
   /** If false, each file is read from its start by a single map task. */
   readonly splittable: boolean;
-  /** The character encoding that the format reads, unless that is UTF-8. */
-  readonly encoding?: string;
-  /** @internal The first record of each file names the columns. */
-  readonly hasHeader?: boolean;
-  /** @internal Present if each file names its own columns. They are the first record of `rows()`. */
-  readonly columns?: { readonly optional: readonly string[]; rows(): InputFormat<unknown> };
-  /** @internal The delimiter of CSV. */
-  readonly delimiter?: string;
-  /** A file has the same records with and without a final LF. */
-  readonly ignoresFinalNewline?: boolean;
+  /** Creates a parser for one split. Every record must belong to exactly one split. */
+  open(split: OpenSplit, emit: OnRecord<R>, context: FormatContext): RecordParser;
   /**
    * For a splittable format that cannot start at any byte: divides an uncompressed file into ranges
    * of about `splitBytes`. By default, files are divided as on Hadoop.
@@ -98,30 +90,60 @@ export interface InputFormat<R> {
     file: { readonly path: string; readonly size: number },
     splitBytes: number,
   ): Reading<ByteRange[]>;
-  /**
-   * @internal For an unsplittable format: finds ranges that `open` can parse, by reading most of the
-   * file. The driver asks only if that is cheap, and if the splits cannot change the output.
-   */
-  scanSplits?(file: { readonly size: number }, splitBytes: number): Reading<ByteRange[]>;
-  /** @internal Called when a program names it as an input. Throws if its options allow only output. */
-  assertReadable?(): void;
-  /**
-   * @internal For a format without a schema whose records are rows: returns the format that a dataset
-   * reads, which adds the columns of `column=value` directories. Throws if a dataset needs a schema.
-   */
-  asTable?(): InputFormat<R>;
-  /** @internal For a format with a schema: returns one that reads only these columns. */
-  select?(columns: readonly string[]): InputFormat<unknown>;
+  /** @internal Present if the records are rows with named columns. */
+  readonly table?: TableInput;
+  /** @internal Present for `csv()`. */
+  readonly csv?: CsvInput;
+}
+
+/** What a text format may tell its host. The members are independent of each other. */
+export interface TextInput<R> {
+  /** The character encoding that the format reads, unless that is UTF-8. */
+  readonly encoding?: string;
   /**
    * For splittable files with a header: returns its length in bytes, or null if it does not end in
    * `head`, the first bytes of the file. Parsers receive it as `context.header`.
    */
   headerLength?(head: Uint8Array): number | null;
-  /** Creates a parser for one split. Every record must belong to exactly one split. */
-  open(split: OpenSplit, emit: OnRecord<R>, context: FormatContext): RecordParser;
+  /** A file has the same records with and without a final LF. Only Hadoop needs to know. */
+  readonly ignoresFinalNewline?: boolean;
   /**
-   * For line-based formats: creates a parser for lines that Hadoop Streaming has already split,
-   * each given as `offset TAB line LF`. It must emit the same records as `open`.
+   * @internal For line-based formats: creates a parser for lines that Hadoop Streaming has already
+   * split, each given as `offset TAB line LF`. It must emit the same records as `open`.
    */
   openNumbered?(file: string, emit: OnRecord<R>, context: FormatContext): RecordParser;
+}
+
+/** What a dataset needs of a format whose records are rows. */
+export interface TableInput {
+  /**
+   * Returns the format that a dataset reads in place of `format`, of which this is the `table`. Its
+   * rows have the columns of `column=value` directories.
+   *
+   * @throws `LISPING_E_FORMAT` if a dataset needs a schema, and the format has none.
+   */
+  forDataset<R>(format: InputFormat<R>): InputFormat<R>;
+  /**
+   * Returns a format that reads only these columns. It is null for text without a schema, whose
+   * columns are unknown. A job reads `column=value` directories only if it is not null.
+   */
+  readonly select: ((columns: readonly string[]) => InputFormat<unknown>) | null;
+}
+
+/** What pipelines and the driver need of `csv()`. */
+export interface CsvInput {
+  readonly delimiter: string;
+  /** The first record of each file names the columns. */
+  readonly hasHeader: boolean;
+  /** Null unless each file names its own columns. They are the first record of `rows()`. */
+  readonly columns: { readonly optional: readonly string[]; rows(): InputFormat<unknown> } | null;
+  /**
+   * Finds ranges of an unsplittable file that `open` can parse, by reading most of the file. The driver
+   * asks only if that is cheap, and if the splits cannot change the output. It is null if the format
+   * is splittable, or if its dialect or encoding rules that out.
+   */
+  readonly scanSplits:
+    ((file: { readonly size: number }, splitBytes: number) => Reading<ByteRange[]>) | null;
+  /** Called when a program names the format as an input. Throws if its options allow only output. */
+  assertReadable(): void;
 }

@@ -125,7 +125,7 @@ export type FileFormatOutline =
 export interface InputOutline {
   /** Null reads the mapper's `source`. */
   readonly origin: Origin | null;
-  /** `format` and `scan` stand for the input format's `planSplits` and `scanSplits`. */
+  /** `format` and `scan` stand for the input format's `planSplits` and `csv.scanSplits`. */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** Directories called `column=value` are read too. */
   readonly hasPartitions?: boolean;
@@ -146,8 +146,8 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
     if (source !== null) return { origin: null, splitting: 'none' };
-    const whole = input?.scanSplits === undefined ? 'none' : 'scan';
-    const hasPartitions = facts.readsPartitions || input?.select !== undefined;
+    const whole = input?.csv?.scanSplits ? 'scan' : 'none';
+    const hasPartitions = facts.readsPartitions || Boolean(input?.table?.select);
     return {
       origin,
       splitting: input?.splittable === false ? whole : splitting,

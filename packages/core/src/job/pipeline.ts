@@ -127,9 +127,9 @@ function assertCanFollow(
   if (input === null) refuse('has no input format');
   else if (input.name === 'keyValue') refuse('reads keyValue()');
   else if (input.name !== builtIn) return;
-  else if (input.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
-  else if (input.delimiter !== delimiter)
-    refuse(`expects the delimiter ${JSON.stringify(input.delimiter)}`);
+  else if (input.csv?.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
+  else if (input.csv.delimiter !== delimiter)
+    refuse(`expects the delimiter ${JSON.stringify(input.csv.delimiter)}`);
 }
 
 function shapeError(message: string, hint: string): LispingError {

@@ -130,7 +130,7 @@ export function validateDefinition(definition: unknown): ValidDefinition {
     );
   }
   const valid: ValidDefinition = properties; // every property was checked above
-  valid.input?.assertReadable?.();
+  valid.input?.csv?.assertReadable();
   return valid;
 }
 

@@ -53,8 +53,8 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
 
 function asTable<R>(call: MethodCall, format: InputFormat<R>): InputFormat<R> {
   try {
-    format.assertReadable?.();
-    return format.asTable?.() ?? format;
+    format.csv?.assertReadable();
+    return format.table?.forDataset(format) ?? format;
   } catch (error) {
     throw isLispingError(error) ? withSite(error, call.site) : error;
   }

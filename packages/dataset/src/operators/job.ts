@@ -1,5 +1,6 @@
 // Creates the job that runs a pass. Each of its tasks opens the pass's operators in its setup function.
 import {
+  adaptParsers,
   asJob,
   assert,
   decodeRow,
@@ -8,7 +9,6 @@ import {
   shorten,
   stringCodec,
   text,
-  withOverrides,
   type AnyJob,
   type Codec,
   type Context,
@@ -290,13 +290,7 @@ function formatOf(source: Source): InputFormat<unknown> | null {
 /** Keeps a format that reads its files a second time from counting and warning again. */
 function silent(format: InputFormat<unknown>): InputFormat<unknown> {
   const quiet = { count() {}, warn() {} };
-  const openNumbered = format.openNumbered?.bind(format);
-  return withOverrides(format, {
-    open: (split, emit, context) => format.open(split, emit, { ...context, ...quiet }),
-    ...(openNumbered && {
-      openNumbered: (file, emit, context) => openNumbered(file, emit, { ...context, ...quiet }),
-    }),
-  });
+  return adaptParsers(format, ({ emit, context }) => ({ emit, context: { ...context, ...quiet } }));
 }
 
 function noFileError(call: MethodCall): Error {

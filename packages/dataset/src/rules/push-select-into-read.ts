@@ -19,7 +19,7 @@ function narrow(
   { call, columns }: SelectNode,
 ): InputFormat<unknown> | undefined {
   try {
-    return format.select?.(columns);
+    return format.table?.select?.(columns);
   } catch (error) {
     throw isLispingError(error) ? withSite(error, call.site) : error;
   }

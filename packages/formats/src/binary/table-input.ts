@@ -51,7 +51,10 @@ export function tableInput(
     const isList = (list: unknown): boolean =>
       Array.isArray(list) && list.every((name) => typeof name === 'string');
     if (isList(wanted ?? []) && isList(optional))
-      return { ...create(untyped(wanted, optional)), select, asTable: () => needsSchema(format) };
+      return {
+        ...create(untyped(wanted, optional)),
+        table: { forDataset: () => needsSchema(format), select },
+      };
     const hint = "Write them as in `columns: ['id', 'tags']`.";
     throw optionError(format, '"columns" and "optional" must list names', hint);
   };

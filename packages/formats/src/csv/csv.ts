@@ -16,7 +16,7 @@ import type { CsvRecord, EmitRecord } from './record.ts';
 import { openCsvFile } from './file-reader.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
 import { optionError } from '../options.ts';
-import { withPartitionColumns } from '../schema/partition-columns.ts';
+import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
 import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
@@ -82,10 +82,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     return tableOf(
       'csv',
       table.all,
-      (read) => ({
-        ...csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
-        assertReadable: () => assertHeaderIsGiven(options),
-      }),
+      (read) => csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,
@@ -100,7 +97,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
-  return { ...withPartitionColumns(csvInput(checked, options)), ...output };
+  return { ...csvInput(checked, options), table: UNTYPED_TEXT_TABLE, ...output };
 }
 
 /** A guess would either read a header as a row, or lose the first row. */
@@ -113,23 +110,25 @@ function assertHeaderIsGiven({ header }: CsvOptions): void {
 
 function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<unknown> {
   const utf8 = utf8Csv(checked);
-  const format = {
-    ...textFormat(utf8, options, !utf8.splittable),
-    hasHeader: checked.header,
-    ignoresFinalNewline: true,
-    ...(checked.header &&
-      checked.table === null && {
-        columns: {
-          optional: checked.optional,
-          rows: () => csvInput({ ...checked, header: false }, options),
-        },
-      }),
-  };
-  if (utf8.splittable || format.encoding !== undefined || !hasPairedQuotes(checked)) return format;
+  const text = textFormat(utf8, options, !utf8.splittable);
+  const { delimiter, header, optional, table } = checked;
+  const scansSplits = !utf8.splittable && text.encoding === undefined && hasPairedQuotes(checked);
+  const rows = (): InputFormat<unknown> => csvInput({ ...checked, header: false }, options);
   return {
-    ...format,
-    headerLength: (head) => csvHeaderLength(checked, head),
-    scanSplits: ({ size }, splitBytes) => scanSplits(checked, size, splitBytes),
+    ...text,
+    ...(scansSplits && { headerLength: (head) => csvHeaderLength(checked, head) }),
+    ignoresFinalNewline: true,
+    csv: {
+      delimiter,
+      hasHeader: header,
+      columns: header && table === null ? { optional, rows } : null,
+      scanSplits: scansSplits
+        ? ({ size }, splitBytes) => scanSplits(checked, size, splitBytes)
+        : null,
+      assertReadable() {
+        if (table !== null) assertHeaderIsGiven(options);
+      },
+    },
   };
 }
 

@@ -13,7 +13,7 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
   return isScannable && escape === quote && comment === null && !relaxQuotes && !skipsMalformed;
 }
 
-/** Implements `InputFormat.scanSplits`. */
+/** Implements `CsvInput.scanSplits`. */
 export function* scanSplits(
   options: CheckedCsvOptions,
   size: number,

@@ -1,22 +1,17 @@
 // Adds the columns of `column=value` directories to the rows of a text format without a schema.
-import type { FormatContext, InputFormat, OnRecord } from '@lisping/core';
+import { adaptParsers, type FormatContext, type OnRecord, type TableInput } from '@lisping/core';
 import { isRow } from '../types/convert.ts';
 import { partitionsOf } from './partitions.ts';
 
-/** Gives a format its `asTable`. The values are strings or null. Records other than objects stay as they are. */
-export function withPartitionColumns<R>(format: InputFormat<R>): InputFormat<R> {
-  const openNumbered = format.openNumbered?.bind(format);
-  const table: InputFormat<R> = {
-    ...format,
-    open: (split, emit, context) =>
-      format.open(split, addingColumns(emit, split.file, context), context),
-    ...(openNumbered && {
-      openNumbered: (file, emit, context) =>
-        openNumbered(file, addingColumns(emit, file, context), context),
-    }),
-  };
-  return { ...format, asTable: () => table };
-}
+/** The `table` of such a format. The values are strings or null. Records other than objects stay as they are. */
+export const UNTYPED_TEXT_TABLE: TableInput = {
+  forDataset: (format) =>
+    adaptParsers(format, ({ emit, context }, file) => ({
+      emit: addingColumns(emit, file, context),
+      context,
+    })),
+  select: null,
+};
 
 function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContext): OnRecord<R> {
   const partitions = [...partitionsOf(file, context.basePath)];

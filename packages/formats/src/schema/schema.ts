@@ -96,7 +96,13 @@ export function inputOf(
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
     throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
-  return { ...reader(columns), select: (names) => inputOf(format, names.map(find), reader) };
+  return {
+    ...reader(columns),
+    table: {
+      forDataset: (input) => input,
+      select: (names) => inputOf(format, names.map(find), reader),
+    },
+  };
 }
 
 /** The output half of `tableOf`. */

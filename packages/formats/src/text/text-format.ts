@@ -1,5 +1,5 @@
 // Turns a parser of UTF-8 into a text format, which reads other encodings and refuses binary files.
-import type { FormatContext, InputFormat, RecordParser } from '@lisping/core';
+import { adaptParsers, type InputFormat, type RecordParser } from '@lisping/core';
 import { type Encoding, findEncoding, type TextOptions } from './encodings.ts';
 import { withHeadCheck } from './head-check.ts';
 import { reportInvalidText } from './invalid-text.ts';
@@ -28,15 +28,10 @@ function decoded<R>(
   if (encoding.kind === 'utf-8') return format;
   if (encoding.kind !== 'single-byte' || needsUtf8) return transcoded(format, encoding);
   const { decode, name } = encoding;
-  const adapt = (context: FormatContext): FormatContext => ({ ...context, decode, encoding: name });
-  const openNumbered = format.openNumbered?.bind(format);
-  return {
-    ...format,
-    open: (split, emit, context) => format.open(split, emit, adapt(context)),
-    ...(openNumbered && {
-      openNumbered: (file, emit, context) => openNumbered(file, emit, adapt(context)),
-    }),
-  };
+  return adaptParsers(format, ({ emit, context }) => ({
+    emit,
+    context: { ...context, decode, encoding: name },
+  }));
 }
 
 /** Converts each file to UTF-8 for the parser. As after decompression, offsets refer to the result. */

@@ -29,7 +29,7 @@ export function readSplits<R>(
 ): SplitRead<R>[] {
   const file = { path, size: bytes.length };
   const scan = scans
-    ? format.scanSplits?.(file, splitBytes)
+    ? format.csv?.scanSplits?.(file, splitBytes)
     : format.planSplits?.(file, splitBytes);
   let step = scan?.next();
   while (step?.done === false)

@@ -150,7 +150,7 @@ export function beginMapTask(
       }
       const output = collector.finish();
       outputRecords += ranges.copied;
-      if (readsFileName && job.input?.columns) counters.add(READS_FILE_NAME, 1);
+      if (readsFileName && job.input?.csv?.columns) counters.add(READS_FILE_NAME, 1);
       counters.add('lisping.map_input_records', inputRecords);
       counters.add('lisping.map_output_records', outputRecords);
       return { ...output, counters: counters.snapshot(), records: outputRecords };
