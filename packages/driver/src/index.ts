@@ -10,16 +10,10 @@ export {
   runReading,
   type SplitRequest,
 } from './program.ts';
-export {
-  allFilesOf,
-  type InputArgument,
-  inputArguments,
-  LocalCopies,
-  pathsOf,
-  type ResolvedInputs,
-  resolveInputs,
-  validateInputs,
-} from './inputs.ts';
+export { type InputArgument, inputArguments } from './input-request.ts';
+export { validateInputs } from './bind-inputs.ts';
+export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
+export { LocalCopies } from './local-copies.ts';
 export { stepsMax } from './pass-cursor.ts';
 export { isSource, outputParts, reducesOf } from './plan.ts';
 export {

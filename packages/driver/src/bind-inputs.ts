@@ -1,0 +1,140 @@
+// Decides which of the paths that the user gave belong to which input of a program.
+import { escapeName, LispingError, withSite, type PassOutline } from '@lisping/core';
+import { splitName, type InputRequest, type InputSource } from './input-request.ts';
+
+/** Returns the paths that match a glob. */
+type Expand = (glob: string) => Promise<string[]>;
+
+/** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
+export function validateInputs(
+  passes: readonly PassOutline[],
+  { command, inputs }: InputRequest,
+): void {
+  const names = inputNamesOf(passes);
+  if (names.length === 0 && inputs.length > 0) {
+    if (passes[0]?.operators)
+      throw usageError('Cannot use --input: the program has no read()', 'Remove `--input`.');
+    const message = `Cannot use --input: job "${passes[0]?.name}" has a source`;
+    throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
+  }
+  if (names[0] !== '' || inputs.length > 0) return;
+  const hint = `Pass the job's input files with \`--input PATH\`. See \`lisping ${command} --help\`.`;
+  throw usageError('Missing required flag --input', hint);
+}
+
+/**
+ * Returns the sources of each input. `NAME=PATH` binds an input by name. A path without a name binds the
+ * only input, or else is a directory that holds `NAME` or `NAME.*` for the inputs that are not bound by name.
+ *
+ * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs.
+ */
+export async function bindInputs(
+  passes: readonly PassOutline[],
+  request: InputRequest,
+  expand: Expand,
+): Promise<Map<string, InputSource[]>> {
+  validateInputs(passes, request);
+  const { bound, directories } = await bindArguments(passes, request, expand);
+  for (const [name, sources] of bound) {
+    if (sources.length === 0)
+      sources.push(...(await findInDirectories(passes, name, directories, expand)));
+  }
+  return bound;
+}
+
+/** Binds the arguments whose input is known. The others are directories to search. */
+async function bindArguments(
+  passes: readonly PassOutline[],
+  { inputs }: InputRequest,
+  expand: Expand,
+): Promise<{ bound: Map<string, InputSource[]>; directories: string[] }> {
+  const names = inputNamesOf(passes);
+  // A program that uses one table of a module accepts the same flags as one that uses them all.
+  const unused = passes[0]?.program?.declaredInputs.filter((name) => !names.includes(name)) ?? [];
+  const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
+  const directories: string[] = [];
+  for (const given of inputs) {
+    const [name, source] = splitName(given, names[0] !== '');
+    if (name !== undefined && unused.includes(name)) continue;
+    const bindsOnlyInput =
+      name === undefined && names.length === 1 && !(await holdsAny(source, unused, expand));
+    const target = bindsOnlyInput ? names[0] : name;
+    if (target !== undefined) {
+      const sources = bound.get(target);
+      if (sources === undefined) throw bindingError(passes, `Unknown input "${target}"`);
+      sources.push(source);
+    } else if (typeof source === 'string') directories.push(source);
+    else throw bindingError(passes, `The input ${source.path} needs a name`);
+  }
+  return { bound, directories };
+}
+
+/** Returns the entry for an input from each directory that has one. At least one must. */
+async function findInDirectories(
+  passes: readonly PassOutline[],
+  name: string,
+  directories: readonly string[],
+  expand: Expand,
+): Promise<string[]> {
+  const paths: string[] = [];
+  for (const directory of directories) {
+    const [match, other] = await expand(entryGlob(directory, name));
+    if (other !== undefined)
+      throw bindingError(passes, `Both ${match} and ${other} could be the input "${name}"`, name);
+    if (match !== undefined) paths.push(escapeName(match));
+  }
+  if (paths.length > 0) return paths;
+  const searched = directories.map((each) => `, and ${each} has no ${name} or ${name}.*`);
+  throw bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
+}
+
+/** Whether the source is a directory with an entry for one of these inputs. */
+async function holdsAny(
+  source: InputSource,
+  names: readonly string[],
+  expand: Expand,
+): Promise<boolean> {
+  if (typeof source !== 'string') return false;
+  const entries = await Promise.all(names.map((name) => expand(entryGlob(source, name))));
+  return entries.flat().length > 0;
+}
+
+/** Matches `NAME` and `NAME.*` in a directory. */
+function entryGlob(directory: string, name: string): string {
+  return `${directory}/{${escapeName(name)},${escapeName(name)}.*}`;
+}
+
+/** Returns the names of the inputs that a program reads. */
+function inputNamesOf(passes: readonly PassOutline[]): string[] {
+  return [
+    ...new Set(passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []))),
+  ];
+}
+
+/** Explains how to bind the program's inputs. If `input` is given, the error points at its `read()`. */
+function bindingError(
+  passes: readonly PassOutline[],
+  problem: string,
+  input?: string,
+): LispingError {
+  const names = inputNamesOf(passes);
+  if (names[0] === '')
+    return usageError(
+      `${problem}. The job has one input, which has no name`,
+      'Pass only its paths.',
+    );
+  const flags = names.map((name) => `--input ${name}=PATH`).join(' ');
+  const directory = 'one directory that holds a file or directory with the name of each';
+  const hint = `Pass \`${flags}\`${names.length > 1 ? `, or ${directory}` : ''}. Write a path that starts with NAME= as ./PATH.`;
+  const error = usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
+  const [read] = passes.flatMap(
+    ({ inputs, operators }) =>
+      operators?.inputs.find((_, at) => input !== undefined && inputs[at]!.origin?.input === input) ??
+      [],
+  );
+  return read === undefined ? error : withSite(error, read.site);
+}
+
+function usageError(message: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_USAGE', message, { hint });
+}

@@ -1,0 +1,43 @@
+// The inputs of a run as the user gives them.
+import type { FileRef } from '@lisping/io';
+
+/** A path, glob or list, a file that needs no resolving, or the content of a file. */
+export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
+
+/** A string may also name its input, as in `NAME=PATH`. */
+export type InputArgument = InputSource | { readonly name: string; readonly source: InputSource };
+
+/** Converts the option `input`, which is one source, a list of them, or an object of such by name. */
+export function inputArguments<T extends InputSource>(
+  input: string | readonly T[] | Readonly<Record<string, string | readonly T[]>> = [],
+): InputArgument[] {
+  if (typeof input === 'string' || Array.isArray(input)) return [input as string | T[]].flat();
+  return Object.entries(input as Record<string, string | T[]>).flatMap(([name, sources]) =>
+    [sources].flat().map((source) => ({ name, source })),
+  );
+}
+
+export interface InputRequest {
+  /** The command, for hints. */
+  readonly command: string;
+  readonly inputs: readonly InputArgument[];
+  readonly recursive?: boolean | undefined;
+  /** The output directory, if there is one, and its location unless that is the same. */
+  readonly output?: string | undefined;
+  readonly outputLocation?: string;
+  /** The path or URL of each side file, by name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
+  /** Converts a path to the location that it stands for. [default: a plain path is local] */
+  readonly locate?: (path: string) => string;
+}
+
+/** Separates the name of an input, if there is one, from its source. `hasNames` enables `NAME=PATH`. */
+export function splitName(
+  given: InputArgument,
+  hasNames: boolean,
+): [string | undefined, InputSource] {
+  if (typeof given !== 'string')
+    return 'source' in given ? [given.name || undefined, given.source] : [undefined, given];
+  const [, name, path = given] = (hasNames && /^([\w-]+)=(.+)$/s.exec(given)) || [];
+  return [name, path];
+}

@@ -1,0 +1,81 @@
+// Warns of inputs that may hold other files than the user expects.
+import { basename, resolve, sep } from 'node:path';
+import { createWarning, isUrl, splitPathList, type Warning } from '@lisping/core';
+import { canonical, reachesOutput, type FileRef, type FileSystems } from '@lisping/io';
+import { splitName, type InputRequest, type InputSource } from './input-request.ts';
+
+/**
+ * Keeps one path to a file that symbolic links reach by several: the one without links, or else the
+ * first. A path that is itself given twice is read twice, as on Hadoop. Either adds a warning.
+ */
+export function withoutLinkedCopies(
+  files: readonly FileRef[],
+  { memory }: FileSystems,
+  warnings: Warning[],
+): FileRef[] {
+  const absolute = ({ location }: FileRef): string =>
+    isUrl(location) ? location : resolve(location);
+  const reals = files.map((file, at) =>
+    memory.holds(file) ? at : isUrl(file.location) ? file.location : canonical(file.location),
+  );
+  const chosen = new Map<string | number, FileRef>();
+  for (const [at, file] of files.entries())
+    if (!chosen.has(reals[at]!) || reals[at] === absolute(file) + sep) chosen.set(reals[at]!, file);
+  const messages: string[] = [];
+  const kept = files.filter((file, at) => {
+    const other = chosen.get(reals[at]!)!;
+    if (other === file) return true;
+    const isSamePath = absolute(other) === absolute(file);
+    messages.push(
+      isSamePath
+        ? `The input names ${file.path} more than once, so it was read each time`
+        : `Skipped ${file.path}, which is the same file as ${other.path} through a symbolic link`,
+    );
+    return isSamePath;
+  });
+  if (messages.length > 0)
+    warnings.push({
+      ...createWarning('LISPING_W_DUPLICATE_INPUT', messages[0]!),
+      count: messages.length,
+    });
+  return kept;
+}
+
+/** Warns if the output is inside an input. */
+export async function outputWarnings(
+  bound: ReadonlyMap<string, readonly InputSource[]>,
+  { output, outputLocation, locate = (path) => path }: InputRequest,
+): Promise<Warning[]> {
+  if (output === undefined) return [];
+  const lists = [...bound.values()].flat().filter((source) => typeof source === 'string');
+  for (const path of lists.flatMap(splitPathList)) {
+    const target = outputLocation ?? output;
+    // A program may read the table that it writes, to merge new rows into it.
+    if (canonical(locate(path)).startsWith(canonical(target))) continue;
+    if (!(await reachesOutput(locate(path), target))) continue;
+    const message = `Output ${output} is inside the input ${path}, so later jobs on that input will read it too`;
+    return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
+  }
+  return [];
+}
+
+/** With one input, `--input DIR` binds all of the directory, even if one file has the input's name. */
+export function mixedInputWarnings(
+  files: ReadonlyMap<string, readonly FileRef[]>,
+  { inputs: [given, other] }: InputRequest,
+): Warning[] {
+  const [[name, found] = ['', []], second] = files;
+  if (name === '' || second || other || typeof given !== 'string' || splitName(given, true)[0])
+    return [];
+  const named = found.filter(({ path }) => basename(path).startsWith(name));
+  const stranger = found.find((file) => !named.includes(file));
+  if (
+    named.length !== 1 ||
+    stranger === undefined ||
+    basename(named[0]!.path).split('.')[0] !== name
+  )
+    return [];
+  const message = `The input "${name}" includes ${stranger.path}, and not only ${named[0]!.path}`;
+  const hint = `Pass \`--input ${name}=${named[0]!.path}\` for that file, or \`--input ${name}=${given}\` for all.`;
+  return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
+}

@@ -1,0 +1,61 @@
+// Local copies of remote input files and side files.
+import { join } from 'node:path';
+import { isUrl, sideFileSuffix } from '@lisping/core';
+import { localFile, type FileRef, type FileSystems } from '@lisping/io';
+import type { ResolvedInputs } from './inputs.ts';
+
+/**
+ * Copies remote files to a local directory, for a job that opens them itself or a thread that cannot
+ * block on them. The job sees the same paths, and each copy keeps its suffix.
+ */
+export class LocalCopies {
+  readonly #fileSystems: FileSystems;
+  readonly #directory: () => string;
+  readonly #signal: AbortSignal | undefined;
+  readonly #copies = new Map<string, FileRef>();
+
+  /** `directory` is called only if something must be copied. */
+  constructor(fileSystems: FileSystems, directory: () => string, signal?: AbortSignal) {
+    this.#fileSystems = fileSystems;
+    this.#directory = directory;
+    this.#signal = signal;
+  }
+
+  /** Returns the side files on the local disk. */
+  async ofSideFiles(files: Readonly<Record<string, FileRef>>): Promise<Record<string, FileRef>> {
+    const local: Record<string, FileRef> = {};
+    for (const [name, file] of Object.entries(files))
+      local[name] = isUrl(file.location) ? await this.#copy(file) : file;
+    return local;
+  }
+
+  /** Returns inputs whose files can all be opened on this thread. */
+  async ofInputs(inputs: ResolvedInputs): Promise<ResolvedInputs> {
+    const files = new Map<string, FileRef[]>();
+    for (const [name, list] of inputs.files) {
+      const local: FileRef[] = [];
+      for (const file of list)
+        local.push(this.#fileSystems.canOpen(file) ? file : await this.#copy(file));
+      files.set(name, local);
+    }
+    return { ...inputs, files };
+  }
+
+  async #copy(file: FileRef): Promise<FileRef> {
+    const known = this.#copies.get(file.location);
+    if (known !== undefined) return known;
+    const [fileSystems, signal] = [this.#fileSystems, this.#signal];
+    const location = join(
+      this.#directory(),
+      `copy-${this.#copies.size}${sideFileSuffix(file.path)}`,
+    );
+    await fileSystems.create(location, async function* () {
+      for await (const chunk of fileSystems.read(file, { start: 0, length: file.size })) {
+        signal?.throwIfAborted();
+        yield chunk;
+      }
+    });
+    this.#copies.set(file.location, { ...file, ...localFile(location, file.path) });
+    return this.#copies.get(file.location)!;
+  }
+}
