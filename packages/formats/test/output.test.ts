@@ -5,7 +5,7 @@ import type { AnyJob, OutputFormat } from '@lisping/core';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytes, csv, inputFormatOf, keyValue, lines } from '../src/index.ts';
+import { bytes, csv, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
 
 type Pair = readonly [unknown, unknown?];
 
@@ -144,6 +144,11 @@ test.each([
 ])('rejects a job whose input does not fit the output before it (%#)', (output, input, message) => {
   const reader: AnyJob = job<unknown>({ ...(input && { input }), map() {} } as never);
   expect(() => pipeline([emitting([], output), reader])).toThrow(message);
+});
+
+test('accepts a job that reads the JSON Lines of the job before it', () => {
+  const reader = job({ input: jsonLines(), map() {} });
+  expect(() => pipeline([emitting([], jsonLines()), reader])).not.toThrow();
 });
 
 test('a first key keeps its U+FEFF in the next pass', () => {

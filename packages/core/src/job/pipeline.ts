@@ -126,8 +126,8 @@ function assertCanFollow(
   };
   if (input === null) refuse('has no input format');
   else if (input.name === 'keyValue') refuse('reads keyValue()');
-  else if (input.name !== builtIn) return;
-  else if (input.csv?.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
+  else if (input.name !== builtIn || input.csv === undefined) return;
+  else if (input.csv.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
   else if (input.csv.delimiter !== delimiter)
     refuse(`expects the delimiter ${JSON.stringify(input.csv.delimiter)}`);
 }
