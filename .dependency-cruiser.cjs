@@ -13,6 +13,7 @@ const only = (name, reason, ...allowed) => ({
 // An import of another package resolves to its build output.
 const built = (name) => `^packages/${name}/dist/index\\.`;
 const core = '^packages/core/dist/(index|strings)\\.';
+const protocol = '^packages/protocol/dist/(index|limits)\\.';
 const sim = built('sim');
 const io = built('io');
 const driver = built('driver');
@@ -131,12 +132,26 @@ module.exports = {
       bundle,
       builtin,
     ),
-    only('wire', 'The wire format is pure.', core, npm('valibot')),
+    only('protocol', 'The protocol is pure.', core, npm('valibot')),
+    {
+      name: 'valibot-only-in-wire',
+      comment: 'The state machines import only core, and do not know how messages are encoded.',
+      severity: 'error',
+      from: { path: '^packages/protocol/src/', pathNot: ['/src/(wire/|index\\.ts$)', test] },
+      to: { path: [npm('valibot'), '^packages/protocol/src/wire/'] },
+    },
+    {
+      name: 'protocol-users',
+      comment: 'Only the hosts of the protocol, and the packages that show its state, import it.',
+      severity: 'error',
+      from: { path: '^packages/', pathNot: '^packages/(protocol|sim|cluster|report|cli)/' },
+      to: { path: '^packages/protocol/' },
+    },
     only(
       'sim',
       'Engines must not import each other.',
       core,
-      built('wire'),
+      protocol,
       formats,
       '^packages/bundle/dist/default-locale\\.',
       builtin,
@@ -181,12 +196,12 @@ module.exports = {
       bundle,
       io,
       driver,
-      built('wire'),
+      protocol,
       '^packages/runtime/dist/(task/)?index\\.',
       builtin,
       npm('pino', 'pino-pretty', 'valibot', 'ws'),
     ),
-    only('report', 'Reports render traces and run nothing.', core, sim, builtin),
+    only('report', 'Reports render traces and run nothing.', core, protocol, sim, builtin),
     only(
       'check',
       'Properties are tested without a cluster, and do not depend on testing.',

@@ -25,6 +25,7 @@ export default defineConfig({
       { find: /^@lisping\/bundle\/load$/, replacement: source('bundle/src/load/index') },
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
+      { find: /^@lisping\/protocol\/limits$/, replacement: source('protocol/src/limits') },
       { find: /^@lisping\/hdfs\/task$/, replacement: source('hdfs/src/task') },
       {
         find: /^@lisping\/formats\/decompress$/,

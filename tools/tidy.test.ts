@@ -67,9 +67,12 @@ describe('every source file', () => {
 });
 
 describe('the core is synchronous and exact', () => {
-  test.each(sourcesIn('packages/core/src'))('%s', (path) => {
-    expect(forbiddenSyntax(readFileSync(join(root, path), 'utf8'))).toEqual([]);
-  });
+  test.each(['core', 'protocol'].flatMap((name) => sourcesIn(`packages/${name}/src`)))(
+    '%s',
+    (path) => {
+      expect(forbiddenSyntax(readFileSync(join(root, path), 'utf8'))).toEqual([]);
+    },
+  );
 
   test.each([
     ['async', 'export const f = async () => 1;'],

@@ -5,7 +5,7 @@
  * point just before each event is enough. The arrival of a request at the store counts as an event
  * of both the store and the sender.
  */
-import type { Microseconds, NodeId } from '@lisping/core';
+import type { Microseconds, NodeId } from '@lisping/protocol';
 import {
   CLIENT,
   nodeCount,

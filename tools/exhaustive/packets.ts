@@ -1,5 +1,5 @@
 /** Derives network packets from queued events, and records the traffic of a run. */
-import type { MessageKind } from '@lisping/core';
+import type { MessageKind } from '@lisping/protocol';
 import { nodeOfName, STORE, SUCCESSOR } from '../../packages/sim/src/cluster/nodes.ts';
 import type {
   CutFault,

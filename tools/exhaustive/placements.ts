@@ -1,6 +1,5 @@
 /** Lists the faults to try at an injection point: every relevant kind, with several durations. */
-import { nodeId } from '@lisping/core';
-import type { Microseconds, NodeId } from '@lisping/core';
+import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
 import {
   CLIENT,
   nodeName,

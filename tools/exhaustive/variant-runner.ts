@@ -1,5 +1,5 @@
 /** Builds checked runs of one variant from fault lists. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { Checks } from '../../packages/sim/src/checkers/index.ts';
 import { Memo } from '../../packages/sim/src/workload/memo.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';

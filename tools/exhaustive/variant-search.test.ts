@@ -4,7 +4,7 @@
  */
 // @module-tag long
 import { describe, expect, test, vi } from 'vitest';
-import { nodeId } from '@lisping/core';
+import { nodeId } from '@lisping/protocol';
 import { nodeName, replicaIndex } from '../../packages/sim/src/cluster/nodes.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Observer } from '../../packages/sim/src/cluster/protocol.ts';

@@ -6,7 +6,7 @@
  * Each first fault starts an independent branch, so branches can run on any thread without changing
  * the counts.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import { Fingerprint } from './fingerprint.ts';

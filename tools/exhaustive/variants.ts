@@ -5,8 +5,9 @@
  * Latencies and task durations have no jitter, so events that would be close together coincide and
  * the search can try both orders. Tasks are short relative to leases, which keeps runs to few events.
  */
-import { DEFAULT_TIMING, job, sum } from '@lisping/core';
-import type { AnyJob, Microseconds, Timing } from '@lisping/core';
+import { job, sum } from '@lisping/core';
+import type { AnyJob } from '@lisping/core';
+import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
 import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import { NO_KNOBS } from '../../packages/sim/src/cluster/knobs.ts';

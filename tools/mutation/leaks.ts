@@ -17,8 +17,8 @@ export interface Leak {
   readonly environments?: readonly [Environment, Environment];
 }
 
-const HEARTBEAT_FILE = 'core/src/protocol/replica/heartbeat.ts';
-const SCHEDULER_FILE = 'core/src/protocol/primary/scheduler.ts';
+const HEARTBEAT_FILE = 'protocol/src/replica/heartbeat.ts';
+const SCHEDULER_FILE = 'protocol/src/primary/scheduler.ts';
 const SET_TIMER = 'setTimer(state, HEARTBEAT_TIMER, heartbeat);';
 
 /** Adds a declaration at module level, in front of the given text. */

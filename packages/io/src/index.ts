@@ -45,7 +45,7 @@ export {
   writeFully,
 } from './local/file-writer.ts';
 export { hostId, isAlive } from './local/owner.ts';
-export { createPart, identityOf, type Part } from './local/part-file.ts';
+export { createPart, type Part } from './local/part-file.ts';
 export { canonical, childOf, isS3, isWithin, splitOrigin } from './location.ts';
 export type { PartitionChanges, ReplacedDirectory } from './output/changes.ts';
 export {

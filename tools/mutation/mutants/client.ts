@@ -1,7 +1,7 @@
 /** Mutants of `client/client.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/client/client.ts';
+const file = 'protocol/src/client/client.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `primary/apply.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/apply.ts';
+const file = 'protocol/src/primary/apply.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `primary/attempts.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/attempts.ts';
+const file = 'protocol/src/primary/attempts.ts';
 
 export const mutants: readonly Mutant[] = [
   {

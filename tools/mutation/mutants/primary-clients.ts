@@ -1,7 +1,7 @@
 /** Mutants of `primary/clients.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/clients.ts';
+const file = 'protocol/src/primary/clients.ts';
 
 export const mutants: readonly Mutant[] = [
   {

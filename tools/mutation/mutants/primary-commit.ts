@@ -1,7 +1,7 @@
 /** Mutants of `primary/commit.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/commit.ts';
+const file = 'protocol/src/primary/commit.ts';
 
 export const mutants: readonly Mutant[] = [
   {

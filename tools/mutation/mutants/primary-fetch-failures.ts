@@ -1,7 +1,7 @@
 /** Mutants of `primary/fetch-failures.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/fetch-failures.ts';
+const file = 'protocol/src/primary/fetch-failures.ts';
 
 export const mutants: readonly Mutant[] = [
   {

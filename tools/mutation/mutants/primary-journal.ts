@@ -1,7 +1,7 @@
 /** Mutants of `primary/journal.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/journal.ts';
+const file = 'protocol/src/primary/journal.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -57,7 +57,7 @@ export const mutants: readonly Mutant[] = [
     description: 'A checkpoint omits the running jobs',
     edits: [
       {
-        file: 'core/src/protocol/primary/checkpoint.ts',
+        file: 'protocol/src/primary/checkpoint.ts',
         anchor: 'for (const job of state.jobs) addJob(entries, job);',
         replacement: '',
       },

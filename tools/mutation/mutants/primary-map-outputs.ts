@@ -1,7 +1,7 @@
 /** Mutants of `primary/map-outputs.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/map-outputs.ts';
+const file = 'protocol/src/primary/map-outputs.ts';
 
 export const mutants: readonly Mutant[] = [
   {

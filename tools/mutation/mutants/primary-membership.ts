@@ -1,7 +1,7 @@
 /** Mutants of `primary/membership.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/membership.ts';
+const file = 'protocol/src/primary/membership.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `primary/scheduler.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/scheduler.ts';
+const file = 'protocol/src/primary/scheduler.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `primary/speculation.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/speculation.ts';
+const file = 'protocol/src/primary/speculation.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `primary/task-failures.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/task-failures.ts';
+const file = 'protocol/src/primary/task-failures.ts';
 
 export const mutants: readonly Mutant[] = [
   {

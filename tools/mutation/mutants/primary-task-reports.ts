@@ -1,7 +1,7 @@
 /** Mutants of `primary/task-reports.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/task-reports.ts';
+const file = 'protocol/src/primary/task-reports.ts';
 
 export const mutants: readonly Mutant[] = [
   {

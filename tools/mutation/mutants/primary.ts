@@ -1,7 +1,7 @@
 /** Mutants of `primary/primary.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/primary/primary.ts';
+const file = 'protocol/src/primary/primary.ts';
 
 export const mutants: readonly Mutant[] = [
   {

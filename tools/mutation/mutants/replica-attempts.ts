@@ -1,7 +1,7 @@
 /** Mutants of `replica/attempts.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/replica/attempts.ts';
+const file = 'protocol/src/replica/attempts.ts';
 
 export const mutants: readonly Mutant[] = [
   {

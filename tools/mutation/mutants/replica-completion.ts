@@ -1,7 +1,7 @@
 /** Mutants of `replica/completion.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/replica/completion.ts';
+const file = 'protocol/src/replica/completion.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `replica/heartbeat.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/replica/heartbeat.ts';
+const file = 'protocol/src/replica/heartbeat.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,7 +1,7 @@
 /** Mutants of `replica/shuffle.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/replica/shuffle.ts';
+const file = 'protocol/src/replica/shuffle.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -14,7 +14,7 @@ export const mutants: readonly Mutant[] = [
         replacement: 'return this.fetchedCount >= this.maps - 1 && !this.isBehind;',
       },
       {
-        file: 'core/src/protocol/replica/attempts.ts',
+        file: 'protocol/src/replica/attempts.ts',
         anchor: 'assert(sources.length === task.maps,',
         replacement: 'assert(true,',
       },

@@ -1,7 +1,7 @@
 /** Mutants of `replica/replica.ts`. */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/protocol/replica/replica.ts';
+const file = 'protocol/src/replica/replica.ts';
 
 export const mutants: readonly Mutant[] = [
   {

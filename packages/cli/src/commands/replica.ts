@@ -1,6 +1,6 @@
 // `lisping replica`: runs a worker of a live cluster.
 import { availableParallelism } from 'node:os';
-import { MAX_SLOTS } from '@lisping/core';
+import { MAX_SLOTS } from '@lisping/protocol/limits';
 import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,

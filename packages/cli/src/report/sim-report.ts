@@ -1,5 +1,6 @@
 // Builds the HTML report of `lisping sim` and `lisping replay`.
-import { DEFAULT_TIMING, type PassRef } from '@lisping/core';
+import { type PassRef } from '@lisping/core';
+import { DEFAULT_TIMING } from '@lisping/protocol';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
 import { describeStep, programOf, type Recording, type SimReply } from '@lisping/testing';

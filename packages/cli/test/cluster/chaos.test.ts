@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readStatus } from '@lisping/cluster';
-import type { ClusterStatus } from '@lisping/core';
+import type { ClusterStatus } from '@lisping/protocol';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { lispingBuild } from '../../src/version.ts';

@@ -4,7 +4,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createClient, createPrimary, createReplica, type Machine } from '@lisping/core';
+import { createClient, createPrimary, createReplica, type Machine } from '@lisping/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';

@@ -52,7 +52,7 @@ test('autocomplete generates a script with the commands and their flags', async 
   expect(script).toMatch(/^hdfs:rm .*--recursive/m);
 });
 
-test('startup loads no Lisping package except core', async () => {
+test('startup loads no Lisping package except core, and the limits of the protocol', async () => {
   // A coverage report lists every script that ran.
   await sandbox.lispingWithEnv({ NODE_V8_COVERAGE: sandbox.file('coverage') }, '--help');
   const [report] = readdirSync(sandbox.file('coverage'));
@@ -60,6 +60,6 @@ test('startup loads no Lisping package except core', async () => {
   const chunks = new Set(coverage.match(/file:\/\/[^"]*\.script\.js/g));
   // esbuild precedes each module in a chunk with a comment that gives its path.
   const code = [...chunks].map((url) => readFileSync(new URL(url), 'utf8')).join('\n');
-  const packages = [...code.matchAll(/^\/\/! \.\.\/([\w-]+)\/dist\//gm)].map((match) => match[1]);
-  expect(new Set(packages)).toEqual(new Set(['core']));
+  const modules = code.match(/(?<=^\/\/! \.\.\/)[\w-]+\/dist\/.*/gm) ?? [];
+  expect(modules.filter((path) => !path.startsWith('core/'))).toEqual(['protocol/dist/limits.js']);
 });

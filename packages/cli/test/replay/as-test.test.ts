@@ -214,8 +214,8 @@ const COUNTED = 'add(task.canonical.counters);';
 
 /** Adds or removes a bug that counts the counters of a retried task twice. */
 function setCounterBug(broken: boolean): void {
-  const file = sandbox.file('node_modules/@lisping/core/dist/protocol/primary/apply.js');
-  const source = readFileSync(join(PACKAGES, 'core/dist/protocol/primary/apply.js'), 'utf8');
+  const file = sandbox.file('node_modules/@lisping/protocol/dist/primary/apply.js');
+  const source = readFileSync(join(PACKAGES, 'protocol/dist/primary/apply.js'), 'utf8');
   expect(source.split(COUNTED)).toHaveLength(2);
   const twice = `{ ${COUNTED} if (task.canonical.attempt.number > 0) ${COUNTED} }`;
   writeFileSync(file, broken ? source.replace(COUNTED, twice) : source);

@@ -1,5 +1,6 @@
 // Cancels a job, or whichever pass of its pipeline is running.
-import { LispingError, type JobId, type JobStatus } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import type { JobId, JobStatus } from '@lisping/protocol';
 import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
 import { parseJobId } from './job-ids.ts';
 

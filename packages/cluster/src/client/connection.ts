@@ -1,8 +1,15 @@
 // A client's connection to the primary: the client state machine on a control link, and the data
 // plane. Once it is open, it waits for a primary that has gone away, up to a timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createClient, LispingError, timingForLease } from '@lisping/core';
-import type { Client, ClusterStatus, JobId, JobStatus } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import {
+  createClient,
+  timingForLease,
+  type Client,
+  type ClusterStatus,
+  type JobId,
+  type JobStatus,
+} from '@lisping/protocol';
 import { PRIMARY, randomNodeId } from '../transport/address.ts';
 import { Driver, type HostEffect } from '../transport/driver.ts';
 import { isTransient } from '../transport/errors.ts';

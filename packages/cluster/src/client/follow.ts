@@ -2,7 +2,8 @@
 // local run would throw.
 import { dirname, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
-import type { Counters, JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/core';
+import type { Counters } from '@lisping/core';
+import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 import { displayPath } from '@lisping/bundle/load';
 import type { ConnectionOptions } from './connection.ts';

@@ -3,7 +3,8 @@
 // same command. The id of any pass gives those of the others (ADR 40).
 import { randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
-import { jobId, LispingError, type JobId } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import { jobId, type JobId } from '@lisping/protocol';
 import { tooLargeError } from '../manifest.ts';
 
 const PASSES_MAX = 9999;

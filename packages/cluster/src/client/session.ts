@@ -6,7 +6,6 @@ import { sha256Of } from '@lisping/bundle';
 import { NODE_MAJOR } from '@lisping/bundle/environment';
 import {
   assert,
-  checkJobLimits,
   compareStrings,
   isLispingError,
   LispingError,
@@ -14,7 +13,8 @@ import {
   sideFileSuffix,
   sumCounters,
 } from '@lisping/core';
-import type { ErrorCode, JobId } from '@lisping/core';
+import type { ErrorCode } from '@lisping/core';
+import { checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
   isSource,

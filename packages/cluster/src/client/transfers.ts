@@ -4,25 +4,18 @@ import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
-import {
-  isUrl,
-  LispingError,
-  partName,
-  partsDigest,
-  plural,
-  type JobId,
-  type JobStatus,
-} from '@lisping/core';
+import { isUrl, LispingError, partName, plural } from '@lisping/core';
+import { partsDigest, type JobId, type JobStatus } from '@lisping/protocol';
 import { PROGRESS_INTERVAL_MS, type OnProgress } from '@lisping/driver';
 import {
   assertUnchanged,
   createFileWriter,
   createPart,
-  identityOf,
   withWriteErrors,
   type FileRef,
 } from '@lisping/io';
 import { resultsPath, type EngineContext } from '@lisping/runtime';
+import { identityOf } from '../part-identity.ts';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
 import type { Connection } from './connection.ts';

@@ -1,5 +1,5 @@
 // Copies the primary's log of a job's attempts to the run's observer, for `--report`.
-import type { JobId } from '@lisping/core';
+import type { JobId } from '@lisping/protocol';
 import type { RunObserver } from '@lisping/runtime';
 import type { Connection } from './connection.ts';
 

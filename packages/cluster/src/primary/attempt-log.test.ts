@@ -1,5 +1,13 @@
-import { attemptName, epoch, incarnation, jobId, nodeId } from '@lisping/core';
-import type { AttemptId, Message, TaskSpec } from '@lisping/core';
+import {
+  attemptName,
+  epoch,
+  incarnation,
+  jobId,
+  nodeId,
+  type AttemptId,
+  type Message,
+  type TaskSpec,
+} from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { AttemptLog } from './attempt-log.ts';
 

@@ -1,7 +1,14 @@
 // Records the attempts of the jobs that a client writes a report of, by watching the primary's
 // messages. A log is kept in memory, from the first request for it until requests stop.
-import { attemptName, type AttemptId, type JournalEntry } from '@lisping/core';
-import type { Message, NodeId, Outcome, Primary } from '@lisping/core';
+import {
+  attemptName,
+  type AttemptId,
+  type JournalEntry,
+  type Message,
+  type NodeId,
+  type Outcome,
+  type Primary,
+} from '@lisping/protocol';
 import type { AttemptEnded, AttemptEvent } from '@lisping/runtime';
 import { formatNodeId } from '../transport/address.ts';
 import type { AttemptPage } from '../transport/primary-api.ts';

@@ -3,7 +3,7 @@
 // Keys for S3 stay in memory only. The client sends them again after a restart.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type JobSpec } from '@lisping/core';
+import type { JobSpec } from '@lisping/protocol';
 import { withoutS3Keys } from '@lisping/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 

@@ -8,8 +8,14 @@ import { constants, readdirSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
-import { epoch as asEpoch, errorCode, unreachable } from '@lisping/core';
-import type { Effect, EffectResult, Epoch, JournalEntry } from '@lisping/core';
+import { errorCode, unreachable } from '@lisping/core';
+import {
+  epoch as asEpoch,
+  type Effect,
+  type EffectResult,
+  type Epoch,
+  type JournalEntry,
+} from '@lisping/protocol';
 import { replaceFile, syncDirectory } from '../disk.ts';
 
 export type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;

@@ -1,8 +1,8 @@
 // Tests the output store against the semantics of `StoreOperation`.
 import { readdirSync, readFileSync } from 'node:fs';
-import { jobId } from '@lisping/core';
-import { identityOf } from '@lisping/io';
+import { jobId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
+import { identityOf } from '../part-identity.ts';
 import { attemptOf, createStores, digestOf, streamOf } from '../../test/support/fixtures.ts';
 import { attemptFileName } from '../transport/primary-api.ts';
 

@@ -1,5 +1,6 @@
 // Validates the plan that a client has sent. The primary never runs user code, and never reads the input.
-import { checkJobLimits, toLispingError, type EffectResult, type JobSpec } from '@lisping/core';
+import { toLispingError } from '@lisping/core';
+import { checkJobLimits, type EffectResult, type JobSpec } from '@lisping/protocol';
 import * as v from 'valibot';
 import {
   allFilesOf,

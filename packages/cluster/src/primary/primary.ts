@@ -2,15 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { assert, errorCode, LispingError, shellQuote } from '@lisping/core';
 import {
-  assert,
   createPrimary,
-  errorCode,
-  LispingError,
-  shellQuote,
   timingForLease,
-} from '@lisping/core';
-import type { EffectResult, JobSpec, StepDown } from '@lisping/core';
+  type EffectResult,
+  type JobSpec,
+  type StepDown,
+} from '@lisping/protocol';
 import { withWriteErrors } from '@lisping/io';
 import * as v from 'valibot';
 import { syncDirectory } from '../disk.ts';

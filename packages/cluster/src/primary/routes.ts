@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { parseJson } from '@lisping/core';
-import type { JobSpec } from '@lisping/core';
+import type { JobSpec } from '@lisping/protocol';
 import * as v from 'valibot';
 import { UPLOAD_HEADER, uploadSchema } from '../transport/primary-api.ts';
 import {

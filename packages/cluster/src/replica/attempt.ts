@@ -6,23 +6,26 @@ import { open, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   assert,
-  attemptName,
   isInfrastructureError,
   isLispingError,
   LispingError,
   sideFileSuffix,
   toLispingError,
   totalLength,
+} from '@lisping/core';
+import { writeError } from '@lisping/io';
+import {
+  attemptName,
+  taskErrorSchema,
   type AttemptId,
   type EffectResult,
   type Fetch,
   type RunMap,
   type RunReduce,
   type TaskError,
-} from '@lisping/core';
-import { identityOf, writeError } from '@lisping/io';
-import { taskErrorSchema } from '@lisping/wire';
+} from '@lisping/protocol';
 import * as v from 'valibot';
+import { identityOf } from '../part-identity.ts';
 import type { Manifest, SideFile } from '../manifest.ts';
 import { modulesOf } from '../task/bundle.ts';
 import type { TaskOrder } from '../task/messages.ts';

@@ -7,15 +7,14 @@
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
 import {
-  checksum,
-  totalLength,
+  attemptIdSchema,
+  countersSchema,
   type AttemptId,
   type LocalMapOutput,
-  type SegmentInfo,
   type TaskCounters,
-} from '@lisping/core';
-import { attemptIdSchema, countersSchema } from '@lisping/wire';
+} from '@lisping/protocol';
 import * as v from 'valibot';
 import { syncDirectory, writeAt } from '../disk.ts';
 import { InvalidResultError, segmentsSchema } from './task-process.ts';

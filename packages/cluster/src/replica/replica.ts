@@ -6,19 +6,19 @@
 //   attempts/      the directories of running attempts and task processes, which do not
 import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorCode, LispingError } from '@lisping/core';
+import { writeError } from '@lisping/io';
 import {
   createReplica,
   DEFAULT_TIMING,
-  errorCode,
   incarnation,
-  LispingError,
+  natural,
+  nodeIdSchema,
   type AttemptId,
   type EffectResult,
   type LocalMapOutput,
   type Replica,
-} from '@lisping/core';
-import { writeError } from '@lisping/io';
-import { natural, nodeIdSchema } from '@lisping/wire';
+} from '@lisping/protocol';
 import * as v from 'valibot';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';

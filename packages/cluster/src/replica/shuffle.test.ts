@@ -10,8 +10,17 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { effectId, epoch, incarnation, jobId, nodeId } from '@lisping/core';
-import type { AttemptId, Fetch, LocalMapOutput, MapOutputLocation } from '@lisping/core';
+import {
+  effectId,
+  epoch,
+  incarnation,
+  jobId,
+  nodeId,
+  type AttemptId,
+  type Fetch,
+  type LocalMapOutput,
+  type MapOutputLocation,
+} from '@lisping/protocol';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { HttpClient } from '../transport/http.ts';
 import { createLogger } from '../transport/log.ts';

@@ -4,19 +4,18 @@
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
+import { assert, totalLength, type RunExtent, type SegmentInfo } from '@lisping/core';
+import type { ReduceRequest } from '@lisping/runtime/task';
 import {
-  assert,
-  totalLength,
+  attemptIdSchema,
+  natural,
+  nodeIdSchema,
   type AttemptId,
   type Fetch,
   type FetchStatus,
   type MapOutputLocation,
   type NodeId,
-  type RunExtent,
-  type SegmentInfo,
-} from '@lisping/core';
-import type { ReduceRequest } from '@lisping/runtime/task';
-import { attemptIdSchema, natural, nodeIdSchema } from '@lisping/wire';
+} from '@lisping/protocol';
 import * as v from 'valibot';
 import { writeAt } from '../disk.ts';
 import { connectionError } from '../transport/errors.ts';

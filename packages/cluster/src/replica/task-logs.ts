@@ -3,8 +3,8 @@
 // An empty file `JOB.evicted` records that logs of that job were deleted before their time.
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode, formatCount, parseJson, type AttemptId, type NodeId } from '@lisping/core';
-import { natural, nodeIdSchema } from '@lisping/wire';
+import { errorCode, formatCount, parseJson } from '@lisping/core';
+import { natural, nodeIdSchema, type AttemptId, type NodeId } from '@lisping/protocol';
 import * as v from 'valibot';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import {

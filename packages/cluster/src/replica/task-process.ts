@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
-import { assert, parseJson, type ByteRange, type SegmentInfo, type TaskError } from '@lisping/core';
-import { countersSchema, natural, taskErrorSchema } from '@lisping/wire';
+import { assert, parseJson, type ByteRange, type SegmentInfo } from '@lisping/core';
+import { countersSchema, natural, taskErrorSchema, type TaskError } from '@lisping/protocol';
 import * as v from 'valibot';
 import {
   decodeHeader,

@@ -2,7 +2,7 @@
 // has access to it.
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AttemptId } from '@lisping/core';
+import type { AttemptId } from '@lisping/protocol';
 import { attemptFileName } from '../transport/primary-api.ts';
 
 /** Names an attempt among those of all jobs. It is safe as a file name. */

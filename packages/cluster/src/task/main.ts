@@ -7,13 +7,13 @@ import {
   causesOf,
   compressionOf,
   type LispingError,
-  shortenError,
   toLispingError,
   withInput,
   type AnyJob,
   type RecordRef,
   type SegmentInfo,
 } from '@lisping/core';
+import { shortenError } from '@lisping/protocol';
 import { bufferWrites } from '@lisping/io';
 import {
   listenForAsyncErrors,

@@ -7,7 +7,8 @@
 //
 // A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
 import type { JobEnvironment } from '@lisping/bundle/environment';
-import type { ByteRange, Counters, SegmentInfo, TaskError } from '@lisping/core';
+import type { ByteRange, Counters, SegmentInfo } from '@lisping/core';
+import type { TaskError } from '@lisping/protocol';
 import type { AttemptRequest, TaskSettings } from '@lisping/runtime/task';
 
 export const TO_REPLICA_FD = 3;

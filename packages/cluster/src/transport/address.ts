@@ -1,7 +1,8 @@
 // The addresses and ids of nodes.
 import { randomInt } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
-import { LispingError, nodeId, type NodeId } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import { nodeId, type NodeId } from '@lisping/protocol';
 
 export const PRIMARY: NodeId = nodeId(1);
 

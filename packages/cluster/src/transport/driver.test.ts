@@ -1,6 +1,12 @@
 // Tests that the driver fulfills a host's duties.
-import { effectId, epoch, incarnation } from '@lisping/core';
-import type { Effect, Machine, Message } from '@lisping/core';
+import {
+  effectId,
+  epoch,
+  incarnation,
+  type Effect,
+  type Machine,
+  type Message,
+} from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { PRIMARY } from './address.ts';
 import { Driver, type DriverOptions } from './driver.ts';

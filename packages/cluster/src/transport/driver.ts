@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@lisping/core';
-import type { Effect, EffectResult, Machine, Message, NodeId, TimerId } from '@lisping/core';
+import type { Effect, EffectResult, Machine, Message, NodeId, TimerId } from '@lisping/protocol';
 
 /** The effects that the driver leaves to its owner. */
 export type HostEffect = Exclude<Effect, { kind: 'send' | 'set-timer' | 'cancel-timer' }>;

@@ -2,7 +2,7 @@
 // the WebSocket handshake.
 import { NODE_MAJOR } from '@lisping/bundle/environment';
 import { LispingError, parseJson } from '@lisping/core';
-import { PROTOCOL_VERSION } from '@lisping/wire';
+import { PROTOCOL_VERSION } from '@lisping/protocol';
 import * as v from 'valibot';
 import { PRIMARY } from './address.ts';
 import { badRequest } from './server.ts';

@@ -3,7 +3,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { Readable } from 'node:stream';
 import { LispingError, parseJson } from '@lisping/core';
-import { errorCodeSchema } from '@lisping/wire';
+import { errorCodeSchema } from '@lisping/protocol';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
 import { connectionError } from './errors.ts';

@@ -2,9 +2,8 @@
 // without a link, or with a congested one, is dropped, because the state machines retry.
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { isLispingError, nodeId, type LispingError } from '@lisping/core';
-import type { Message, NodeId } from '@lisping/core';
-import { decodeMessage, encodeMessage } from '@lisping/wire';
+import { isLispingError, type LispingError } from '@lisping/core';
+import { decodeMessage, encodeMessage, nodeId, type Message, type NodeId } from '@lisping/protocol';
 import { WebSocket, WebSocketServer } from 'ws';
 import { formatNodeId, parseEndpoint, PRIMARY } from './address.ts';
 import { connectionError } from './errors.ts';

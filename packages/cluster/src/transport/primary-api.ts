@@ -1,11 +1,10 @@
 // The primary's data plane as replicas and clients call it. primary/routes.ts is the other side.
 import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
-import type { AttemptId, NodeId, StoreStatus } from '@lisping/core';
 import { isLispingError } from '@lisping/core';
 import type { Part } from '@lisping/io';
 import type { AttemptEvent } from '@lisping/runtime';
-import { natural } from '@lisping/wire';
+import { natural, type AttemptId, type NodeId, type StoreStatus } from '@lisping/protocol';
 import * as v from 'valibot';
 import { connectionError } from './errors.ts';
 import type { HttpClient } from './http.ts';

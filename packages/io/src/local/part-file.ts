@@ -1,6 +1,5 @@
 // Writes one part of the output. It buffers and hashes the data, and syncs the file when done.
 import { createHash } from 'node:crypto';
-import type { PartIdentity } from '@lisping/core';
 import type { FileWriter } from './file-writer.ts';
 
 /** A finished part, as printed by `--json`. */
@@ -13,11 +12,6 @@ export interface Part {
   readonly records: number;
   /** The SHA-256 of the file, in hexadecimal. */
   readonly sha256: string;
-}
-
-/** Identifies a part for the protocol. The checksum is the first 52 bits of its SHA-256. */
-export function identityOf({ bytes, sha256 }: Pick<Part, 'bytes' | 'sha256'>): PartIdentity {
-  return { length: bytes, checksum: Number.parseInt(sha256.slice(0, 13), 16) };
 }
 
 export interface PartFile {

@@ -3,19 +3,19 @@
  * time or work passes them all. `cost.test.ts` catches it by comparing these totals with recorded
  * budgets. The observer counts outcomes and never asks why the scheduler made a decision.
  */
-import { attemptName } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  Epoch,
-  Heartbeat,
-  JournalEntry,
-  Message,
-  Microseconds,
-  NodeId,
-} from '@lisping/core';
-import { encodedSize } from '@lisping/wire';
+import {
+  attemptName,
+  encodedSize,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type Epoch,
+  type Heartbeat,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import type { WorldView } from '../cluster/observer.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fate } from '../kernel/observer.ts';

@@ -5,7 +5,7 @@
  * states scheduling policy: a different but correct scheduler must pass all of them. Policy is
  * tested by the protocol transcripts and by the budgets on `cost.ts`.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { Observer } from '../cluster/protocol.ts';
 import { AcknowledgedChecker } from './safety/acknowledged.ts';
 import { RetryLimitsChecker } from './liveness/retry-limits.ts';

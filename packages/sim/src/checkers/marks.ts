@@ -3,19 +3,20 @@
  * MapReduce implementations tend to have bugs. A long swarm run must hit every mark: otherwise
  * passing checks say nothing about that situation.
  */
-import { includesAttempt, sameAttempt } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  Epoch,
-  JournalEntry,
-  Message,
-  Microseconds,
-  NodeId,
-  StoreStatus,
-  StoreOperation,
-} from '@lisping/core';
+import {
+  includesAttempt,
+  sameAttempt,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type Epoch,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type StoreOperation,
+  type StoreStatus,
+} from '@lisping/protocol';
 import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Fault } from '../cluster/faults/fault.ts';

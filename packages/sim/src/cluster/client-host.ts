@@ -1,6 +1,13 @@
 /** Hosts the client state machine: submits each job when it is due, and relays cancellations. */
-import { assert, createClient } from '@lisping/core';
-import type { Client, Effect, JobId, JobProgress, Microseconds } from '@lisping/core';
+import { assert } from '@lisping/core';
+import {
+  createClient,
+  type Client,
+  type Effect,
+  type JobId,
+  type JobProgress,
+  type Microseconds,
+} from '@lisping/protocol';
 import { PRIMARY, SUCCESSOR } from './nodes.ts';
 import type { HostContext } from './context.ts';
 import type { Host } from '../kernel/process.ts';

@@ -6,18 +6,19 @@
  * 2. The cluster heals, and every job must finish before a deadline (see `deadline.ts`).
  * 3. The run continues briefly, so that the protocol can delete its temporary data.
  */
-import { assert, jobId } from '@lisping/core';
-import type {
-  StepDown,
-  JobId,
-  JobProgress,
-  Microseconds,
-  NodeId,
-  Primary,
-  ScoreboardEntry,
-  JobCompleted,
-  Timing,
-} from '@lisping/core';
+import { assert } from '@lisping/core';
+import {
+  jobId,
+  type JobCompleted,
+  type JobId,
+  type JobProgress,
+  type Microseconds,
+  type NodeId,
+  type Primary,
+  type ScoreboardEntry,
+  type StepDown,
+  type Timing,
+} from '@lisping/protocol';
 import {
   CLIENT,
   nodeCount,

@@ -1,8 +1,13 @@
 /** Connects the simulated network to the wire format of the live cluster. */
 import { assert } from '@lisping/core';
-import type { Message, NodeId } from '@lisping/core';
-import { decodeMessage, encodedSize, encodeMessage } from '@lisping/wire';
-import type { Route } from '@lisping/wire';
+import {
+  decodeMessage,
+  encodedSize,
+  encodeMessage,
+  type Message,
+  type NodeId,
+  type Route,
+} from '@lisping/protocol';
 import type { MessageCodec } from '../kernel/machine.ts';
 import { CLIENT, isPrimary } from './nodes.ts';
 import type { MapReduce } from './protocol.ts';

@@ -1,5 +1,5 @@
 /** The simulated hardware and hosts: latencies, durations and host-side timeouts. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { transferTime } from '../kernel/network.ts';
 import type { NetworkConfig } from '../kernel/network.ts';
 

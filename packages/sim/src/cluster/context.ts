@@ -2,11 +2,11 @@
 import type {
   AttemptId,
   EffectBuffer,
+  JobCompleted,
   Microseconds,
   StepDown,
-  JobCompleted,
   Timing,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import { attemptKey, taskKey } from './keys.ts';
 import type { Draws } from '../kernel/random.ts';
 import { mixKey } from '../kernel/random.ts';

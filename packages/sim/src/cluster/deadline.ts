@@ -3,7 +3,7 @@
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
  * surviving replicas.
  */
-import type { AttemptId, JobPlan, Microseconds, Timing } from '@lisping/core';
+import type { AttemptId, JobPlan, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 import type { Fault } from './faults/fault.ts';
 import { nodeOfName, replicaNode } from './nodes.ts';

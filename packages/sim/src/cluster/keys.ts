@@ -3,18 +3,19 @@
  * run and seeds its random draws. A digest covers the rest of its contents and feeds the trace
  * hash. This is the hot path, so nothing here builds a string.
  */
-import { checksumsDigest, jobHash } from '@lisping/core';
-import type {
-  AttemptId,
-  HeartbeatResponse,
-  JobId,
-  MapOutputLocation,
-  EffectResult,
-  LocationPage,
-  Message,
-  MessageKind,
-  NodeId,
-} from '@lisping/core';
+import {
+  checksumsDigest,
+  jobHash,
+  type AttemptId,
+  type EffectResult,
+  type HeartbeatResponse,
+  type JobId,
+  type LocationPage,
+  type MapOutputLocation,
+  type Message,
+  type MessageKind,
+  type NodeId,
+} from '@lisping/protocol';
 import { mixKey } from '../kernel/random.ts';
 
 let lastJob: JobId | null = null;

@@ -2,8 +2,8 @@
  * Knobs are per-schedule overrides of the cluster's configuration, network and workload. Like
  * faults, they are plain data that can be generated, shrunk and replayed.
  */
-import { LIVE_SHUFFLE_TIMEOUT, plural } from '@lisping/core';
-import type { Microseconds, Timing } from '@lisping/core';
+import { plural } from '@lisping/core';
+import { LIVE_SHUFFLE_TIMEOUT, type Microseconds, type Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 
 /** Overrides for one schedule. An absent knob keeps its default. Times are in microseconds. */

@@ -20,7 +20,7 @@ import type {
   TaskCounters,
   TaskError,
   Timing,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import type { PartContent } from './task-result.ts';
 
 /** The hooks that a cluster adds to the kernel's. */

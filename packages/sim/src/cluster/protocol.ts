@@ -1,12 +1,12 @@
 /** Instantiates the kernel's generic types for the MapReduce protocol. */
 import type {
-  EffectResult,
   Effect,
   EffectId,
+  EffectResult,
   Message,
   MessageKind,
   StoreStatus,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import type { QueuedEvent } from '../kernel/event-queue.ts';
 import type { Protocol } from '../kernel/machine.ts';
 import type { WorldObserver } from '../kernel/observer.ts';

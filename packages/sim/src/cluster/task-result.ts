@@ -1,5 +1,6 @@
 /** The results of executing a task, whether by user code or by a workload model. */
-import type { ContentChecksum, LispingError, Segment, TaskCounters } from '@lisping/core';
+import type { LispingError, Segment } from '@lisping/core';
+import type { ContentChecksum, TaskCounters } from '@lisping/protocol';
 
 /** The contents of a part file. */
 export interface PartContent {

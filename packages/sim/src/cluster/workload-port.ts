@@ -2,14 +2,8 @@
  * The interface through which hosts obtain job plans, task results and task durations. It is
  * implemented by real user code (`workload/memo.ts`) and by workload models (`model/`).
  */
-import type {
-  AttemptId,
-  JobPlan,
-  JobSpec,
-  LispingError,
-  Microseconds,
-  TaskError,
-} from '@lisping/core';
+import type { LispingError } from '@lisping/core';
+import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
 import type { RemainingWork } from './deadline.ts';
 import type { StoredMapOutput } from './replica/disk.ts';
 import type { StoreView } from './observer.ts';

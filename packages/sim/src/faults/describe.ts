@@ -1,5 +1,5 @@
 /** Describes the base faults in words, for timelines and reports. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { DelayFault, DuplicationFault, LossFault } from '../kernel/link-faults.ts';
 import { isLinkKind } from './fault.ts';
 import type { BaseFault, BaseFaultKind, FaultRecord } from './fault.ts';

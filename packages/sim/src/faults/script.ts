@@ -3,7 +3,7 @@
  * bounce. The script has its own clock, which `after` advances.
  */
 import { LispingError, requireInteger } from '@lisping/core';
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { DiskAfterCrash } from '../kernel/process.ts';
 import type { BaseFault } from './fault.ts';
 

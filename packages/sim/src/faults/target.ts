@@ -1,6 +1,6 @@
 /** Parses and validates the `target` of a fault. */
 import { nearestName } from '@lisping/core';
-import type { NodeId } from '@lisping/core';
+import type { NodeId } from '@lisping/protocol';
 import { ANY_NODE } from '../kernel/network.ts';
 
 /** One direction of a link. Either end may be {@link ANY_NODE}. */

@@ -3,7 +3,7 @@
  * monotonic, as state machines require, so after a backward jump the clock holds its value until
  * time catches up.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 
 const MILLION = 1_000_000;
 

@@ -10,7 +10,8 @@
  * due soon, and one for each common timer duration. `take` returns the earliest event of the heap
  * and all lanes, so the lanes never affect the order.
  */
-import { assert, mix32 } from '@lisping/core';
+import { assert } from '@lisping/core';
+import { mix32 } from '@lisping/protocol';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
 import { unboxed } from './random.ts';

@@ -1,5 +1,5 @@
 /** The faults that the network applies to packets. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 
 interface OnLink {
   /** When the fault begins, in microseconds since the start. */

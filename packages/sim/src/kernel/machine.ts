@@ -2,7 +2,7 @@
  * The interfaces that a protocol implements to run in a world: its types, its state machines, and
  * the reduction of its messages to integers.
  */
-import type { EffectId, Microseconds, NodeId, TimerId } from '@lisping/core';
+import type { EffectId, Microseconds, NodeId, TimerId } from '@lisping/protocol';
 
 /** The types in which the kernel is generic. This is a bundle of types; it has no values. */
 export interface Protocol {

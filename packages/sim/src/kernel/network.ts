@@ -4,7 +4,7 @@
  *
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { Draws, mixKey, textKey } from './random.ts';
 import type { LinkFault } from './link-faults.ts';
 import type { Protocol } from './machine.ts';

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import seedrandom from 'seedrandom';
-import { mix32 } from '@lisping/core';
+import { mix32 } from '@lisping/protocol';
 
 /** The seed of the schedule with this index. Schedule 0 uses `seed` itself. */
 export function scheduleSeed(seed: string, schedule: number): string {

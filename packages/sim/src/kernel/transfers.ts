@@ -1,5 +1,5 @@
 /** Tracks the request and response bodies that are being transferred, so that a fault can cut them. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { ANY_NODE } from './network.ts';
 
 interface Transfer<Op> {

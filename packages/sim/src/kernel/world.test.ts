@@ -1,5 +1,4 @@
-import { nodeId } from '@lisping/core';
-import type { NodeId } from '@lisping/core';
+import { nodeId, type NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { EVENT, Network, Process, World, WorldMemory } from './index.ts';
 import type { Host, KeyReader, Protocol, StateMachine } from './index.ts';

@@ -4,7 +4,7 @@
  * turns the resulting effects into new events. A run depends only on the seed and the faults.
  */
 import { assert } from '@lisping/core';
-import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/core';
+import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/protocol';
 import { mixKey } from './random.ts';
 import { ANY_NODE, transferTime } from './network.ts';
 import type { Network } from './network.ts';

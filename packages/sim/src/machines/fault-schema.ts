@@ -1,6 +1,5 @@
 /** Validates fault schedules against the nodes of a user's system. */
-import { nodeId } from '@lisping/core';
-import type { NodeId } from '@lisping/core';
+import { nodeId, type NodeId } from '@lisping/protocol';
 import { isLinkKind } from '../faults/fault.ts';
 import type { BaseFault } from '../faults/fault.ts';
 import { BASE_RULES } from '../faults/parse.ts';

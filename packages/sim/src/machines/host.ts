@@ -3,7 +3,7 @@
  * and translates the machine's effects for the kernel.
  */
 import { assert, requireInteger } from '@lisping/core';
-import type { EffectId, Microseconds, NodeId } from '@lisping/core';
+import type { EffectId, Microseconds, NodeId } from '@lisping/protocol';
 import { mixKey, textKey } from '../kernel/random.ts';
 import type { Draws } from '../kernel/random.ts';
 import type { DiskAfterCrash } from '../kernel/process.ts';

@@ -3,7 +3,7 @@
  * Concurrent Objects", 1993, with the memoization from G. Lowe, "Testing for Linearizability",
  * 2017.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { canonicalText } from './plain-data.ts';
 
 /** One operation of a client. */

@@ -3,7 +3,7 @@
  * and messages are keyed by a digest of their content.
  */
 import { assert } from '@lisping/core';
-import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/core';
+import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/protocol';
 import { mixKey } from '../kernel/random.ts';
 import type { KeyReader, Protocol } from '../kernel/machine.ts';
 import type { MachineEffectResult, MachineEffect } from './machine.ts';

@@ -2,8 +2,8 @@
  * Runs one schedule of a user's system: starts the nodes, injects the faults, heals them, and
  * evaluates the checks after every event. The outcome depends only on the seed and the faults.
  */
-import { assert, nodeId } from '@lisping/core';
-import type { Microseconds, NodeId } from '@lisping/core';
+import { assert } from '@lisping/core';
+import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
 import { Draws } from '../kernel/random.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { FaultTargets } from '../faults/injector.ts';

@@ -2,7 +2,7 @@
  * Generates random fault schedules for a user's system. It uses the same base kinds as the
  * cluster's swarm, aimed at the user's nodes and at the durations of the user's timers.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { BASE_FAULT_KINDS, isLinkKind } from '../faults/fault.ts';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import { BaseFaultDraws } from '../faults/generate/draws.ts';

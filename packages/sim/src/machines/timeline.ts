@@ -2,7 +2,7 @@
  * Records a run of a user's system as one line per event: a node's input and the effects that it
  * produced. The lines explain a failure, and locate the first difference between two runs.
  */
-import type { Microseconds, NodeId } from '@lisping/core';
+import type { Microseconds, NodeId } from '@lisping/protocol';
 import { baseFaultEndText, faultLocation, baseFaultText } from '../faults/describe.ts';
 import type { BaseFault } from '../faults/fault.ts';
 import type { Fate, WorldObserver } from '../kernel/observer.ts';

@@ -2,8 +2,7 @@
  * Workload models: jobs described by task durations and byte counts instead of user code and
  * records. They run on the real protocol (ADR 11).
  */
-import { jobId } from '@lisping/core';
-import type { JobSpec, Microseconds } from '@lisping/core';
+import { jobId, type JobSpec, type Microseconds } from '@lisping/protocol';
 import { transferTime } from '../kernel/network.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../cluster/config.ts';
 

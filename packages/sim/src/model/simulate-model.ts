@@ -1,6 +1,11 @@
 /** Simulates a workload model. Unlike run/simulate.ts, it runs no user code and has no oracle. */
-import { DEFAULT_TIMING, LispingError } from '@lisping/core';
-import type { JobCompleted, Microseconds, Timing } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import {
+  DEFAULT_TIMING,
+  type JobCompleted,
+  type Microseconds,
+  type Timing,
+} from '@lisping/protocol';
 import type { FaultGenerator } from '../cluster/faults/generator.ts';
 import { isCausedByFault } from '../checkers/fault-excuses.ts';
 import { taskFaultHint } from '../cluster/replica/task-faults.ts';

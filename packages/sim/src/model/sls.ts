@@ -3,7 +3,8 @@
  * or in an array, with the timing of their tasks. Hosts, queues, users and priorities are ignored,
  * because Lisping's scheduler places the tasks itself.
  */
-import { formatCount, type Microseconds } from '@lisping/core';
+import { formatCount } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { parseJsonObjects } from './json-objects.ts';
 import type { ModelJob } from './model.ts';
 import type { Fail } from './parse-error.ts';

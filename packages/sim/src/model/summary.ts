@@ -1,6 +1,5 @@
 /** Summarizes a model run: job counts, slot utilization and latency percentiles. */
-import { jobId } from '@lisping/core';
-import type { Microseconds } from '@lisping/core';
+import { jobId, type Microseconds } from '@lisping/protocol';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { ModelWorkload } from './model.ts';
 

@@ -4,7 +4,8 @@
  * shuffle and output sizes in bytes. Further fields are ignored. A trace lists no tasks, so task
  * counts and durations are derived from the sizes.
  */
-import { formatCount, type Microseconds } from '@lisping/core';
+import { formatCount } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { ModelJob } from './model.ts';
 import type { Fail } from './parse-error.ts';
 

@@ -2,19 +2,20 @@
  * Serves a workload model to the simulated hosts. Durations and sizes come from the model. Checksums
  * are derived from the job, task and partition, so all attempts of a task produce the same ones.
  */
-import { assert, jobHash } from '@lisping/core';
-import type {
-  AttemptId,
-  ContentChecksum,
-  JobId,
-  JobPlan,
-  JobSpec,
-  LispingError,
-  Microseconds,
-  PlannedSplit,
-  TaskCounters,
-  TaskError,
-} from '@lisping/core';
+import { assert } from '@lisping/core';
+import type { LispingError } from '@lisping/core';
+import {
+  jobHash,
+  type AttemptId,
+  type ContentChecksum,
+  type JobId,
+  type JobPlan,
+  type JobSpec,
+  type Microseconds,
+  type PlannedSplit,
+  type TaskCounters,
+  type TaskError,
+} from '@lisping/protocol';
 import type { RemainingWork } from '../cluster/deadline.ts';
 import { mixKey } from '../kernel/random.ts';
 import { planOf } from '../workload/job-workload.ts';

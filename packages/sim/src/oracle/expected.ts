@@ -1,5 +1,6 @@
 /** The oracle's answer: the parts that a job must produce, or the way in which it must fail. */
-import type { LispingError, TaskError } from '@lisping/core';
+import type { LispingError } from '@lisping/core';
+import type { TaskError } from '@lisping/protocol';
 
 export type Expected =
   | { readonly kind: 'parts'; readonly parts: readonly Uint8Array[] }

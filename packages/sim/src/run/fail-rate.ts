@@ -1,5 +1,5 @@
 /** The fault model behind `--fail-rate`: independent replica crashes and nothing else. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../cluster/nodes.ts';
 import { Draws, mixKey } from '../kernel/random.ts';
 import type { CrashFault } from '../faults/fault.ts';

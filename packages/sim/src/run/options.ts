@@ -1,6 +1,7 @@
 /** The options of `simulate()` and their validation. */
 import { LispingError, requireInteger } from '@lisping/core';
-import type { AnyJob, Microseconds, Split, Timing } from '@lisping/core';
+import type { AnyJob, Split } from '@lisping/core';
+import type { Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from '../cluster/config.ts';
 import { replicasWithKnobs } from '../cluster/knobs.ts';
 import type { KnobGenerator, Knobs } from '../cluster/knobs.ts';

@@ -6,7 +6,7 @@
  * produced the same one. The result is therefore the same with any pool, or with none (ADR 34).
  */
 import { LispingError } from '@lisping/core';
-import type { JobCompleted, Microseconds } from '@lisping/core';
+import type { JobCompleted, Microseconds } from '@lisping/protocol';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Memo } from '../workload/memo.ts';
 import { ScheduleTotals, scheduleStats } from './result.ts';

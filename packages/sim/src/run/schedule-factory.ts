@@ -3,8 +3,7 @@
  * search use it. It applies a schedule's knobs to the cluster, the workload and the expected
  * result.
  */
-import { jobId } from '@lisping/core';
-import type { JobSpec, Microseconds, Timing } from '@lisping/core';
+import { jobId, type JobSpec, type Microseconds, type Timing } from '@lisping/protocol';
 import {
   extraTransferBound,
   maxLatency,

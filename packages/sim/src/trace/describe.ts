@@ -1,13 +1,15 @@
 /** Short descriptions of messages, effects, results and journal entries, for trace events. */
-import { attemptName, nodeId, unreachable } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  JournalEntry,
-  Message,
-  StoreOperation,
-} from '@lisping/core';
+import { unreachable } from '@lisping/core';
+import {
+  attemptName,
+  nodeId,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type JournalEntry,
+  type Message,
+  type StoreOperation,
+} from '@lisping/protocol';
 import { nodeName } from '../cluster/nodes.ts';
 
 export type AttemptNamer = (attempt: AttemptId) => string;

@@ -2,8 +2,15 @@
  * Records the injection points of a schedule: its journal writes, its store operations and all
  * messages except the periodic ones.
  */
-import { attemptName } from '@lisping/core';
-import type { AttemptId, Effect, JournalEntry, Message, Microseconds, NodeId } from '@lisping/core';
+import {
+  attemptName,
+  type AttemptId,
+  type Effect,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import type { InjectionPoint } from '../cluster/faults/injection-point.ts';
 import { nodeName } from '../cluster/nodes.ts';
 import type { Observer } from '../cluster/protocol.ts';

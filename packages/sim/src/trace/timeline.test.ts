@@ -1,5 +1,4 @@
-import { attemptName, epoch, jobId, nodeId } from '@lisping/core';
-import type { AttemptId } from '@lisping/core';
+import { attemptName, epoch, jobId, nodeId, type AttemptId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { PRIMARY, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
 import { Timeline } from './timeline.ts';

@@ -5,15 +5,15 @@
 import type {
   AttemptId,
   Epoch,
+  JobCompleted,
   JobId,
   JournalEntry,
   Message,
   Microseconds,
   NodeId,
-  StoreStatus,
   StoreOperation,
-  JobCompleted,
-} from '@lisping/core';
+  StoreStatus,
+} from '@lisping/protocol';
 import { nodeName } from '../cluster/nodes.ts';
 import { faultEndText, faultText } from '../cluster/faults/describe.ts';
 import { faultLocation } from '../faults/describe.ts';

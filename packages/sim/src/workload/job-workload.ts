@@ -19,16 +19,13 @@ import {
 import type {
   AnyJob,
   ByteRange,
-  JobPlan,
-  JobSpec,
   MapInput,
-  PlannedSplit,
   RecordRef,
   Segment,
   Split,
-  TaskCounters,
   TaskConfig,
 } from '@lisping/core';
+import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
 import { inputFormatOf } from '@lisping/formats';
 import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from './watchdog.ts';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';

@@ -9,8 +9,14 @@
  * of each task, and the protocol sees the result of that real run.
  */
 import { createHash } from 'node:crypto';
-import { epoch } from '@lisping/core';
-import type { AttemptId, JobPlan, JobSpec, LispingError, Segment, TaskError } from '@lisping/core';
+import type { LispingError, Segment } from '@lisping/core';
+import {
+  epoch,
+  type AttemptId,
+  type JobPlan,
+  type JobSpec,
+  type TaskError,
+} from '@lisping/protocol';
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';

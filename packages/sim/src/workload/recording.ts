@@ -3,14 +3,8 @@
  * identically for its timeline and trace. The memo cannot guarantee that for a nondeterministic
  * job, because its contents depend on the schedules that ran before.
  */
-import type {
-  AttemptId,
-  JobPlan,
-  JobSpec,
-  LispingError,
-  Microseconds,
-  TaskError,
-} from '@lisping/core';
+import type { LispingError } from '@lisping/core';
+import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
 import type { RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
 import type {

@@ -1,5 +1,5 @@
 // Each fault kind has its documented effect on a cluster, and the job still ends correctly.
-import type { AttemptId, Microseconds } from '@lisping/core';
+import type { AttemptId, Microseconds } from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import { nodeName, replicaIndex, replicaNode } from '../../src/cluster/nodes.ts';
 import { StoredMapOutput } from '../../src/cluster/replica/disk.ts';

@@ -1,9 +1,13 @@
 // No message that passes the wire codec makes a state machine throw, even if it makes no sense. The
 // job may well fail or hang, since the protocol does not tolerate Byzantine nodes.
 // @module-tag long
-import { DEFAULT_TIMING } from '@lisping/core';
-import type { Client, Message } from '@lisping/core';
-import { decodeMessage, encodeMessage } from '@lisping/wire';
+import {
+  decodeMessage,
+  DEFAULT_TIMING,
+  encodeMessage,
+  type Client,
+  type Message,
+} from '@lisping/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ROUND_TRIP, routeOf } from '../../src/cluster/codec.ts';

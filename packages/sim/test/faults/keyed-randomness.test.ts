@@ -1,4 +1,4 @@
-import type { Message, Microseconds, NodeId } from '@lisping/core';
+import type { Message, Microseconds, NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';

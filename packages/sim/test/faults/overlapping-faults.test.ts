@@ -1,5 +1,5 @@
 // Overlapping faults on one target: each applies for its own interval, and only once.
-import type { NodeId } from '@lisping/core';
+import type { NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { replicaNode } from '../../src/cluster/nodes.ts';
 import { parseLink } from '../../src/faults/target.ts';

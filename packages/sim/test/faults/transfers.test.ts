@@ -1,6 +1,11 @@
 // Control messages have their encoded size only with the codec, and a fault can cut a long transfer of data.
-import type { Effect, EffectResult, Message, NodeId } from '@lisping/core';
-import { encodeMessage } from '@lisping/wire';
+import {
+  encodeMessage,
+  type Effect,
+  type EffectResult,
+  type Message,
+  type NodeId,
+} from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import { CostObserver, noCost } from '../../src/checkers/cost.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';

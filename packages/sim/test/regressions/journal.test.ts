@@ -1,6 +1,6 @@
 // Bugs in the window between a decision of the primary and the moment when it becomes durable.
-import { attemptName, job } from '@lisping/core';
-import type { AttemptId } from '@lisping/core';
+import { job } from '@lisping/core';
+import { attemptName, type AttemptId } from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { entriesOf, runSchedule } from '../support/run-schedule.ts';

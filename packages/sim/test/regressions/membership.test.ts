@@ -1,5 +1,5 @@
 // Bugs in registration, leases and failover.
-import { DEFAULT_TIMING } from '@lisping/core';
+import { DEFAULT_TIMING } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { nodeName, PRIMARY } from '../../src/cluster/nodes.ts';

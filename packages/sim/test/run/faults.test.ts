@@ -1,5 +1,5 @@
 // Whole simulations of a word count under faults.
-import type { Microseconds, NodeId, StoreOperation } from '@lisping/core';
+import type { Microseconds, NodeId, StoreOperation } from '@lisping/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PRIMARY, SUCCESSOR } from '../../src/cluster/nodes.ts';

@@ -1,6 +1,6 @@
 // Knobs are generated, take effect, replay and shrink.
-import { DEFAULT_TIMING, job, sum } from '@lisping/core';
-import type { JobId, JournalEntry } from '@lisping/core';
+import { job, sum } from '@lisping/core';
+import { DEFAULT_TIMING, type JobId, type JournalEntry } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { NO_KNOBS, timingWithKnobs } from '../../src/cluster/knobs.ts';

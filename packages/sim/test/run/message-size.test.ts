@@ -1,8 +1,8 @@
 // No control message exceeds 256 KB, however large the job or whatever its code does.
 // @module-tag long
 import { encodeUtf8, job } from '@lisping/core';
-import type { AnyJob, Message } from '@lisping/core';
-import { encodedSize } from '@lisping/wire';
+import type { AnyJob } from '@lisping/core';
+import { encodedSize, type Message } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Observer } from '../../src/cluster/protocol.ts';
 import { simulateModel } from '../../src/model/simulate-model.ts';

@@ -1,5 +1,12 @@
 // Runs one fixed schedule and records what happened in it, so that a test can assert on it directly.
-import type { AttemptId, Effect, JobCompleted, JournalEntry, Message, NodeId } from '@lisping/core';
+import type {
+  AttemptId,
+  Effect,
+  JobCompleted,
+  JournalEntry,
+  Message,
+  NodeId,
+} from '@lisping/protocol';
 import { expect } from 'vitest';
 import type { Observer } from '../../src/cluster/protocol.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';

@@ -2,7 +2,7 @@
  * R1: slots never deadlock. While no fault is active and a primary is up, the job must make
  * progress within the recovery delay: user code runs, an entry is journaled, or the store changes.
  */
-import type { Epoch, JournalEntry, Microseconds, NodeId, JobCompleted } from '@lisping/core';
+import type { Epoch, JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { replicaNode } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';

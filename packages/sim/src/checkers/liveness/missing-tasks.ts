@@ -1,6 +1,5 @@
 /** Describes where the unfinished tasks of a stalled job run and what they wait for (L1, R1). */
-import { attemptName } from '@lisping/core';
-import type { AttemptId, Microseconds, NodeId } from '@lisping/core';
+import { attemptName, type AttemptId, type Microseconds, type NodeId } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorkView, WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';

@@ -3,16 +3,18 @@
  * used up its retries, and it charges only real failures to the retry limit. Retries after faults
  * and speculative attempts are policy: L1 bounds their duration and `cost.ts` counts them.
  */
-import { attemptName, includesAttempt, sameAttempt } from '@lisping/core';
-import type {
-  AttemptId,
-  Epoch,
-  JournalEntry,
-  Message,
-  Microseconds,
-  NodeId,
-  TaskReport,
-} from '@lisping/core';
+import {
+  attemptName,
+  includesAttempt,
+  sameAttempt,
+  type AttemptId,
+  type Epoch,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type TaskReport,
+} from '@lisping/protocol';
 import type { Fate } from '../../kernel/observer.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

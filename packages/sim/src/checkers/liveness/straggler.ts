@@ -2,7 +2,7 @@
  * P1: a straggler has a bounded cost. With one replica up to ten times slower, a job takes at most 1.5
  * times as long as the same seed without faults, plus the speculation delay.
  */
-import type { JournalEntry, Microseconds, NodeId, JobCompleted } from '@lisping/core';
+import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';

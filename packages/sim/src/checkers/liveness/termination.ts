@@ -3,7 +3,7 @@
  * a core of the cluster heals (see `cluster/liveness-mode.ts`). If a partition among the replicas
  * never heals, the job may also fail, but must do so within a bound.
  */
-import type { Microseconds, NodeId, JobCompleted } from '@lisping/core';
+import type { JobCompleted, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';

@@ -6,19 +6,20 @@
  * - A replica reports a part only after the store has acknowledged the upload.
  * - A successful job commits no attempt whose report was rejected, since the replica discards it.
  */
-import { attemptName, includesAttempt } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  JournalEntry,
-  Message,
-  Microseconds,
-  JobStatus,
-  NodeId,
-  TaskReport,
-  TaskReportAck,
-} from '@lisping/core';
+import {
+  attemptName,
+  includesAttempt,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type JobStatus,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type TaskReport,
+  type TaskReportAck,
+} from '@lisping/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';

@@ -8,17 +8,17 @@
  * - The final status is journaled after cleanup: the temporary files are deleted, and either
  *   `_SUCCESS` exists or the output directory is deleted too.
  */
-import { attemptName } from '@lisping/core';
-import type {
-  Effect,
-  JobId,
-  JournalEntry,
-  Message,
-  Microseconds,
-  NodeId,
-  StoreStatus,
-  StoreOperation,
-} from '@lisping/core';
+import {
+  attemptName,
+  type Effect,
+  type JobId,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type StoreOperation,
+  type StoreStatus,
+} from '@lisping/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -2,14 +2,14 @@
  * S5: every committed reduce consumed the canonical output of each map exactly once. The canonical
  * output is the one whose checksums are in the journal. It must not change after a reduce commits.
  */
-import { attemptName } from '@lisping/core';
-import type {
-  AttemptId,
-  ContentChecksum,
-  JournalEntry,
-  MapCommitted,
-  Microseconds,
-} from '@lisping/core';
+import {
+  attemptName,
+  type AttemptId,
+  type ContentChecksum,
+  type JournalEntry,
+  type MapCommitted,
+  type Microseconds,
+} from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';

@@ -10,7 +10,7 @@ import type {
   Message,
   Microseconds,
   NodeId,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import { CLIENT, nodeName } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';

@@ -1,15 +1,16 @@
 /** S2: a task commits once, a failure is counted once, and a published part never changes. */
-import { attemptName, sameAttempt } from '@lisping/core';
-import type {
-  AttemptId,
-  JournalEntry,
-  MapCommitted,
-  Microseconds,
-  NodeId,
-  PartIdentity,
-  StoreStatus,
-  StoreOperation,
-} from '@lisping/core';
+import {
+  attemptName,
+  sameAttempt,
+  type AttemptId,
+  type JournalEntry,
+  type MapCommitted,
+  type Microseconds,
+  type NodeId,
+  type PartIdentity,
+  type StoreOperation,
+  type StoreStatus,
+} from '@lisping/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import type { OutputView, StoredPart } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';

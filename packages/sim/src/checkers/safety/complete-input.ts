@@ -2,16 +2,17 @@
  * S6: no reduce starts before it holds a verified segment of every map. It neither starts nor keeps
  * running on a map output version that its replica knows to be superseded.
  */
-import { attemptName, includesAttempt } from '@lisping/core';
-import type {
-  Effect,
-  MapOutputLocation,
-  LocationPage,
-  Message,
-  Microseconds,
-  NodeId,
-  RunReduce,
-} from '@lisping/core';
+import {
+  attemptName,
+  includesAttempt,
+  type Effect,
+  type LocationPage,
+  type MapOutputLocation,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type RunReduce,
+} from '@lisping/protocol';
 import { replicaIndex } from '../../cluster/nodes.ts';
 import type { Execution } from '../../cluster/observer.ts';
 import type { Interest } from '../../cluster/protocol.ts';

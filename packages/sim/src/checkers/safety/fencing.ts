@@ -6,20 +6,21 @@
  * - A duplicate or late assignment starts nothing, so each attempt runs once.
  * - No node sends messages for an epoch that it knows to be over.
  */
-import { attemptName, sameAttempt } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  Epoch,
-  HeartbeatResponse,
-  RegisterRequest,
-  JournalEntry,
-  Message,
-  Microseconds,
-  NodeId,
-  RegisterResponse,
-} from '@lisping/core';
+import {
+  attemptName,
+  sameAttempt,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type Epoch,
+  type HeartbeatResponse,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type RegisterRequest,
+  type RegisterResponse,
+} from '@lisping/protocol';
 import { CLIENT, isPrimary, nodeName } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';

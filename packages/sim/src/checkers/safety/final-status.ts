@@ -3,18 +3,18 @@
  * justified: a cancel that arrives before the outcome is decided takes effect, and a job fails on a
  * record only after that record has killed enough processes.
  */
-import { isFinal } from '@lisping/core';
-import type {
-  Effect,
-  Epoch,
-  JobOutcome,
-  JournalEntry,
-  Message,
-  Microseconds,
-  JobStatus,
-  NodeId,
-  JobCompleted,
-} from '@lisping/core';
+import {
+  isFinal,
+  type Effect,
+  type Epoch,
+  type JobCompleted,
+  type JobOutcome,
+  type JobStatus,
+  type JournalEntry,
+  type Message,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import { CLIENT, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -3,25 +3,26 @@
  * primary needs a supporting entry in the committed log, and every later epoch must adopt that
  * entry.
  */
-import { attemptName, sameAttempt } from '@lisping/core';
-import type {
-  EffectResult,
-  Assign,
-  AttemptFailed,
-  AttemptId,
-  Effect,
-  Epoch,
-  JobId,
-  JournalEntry,
-  JournalWrite,
-  MapCommitted,
-  Message,
-  Microseconds,
-  NodeId,
-  PartCommitted,
-  ProcessLost,
-  StoreOperation,
-} from '@lisping/core';
+import {
+  attemptName,
+  sameAttempt,
+  type Assign,
+  type AttemptFailed,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type Epoch,
+  type JobId,
+  type JournalEntry,
+  type JournalWrite,
+  type MapCommitted,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type PartCommitted,
+  type ProcessLost,
+  type StoreOperation,
+} from '@lisping/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import { isPrimary, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';

@@ -2,17 +2,17 @@
  * S4, for leases: a replica whose lease has expired stops its attempts and starts no new ones. The
  * output is correct without this rule, but it bounds the work wasted by a partitioned replica.
  */
-import { attemptName } from '@lisping/core';
-import type {
-  AttemptId,
-  Effect,
-  Heartbeat,
-  RegisterRequest,
-  Message,
-  Microseconds,
-  NodeId,
-  TimerId,
-} from '@lisping/core';
+import {
+  attemptName,
+  type AttemptId,
+  type Effect,
+  type Heartbeat,
+  type Message,
+  type Microseconds,
+  type NodeId,
+  type RegisterRequest,
+  type TimerId,
+} from '@lisping/protocol';
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -2,12 +2,12 @@
 import type {
   AttemptId,
   ContentChecksum,
+  JobCompleted,
   JobId,
   Microseconds,
   NodeId,
   TaskError,
-  JobCompleted,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import type { Execution, OutputView } from '../../cluster/observer.ts';
 import { faultsCausing } from '../fault-excuses.ts';
 import { BaseChecker } from '../base-checker.ts';

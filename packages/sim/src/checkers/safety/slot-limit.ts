@@ -2,8 +2,14 @@
  * R1, for capacity: a replica never works on more attempts than it has slots, whatever it is
  * assigned. If a heartbeat lists more attempts than that, the primary revokes the excess.
  */
-import { includesAttempt } from '@lisping/core';
-import type { AttemptId, Effect, Message, Microseconds, NodeId } from '@lisping/core';
+import {
+  includesAttempt,
+  type AttemptId,
+  type Effect,
+  type Message,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -1,6 +1,12 @@
 /** Records the assignments, executions and revocations of a job's attempts for the checkers. */
-import { sameAttempt } from '@lisping/core';
-import type { AttemptId, JobId, Message, Microseconds, NodeId } from '@lisping/core';
+import {
+  sameAttempt,
+  type AttemptId,
+  type JobId,
+  type Message,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import type { Execution } from '../../cluster/observer.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import type { Interest, Observer } from '../../cluster/protocol.ts';

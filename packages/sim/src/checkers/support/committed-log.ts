@@ -18,7 +18,7 @@ import type {
   Microseconds,
   NodeId,
   PartCommitted,
-} from '@lisping/core';
+} from '@lisping/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 

@@ -2,8 +2,15 @@
  * Finds the journal entry that must be committed before a primary may send a message or issue a
  * store operation. S8 and S9 use it.
  */
-import { isFinal, sameAttempt } from '@lisping/core';
-import type { AttemptId, Message, JobStatus, NodeId, StoreOperation } from '@lisping/core';
+import {
+  isFinal,
+  sameAttempt,
+  type AttemptId,
+  type JobStatus,
+  type Message,
+  type NodeId,
+  type StoreOperation,
+} from '@lisping/protocol';
 import type { AttemptHistory } from './attempt-history.ts';
 import type { Committed, CommittedLog } from './committed-log.ts';
 

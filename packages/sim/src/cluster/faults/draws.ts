@@ -1,5 +1,5 @@
 /** The random choices behind one cluster fault: its nodes, links, tasks and durations. */
-import type { Microseconds, Timing } from '@lisping/core';
+import type { Microseconds, Timing } from '@lisping/protocol';
 import { BaseFaultDraws } from '../../faults/generate/draws.ts';
 import type { NodeFaultKind, Theme } from '../../faults/generate/draws.ts';
 import type { Draws } from '../../kernel/random.ts';

@@ -6,7 +6,7 @@
  * A journal fault targets `journal` to affect both primaries, or `primary` or `successor` to affect
  * one. Despite permanent crashes, healing restarts the client, one primary and one replica.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { LINK_FAULT_KINDS } from '../../faults/fault.ts';
 import type { BaseFault, IntervalFault } from '../../faults/fault.ts';
 

@@ -1,5 +1,5 @@
 /** Generates a random fault of each kind for a cluster. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { isBaseKind } from '../../faults/fault.ts';
 import { BASE_MIX } from '../../faults/generate/kinds.ts';
 import type { FaultMix } from '../../faults/generate/schedule.ts';

@@ -5,17 +5,18 @@
  * The journal is shared storage that outlives the process. A write that has been issued continues
  * while its issuer is paused, and after a crash it still completes or is torn at a random entry.
  */
-import { assert, createPrimary } from '@lisping/core';
-import type {
-  EffectResult,
-  Effect,
-  JournalCheckpoint,
-  JournalWrite,
-  Machine,
-  Microseconds,
-  NodeId,
-  Plan,
-} from '@lisping/core';
+import { assert } from '@lisping/core';
+import {
+  createPrimary,
+  type Effect,
+  type EffectResult,
+  type JournalCheckpoint,
+  type JournalWrite,
+  type Machine,
+  type Microseconds,
+  type NodeId,
+  type Plan,
+} from '@lisping/protocol';
 import { mixKey, textKey } from '../../kernel/random.ts';
 import type { ClusterProcess, MapReduce, Payload, Request } from '../protocol.ts';
 import type { DiskAfterCrash, Host } from '../../kernel/process.ts';

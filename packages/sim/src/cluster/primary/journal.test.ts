@@ -1,5 +1,4 @@
-import { epoch, nodeId } from '@lisping/core';
-import type { JournalEntry } from '@lisping/core';
+import { epoch, nodeId, type JournalEntry } from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import { Journal } from './journal.ts';
 

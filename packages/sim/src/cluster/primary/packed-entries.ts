@@ -12,7 +12,7 @@ import type {
   MapCommitted,
   PartCommitted,
   TaskCounters,
-} from '@lisping/core';
+} from '@lisping/protocol';
 
 // The tag in the first word of each entry. A map commit adds 4 times its version.
 const UNPACKED = 0;

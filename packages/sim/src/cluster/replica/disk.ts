@@ -2,15 +2,15 @@
  * The disk of a replica, which holds map outputs by attempt. An output appears here once it is
  * synced, or when a crash tears it. A torn output has one segment that fails its checksum.
  */
-import { sameAttempt } from '@lisping/core';
-import type {
-  AttemptId,
-  ContentChecksum,
-  LocalMapOutput,
-  JobId,
-  Segment,
-  TaskCounters,
-} from '@lisping/core';
+import type { Segment } from '@lisping/core';
+import {
+  sameAttempt,
+  type AttemptId,
+  type ContentChecksum,
+  type JobId,
+  type LocalMapOutput,
+  type TaskCounters,
+} from '@lisping/protocol';
 import { taskKey } from '../keys.ts';
 import type { MapResult } from '../task-result.ts';
 

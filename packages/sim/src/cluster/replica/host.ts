@@ -2,21 +2,24 @@
  * Hosts a replica state machine and performs its effects: runs attempts, stores map outputs on
  * disk, uploads parts, and fetches and serves segments.
  */
-import { assert, createReplica, incarnation, sameAttempt } from '@lisping/core';
-import type {
-  EffectResult,
-  AttemptId,
-  Effect,
-  Fetch,
-  FetchStatus,
-  MapOutputLocation,
-  Machine,
-  Microseconds,
-  Replica,
-  RunMap,
-  RunReduce,
-  Store,
-} from '@lisping/core';
+import { assert } from '@lisping/core';
+import {
+  createReplica,
+  incarnation,
+  sameAttempt,
+  type AttemptId,
+  type Effect,
+  type EffectResult,
+  type Fetch,
+  type FetchStatus,
+  type Machine,
+  type MapOutputLocation,
+  type Microseconds,
+  type Replica,
+  type RunMap,
+  type RunReduce,
+  type Store,
+} from '@lisping/protocol';
 import { PRIMARY, SUCCESSOR } from '../nodes.ts';
 import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';

@@ -1,6 +1,6 @@
 /** Puts the output store on the simulated network. This host has no protocol state machine. */
 import { assert } from '@lisping/core';
-import type { Effect, Microseconds, Store, StoreStatus } from '@lisping/core';
+import type { Effect, Microseconds, Store, StoreStatus } from '@lisping/protocol';
 import { mixKey } from '../../kernel/random.ts';
 import { stepDuration } from '../context.ts';
 import type { HostContext } from '../context.ts';

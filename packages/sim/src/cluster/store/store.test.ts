@@ -1,5 +1,11 @@
-import { checksum, encodeUtf8, epoch, jobId } from '@lisping/core';
-import type { AttemptId, PartIdentity, StoreOperation } from '@lisping/core';
+import { checksum, encodeUtf8 } from '@lisping/core';
+import {
+  epoch,
+  jobId,
+  type AttemptId,
+  type PartIdentity,
+  type StoreOperation,
+} from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import { OutputStore } from './store.ts';
 import type { PartContent } from '../task-result.ts';

@@ -2,8 +2,16 @@
  * A model of the output file system, with HDFS semantics: directories are created exclusively, and
  * renames never overwrite. Latency and the network are added by `host.ts`.
  */
-import { attemptName, epoch, unreachable } from '@lisping/core';
-import type { AttemptId, JobId, PartIdentity, StoreStatus, StoreOperation } from '@lisping/core';
+import { unreachable } from '@lisping/core';
+import {
+  attemptName,
+  epoch,
+  type AttemptId,
+  type JobId,
+  type PartIdentity,
+  type StoreOperation,
+  type StoreStatus,
+} from '@lisping/protocol';
 import type { OutputView, StoredPart, StoreView } from '../observer.ts';
 import { sizeOfPart } from '../task-result.ts';
 import type { PartContent } from '../task-result.ts';

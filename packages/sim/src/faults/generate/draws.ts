@@ -3,7 +3,7 @@
  * which protocols tend to break. Each fault draws under its own key, so it does not depend on the
  * draws of any other fault. A protocol subclasses this to supply its nodes and timers.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import { mixKey } from '../../kernel/random.ts';
 import type { Draws } from '../../kernel/random.ts';
 

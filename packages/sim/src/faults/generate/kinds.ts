@@ -2,7 +2,7 @@
  * Generates a random fault of each base kind. The order of the draws determines which fault a seed
  * produces, so reordering them changes the golden hashes.
  */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { BaseFault, BaseFaultKind, CrashAtWriteFault, CrashFault } from '../fault.ts';
 import type { BaseFaultDraws } from './draws.ts';
 import type { FaultMix } from './schedule.ts';

@@ -2,14 +2,14 @@
  * S2 and S8 for a model: a task commits once, the commit is journaled before the part is published,
  * and a published part never changes.
  */
-import { attemptName } from '@lisping/core';
-import type {
-  JournalEntry,
-  Microseconds,
-  NodeId,
-  StoreStatus,
-  StoreOperation,
-} from '@lisping/core';
+import {
+  attemptName,
+  type JournalEntry,
+  type Microseconds,
+  type NodeId,
+  type StoreOperation,
+  type StoreStatus,
+} from '@lisping/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../../checkers/base-checker.ts';
 import type { CheckContext } from '../../checkers/checker.ts';

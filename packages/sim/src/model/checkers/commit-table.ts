@@ -5,8 +5,14 @@
  * The committed log consists of the prefixes that the latest epoch adopted, followed by the
  * file of that epoch. This module shares no code with the primary's recovery.
  */
-import { jobId } from '@lisping/core';
-import type { AttemptId, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/core';
+import {
+  jobId,
+  type AttemptId,
+  type JobId,
+  type JournalEntry,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 import type { ModelJob, ModelWorkload } from '../model.ts';

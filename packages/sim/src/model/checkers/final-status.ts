@@ -3,13 +3,13 @@
  * all parts exist, and the client reports the journaled status.
  */
 import type {
+  JobCompleted,
   JournalEntry,
   Microseconds,
   NodeId,
-  StoreStatus,
   StoreOperation,
-  JobCompleted,
-} from '@lisping/core';
+  StoreStatus,
+} from '@lisping/protocol';
 import { CLIENT } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../../checkers/base-checker.ts';
 import type { CheckContext } from '../../checkers/checker.ts';

@@ -2,8 +2,7 @@
  * The checkers of a model run: the general checkers that do not depend on a job's output, and three
  * that track many jobs at once.
  */
-import { jobId } from '@lisping/core';
-import type { Timing } from '@lisping/core';
+import { jobId, type Timing } from '@lisping/protocol';
 import { recoveryDelay, maxLatency, speculationDelay } from '../../cluster/deadline.ts';
 import type { CheckContext, Checker } from '../../checkers/checker.ts';
 import { combineChecks } from '../../checkers/index.ts';

@@ -2,8 +2,13 @@
  * L1 for a model: all jobs finish within a computed bound after the cluster has healed. A violation
  * explains what the first unfinished job is waiting for.
  */
-import { jobId } from '@lisping/core';
-import type { JobId, Microseconds, NodeId, JobCompleted } from '@lisping/core';
+import {
+  jobId,
+  type JobCompleted,
+  type JobId,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import { BaseChecker } from '../../checkers/base-checker.ts';
 import type { CheckContext } from '../../checkers/checker.ts';
 import { MissingTasks } from '../../checkers/liveness/missing-tasks.ts';

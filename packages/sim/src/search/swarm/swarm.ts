@@ -3,7 +3,7 @@
  * and independent faults. Each mix enables a different subset of the fault kinds (Groce et al.,
  * "Swarm Testing", ISSTA 2012).
  */
-import { DEFAULT_TIMING } from '@lisping/core';
+import { DEFAULT_TIMING } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import { FaultDraws } from '../../cluster/faults/draws.ts';
 import type { SwarmOptions } from '../../cluster/faults/draws.ts';

@@ -1,5 +1,5 @@
 /** The definition of a scenario, and the building blocks that several scenarios share. */
-import type { Microseconds } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws, SwarmOptions } from '../../../cluster/faults/draws.ts';
 import type { InjectionPoint } from '../../../cluster/faults/injection-point.ts';
