@@ -5,9 +5,6 @@ import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import {
   FAULT_KINDS,
-  Marks,
-  MARKS,
-  noMarks,
   referenceWorkload,
   simulate,
   SIMULATION_LIMITS,
@@ -15,6 +12,7 @@ import {
   swarmKnobs,
 } from '@lisping/sim';
 import { CLUSTERS, optionsFor } from './mutation/dist/packages/sim/test/support/clusters.js';
+import { Marks, MARKS, noMarks } from './mutation/dist/packages/sim/test/support/marks.js';
 
 const USAGE = 'Usage: npm run -s swarm -- [SCHEDULES] [--seed TEXT] [--threads N]';
 

@@ -41,8 +41,8 @@ export { swarmKnobs } from './search/swarm/swarm-knobs.ts';
 export { swarmFaults } from './search/swarm/swarm.ts';
 
 // Observing a run.
-export { Marks, MARKS, type MarkCounts, noMarks } from './checkers/marks.ts';
-export type { WorldView } from './cluster/observer.ts';
+export { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR } from './cluster/nodes.ts';
+export type { Adoption, WorldView } from './cluster/observer.ts';
 export type { Observer } from './cluster/protocol.ts';
 export type { TimelineLine } from './kernel/timeline.ts';
 export type { TaskProgress } from './trace/progress.ts';

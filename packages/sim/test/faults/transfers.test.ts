@@ -7,7 +7,7 @@ import {
   type NodeId,
 } from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
-import { CostObserver, noCost } from '../../src/checkers/cost.ts';
+import { CostObserver, noCost } from '../support/cost.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import type { Knobs } from '../../src/cluster/knobs.ts';

@@ -2,9 +2,9 @@
 // never arose.
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { swarmFaults } from '../search/swarm/swarm.ts';
-import { Marks, MARKS, noMarks } from './marks.ts';
-import { simulate } from '../run/simulate.ts';
+import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import { Marks, MARKS, noMarks } from '../support/marks.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 const wordCount = job({
   name: 'word-count',

@@ -16,9 +16,9 @@ import {
   type Microseconds,
   type NodeId,
 } from '@lisping/protocol';
-import type { WorldView } from '../cluster/observer.ts';
-import type { Observer } from '../cluster/protocol.ts';
-import type { Fate } from '../kernel/observer.ts';
+import type { WorldView } from '../../src/cluster/observer.ts';
+import type { Observer } from '../../src/cluster/protocol.ts';
+import type { Fate } from '../../src/kernel/observer.ts';
 
 /** Costs, summed over any number of schedules unless stated otherwise. */
 export interface Cost {

@@ -1,14 +1,14 @@
 // Holds the scheduler to the cost budgets in testdata/cost-budgets.json. After a deliberate change
 // of policy, record them again and explain the difference in the commit message:
 //
-//   REWRITE=1 npx vitest run packages/sim/src/checkers/cost.test.ts
+//   REWRITE=1 npx vitest run packages/sim/test/checkers/cost.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { clusterOptions } from '../../test/support/run-schedule.ts';
-import type { Fault } from '../cluster/faults/fault.ts';
-import type { SimulationOptions } from '../run/options.ts';
-import { simulate } from '../run/simulate.ts';
-import { CostObserver, noCost } from './cost.ts';
+import { clusterOptions } from '../support/run-schedule.ts';
+import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { SimulationOptions } from '../../src/run/options.ts';
+import { simulate } from '../../src/run/simulate.ts';
+import { CostObserver, noCost } from '../support/cost.ts';
 
 const BUDGETS = new URL('../../testdata/cost-budgets.json', import.meta.url);
 const SCHEDULES = 12;

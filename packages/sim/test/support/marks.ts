@@ -17,10 +17,7 @@ import {
   type StoreOperation,
   type StoreStatus,
 } from '@lisping/protocol';
-import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
-import type { Observer } from '../cluster/protocol.ts';
-import type { Fault } from '../cluster/faults/fault.ts';
-import type { Adoption, WorldView } from '../cluster/observer.ts';
+import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR, type Adoption, type Fault, type Observer, type WorldView } from '@lisping/sim';
 
 /** All marks, in display order. */
 export const MARKS = [
