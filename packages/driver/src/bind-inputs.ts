@@ -1,5 +1,6 @@
 // Decides which of the paths that the user gave belong to which input of a program.
-import { escapeName, LispingError, withSite, type PassOutline } from '@lisping/core';
+import { LispingError, withSite, type PassOutline } from '@lisping/core';
+import { escapeName } from '@lisping/io';
 import { splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /** Returns the paths that match a glob. */
@@ -129,8 +130,9 @@ function bindingError(
   const error = usageError(`${problem}. The program's inputs are: ${names.join(', ')}`, hint);
   const [read] = passes.flatMap(
     ({ inputs, operators }) =>
-      operators?.inputs.find((_, at) => input !== undefined && inputs[at]!.origin?.input === input) ??
-      [],
+      operators?.inputs.find(
+        (_, at) => input !== undefined && inputs[at]!.origin?.input === input,
+      ) ?? [],
   );
   return read === undefined ? error : withSite(error, read.site);
 }

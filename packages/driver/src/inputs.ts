@@ -5,13 +5,19 @@ import {
   checkSideFileName,
   compareStrings,
   errorCode,
-  isHidden,
   isUrl,
   sideFileError,
   type PassOutline,
   type Warning,
 } from '@lisping/core';
-import { fileAt, findPaths, InputFinder, type FileRef, type FileSystems } from '@lisping/io';
+import {
+  fileAt,
+  findPaths,
+  InputFinder,
+  isHidden,
+  type FileRef,
+  type FileSystems,
+} from '@lisping/io';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';

@@ -35,7 +35,15 @@ export {
   InputFinder,
   reachesOutput,
 } from './input/find-files.ts';
+export { escapeName } from './input/glob/name-pattern.ts';
 export { readRange, readSplit } from './input/read-split.ts';
+export {
+  ambiguousPathError,
+  isHidden,
+  isPattern,
+  matchesAnyDepth,
+  type WalkOptions,
+} from './input/walk.ts';
 export { createAtomicFile, discardTemporary } from './local/atomic-file.ts';
 export { localFile, localFileSystem } from './local/file-system.ts';
 export {

@@ -1,5 +1,5 @@
 // The doctor's checks of a job's input and output paths.
-import type { WalkOptions } from '@lisping/core';
+import { assertWritable, findFiles, type WalkOptions } from '@lisping/io';
 import {
   createWriteProbe,
   hdfsFileSystem,
@@ -7,7 +7,6 @@ import {
   type Hdfs,
   type HdfsOptions,
 } from '@lisping/hdfs';
-import { assertWritable, findFiles } from '@lisping/io';
 import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
 import { inHdfs } from '../submit/output/job-output.ts';

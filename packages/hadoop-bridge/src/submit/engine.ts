@@ -2,16 +2,22 @@
 import {
   compressionOf,
   createWarning,
-  escapeName,
   isLispingError,
   LispingError,
   passName,
 } from '@lisping/core';
+import {
+  escapeName,
+  findFiles,
+  inParallel,
+  isS3,
+  splitOrigin,
+  type FileSystems,
+} from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
 import { emptyFileOf, isSource } from '@lisping/driver';
 import type { Engine, OnProgress, PassPlan, PassResult, Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
-import { findFiles, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
 import {

@@ -1,6 +1,7 @@
 // Starts a Streaming job and follows it. The two routes, HTTP and the `hadoop` command, differ only here.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { escapeName, isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, LispingError } from '@lisping/core';
+import { escapeName } from '@lisping/io';
 import type { OnProgress } from '@lisping/driver';
 import { cancelToken, hdfsFileSystem, redactUrl, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
 import { getApplicationToken } from './http/application-token.ts';

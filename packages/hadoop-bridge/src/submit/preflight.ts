@@ -1,6 +1,7 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
-import { ambiguousPathError, splitPathList, LispingError } from '@lisping/core';
+import { splitPathList, LispingError } from '@lisping/core';
+import { ambiguousPathError, isS3 } from '@lisping/io';
 import {
   parentOf,
   statusOrNull,
@@ -9,7 +10,6 @@ import {
   type Hdfs,
   type WriteProbe,
 } from '@lisping/hdfs';
-import { isS3 } from '@lisping/io';
 import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { localFileSystem } from '../local/file-system.ts';
 import { findFiles } from './find-files.ts';
+import { expandBraces } from './glob/braces.ts';
 
 const FILES = [
   'a/x1',
@@ -248,4 +249,12 @@ describe('where Lisping departs from Hadoop', () => {
   ])('rejects %s', async (pattern, message) => {
     await expect(found(pattern, true)).rejects.toThrow(message);
   });
+});
+
+it('expandBraces expands only braces that contain a slash', () => {
+  expect(expandBraces('p{a/b,c/d}s')).toEqual(['pa/bs', 'pc/ds']);
+  expect(expandBraces('{a/b,c/d,{e,f}}')).toEqual(['a/b', 'c/d', '{e,f}']);
+  expect(expandBraces('{a,b}/{b,{c/d,e/f}}')).toEqual(['{a,b}/b', '{a,b}/c/d', '{a,b}/e/f']);
+  expect(expandBraces('{a,b}/c')).toEqual(['{a,b}/c']);
+  expect(expandBraces('/}{a/b}')).toEqual(['/}a/b']);
 });

@@ -1,20 +1,12 @@
-// Expands input paths and globs on any file system, with core's walk.
-import { resolve } from 'node:path';
-import {
-  errorCode,
-  inputWalk,
-  isLispingError,
-  isUrl,
-  LispingError,
-  patternWalk,
-  splitPathList,
-} from '@lisping/core';
-import type { WalkOptions, WalkRequest, WalkResponse } from '@lisping/core';
+// Expands input paths and globs on any file system.
+import { errorCode, isLispingError, isUrl, LispingError, splitPathList } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
 import { fileAt, type FileRef, type FileSystem, type Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { canonical, isS3, splitOrigin } from '../location.ts';
-import { assertReadable, type Findings } from './readable.ts';
+import { FileTree } from './file-tree.ts';
+import { assertReadable } from './readable.ts';
+import { walkInput, type WalkOptions, walkPattern } from './walk.ts';
 
 const CONCURRENCY = 8;
 const ERRORS_OF_LAYOUT = ['LISPING_E_INPUT_MISSING', 'LISPING_E_INPUT_IS_DIRECTORY'];
@@ -24,7 +16,7 @@ type Files = Pick<FileSystem, 'status' | 'list' | 'read'>;
 /** Finds the files of several inputs, and then checks each directory around them once. */
 export class InputFinder {
   readonly #files: Files;
-  readonly #findingsByOrigin = new Map<string, Findings>();
+  readonly #treesByOrigin = new Map<string, FileTree>();
 
   constructor(files: Files) {
     this.#files = files;
@@ -34,7 +26,7 @@ export class InputFinder {
    * Resolves a path, a glob or a comma-separated list by Hadoop's rules. A list may mix local paths
    * and URLs. The `path` of a remote file has no origin, as on Hadoop.
    *
-   * @throws The errors of `inputWalk`. A missing input in HDFS is `LISPING_E_HDFS_MISSING`.
+   * @throws The errors of `walkInput`. A missing input in HDFS is `LISPING_E_HDFS_MISSING`.
    */
   async find(given: string, options?: WalkOptions): Promise<FileRef[]> {
     const list = splitPathList(given);
@@ -42,10 +34,10 @@ export class InputFinder {
     // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
     for (const location of list.some(isUrl) ? list : [given]) {
       const [origin] = splitOrigin(location);
-      const findings = this.#findingsByOrigin.get(origin) ?? noFindings();
-      this.#findingsByOrigin.set(origin, findings);
+      const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#files, origin);
+      this.#treesByOrigin.set(origin, tree);
       try {
-        found.push(await walkInput(this.#files, location, findings, options));
+        found.push(await filesAt(tree, location, options));
       } catch (error) {
         // A commit may have moved the input aside, and a table format has subdirectories.
         if (ERRORS_OF_LAYOUT.includes(errorCode(error))) await this.assertReadable();
@@ -61,8 +53,8 @@ export class InputFinder {
    * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_TABLE_INCOMPLETE`.
    */
   async assertReadable(): Promise<void> {
-    for (const [origin, findings] of this.#findingsByOrigin)
-      await assertReadable(this.#files, origin, findings);
+    for (const [origin, tree] of this.#treesByOrigin)
+      await assertReadable(this.#files, origin, tree);
   }
 }
 
@@ -78,18 +70,16 @@ export async function findFiles(
   return found;
 }
 
-async function walkInput(
-  files: Listing,
+async function filesAt(
+  tree: FileTree,
   location: string,
-  findings: Findings,
   options?: WalkOptions,
 ): Promise<FileRef[]> {
   const [origin, pattern] = splitOrigin(location);
-  const walk = inputWalk([pattern], (path) => (origin === '' ? resolve(path) : path), options);
-  const matches = await runWalk(files, origin, walk, findings);
+  const matches = await walkInput(tree, pattern, options);
   return matches.map((match) => ({
     ...match,
-    ...fileAt(origin + match.path, findings.statuses.get(match.path)!),
+    ...fileAt(origin + match.path, tree.statuses.get(match.path)!),
   }));
 }
 
@@ -106,7 +96,7 @@ function inFileSystem(location: string, error: unknown): unknown {
 /** Expands a glob into locations, in Hadoop's order, including hidden files. */
 export async function findPaths(files: Listing, location: string): Promise<string[]> {
   const [origin, pattern] = splitOrigin(location);
-  const paths = await runWalk(files, origin, patternWalk(pattern), noFindings());
+  const paths = await walkPattern(new FileTree(files, origin), pattern);
   return paths.map((path) => origin + path);
 }
 
@@ -130,7 +120,8 @@ export async function reachesOutput(given: string, output: string): Promise<bool
       return rest ? [{ name: rest.slice(0, rest.indexOf('/')) }] : null;
     },
   };
-  const found = await walkInput(files, given, noFindings(), { recursive: true }).catch(
+  const [origin] = splitOrigin(given);
+  const found = await filesAt(new FileTree(files, origin), given, { recursive: true }).catch(
     (error: unknown) => {
       if (isLispingError(error)) return [];
       throw error;
@@ -145,51 +136,4 @@ export async function assertUnchanged(files: Listing, all: readonly FileRef[]): 
     if ((await files.status(file.location))?.version !== file.version)
       throw inputChangedError(file);
   });
-}
-
-/** Node decodes an invalid byte in a name as U+FFFD, and cannot find the file by that name. */
-function missing(origin: string, path: string): null {
-  if (origin !== '' || !path.includes('\uFFFD')) return null;
-  throw new LispingError('LISPING_E_FILE', `The name of ${path} is not valid UTF-8`, {
-    hint: 'Rename it, as with `convmv -f latin1 -t utf8 -r --notest DIRECTORY`.',
-  });
-}
-
-function noFindings(): Findings {
-  return { statuses: new Map(), listings: new Map() };
-}
-
-async function runWalk<T>(
-  files: Listing,
-  origin: string,
-  walk: Generator<WalkRequest, T, WalkResponse>,
-  { statuses: known, listings }: Findings,
-): Promise<T> {
-  const respond = async ({ kind, path, ignoreErrors }: WalkRequest): Promise<WalkResponse> => {
-    if (kind === 'entry') {
-      if (!known.has(path)) known.set(path, await files.status(origin + path));
-      return known.get(path) ?? missing(origin, path);
-    }
-    const entries = await files.list(origin + path);
-    if (entries === null) missing(origin, path);
-    // Some S3 servers list a directory for a while after its last object was deleted.
-    if (entries === null && ignoreErrors === 'nothing' && !(isS3(origin) && known.get(path)))
-      throw new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
-    for (const { name, status } of entries ?? [])
-      if (status !== undefined) known.set(`${path === '/' ? '' : path}/${name}`, status);
-    const names = entries?.map(({ name }) => name) ?? [];
-    listings.set(path, names);
-    return names;
-  };
-  let step = walk.next(null);
-  while (step.done !== true) {
-    const request = step.value;
-    step = walk.next(
-      await respond(request).catch((error: unknown) => {
-        if (request.ignoreErrors === 'everything') return null;
-        throw error;
-      }),
-    );
-  }
-  return step.value;
 }

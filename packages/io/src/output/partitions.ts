@@ -1,5 +1,6 @@
 // Finds the partitions of an existing table, whichever program wrote it, and checks their columns.
-import { compareStrings, isHidden, LispingError, type PartitionColumn } from '@lisping/core';
+import { compareStrings, LispingError, type PartitionColumn } from '@lisping/core';
+import { isHidden } from '../input/walk.ts';
 import {
   normalizePartitionName,
   parseAsAnyType,

@@ -1,6 +1,7 @@
 // Applies an operation to each path in turn. As with `hdfs dfs`, one failing path does not stop the
 // others.
-import { isLispingError, isPattern, LispingError, type ErrorCode } from '@lisping/core';
+import { isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+import { isPattern } from '@lisping/io';
 
 interface PathResults<T> {
   /** The results for the paths that succeeded, in argument order. */

@@ -1,9 +1,9 @@
 // Validates the target of `lisping run --report` before the job starts.
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { isPattern, LispingError, splitPathList } from '@lisping/core';
+import { LispingError, splitPathList } from '@lisping/core';
+import { isPattern, withFileErrors } from '@lisping/io';
 import type { RunOptions } from '@lisping/runtime';
-import { withFileErrors } from '@lisping/io';
 import { validateTraceFiles } from '../trace-files.ts';
 
 /** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */

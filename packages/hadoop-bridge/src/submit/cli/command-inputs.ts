@@ -1,16 +1,15 @@
 // Chooses the `-input` arguments and the split size of the `hadoop` command, which expands paths and
 // plans splits itself.
 import { isDeepStrictEqual } from 'node:util';
+import { BLOCK_BYTES_DEFAULT, compressionOf, planSplits } from '@lisping/core';
 import {
-  BLOCK_BYTES_DEFAULT,
-  compressionOf,
   escapeName,
+  findPaths,
   isHidden,
   isPattern,
   matchesAnyDepth,
-  planSplits,
-} from '@lisping/core';
-import { findPaths, type FileSystem } from '@lisping/io';
+  type FileSystem,
+} from '@lisping/io';
 import type { StreamingInput } from '../streaming-job.ts';
 
 /** Half of the 1 MiB that macOS allows for a command line. Linux allows 2 MiB. */

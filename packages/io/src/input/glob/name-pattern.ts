@@ -2,7 +2,7 @@
 // and `\` escapes. Hadoop translates a glob to a regular expression character by character, with
 // quirks: `[?]` matches a dot, and `[*]` a dot or a star. To match the same files, this module does
 // the same translation and then converts the result to JavaScript syntax.
-import { LispingError } from '../../errors/lisping-error.ts';
+import { LispingError } from '@lisping/core';
 
 /** The path component that matches any number of directories. */
 export const ANY_DEPTH = '**';

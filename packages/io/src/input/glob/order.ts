@@ -1,13 +1,12 @@
 // The orders in which Hadoop lists files. They determine the task numbers of equal-sized splits.
-import { compareBytes } from '../../bytes/compare.ts';
-import { encodeUtf8 } from '../../bytes/utf8-encode.ts';
+import { encodeUtf8 } from '@lisping/core';
 
 const SIGN = 0x80; // flipping this bit makes an unsigned comparison act as a signed one
 
 /** Orders names as an HDFS listing does: by signed UTF-8 bytes, so `é` comes before `a`. */
 export function compareNames(a: string, b: string): number {
   const [left, right] = [a, b].map((name) => encodeUtf8(name).map((byte) => byte ^ SIGN));
-  return compareBytes(left!, right!);
+  return Buffer.compare(left!, right!);
 }
 
 // The characters that Java percent-encodes in a URI path, including non-ASCII spaces.

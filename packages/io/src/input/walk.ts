@@ -1,37 +1,25 @@
 // Resolves input paths to files by the rules of Hadoop's FileInputFormat: globs are expanded, names
 // that start with `_` or `.` are hidden, a directory means the files in it, and a subdirectory is an
 // error unless the walk is recursive. Unlike on Hadoop, `**` matches any depth, and wildcards do not
-// enter hidden directories. As in Spark, `_name=value` is visible and `*._COPYING_` is hidden. The walk
-// is a generator that yields file system requests, so that this module does no I/O.
-import { isLispingError, LispingError } from '../../errors/lisping-error.ts';
-import { compressionOf } from '../compression.ts';
-import type { InputFile } from '../plan-splits.ts';
-import { expandBraces } from './braces.ts';
-import { ANY_DEPTH, escapeName, hasWildcard, namePattern, unescapeName } from './name-pattern.ts';
-import { compareMatches, compareNames } from './order.ts';
-import { splitPathList } from './path-list.ts';
-
-/** The type of a path. `other` is neither a regular file nor a directory. */
-type InputEntry =
-  | { readonly kind: 'file'; readonly size: number }
-  /** `id` identifies the directory on a file system whose symbolic links can form a cycle. */
-  | { readonly kind: 'directory'; readonly id?: string }
-  | { readonly kind: 'other' };
-
-/** A file system operation for the host to perform. */
-export interface WalkRequest {
-  /** `entry` asks for the path's `InputEntry` (null if absent), and `names` for a directory listing. */
-  readonly kind: 'entry' | 'names';
-  readonly path: string;
-  /** Which failures count as an empty result. The host throws all others. */
-  readonly ignoreErrors: 'nothing' | 'absence' | 'everything';
-}
-
-export type WalkResponse = InputEntry | null | readonly string[];
-
-/** A walk that returns the files in the order in which Hadoop lists them. */
-export type InputWalk = Walk<InputFile[]>;
-type Walk<T> = Generator<WalkRequest, T, WalkResponse>;
+// enter hidden directories. As in Spark, `_name=value` is visible and `*._COPYING_` is hidden.
+import {
+  compressionOf,
+  type InputFile,
+  isLispingError,
+  LispingError,
+  splitPathList,
+} from '@lisping/core';
+import type { FileStatus } from '../file-system.ts';
+import { type FileTree, notFoundError } from './file-tree.ts';
+import { expandBraces } from './glob/braces.ts';
+import {
+  ANY_DEPTH,
+  escapeName,
+  hasWildcard,
+  namePattern,
+  unescapeName,
+} from './glob/name-pattern.ts';
+import { compareMatches, compareNames } from './glob/order.ts';
 
 /** Which subdirectories to read: all, none, or those called `column=value`. */
 type Depth = boolean | 'partitions';
@@ -44,35 +32,29 @@ export interface WalkOptions {
 /** `input` skips hidden names and rejects ambiguous ones. `any` matches as `hadoop fs` does. */
 type GlobMode = 'input' | 'any';
 
-/** Makes a path absolute. */
-export type ResolvePath = (path: string) => string;
-
 /**
- * Resolves paths, globs and comma-separated lists. Pass the response to each request to `next`.
+ * Resolves a path, a glob or a comma-separated list to files, in the order in which Hadoop lists them.
  *
  * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_INPUT_IS_DIRECTORY`, `LISPING_E_INPUT_COMPRESSED`,
  * `LISPING_E_FILE`, or `LISPING_E_USAGE` for an invalid or ambiguous glob.
  */
-export function* inputWalk(
-  paths: readonly string[],
-  absolute: ResolvePath,
+export async function walkInput(
+  tree: FileTree,
+  given: string,
   { recursive = false }: WalkOptions = {},
-): InputWalk {
+): Promise<InputFile[]> {
   const files: InputFile[] = [];
-  for (const given of paths) {
-    try {
-      const list = splitPathList(given).map(normalizePath);
-      for (const path of list) {
-        const matches = yield* matchesOf(path, absolute);
-        const isLiteral = list.length === 1 && matches.every((match) => match === path);
-        if (!isLiteral && (yield* entryAt(given, 'everything')) !== null)
-          throw ambiguousPathError(given);
-        for (const file of yield* filesOfMatches(path, matches, recursive))
-          files.push(withBasePath(file, path));
-      }
-    } catch (error) {
-      throw yield* addEscapingHint(given, error);
+  try {
+    const list = splitPathList(given).map(normalizePath);
+    for (const path of list) {
+      const matches = await matchesOf(tree, path);
+      const isLiteral = list.length === 1 && matches.every((match) => match === path);
+      if (!isLiteral && (await tree.exists(given))) throw ambiguousPathError(given);
+      for (const file of await filesOfMatches(tree, path, matches, recursive))
+        files.push(withBasePath(file, path));
     }
+  } catch (error) {
+    throw await addEscapingHint(tree, given, error);
   }
   return files;
 }
@@ -89,8 +71,8 @@ function withBasePath(file: InputFile, pattern: string): InputFile {
 }
 
 /** Expands a glob in Hadoop's order. Only `**` skips hidden files and directories. */
-export function* patternWalk(pattern: string): Walk<string[]> {
-  return yield* expandGlob(normalizePath(pattern), (path) => path, 'any');
+export async function walkPattern(tree: FileTree, pattern: string): Promise<string[]> {
+  return await expandGlob(tree, normalizePath(pattern), 'any');
 }
 
 /** The error for a glob or list that matches other files than the one that has its literal name. */
@@ -103,12 +85,11 @@ export function ambiguousPathError(path: string): LispingError {
 }
 
 /** If a file has the literal name that failed as a list or glob, hints at how to escape it. */
-function* addEscapingHint(given: string, error: unknown): Walk<unknown> {
+async function addEscapingHint(tree: FileTree, given: string, error: unknown): Promise<unknown> {
   const isNameError =
     isLispingError(error) && ['LISPING_E_INPUT_MISSING', 'LISPING_E_USAGE'].includes(error.code);
   const pattern = escapeName(given);
-  if (!isNameError || pattern === given || (yield* entryAt(given, 'everything')) === null)
-    return error;
+  if (!isNameError || pattern === given || !(await tree.exists(given))) return error;
   return new LispingError(error.code, error.message, {
     hint: `${given} exists, but , * ? [ ] { } \\ are special in input paths, as on Hadoop. To match this file, write '${pattern}'.`,
     cause: error,
@@ -130,16 +111,16 @@ function normalizePath(path: string): string {
   return joined === '' ? '.' : joined;
 }
 
-function* matchesOf(path: string, absolute: ResolvePath): Walk<string[]> {
-  const isVisible = (match: string): boolean => !isHidden(absolute(match));
+async function matchesOf(tree: FileTree, path: string): Promise<string[]> {
+  const isVisible = (match: string): boolean => !isHidden(tree.absolute(match));
   if (!isPattern(path)) {
-    if ((yield* entryAt(path)) === null) throw notFoundError(path);
+    if ((await tree.status(path)) === null) throw notFoundError(path);
     if (isVisible(path)) return [path];
     throw new LispingError('LISPING_E_INPUT_MISSING', `Input has a hidden name: ${path}`, {
       hint: 'Names that start with _ or . are skipped, and so are unfinished uploads (._COPYING_). Rename it.',
     });
   }
-  const matches = (yield* expandGlob(path, absolute, 'input')).filter(isVisible);
+  const matches = (await expandGlob(tree, path, 'input')).filter(isVisible);
   if (matches.length > 0) return matches;
   throw new LispingError('LISPING_E_INPUT_MISSING', `No input matches the pattern ${path}`);
 }
@@ -157,17 +138,23 @@ export function matchesAnyDepth(pattern: string): boolean {
 }
 
 /** Returns the matching paths in Hadoop's order. Brace expansion can produce duplicates. */
-function* expandGlob(pattern: string, absolute: ResolvePath, mode: GlobMode): Walk<string[]> {
+async function expandGlob(tree: FileTree, pattern: string, mode: GlobMode): Promise<string[]> {
   // Hadoop makes a pattern absolute before it expands braces, so `{/a/b,c}` is a relative path.
   const root = pattern.startsWith('/') ? '/' : '';
   const matches: string[] = [];
   for (const alternative of expandBraces(pattern)) {
-    for (const match of yield* matchesBelow(root, alternative, mode)) matches.push(match);
+    for (const match of await matchesBelow(tree, root, alternative, mode)) matches.push(match);
   }
-  return matches.sort((a, b) => compareMatches(absolute(a), absolute(b)));
+  const sortKey = (path: string): string => (mode === 'input' ? tree.absolute(path) : path);
+  return matches.sort((a, b) => compareMatches(sortKey(a), sortKey(b)));
 }
 
-function* matchesBelow(root: string, pattern: string, mode: GlobMode): Walk<string[]> {
+async function matchesBelow(
+  tree: FileTree,
+  root: string,
+  pattern: string,
+  mode: GlobMode,
+): Promise<string[]> {
   const names = pattern.split('/').filter((name) => name !== '');
   let bases: string[] = [root];
   for (const [index, name] of names.entries()) {
@@ -176,8 +163,8 @@ function* matchesBelow(root: string, pattern: string, mode: GlobMode): Walk<stri
     for (const base of bases) {
       const matches =
         name === ANY_DEPTH
-          ? yield* matchAnyDepth(base, index === names.length - 1)
-          : yield* childrenMatching(base, name, matcher, mode);
+          ? await matchAnyDepth(tree, base, index === names.length - 1)
+          : await childrenMatching(tree, base, name, matcher, mode);
       for (const match of matches) next.add(match);
     }
     bases = [...next];
@@ -186,26 +173,27 @@ function* matchesBelow(root: string, pattern: string, mode: GlobMode): Walk<stri
 }
 
 /** `**` matches `base` and the directories below it. At the end of a pattern, it matches files. */
-function* matchAnyDepth(base: string, isLast: boolean): Walk<string[]> {
-  const entry = yield* entryAt(base === '' ? '.' : base);
+async function matchAnyDepth(tree: FileTree, base: string, isLast: boolean): Promise<string[]> {
+  const entry = await tree.status(base === '' ? '.' : base);
   if (entry?.kind !== 'directory') return [];
-  const found = yield* descendants(base === '' ? '.' : base, [entry.id], true);
+  const found = await descendants(tree, base === '' ? '.' : base, [entry.id], true);
   const matches = found.filter((each) => (each.entry?.kind === 'directory') !== isLast);
   return [...(isLast ? [] : [base]), ...matches.map(({ path }) => path)];
 }
 
-function* childrenMatching(
+async function childrenMatching(
+  tree: FileTree,
   base: string,
   name: string,
   matcher: RegExp | null,
   mode: GlobMode,
-): Walk<string[]> {
+): Promise<string[]> {
   if (matcher === null) {
     const path = childOf(base, unescapeName(name));
-    return (yield* entryAt(path)) === null ? [] : [path];
+    return (await tree.status(path)) === null ? [] : [path];
   }
   // A non-directory or a deleted one matches nothing. An unreadable one is an error, as on Hadoop.
-  const names = yield* namesIn(base === '' ? '.' : base, 'absence');
+  const names = await tree.namesIfPresent(base === '' ? '.' : base);
   const skipsHidden = mode === 'input' && hasWildcard(name);
   const matches = names.filter((child) => matcher.test(child) && !(skipsHidden && isHidden(child)));
   if (mode === 'input' && names.includes(name) && matches.some((child) => child !== name))
@@ -213,26 +201,32 @@ function* childrenMatching(
   return matches.map((child) => childOf(base, child));
 }
 
-function* filesOfMatches(
+async function filesOfMatches(
+  tree: FileTree,
   pattern: string,
   matches: readonly string[],
   recursive: Depth,
-): Walk<InputFile[]> {
+): Promise<InputFile[]> {
   const isDeep = matchesAnyDepth(pattern);
   const files: InputFile[] = [];
   for (const match of matches) {
-    for (const file of yield* filesUnder(match, isDeep || recursive)) files.push(file);
+    for (const file of await filesUnder(tree, match, isDeep || recursive)) files.push(file);
   }
   // With `**`, a file and its directories can all match. It is still read only once.
   return isDeep ? [...new Map(files.map((file) => [file.path, file])).values()] : files;
 }
 
-function* filesUnder(path: string, recursive: Depth): Walk<InputFile[]> {
-  const entry = yield* entryAt(path);
+async function filesUnder(tree: FileTree, path: string, recursive: Depth): Promise<InputFile[]> {
+  const entry = await tree.status(path);
   if (entry === null) throw notFoundError(path);
   if (entry.kind !== 'directory') return [inputFile(path, entry)];
   const files: InputFile[] = [];
-  for (const { path: child, entry: inner } of yield* descendants(path, [entry.id], recursive)) {
+  for (const { path: child, entry: inner } of await descendants(
+    tree,
+    path,
+    [entry.id],
+    recursive,
+  )) {
     if (inner === null) throw notFoundError(child);
     if (inner.kind !== 'directory') files.push(inputFile(child, inner));
     else if (!enters(recursive, child)) throw nestedDirectoryError(path, child);
@@ -247,24 +241,25 @@ function enters(recursive: Depth, directory: string): boolean {
 interface Descendant {
   readonly path: string;
   /** Null for a broken link, or a path that was deleted after the listing. */
-  readonly entry: InputEntry | null;
+  readonly entry: FileStatus | null;
 }
 
 /** Lists the visible paths in a directory, depth first. `ancestors` ends with the directory's id. */
-function* descendants(
+async function descendants(
+  tree: FileTree,
   directory: string,
   ancestors: readonly (string | undefined)[],
   recursive: Depth,
-): Walk<Descendant[]> {
-  const names = (yield* namesIn(directory)).filter((name) => !isHidden(name)).sort(compareNames);
+): Promise<Descendant[]> {
+  const names = (await tree.names(directory)).filter((name) => !isHidden(name)).sort(compareNames);
   const found: Descendant[] = [];
   for (const name of names) {
     const path = childOf(directory, name);
-    const entry = yield* entryAt(path);
+    const entry = await tree.status(path);
     found.push({ path, entry });
     if (!enters(recursive, path) || entry?.kind !== 'directory') continue;
     if (entry.id !== undefined && ancestors.includes(entry.id)) throw cycleError(path);
-    for (const each of yield* descendants(path, [...ancestors, entry.id], recursive))
+    for (const each of await descendants(tree, path, [...ancestors, entry.id], recursive))
       found.push(each);
   }
   return found;
@@ -278,10 +273,6 @@ function cycleError(path: string): LispingError {
   );
 }
 
-function notFoundError(path: string): LispingError {
-  return new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
-}
-
 function nestedDirectoryError(directory: string, child: string): LispingError {
   return new LispingError(
     'LISPING_E_INPUT_IS_DIRECTORY',
@@ -289,7 +280,7 @@ function nestedDirectoryError(directory: string, child: string): LispingError {
   );
 }
 
-function inputFile(path: string, entry: Exclude<InputEntry, { kind: 'directory' }>): InputFile {
+function inputFile(path: string, entry: FileStatus): InputFile {
   compressionOf(path); // fail early on an unsupported format
   if (entry.kind === 'file') {
     return { path, size: entry.size };
@@ -308,18 +299,4 @@ export function isHidden(path: string): boolean {
 function childOf(directory: string, name: string): string {
   if (directory === '' || directory === '.') return name;
   return directory.endsWith('/') ? directory + name : `${directory}/${name}`;
-}
-
-function* entryAt(
-  path: string,
-  ignoreErrors: WalkRequest['ignoreErrors'] = 'absence',
-): Walk<InputEntry | null> {
-  return (yield { kind: 'entry', path, ignoreErrors }) as InputEntry | null; // see WalkRequest.kind
-}
-
-function* namesIn(
-  path: string,
-  ignoreErrors: WalkRequest['ignoreErrors'] = 'nothing',
-): Walk<readonly string[]> {
-  return (yield { kind: 'names', path, ignoreErrors }) as readonly string[]; // see WalkRequest.kind
 }

@@ -1,0 +1,75 @@
+// One file system as the walk of input paths sees it. It remembers what it has examined, which saves
+// requests, and tells readable.ts which directories to check.
+import { resolve } from 'node:path';
+import { LispingError } from '@lisping/core';
+import type { FileStatus, Listing } from '../file-system.ts';
+import { isS3 } from '../location.ts';
+import type { Findings } from './readable.ts';
+
+/** Paths have no origin, which is the scheme and authority of a URL, or empty for local files. */
+export class FileTree implements Findings {
+  readonly statuses: Map<string, FileStatus | null> = new Map();
+  readonly listings: Map<string, readonly string[]> = new Map();
+  readonly #files: Listing;
+  readonly #origin: string;
+
+  constructor(files: Listing, origin: string) {
+    this.#files = files;
+    this.#origin = origin;
+  }
+
+  absolute(path: string): string {
+    return this.#origin === '' ? resolve(path) : path;
+  }
+
+  /** Returns null if nothing is there. */
+  async status(path: string): Promise<FileStatus | null> {
+    if (!this.statuses.has(path))
+      this.statuses.set(path, await this.#files.status(this.#origin + path));
+    const status = this.statuses.get(path) ?? null;
+    if (status === null) this.#assertValidName(path);
+    return status;
+  }
+
+  /** Also returns false if the path cannot be examined. */
+  async exists(path: string): Promise<boolean> {
+    return (await this.status(path).catch(() => null)) !== null;
+  }
+
+  /** @throws `LISPING_E_INPUT_MISSING` if there is no such directory. */
+  async names(directory: string): Promise<readonly string[]> {
+    const names = await this.#list(directory);
+    // Some S3 servers list a directory for a while after its last object was deleted.
+    if (names === null && !(isS3(this.#origin) && this.statuses.get(directory)))
+      throw notFoundError(directory);
+    return names ?? [];
+  }
+
+  /** Returns no names if there is no such directory. */
+  async namesIfPresent(directory: string): Promise<readonly string[]> {
+    return (await this.#list(directory)) ?? [];
+  }
+
+  async #list(directory: string): Promise<readonly string[] | null> {
+    const entries = await this.#files.list(this.#origin + directory);
+    if (entries === null) this.#assertValidName(directory);
+    const prefix = directory === '/' ? '/' : `${directory}/`;
+    for (const { name, status } of entries ?? [])
+      if (status !== undefined) this.statuses.set(prefix + name, status);
+    const names = entries?.map(({ name }) => name) ?? null;
+    this.listings.set(directory, names ?? []);
+    return names;
+  }
+
+  /** Node decodes an invalid byte in a name as U+FFFD, and cannot find the file by that name. */
+  #assertValidName(missing: string): void {
+    if (this.#origin !== '' || !missing.includes('\uFFFD')) return;
+    throw new LispingError('LISPING_E_FILE', `The name of ${missing} is not valid UTF-8`, {
+      hint: 'Rename it, as with `convmv -f latin1 -t utf8 -r --notest DIRECTORY`.',
+    });
+  }
+}
+
+export function notFoundError(path: string): LispingError {
+  return new LispingError('LISPING_E_INPUT_MISSING', `Input not found: ${path}`);
+}
