@@ -144,7 +144,10 @@ module.exports = {
       name: 'protocol-users',
       comment: 'Only the hosts of the protocol, and the packages that show its state, import it.',
       severity: 'error',
-      from: { path: '^packages/', pathNot: '^packages/(protocol|sim|cluster|report|cli)/' },
+      from: {
+        path: '^packages/',
+        pathNot: '^packages/(protocol|sim|cluster|report|cli|test-support)/',
+      },
       to: { path: '^packages/protocol/' },
     },
     only(
@@ -251,6 +254,13 @@ module.exports = {
       severity: 'error',
       from: { pathNot: test },
       to: { path: test },
+    },
+    {
+      name: 'no-test-support-in-sources',
+      comment: 'Only tests, tools and benchmarks may import the private package test-support.',
+      severity: 'error',
+      from: { path: '^(packages/[^/]+/src|examples)/', pathNot: ['^packages/test-support/', test] },
+      to: { path: '^packages/test-support/' },
     },
     {
       name: 'only-package-exports',

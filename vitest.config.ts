@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { RUNS_LONG } from './tools/hadoop/src/runs-long.ts';
+import { RUNS_LONG } from './packages/test-support/src/hadoop/runs-long.ts';
 import { skippedTestsReporter } from './tools/long-tests.ts';
 import { SlowestFirst } from './tools/slowest-first.ts';
 
@@ -14,7 +14,7 @@ const source = (path: string): string =>
 const jsonFile = process.env['LISPING_TEST_JSON'];
 
 // Extra certificates triple Node's start-up time, and the tests start thousands of processes. Those
-// that reach the npm registry get them back from `REGISTRY_ENV` in tools/cli.ts.
+// that reach the npm registry get them back from `REGISTRY_ENV` in test-support.
 process.env['LISPING_REGISTRY_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '';
 delete process.env['NODE_EXTRA_CA_CERTS'];
 
@@ -36,6 +36,11 @@ export default defineConfig({
         find: /^@lisping\/formats\/partitions$/,
         replacement: source('formats/src/schema/partitions'),
       },
+      {
+        find: /^@lisping\/test-support\/(hadoop|mutation)$/,
+        replacement: source('test-support/src/$1/index'),
+      },
+      { find: /^@lisping\/test-support\/(\w+)$/, replacement: source('test-support/src/$1') },
       { find: /^lisping$/, replacement: source('cli/src/index') },
       { find: /^lisping\/(job|sim)$/, replacement: source('cli/src/$1') },
     ],
@@ -48,7 +53,7 @@ export default defineConfig({
       'tools/**/*.test.ts',
     ],
     exclude: ['**/node_modules/**', '**/dist/**'],
-    globalSetup: 'tools/hadoop/src/test-run.ts',
+    globalSetup: 'packages/test-support/src/hadoop/test-run.ts',
     // This only catches hangs. It is generous because machine speeds vary widely.
     testTimeout: 300_000,
     // Hadoop tests mostly wait, and vitest would use only one worker on two cores.

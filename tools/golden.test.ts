@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lispingJson, ROOT } from './cli.ts';
+import { lispingJson, ROOT } from '@lisping/test-support/cli';
 
 test('the golden seeds give the recorded hashes', { tags: 'long' }, () => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/golden.mjs')], {

@@ -4,8 +4,13 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from './cli.ts';
-import { hadoopCluster, skipReason, STARTING_MS, type HadoopCluster } from './hadoop/src/index.ts';
+import { ROOT } from '@lisping/test-support/cli';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { blocksIn } from './markdown.ts';
 
 const PAGE_MS = 300_000;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { skipReason, STARTING_MS } from './hadoop/src/index.ts';
+import { skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { CaseRunner, type Case } from './fidelity/src/case-runner.ts';
 import { orderedCase } from './fidelity/src/cases.ts';
 import { checkCases, ignoreUnknownOrder } from './fidelity/src/check.ts';

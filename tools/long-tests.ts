@@ -1,6 +1,6 @@
 // `npm cit` skips the tests that are tagged `long`. This reporter makes that visible.
 import type { Reporter } from 'vitest/node';
-import { RUNS_LONG } from './hadoop/src/runs-long.ts';
+import { RUNS_LONG } from '../packages/test-support/src/hadoop/runs-long.ts';
 
 export const skippedTestsReporter: Reporter = {
   onTestRunEnd(modules) {

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { referenceWorkload, simulate } from '@lisping/sim';
 import type { SimulationOptions, SimulationResult } from '@lisping/sim';
 import { describe, expect, test } from 'vitest';
-import { lispingJson, partsIn, scratch } from './cli.ts';
+import { lispingJson, partsIn, scratch } from '@lisping/test-support/cli';
 
 const SCHEDULES = 2;
 const MAPS = 200;

@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from './cli.ts';
+import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
 
 const TEMPLATES = join(ROOT, 'packages/cli/templates');
 const ENTRY_POINTS = ['lisping', 'lisping/job', 'lisping/testing', 'lisping/sim'];

@@ -11,7 +11,7 @@ const fidelity = (name) => ({
   command: ['node', `tools/fidelity/dist/${name}.js`],
 });
 const tests = (path, environment) => ({
-  project: 'tools/hadoop',
+  project: 'packages/test-support',
   command: ['vitest', 'run', path],
   environment: { LISPING_LONG: 'true', ...environment },
 });
@@ -29,9 +29,10 @@ const PROGRAMS = {
     webhdfs: benchmark('webhdfs'),
   },
   soak: {
-    swarm: { project: 'tools/mutation', command: ['node', 'tools/swarm.mjs', '100000'] },
+    swarm: { project: 'packages/test-support', command: ['node', 'tools/swarm.mjs', '100000'] },
     exhaustive: {
-      project: 'tools/exhaustive',
+      // A reference to test-support would keep the search from compiling its own copy of sim.
+      project: ['packages/test-support', 'tools/exhaustive'],
       command: ['node', 'tools/exhaustive/dist/tools/exhaustive/main.js'],
     },
     hadoop: fidelity('main'),
@@ -65,6 +66,6 @@ const defaults = script === 'bench' ? ['compare'] : Object.keys(programs);
 execute(['npm', 'run', '-s', 'build']);
 for (const name of given === undefined ? defaults : [given]) {
   const { project, command, environment } = programs[name];
-  execute(['tsc', '-b', project]);
+  execute(['tsc', '-b', project].flat());
   execute([...command, ...args], environment);
 }

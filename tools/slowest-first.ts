@@ -12,6 +12,7 @@ const SLOWEST = [
   'test/run/hdfs-input',
   'test/cluster/',
   'tools/hadoop',
+  'test-support/test/hadoop',
   'test/hdfs/',
   'test/doctor/',
   'test/replay/',

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from './cli.ts';
+import { ROOT } from '@lisping/test-support/cli';
 import { blocksIn } from './markdown.ts';
 import { searchPath, testPage } from './snippets.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { ROOT } from './cli.ts';
+import { ROOT } from '@lisping/test-support/cli';
 import { blocksIn } from './markdown.ts';
 
 interface PageOptions {

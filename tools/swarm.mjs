@@ -11,8 +11,8 @@ import {
   swarmFaults,
   swarmKnobs,
 } from '@lisping/sim';
-import { CLUSTERS, optionsFor } from './mutation/dist/packages/sim/test/support/clusters.js';
-import { Marks, MARKS, noMarks } from './mutation/dist/packages/sim/test/support/marks.js';
+import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
+import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 
 const USAGE = 'Usage: npm run -s swarm -- [SCHEDULES] [--seed TEXT] [--threads N]';
 

@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { REGISTRY_ENV, ROOT } from './cli.ts';
-import { freePorts } from './hadoop/src/ports.ts';
+import { REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
+import { freePorts } from '@lisping/test-support/hadoop';
 import { searchPath, testPage } from './snippets.ts';
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-tutorial-')));

@@ -32,5 +32,5 @@ jobs:
           path: |
             ~/.npm
             ~/.cache/lisping/hadoop-*
-          key: downloads-${{ hashFiles('package-lock.json', 'tools/hadoop/pom.xml') }}
+          key: downloads-${{ hashFiles('package-lock.json', 'packages/test-support/hadoop/pom.xml') }}
       - run: .ci/run

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lisping } from '../../tools/cli.ts';
+import { lisping } from '@lisping/test-support/cli';
 
 const example = import.meta.dirname;
 const input = join(example, 'input/links.csv');

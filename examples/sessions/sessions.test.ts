@@ -1,8 +1,8 @@
 // Compares the table with the sessions that DuckDB finds in the logs with window functions.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lispingJson, scratch } from '../../tools/cli.ts';
-import { duckdb } from '../../tools/duckdb.ts';
+import { lispingJson, scratch } from '@lisping/test-support/cli';
+import { duckdb } from '@lisping/test-support/duckdb';
 
 const example = import.meta.dirname;
 const input = join(example, 'input');

@@ -3,7 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { byBytes, lisping, lispingJson, partsIn, scratch, sortedLines } from '../../tools/cli.ts';
+import {
+  byBytes,
+  lisping,
+  lispingJson,
+  partsIn,
+  scratch,
+  sortedLines,
+} from '@lisping/test-support/cli';
 
 const example = import.meta.dirname;
 const input = join(example, 'input');

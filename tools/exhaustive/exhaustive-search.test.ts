@@ -1,9 +1,9 @@
 import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { subsetOfCommit } from '../rotation.ts';
+import { subsetOfCommit } from '@lisping/test-support/rotation';
+import { VARIANTS } from '@lisping/test-support/variants';
 import { exhaustiveSearch, searchSingleFaults } from './exhaustive-search.ts';
 import type { SearchStep } from './exhaustive-search.ts';
-import { VARIANTS } from './variants.ts';
 
 const LONG = { timeout: 600_000, tags: ['long'] };
 

@@ -2,10 +2,9 @@
  * The entry points of the exhaustive search (ADR 15). The first stage tries every single fault in
  * every variant. The second stage adds another fault, and can be sharded across threads.
  */
+import { VARIANTS, type Variant } from '@lisping/test-support/variants';
 import { VariantSearch, SearchStats } from './variant-search.ts';
 import type { Branch, FailingSchedule } from './variant-search.ts';
-import { VARIANTS } from './variants.ts';
-import type { Variant } from './variants.ts';
 
 export interface SearchOptions {
   /** The maximum number of faults per schedule: 0, 1 or 2. Each variant limits the pairs it tries. */

@@ -1,11 +1,11 @@
 // The search prunes by fingerprint, so two runs with the same fingerprint must continue identically.
 import { describe, expect, test } from 'vitest';
+import { VARIANTS } from '@lisping/test-support/variants';
 import { combineChecks } from '../../packages/sim/src/checkers/index.ts';
 import { Fingerprint } from './fingerprint.ts';
 import { allFaults, placementsAt } from './placements.ts';
 import { PointCollector } from './injection-points.ts';
 import { VariantRunner } from './variant-runner.ts';
-import { VARIANTS } from './variants.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
 
 const UNTIL = 10_000_000;

@@ -6,6 +6,7 @@
  * of both the store and the sender.
  */
 import type { Microseconds, NodeId } from '@lisping/protocol';
+import { MAX_REPLICAS } from '@lisping/test-support/variants';
 import {
   CLIENT,
   nodeCount,
@@ -19,7 +20,6 @@ import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
 import type { Schedule } from '../../packages/sim/src/cluster/cluster.ts';
 import { packetOf } from './packets.ts';
 import type { LateHandling, Packet } from './packets.ts';
-import { MAX_REPLICAS } from './variants.ts';
 import type { QueueListener } from './observed-queue.ts';
 
 const NODES = nodeCount(MAX_REPLICAS);

@@ -5,10 +5,9 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { formatCount, plural, requireInteger } from '@lisping/core';
+import { variantOptions, VARIANTS } from '@lisping/test-support/variants';
 import { shrink, simulate } from '../../packages/sim/src/index.ts';
 import { searchExhaustively, type ExhaustiveResult } from './threaded-search.ts';
-import { variantOptions } from './variant-options.ts';
-import { VARIANTS } from './variants.ts';
 
 function printCounts({ variants }: ExhaustiveResult): void {
   for (const { variant, schedules } of variants) {

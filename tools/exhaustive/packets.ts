@@ -1,5 +1,6 @@
 /** Derives network packets from queued events, and records the traffic of a run. */
 import type { MessageKind } from '@lisping/protocol';
+import { MAX_REPLICAS } from '@lisping/test-support/variants';
 import { nodeOfName, STORE, SUCCESSOR } from '../../packages/sim/src/cluster/nodes.ts';
 import type {
   CutFault,
@@ -11,7 +12,6 @@ import { parseLink } from '../../packages/sim/src/faults/target.ts';
 import { ANY_NODE } from '../../packages/sim/src/kernel/network.ts';
 import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
 import type { ClusterEvent } from '../../packages/sim/src/cluster/protocol.ts';
-import { MAX_REPLICAS } from './variants.ts';
 import type { QueueListener } from './observed-queue.ts';
 
 export interface Packet {

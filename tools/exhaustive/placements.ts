@@ -1,5 +1,6 @@
 /** Lists the faults to try at an injection point: every relevant kind, with several durations. */
 import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
+import { BASELINE_CLUSTER, DURATIONS } from '@lisping/test-support/variants';
 import {
   CLIENT,
   nodeName,
@@ -11,7 +12,6 @@ import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { BroaderFault } from './packets.ts';
 import type { InjectionPoint } from './injection-points.ts';
-import { DURATIONS, BASELINE_CLUSTER } from './variants.ts';
 
 /** A fault to try. */
 export interface Placement {

@@ -1,8 +1,8 @@
 // Schedules with which the exhaustive search found protocol bugs.
 import { describe, expect, test } from 'vitest';
+import { VARIANTS } from '@lisping/test-support/variants';
 import { parseFaults } from '../../packages/sim/src/cluster/faults/parse.ts';
 import { failedCheck, VariantRunner } from './variant-runner.ts';
-import { VARIANTS } from './variants.ts';
 
 function violation(variant: string, json: readonly object[]): string | null {
   const found = VARIANTS.find(({ name }) => name === variant);

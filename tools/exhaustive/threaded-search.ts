@@ -1,10 +1,10 @@
 // Distributes the exhaustive search over worker threads and aggregates their results. The result
 // depends neither on the number of threads nor on the order in which they finish.
 import { supervise, type Supervised } from '@lisping/runtime';
+import { VARIANTS } from '@lisping/test-support/variants';
 import { SIMULATION_LIMITS } from '../../packages/sim/src/run/thread-limits.ts';
 import type { OpenBranches, SearchStep } from './exhaustive-search.ts';
 import type { FailingSchedule } from './variant-search.ts';
-import { VARIANTS } from './variants.ts';
 import type { ExhaustiveTask } from './worker.ts';
 
 /** Search statistics for one cluster variant. */

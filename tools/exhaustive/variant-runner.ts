@@ -1,5 +1,6 @@
 /** Builds checked runs of one variant from fault lists. */
 import type { Microseconds } from '@lisping/protocol';
+import { VARIANT_SEED, VARIANT_SPLIT_BYTES, type Variant } from '@lisping/test-support/variants';
 import type { Checks } from '../../packages/sim/src/checkers/index.ts';
 import { Memo } from '../../packages/sim/src/workload/memo.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
@@ -8,15 +9,10 @@ import type { Schedule, ScheduleOutcome } from '../../packages/sim/src/cluster/c
 import { ScheduleFactory } from '../../packages/sim/src/run/schedule-factory.ts';
 import { JobWorkload } from '../../packages/sim/src/workload/job-workload.ts';
 import { Arena } from '../../packages/sim/src/cluster/arena.ts';
-import { VARIANT_SPLIT_BYTES } from './variants.ts';
-import type { Variant } from './variants.ts';
 import { ObservedQueue } from './observed-queue.ts';
 
 /** A run with more events than this is considered stuck. */
 const MAX_EVENTS = 20_000;
-
-/** The seed of every run. It affects only torn writes, and jitter in the variants that add it. */
-export const VARIANT_SEED = 'exhaustive';
 
 /** A run that is ready to start. */
 export interface VariantRun {

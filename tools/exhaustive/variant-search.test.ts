@@ -5,6 +5,7 @@
 // @module-tag long
 import { describe, expect, test, vi } from 'vitest';
 import { nodeId } from '@lisping/protocol';
+import { DURATIONS, VARIANTS } from '@lisping/test-support/variants';
 import { nodeName, replicaIndex } from '../../packages/sim/src/cluster/nodes.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Observer } from '../../packages/sim/src/cluster/protocol.ts';
@@ -13,7 +14,6 @@ import { PointCollector } from './injection-points.ts';
 import type { InjectionPoint } from './injection-points.ts';
 import { VariantSearch, SearchStats } from './variant-search.ts';
 import type { VariantRunner } from './variant-runner.ts';
-import { DURATIONS, VARIANTS } from './variants.ts';
 
 type Hooks = Required<Observer>;
 

@@ -7,6 +7,7 @@
  * the counts.
  */
 import type { Microseconds } from '@lisping/protocol';
+import { BASELINE_CLUSTER, BASELINE_TIMING, type Variant } from '@lisping/test-support/variants';
 import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
 import { Fingerprint } from './fingerprint.ts';
@@ -18,8 +19,6 @@ import { PointCollector } from './injection-points.ts';
 import { runInterleaved, INTERLEAVED_RUNS } from './interleave.ts';
 import { failedCheck, VariantRunner } from './variant-runner.ts';
 import type { VariantRun } from './variant-runner.ts';
-import { BASELINE_CLUSTER, BASELINE_TIMING } from './variants.ts';
-import type { Variant } from './variants.ts';
 import { kindMask, VisitedStates } from './visited-states.ts';
 
 /** The interval at which a run's state is fingerprinted. */

@@ -8,7 +8,7 @@ import { csv, keyValue, parquet } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import type { InputBytes } from '@lisping/sim';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { duckdb } from '../../../tools/duckdb.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { checkJobs } from './check-jobs.ts';
 import { createSubject } from './harness.ts';
 import { runs } from './properties/runs.ts';

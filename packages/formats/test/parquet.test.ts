@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat, type Reading } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { duckdb } from '../../../tools/duckdb.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
 import { createDecoder, mapOf, nullable, parquet, type Schema } from '../src/index.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { duckdb } from '../../../tools/duckdb.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { createPartitionNamer, csv, jsonLines, mapOf, parquet } from '../src/index.ts';
 import type { Schema } from '../src/index.ts';
 import { preview } from '../src/preview/preview.ts';

@@ -1,7 +1,7 @@
 // Tests the upload of a job's files against a real HDFS.
 import { webHdfs } from '@lisping/hdfs';
 import { expect, test } from 'vitest';
-import { hadoopCluster, skipReason } from '../../../tools/hadoop/src/index.ts';
+import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import { withFixture } from '../../hdfs/test/support/fixture.ts';
 import { openStaging, resourceOf, upload } from '../src/submit/http/staging.ts';
 

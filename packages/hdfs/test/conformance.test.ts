@@ -2,8 +2,12 @@
 // npm package's known failures are listed, and must keep failing under `npm run soak -- webhdfs`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../tools/hadoop/src/index.ts';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { NPM_WEBHDFS_FAILURES } from './support/conformance/npm-webhdfs-failures.ts';
 import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';
 import { withFixture, type Opener } from './support/fixture.ts';

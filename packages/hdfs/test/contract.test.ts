@@ -1,5 +1,5 @@
 import { beforeAll, describe } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
+import { hadoopCluster, skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
 import { testFileSystem } from '../../io/test/support/contract.ts';
 import type { WithFileSystem } from '../../io/test/support/contract.ts';

@@ -1,8 +1,12 @@
 // Runs random operations on a real HDFS with one to three injected faults each. An operation may
 // fail, but one that reports success must have produced exactly the right bytes.
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../tools/hadoop/src/index.ts';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { runFaultedOperations, type Stats } from './support/faulted-operations.ts';
 import { withFixture } from './support/fixture.ts';
 import { webHdfs } from '../src/client/webhdfs.ts';

@@ -6,8 +6,9 @@ import {
   skipReason,
   startGateway,
   STARTING_MS,
-} from '../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster, HadoopGateway } from '../../../tools/hadoop/src/index.ts';
+  type HadoopCluster,
+  type HadoopGateway,
+} from '@lisping/test-support/hadoop';
 import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';
 import { collect, withFixture, type Fixture } from './support/fixture.ts';
 import { webHdfs } from '../src/client/webhdfs.ts';

@@ -3,8 +3,12 @@
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../tools/hadoop/src/index.ts';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { selfSigned } from './support/certificate.ts';
 import type { Certificate } from './support/fault-proxy.ts';
 import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';

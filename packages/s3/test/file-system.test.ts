@@ -13,6 +13,12 @@ import {
   type FileRef,
 } from '@lisping/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import {
+  lacksSeaweedFs,
+  startProxy,
+  startSeaweedFs,
+  type S3Server,
+} from '@lisping/test-support/seaweedfs';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
 import {
   contentOf,
@@ -22,7 +28,6 @@ import {
   type WithFileSystem,
 } from '../../io/test/support/contract.ts';
 import { s3Connector, type S3FileSystem } from '../src/index.ts';
-import { lacksSeaweedFs, startProxy, startSeaweedFs, type S3Server } from './support/seaweedfs.ts';
 
 describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   let server: S3Server;

@@ -5,6 +5,7 @@
 
 // Simulating a MapReduce job.
 export type { Check } from './checkers/index.ts';
+export type { ClusterConfig } from './cluster/config.ts';
 export { readRecords } from './oracle/read.ts';
 export type { SimulationOptions } from './run/options.ts';
 export type { SimulationResult, TaskTotals } from './run/result.ts';

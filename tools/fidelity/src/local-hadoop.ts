@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { hadoopLibrary } from '../../hadoop/dist/index.js';
+import { hadoopLibrary } from '@lisping/test-support/hadoop';
 import { writeSettings } from './local-settings.ts';
 
 /** The exit code and counters of a job. */

@@ -9,10 +9,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { adminOf, failOver, killNodeManager } from '../../hadoop/dist/admin.js';
-import { clear, startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
-import type { HadoopCluster } from '../../hadoop/dist/index.js';
-import type { ClusterOptions } from '../../hadoop/dist/options.js';
+import {
+  adminOf,
+  clear,
+  failOver,
+  killNodeManager,
+  startCluster,
+  stopCluster,
+  type ClusterOptions,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { partsIn } from './case-runner.ts';
 
 const BIN = fileURLToPath(new URL('../../../packages/cli/bin/lisping.js', import.meta.url));

@@ -9,8 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import fc from 'fast-check';
-import { startCluster, stopCluster } from '../../hadoop/dist/cluster.js';
-import type { HadoopCluster } from '../../hadoop/dist/index.js';
+import { startCluster, stopCluster, type HadoopCluster } from '@lisping/test-support/hadoop';
 import {
   filesIn,
   loadCase,

@@ -4,8 +4,8 @@ import { get } from 'node:http';
 import type { ClusterSnapshot } from '@lisping/report';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { findChromium, newStrictPage } from '@lisping/test-support/chromium';
 import { serveStatus } from '../../src/handlers/status/web.ts';
-import { findChromium, newStrictPage } from '../support/chromium.ts';
 import { busyCluster } from '../support/cluster-view.ts';
 
 const HOSTILE = `<img src=x onerror="document.title = 1">\\"\n${'x'.repeat(200)}`;

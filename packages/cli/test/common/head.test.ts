@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { duckdb } from '../../../../tools/duckdb.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 
 const testdata = (name: string): Buffer =>

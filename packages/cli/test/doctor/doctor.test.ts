@@ -7,7 +7,7 @@ import {
   skipReason,
   STARTING_MS,
   type HadoopCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import { listen } from '../support/listen.ts';
 import { parseJson, createSandbox, type ProcessResult, type Sandbox } from '../support/lisping.ts';
 

@@ -2,8 +2,8 @@
 // checked against answers that were worked out by hand.
 // @module-tag long
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { duckdb } from '../../../../tools/duckdb.ts';
-import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
+import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import { INPUTS, inputsOf, PLANS, TRIPS, TYPED_COLUMNS } from './plans.ts';

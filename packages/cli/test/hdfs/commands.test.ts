@@ -11,8 +11,12 @@ import {
 import { setTimeout } from 'node:timers/promises';
 import { createHdfsResolver, webHdfs } from '@lisping/hdfs';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { jobFile } from '../support/jobs.ts';
 import {
   BIN,

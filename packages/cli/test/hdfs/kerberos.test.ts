@@ -14,7 +14,7 @@ import {
   skipReason,
   STARTING_MS,
   type SecureCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { listen } from '../support/listen.ts';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';

@@ -3,10 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { startFaultProxy, type FaultProxy } from '../../../hdfs/test/support/fault-proxy.ts';
 import type { PlannedFault } from '../../../hdfs/test/support/fault.ts';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 

@@ -4,8 +4,12 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
-import type { HadoopCluster } from '../../../../tools/hadoop/src/index.ts';
+import {
+  hadoopCluster,
+  skipReason,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
 import { jobFile } from '../support/jobs.ts';
 import {
   BIN,

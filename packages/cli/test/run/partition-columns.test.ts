@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { duckdb } from '../../../../tools/duckdb.ts';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { createSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.

@@ -4,14 +4,14 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { s3Connector, type S3FileSystem } from '@lisping/s3';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { hadoopCluster, skipReason } from '../../../../tools/hadoop/src/index.ts';
-import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
+import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import {
   lacksSeaweedFs,
   startProxy,
   startSeaweedFs,
   type S3Server,
-} from '../../../s3/test/support/seaweedfs.ts';
+} from '@lisping/test-support/seaweedfs';
+import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
 import { createFixture } from '../support/failures/fixture.ts';
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';

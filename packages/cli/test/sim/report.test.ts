@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findChromium, newStrictPage } from '../support/chromium.ts';
+import { findChromium, newStrictPage } from '@lisping/test-support/chromium';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
 

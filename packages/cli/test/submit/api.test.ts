@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type * as Lisping from 'lisping';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { hadoopCluster, skipReason, STARTING_MS } from '../../../../tools/hadoop/src/index.ts';
+import { hadoopCluster, skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import {
   applicationState,
   createFixture,

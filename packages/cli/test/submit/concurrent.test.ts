@@ -6,7 +6,7 @@ import {
   skipReason,
   STARTING_MS,
   type HadoopCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import { parseJson, createSandbox } from '../support/lisping.ts';
 
 const JOB = `import { job } from 'lisping';

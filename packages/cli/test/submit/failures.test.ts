@@ -8,8 +8,8 @@ import {
   skipReason,
   STARTING_MS,
   type HadoopCluster,
-} from '../../../../tools/hadoop/src/index.ts';
-import { subsetOfCommit } from '../../../../tools/rotation.ts';
+} from '@lisping/test-support/hadoop';
+import { subsetOfCommit } from '@lisping/test-support/rotation';
 import { FAILURE_CASES } from '../support/failures/catalog.ts';
 import type { FailureCase } from '../support/failures/failure-case.ts';
 import { runCase, type CaseResult } from '../support/failures/run-case.ts';

@@ -9,7 +9,7 @@ import {
   skipReason,
   STARTING_MS,
   type HadoopCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import {
   waitForApplication,
   createFixture,

@@ -10,7 +10,7 @@ import {
   skipReason,
   STARTING_MS,
   type SecureCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import { poll } from '../support/failures/fixture.ts';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, parseJson, type ProcessResult, type Sandbox } from '../support/lisping.ts';

@@ -12,7 +12,7 @@ import {
   skipReason,
   STARTING_MS,
   type HadoopCluster,
-} from '../../../../tools/hadoop/src/index.ts';
+} from '@lisping/test-support/hadoop';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.

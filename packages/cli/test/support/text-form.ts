@@ -1,5 +1,5 @@
 // Selects a quarter of the error cases for a check of their text form. Only CI rotates them.
-import { subsetOfCommit } from '../../../../tools/rotation.ts';
+import { subsetOfCommit } from '@lisping/test-support/rotation';
 
 const SUBSETS = 4;
 const subset = process.env['CI'] === 'true' ? subsetOfCommit(SUBSETS) : 0;

@@ -1,7 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { buildMutant } from '../../../../tools/mutation/engine/build.ts';
-import { mutantNamed } from '../../../../tools/mutation/mutants/index.ts';
+import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { FaultGenerator } from '../cluster/faults/generator.ts';
 import { FAULT_KINDS } from '../cluster/faults/fault.ts';

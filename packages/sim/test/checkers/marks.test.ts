@@ -2,8 +2,8 @@
 // never arose.
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
+import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import { Marks, MARKS, noMarks } from '../support/marks.ts';
 import { simulate } from '../../src/run/simulate.ts';
 
 const wordCount = job({

@@ -1,6 +1,6 @@
 // Bugs that kept a straggler from getting a useful speculative attempt, or started a useless one.
 import { expect, test } from 'vitest';
-import { variantOptions } from '../../../../tools/exhaustive/variant-options.ts';
+import { variantOptions } from '@lisping/test-support/variants';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 

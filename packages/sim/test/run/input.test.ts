@@ -2,11 +2,11 @@
 import { type AnyJob, type Emit, job, sum } from '@lisping/core';
 import { bytes, lineBlocks } from '@lisping/formats';
 import { expect, test } from 'vitest';
+import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { swarmKnobs } from '../../src/search/swarm/swarm-knobs.ts';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import { CLUSTERS, optionsFor } from '../support/clusters.ts';
 
 const defaults = optionsFor(CLUSTERS[0]!);
 

@@ -1,7 +1,6 @@
 // The timeline of a real invariant violation, produced by a mutant of the protocol.
 import { expect, test } from 'vitest';
-import { findKill } from '../../../../tools/mutation/engine/search.ts';
-import { mutantNamed } from '../../../../tools/mutation/mutants/index.ts';
+import { findKill, mutantNamed } from '@lisping/test-support/mutation';
 
 test('shows both commits of a task, then the violation', { tags: 'long' }, async () => {
   const kill = await findKill(mutantNamed('map-committed-twice'), { schedules: 2000 });

@@ -5,9 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { buildMutant, bundleProgram } from '../../../../tools/mutation/engine/build.ts';
-import { LEAKS } from '../../../../tools/mutation/leaks.ts';
-import type { Leak } from '../../../../tools/mutation/leaks.ts';
+import { buildMutant, bundleProgram, LEAKS, type Leak } from '@lisping/test-support/mutation';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import {
   compareRuns,

@@ -3,8 +3,7 @@
 // @module-tag long
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { buildMutant } from '../../../../tools/mutation/engine/build.ts';
-import { mutantNamed } from '../../../../tools/mutation/mutants/index.ts';
+import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
 import type { FaultGenerator } from '../../src/cluster/faults/generator.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import { simulate } from '../../src/run/simulate.ts';

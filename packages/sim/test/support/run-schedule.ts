@@ -8,12 +8,12 @@ import type {
   NodeId,
 } from '@lisping/protocol';
 import { expect } from 'vitest';
+import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
 import type { Observer } from '../../src/cluster/protocol.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import type { SimulationResult } from '../../src/run/result.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-import { CLUSTERS, optionsFor } from './clusters.ts';
 
 /** Returns the options of one of the {@link CLUSTERS}. */
 export function clusterOptions(name: string): SimulationOptions {

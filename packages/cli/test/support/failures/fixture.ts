@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
-import type { HadoopCluster } from '../../../../../tools/hadoop/src/index.ts';
+import type { HadoopCluster } from '@lisping/test-support/hadoop';
 
 const DEFAULT_INPUT = 'one\none two\n';
 const POLL_MS = 100;

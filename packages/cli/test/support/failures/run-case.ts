@@ -1,6 +1,6 @@
 // Runs one failure case: creates a fixture, submits the job, intervenes, and collects the result.
+import type { HadoopCluster } from '@lisping/test-support/hadoop';
 import { parseJson, createSandbox, type ProcessResult } from '../lisping.ts';
-import type { HadoopCluster } from '../../../../../tools/hadoop/src/index.ts';
 import type { FailureCase } from './failure-case.ts';
 import { waitForApplication, createFixture, type Fixture } from './fixture.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { webHdfs } from '@lisping/hdfs';
-import { freePorts } from '../../../../../tools/hadoop/src/index.ts';
+import { freePorts } from '@lisping/test-support/hadoop';
 import { poll, type Fixture } from './fixture.ts';
 
 const NAME_NODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';

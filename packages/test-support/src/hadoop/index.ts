@@ -1,6 +1,6 @@
 // Gives tests access to a real Hadoop cluster.
 //
-//   import { hadoopCluster, skipReason } from '../../../tools/hadoop/src/index.ts';
+//   import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 //
 //   describe.skipIf(skipReason() !== null)('on a real cluster', () => {
 //     let cluster: HadoopCluster;
@@ -22,9 +22,11 @@ import { testRunDirectory } from './paths.ts';
 import { IS_CI, RUNS_LONG } from './runs-long.ts';
 import type { HadoopCluster } from './state.ts';
 
-export { failOver, killNodeManager } from './admin.ts';
+export { adminOf, failOver, killNodeManager } from './admin.ts';
+export { clear, startCluster, stopCluster } from './cluster.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
 export { hadoopLibrary } from './library.ts';
+export type { ClusterOptions } from './options.ts';
 export { freePorts } from './ports.ts';
 export type { HadoopCluster } from './state.ts';
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
 import { expect, onTestFinished, vi } from 'vitest';
-import { freePorts } from '../../../../tools/hadoop/src/ports.ts';
+import { freePorts } from './hadoop/ports.ts';
 
 export interface S3Server {
   /** The variables that lead to the server. Its only bucket is `lake`. */

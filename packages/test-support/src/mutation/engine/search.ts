@@ -3,7 +3,7 @@
  * schedules; the search knows nothing about the bug that it is looking for.
  */
 import type { Check, SimulationResult } from '@lisping/sim';
-import { CLUSTERS, optionsFor } from '../../../packages/sim/test/support/clusters.ts';
+import { CLUSTERS, optionsFor } from '../../clusters.ts';
 import { buildMutant } from './build.ts';
 import type { Mutant } from './mutant.ts';
 

@@ -17,7 +17,17 @@ import {
   type StoreOperation,
   type StoreStatus,
 } from '@lisping/protocol';
-import { CLIENT, PRIMARY, replicaIndex, replicaNode, SUCCESSOR, type Adoption, type Fault, type Observer, type WorldView } from '@lisping/sim';
+import {
+  CLIENT,
+  PRIMARY,
+  replicaIndex,
+  replicaNode,
+  SUCCESSOR,
+  type Adoption,
+  type Fault,
+  type Observer,
+  type WorldView,
+} from '@lisping/sim';
 
 /** All marks, in display order. */
 export const MARKS = [

@@ -8,12 +8,15 @@
 import { job, sum } from '@lisping/core';
 import type { AnyJob } from '@lisping/core';
 import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
-import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
-import type { FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
-import { NO_KNOBS } from '../../packages/sim/src/cluster/knobs.ts';
-import type { Knobs } from '../../packages/sim/src/cluster/knobs.ts';
-import type { ClusterConfig } from '../../packages/sim/src/cluster/config.ts';
-import type { InputBytes } from '../../packages/sim/src/workload/job-workload.ts';
+import {
+  FAULT_KINDS,
+  NO_KNOBS,
+  type ClusterConfig,
+  type FaultKind,
+  type InputBytes,
+  type Knobs,
+  type SimulationOptions,
+} from '@lisping/sim';
 
 /** Jitter is drawn below this bound, so it is always 0. */
 const NO_JITTER = 1;
@@ -410,3 +413,25 @@ export const VARIANTS: readonly Variant[] = [
 export const MAX_REPLICAS: number = Math.max(...VARIANTS.map(({ replicas }) => replicas));
 
 export const VARIANT_SPLIT_BYTES: number = FIRST_LINE.length + 1;
+
+/** The seed of every run. It affects only torn writes, and jitter in the variants that add it. */
+export const VARIANT_SEED = 'exhaustive';
+
+/** Returns the options that run a variant once, without faults, to shrink a schedule or test it. */
+export function variantOptions(variant: string): SimulationOptions {
+  const found = VARIANTS.find(({ name }) => name === variant);
+  if (found === undefined) throw new Error(`Unknown variant "${variant}"`);
+  const { name: _name, title: _title, pairs: _pairs, ...options } = found;
+  return {
+    ...options,
+    jobName: options.job.name,
+    splitBytes: VARIANT_SPLIT_BYTES,
+    seed: VARIANT_SEED,
+    parameters: {},
+    memo: false,
+    faults: [],
+    failRate: 0,
+    schedules: 1,
+    keepGoing: false,
+  };
+}

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { HadoopCluster } from './hadoop/src/index.ts';
-import { skipReason, STARTING_MS } from './hadoop/src/index.ts';
-import { isAlive } from './hadoop/src/processes.ts';
+import type { HadoopCluster } from '../src/hadoop/index.ts';
+import { skipReason, STARTING_MS } from '../src/hadoop/index.ts';
+import { isAlive } from '../src/hadoop/processes.ts';
 
-const main = fileURLToPath(new URL('hadoop/dist/main.js', import.meta.url));
+const main = fileURLToPath(new URL('../dist/hadoop/main.js', import.meta.url));
 
 interface Ended {
   readonly exit: number | null;

@@ -6,19 +6,19 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const checkout: string = realpathSync(fileURLToPath(new URL('../../..', import.meta.url)));
+const checkout: string = realpathSync(fileURLToPath(new URL('../../../..', import.meta.url)));
 
 /** The Maven project that lists the jars. */
-export const pomFile: string = fileURLToPath(new URL('../pom.xml', import.meta.url));
+export const pomFile: string = fileURLToPath(new URL('../../hadoop/pom.xml', import.meta.url));
 
 /** The class that a secure cluster needs in place of Hadoop's. */
 export const secureIoSource: string = fileURLToPath(
-  new URL('../SecureIOUtils.java', import.meta.url),
+  new URL('../../hadoop/SecureIOUtils.java', import.meta.url),
 );
 
 /** The library that keeps every process of the cluster on the loopback interface. */
 export const bindLoopbackSource: string = fileURLToPath(
-  new URL('../bind-loopback.c', import.meta.url),
+  new URL('../../hadoop/bind-loopback.c', import.meta.url),
 );
 
 /**
