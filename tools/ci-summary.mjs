@@ -1,6 +1,22 @@
-// Prints the last line of .ci/run, `N passed, N failed, N skipped`, and exits with 1 on any failure.
+// Ends .ci/run: prints the slowest test files, then `N passed, N failed, N skipped`, and exits with 1
+// on any failure.
 // Arguments: vitest's JSON report, then the passed, failed and skipped counts of the other checks.
 import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+
+const SLOWEST_FILES = 20;
+
+/** A file's time runs from the start of its first test to the end of its last. */
+function printSlowest(files) {
+  const slowest = files
+    .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1000 }))
+    .sort((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST_FILES);
+  console.log('── the slowest test files');
+  for (const { name, seconds } of slowest)
+    console.log(`${seconds.toFixed(1).padStart(7)} s  ${relative('.', name)}`);
+  console.log();
+}
 
 const [report, ...counts] = process.argv.slice(2);
 let [passed, failed, skipped] = counts.map(Number);
@@ -14,6 +30,7 @@ try {
   failed += tests.testResults.filter(
     (file) => file.status === 'failed' && !file.assertionResults.some((t) => t.status === 'failed'),
   ).length;
+  printSlowest(tests.testResults);
 } catch (error) {
   console.log(`Cannot read the test report: ${error.message}`);
   failed += 1;

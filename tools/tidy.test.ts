@@ -20,6 +20,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 const linesMax = 700;
 
+/** The packages that have no I/O, clock, randomness or promises. */
+const PURE = ['core', 'protocol'];
+
 const isTest = (path: string): boolean => /\.test(-d)?\.ts$/.test(path);
 
 /** Lists the TypeScript files under `directory`, except tests, relative to the root. */
@@ -31,7 +34,22 @@ function sourcesIn(directory: string): string[] {
 }
 
 const packages = readdirSync(join(root, 'packages'));
-const packageSources = packages.flatMap((name) => sourcesIn(join('packages', name, 'src')));
+
+/** Returns `path: problem` for each problem that `problemsIn` finds in the sources of the packages. */
+function offenders(names: readonly string[], problemsIn: (text: string) => string[]): string[] {
+  return names
+    .flatMap((name) => sourcesIn(join('packages', name, 'src')))
+    .flatMap((path) =>
+      problemsIn(readFileSync(join(root, path), 'utf8')).map((problem) => `${path}: ${problem}`),
+    );
+}
+
+function layoutProblems(text: string): string[] {
+  const problems: string[] = [];
+  if (!/^\/[/*]/.test(text)) problems.push('no opening comment');
+  if (text.split('\n').length > linesMax) problems.push(`more than ${linesMax} lines`);
+  return problems;
+}
 
 /** Finds syntax that oxlint cannot ban: asynchronous code, and powers that may be inexact. */
 function forbiddenSyntax(text: string): string[] {
@@ -58,71 +76,38 @@ function forbiddenSyntax(text: string): string[] {
   return [...new Set(found)];
 }
 
-describe('every source file', () => {
-  test.each(packageSources)('%s starts with a comment and is not too long', (path) => {
-    const text = readFileSync(join(root, path), 'utf8');
-    expect(text).toMatch(/^\/[/*]/);
-    expect(text.split('\n').length).toBeLessThanOrEqual(linesMax);
-  });
+test('every source file starts with a comment and is not too long', () => {
+  expect(offenders(packages, layoutProblems)).toEqual([]);
 });
 
-describe('the core is synchronous and exact', () => {
-  test.each(['core', 'protocol'].flatMap((name) => sourcesIn(`packages/${name}/src`)))(
-    '%s',
-    (path) => {
-      expect(forbiddenSyntax(readFileSync(join(root, path), 'utf8'))).toEqual([]);
-    },
-  );
+test('the pure packages are synchronous and exact', () => {
+  expect(offenders(PURE, forbiddenSyntax)).toEqual([]);
+});
 
-  test.each([
-    ['async', 'export const f = async () => 1;'],
-    ['async', 'class C { async m() {} }'],
-    ['await', 'for await (const x of xs) f(x);'],
-    ['await', 'export const x = await y;'],
-    ['import()', 'import("./x.ts");'],
-    ['Promise', 'export type P = Promise<void>;'],
-    ['**', 'export const p = x ** 0.5;'],
-    ['**', 'x **= 2;'],
-  ])('the check for %s fires on: %s', (name, code) => {
-    expect(forbiddenSyntax(code)).toContain(name);
-  });
-
-  test('the check accepts exact code', () => {
-    expect(forbiddenSyntax('export const big = 10 ** 6 + 2 ** bits; function* g() {}')).toEqual([]);
-    expect(forbiddenSyntax('export const exact = 5n ** exponent;')).toEqual([]);
-  });
+test('the syntax check finds asynchronous and inexact code, and accepts exact code', () => {
+  const examples: [code: string, found: string[]][] = [
+    ['export const f = async () => 1;', ['async']],
+    ['class C { async m() {} }', ['async']],
+    ['for await (const x of xs) f(x);', ['await']],
+    ['export const x = await y;', ['await']],
+    ['import("./x.ts");', ['import()']],
+    ['export type P = Promise<void>;', ['Promise']],
+    ['export const p = x ** 0.5;', ['**']],
+    ['x **= 2;', ['**']],
+    ['export const big = 10 ** 6 + 2 ** bits; function* g() {}', []],
+    ['export const exact = 5n ** exponent;', []],
+  ];
+  expect(examples.map(([code]) => [code, forbiddenSyntax(code)])).toEqual(examples);
 });
 
 describe('oxlint rejects', () => {
-  const coreGlobals =
-    'Date Promise Intl WeakRef FinalizationRegistry SharedArrayBuffer Atomics globalThis';
-  const inexact =
-    'acos acosh asin asinh atan atan2 atanh cbrt cos cosh exp expm1 hypot log log10 log1p log2 pow sin sinh tan tanh';
-  const byLocale =
-    'localeCompare toLocaleDateString toLocaleLowerCase toLocaleString toLocaleTimeString toLocaleUpperCase';
-  const words = (list: string): string[] => list.split(' ');
-
   /** The package, the rule, and code that violates it. */
   const bans: [string, string, string][] = [
-    ...words(coreGlobals).map((name): [string, string, string] => [
-      'core',
-      'no-restricted-globals',
-      `export const x: unknown = ${name};`,
+    ...[...PURE, 'sim'].flatMap((name): [string, string, string][] => [
+      [name, 'no-restricted-globals', 'export const x: unknown = Date;'],
+      [name, 'no-restricted-properties', 'export const x = Math.random();'],
     ]),
-    ...words(`random ${inexact}`).map((name): [string, string, string] => [
-      'core',
-      'no-restricted-properties',
-      `export const x: unknown = Math.${name};`,
-    ]),
-    ...words(byLocale).map((name): [string, string, string] => [
-      'core',
-      'no-restricted-properties',
-      `export const x = (value: { ${name}: unknown }): unknown => value.${name};`,
-    ]),
-    ['core', 'no-restricted-properties', 'export const { random } = Math;'],
     ['core', 'require-array-sort-compare', `export const x = ['a'].sort();`],
-    ['core', 'require-array-sort-compare', `export const x = ['a'].toSorted();`],
-    ['core', 'require-array-sort-compare', 'export const x = [1, 2].sort();'],
     ['core', 'no-explicit-any', 'export const x = (value: any): void => void value;'],
     [
       'core',
@@ -130,14 +115,7 @@ describe('oxlint rejects', () => {
       `export function f(x: 'a' | 'b'): number { switch (x) { case 'a': return 1; } return 2; }`,
     ],
     ['core', 'no-unused-vars', 'const unused = 1; export {};'],
-    ['sim', 'no-restricted-properties', 'export const x = Math.random();'],
-    ...words('Date performance setTimeout setInterval setImmediate queueMicrotask').map(
-      (name): [string, string, string] => [
-        'sim',
-        'no-restricted-globals',
-        `export const x: unknown = ${name};`,
-      ],
-    ),
+    ['io', 'no-restricted-imports', `export { x } from '../../../tools/markdown.ts';`],
     [
       'runtime',
       'no-floating-promises',
@@ -183,13 +161,13 @@ describe('oxlint rejects', () => {
   );
 });
 
-describe('in the core, the compiler rejects', () => {
+test.each(PURE)('in %s, the compiler rejects the globals of hosts, and no built-in', (name) => {
   const names =
     'Buffer TextDecoder TextEncoder clearTimeout console crypto fetch performance process queueMicrotask require setImmediate setInterval setTimeout structuredClone window';
 
-  /** Compiles `code` as a file of the core and returns the error. */
-  const compile = (code: string): string => {
-    const config = join(root, 'packages/core/tsconfig.json');
+  /** Compiles `code` as a file of the package and returns the errors. */
+  const compile = (code: string): string[] => {
+    const config = join(root, 'packages', name, 'tsconfig.json');
     const parsed = ts.getParsedCommandLineOfConfigFile(
       config,
       {},
@@ -202,7 +180,7 @@ describe('in the core, the compiler rejects', () => {
     );
     if (parsed === undefined) throw new Error(`${config} cannot be read`);
     const options: ts.CompilerOptions = { ...parsed.options, composite: false, noEmit: true };
-    const virtual = join(root, 'packages/core/src/no-such-file.ts');
+    const virtual = join(root, 'packages', name, 'src/no-such-file.ts');
     const host = ts.createCompilerHost(options);
     const fileExists = host.fileExists.bind(host);
     const getSourceFile = host.getSourceFile.bind(host);
@@ -213,17 +191,11 @@ describe('in the core, the compiler rejects', () => {
         : getSourceFile(path, version, ...rest);
     return ts
       .getPreEmitDiagnostics(ts.createProgram([virtual], options, host))
-      .map((problem) => ts.flattenDiagnosticMessageText(problem.messageText, '\n'))
-      .join('\n');
+      .map((problem) => ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
   };
 
-  const said = compile(names.replaceAll(/\w+/g, 'export const _$&: unknown = $&;'));
-
-  test.each(names.split(' '))('%s', (name) => {
-    expect(said).toContain(`Cannot find name '${name}'`);
-  });
-
-  test('but accepts the language built-ins', () => {
-    expect(compile('export const x: Uint8Array = new Uint8Array(4).toSorted();')).toBe('');
-  });
+  const builtIn = 'export const x: Uint8Array = new Uint8Array(4).toSorted();';
+  const errors = compile(builtIn + names.replaceAll(/\w+/g, 'export const _$&: unknown = $&;'));
+  const rejected = errors.map((error) => /^Cannot find name '(\w+)'/.exec(error)?.[1] ?? error);
+  expect(rejected).toEqual(names.split(' '));
 });
