@@ -5,7 +5,7 @@ import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CounterSet, createWarning } from '@lisping/core';
-import type { Counters, LispingError, Warning } from '@lisping/core';
+import type { Counters, LispingError, WarningKind } from '@lisping/core';
 import type { Locate } from './environment.ts';
 import { intercept } from './intercept.ts';
 
@@ -26,6 +26,12 @@ interface Use {
   /** The specifier, or the path. */
   readonly target: string;
   readonly error: Error;
+}
+
+interface UnbundledWarning {
+  readonly kind: WarningKind;
+  readonly message: string;
+  readonly hint: string;
 }
 
 interface Watch {
@@ -80,18 +86,18 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
   };
 }
 
-function withWarnings(counters: Counters, warnings: readonly Warning[]): Counters {
+function withWarnings(counters: Counters, warnings: readonly UnbundledWarning[]): Counters {
   if (warnings.length === 0) return counters;
   const all = new CounterSet();
   all.merge(counters);
-  for (const warning of warnings) all.warn(warning.code, () => warning);
+  for (const warning of warnings) all.warn(warning.kind, () => warning);
   return all.snapshot();
 }
 
 function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): LispingError {
   const cause = takeWarnings(watch, locate, []).find(
     // A local run finds an unbundled file, so only a portable bundle can fail for lack of one.
-    ({ code }) => code === 'LISPING_W_UNBUNDLED_MODULE' || watch.jobFile === null,
+    ({ kind }) => kind === 'LISPING_W_UNBUNDLED.module' || watch.jobFile === null,
   );
   if (cause === undefined) return error;
   return error.replacing({
@@ -99,7 +105,11 @@ function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): Lis
   });
 }
 
-function takeWarnings(watch: Watch, locate: Locate, sideFiles: readonly string[]): Warning[] {
+function takeWarnings(
+  watch: Watch,
+  locate: Locate,
+  sideFiles: readonly string[],
+): UnbundledWarning[] {
   const { jobFile, began, uses } = watch;
   const warnings = [...uses.values()].flatMap(({ kind, call, target, error }) => {
     if (jobFile === null) {
@@ -159,17 +169,21 @@ function existedAt(time: number, path: string): boolean {
   return fs.existsSync(path) && fs.statSync(path).birthtimeMs <= time;
 }
 
-function warningOf(kind: Use['kind'], target: string, where: ReturnType<Locate>): Warning {
+function warningOf(kind: Use['kind'], target: string, where: ReturnType<Locate>): UnbundledWarning {
   const caller = where === undefined ? 'A library' : `The code at ${where.file}:${where.line}`;
   if (kind === 'module') {
     const message = `${caller} requires "${target}", which is not in the job's bundle`;
-    return createWarning('LISPING_W_UNBUNDLED_MODULE', message);
+    return withKind('LISPING_W_UNBUNDLED.module', message);
   }
-  return createWarning(
-    'LISPING_W_UNBUNDLED_FILE',
+  return withKind(
+    'LISPING_W_UNBUNDLED.file',
     `${caller} looks for ${target}, which is not bundled with the job, so tasks on a cluster do not find it`,
     target.endsWith('.wasm')
       ? `Import it, as in \`import bytes from './${basename(target)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
       : undefined,
   );
+}
+
+function withKind(kind: WarningKind, message: string, hint?: string): UnbundledWarning {
+  return { kind, ...createWarning(kind, message, hint) };
 }

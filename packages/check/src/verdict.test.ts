@@ -44,7 +44,7 @@ describe('an error on a sample', () => {
 
   test.each([
     ['passed', 3, 60, undefined],
-    ['failed', 3, 61, 'LISPING_E_MAP_THREW'],
+    ['failed', 3, 61, 'LISPING_E_JOB_THREW'],
     ['inconclusive', 25, 500, 'LISPING_E_INCONCLUSIVE'],
   ])('is %s on %i MB if a later pass expects %i lines', async (verdict, size, lines, code) => {
     const result = await check(expecting(lines), megabytes(size));

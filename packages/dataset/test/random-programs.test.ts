@@ -318,7 +318,7 @@ async function check(given: Case): Promise<void> {
     fc.pre(!(error instanceof TooManyRowsError));
     if (!(error instanceof NotConvergedError || error instanceof RoundedSumError)) throw error;
     // A program may have both faults, and its passes need not run in the model's order.
-    const code = expect.toBeOneOf(['LISPING_E_ITERATIONS', 'LISPING_E_SUM_RANGE']);
+    const code = expect.toBeOneOf(['LISPING_E_ITERATIONS', 'LISPING_E_SUM']);
     await expect(runDataset(given)).rejects.toMatchObject({ code });
     return;
   }

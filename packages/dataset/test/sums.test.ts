@@ -40,8 +40,8 @@ test.each<[string, Term[], Term]>([
 });
 
 test.each<['sum' | 'mean', Term[], string, string]>([
-  ['sum', [MAX, 1, 1], 'LISPING_E_SUM_RANGE', 'is 9007199254740993, which'],
-  ['sum', [-MAX, -2], 'LISPING_E_SUM_RANGE', 'is -9007199254740993, which'],
+  ['sum', [MAX, 1, 1], 'LISPING_E_SUM', 'is 9007199254740993, which'],
+  ['sum', [-MAX, -2], 'LISPING_E_SUM', 'is -9007199254740993, which'],
   ['sum', [decimal(1), 0.5, 0.5], 'LISPING_E_VALUE', 'both Decimals and a number'],
   ['sum', [1n, 2 ** 53], 'LISPING_E_VALUE', 'both bigints and a number'],
   ['mean', [1, decimal('1.5')], 'LISPING_E_VALUE', 'got the Decimal 1.5'],

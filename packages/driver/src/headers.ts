@@ -1,8 +1,11 @@
 // Compares the headers of the CSV files of each input, which no single task can do (ADR 54).
 import {
   createWarning,
+  passWarnings,
   READS_FILE_NAME,
   shorten,
+  sumCounters,
+  warningKindOf,
   type Counters,
   type Warning,
 } from '@lisping/core';
@@ -46,7 +49,11 @@ export function reconcileHeaderWarnings(
   }
   // A join reads the columns of all its tables from each row.
   const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
-  return taskWarnings.filter(({ code }) => !isJoin || code !== 'LISPING_W_UNKNOWN_COLUMN');
+  if (!isJoin) return taskWarnings;
+  const others = Object.entries(counters).filter(
+    ([name]) => warningKindOf(name) !== 'LISPING_W_MISSING_COLUMN.read',
+  );
+  return passWarnings(sumCounters([Object.fromEntries(others)])).warnings;
 }
 
 function areAlike(a: Header, b: Header): boolean {

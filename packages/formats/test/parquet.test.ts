@@ -174,7 +174,7 @@ describe('input', () => {
     const [t, text] = [new Date(-1), new Date('2026-03-02')];
     expect(parse(parquet({ schema }), file)).toMatchObject({
       rows: [{ shop: 'a/b', late: null, text, t, big: 3n, large: 0.1, small: 0.3, s: 'x' }],
-      warnings: ['LISPING_W_MISSING_COLUMN'],
+      warnings: ['LISPING_W_MISSING_COLUMN.schema'],
     });
     const untyped = parquet({ columns: ['shop', 'n'] });
     expect(parse(untyped, file).rows).toEqual([{ shop: 'a/b', n: '2.00' }]);
@@ -206,7 +206,7 @@ describe('input', () => {
     const rows = [{ geo: { latt: null } }];
     expect(parse(parquet({ schema }), file)).toMatchObject({
       rows,
-      warnings: ['LISPING_W_MISSING_COLUMN'],
+      warnings: ['LISPING_W_MISSING_COLUMN.schema'],
     });
     expect(parse(parquet({ schema, optional: ['geo.latt'] }), file)).toMatchObject({
       rows,

@@ -49,7 +49,7 @@ describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid:
 const schema = { id: 'int', day: 'date?' } as const;
 const [table, objects] = [csv({ schema, header: true }), jsonLines({ schema })];
 const [ONE, DATED] = [[{ id: 1, day: null }], [{ id: 1, day: at('00:00') }]];
-const MISSING = 'LISPING_W_MISSING_COLUMN: f has no column "day", so it is null there';
+const MISSING = 'LISPING_W_MISSING_COLUMN.schema: f has no column "day", so it is null there';
 
 // prettier-ignore
 test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?: string; warnings?: string[] }?]>([

@@ -35,7 +35,7 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       try {
         yield* hdfs.open(path, { offset, length, status: parseVersion(path, file.version) });
       } catch (error) {
-        const isChanged = ['LISPING_E_HDFS_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(
+        const isChanged = ['LISPING_E_INPUT_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(
           errorCode(error),
         );
         throw isChanged ? inputChangedError(file, error) : error;

@@ -21,7 +21,7 @@ test('counters may take 100 KB, even with escaped names and the longest numbers'
 test('a shortened error fits into a message even if every character is escaped', () => {
   const text = '\0'.repeat(100_000);
   const error = shortenError({
-    code: 'LISPING_E_MAP_THREW',
+    code: 'LISPING_E_JOB_THREW',
     message: text,
     hint: text,
     record: { input: text, offset: 7, text },

@@ -13,7 +13,7 @@ import { DEFAULT_TIMING } from '../src/index.ts';
 const SCENARIOS: Record<string, readonly [at: number, command: string][]> = {
   'a job that succeeds': [[100_000, 'submit wc maps=2 reduces=2']],
   'a job that fails': [
-    [0, 'task map-1 fails=LISPING_E_MAP_THREW'],
+    [0, 'task map-1 fails=LISPING_E_JOB_THREW'],
     [100_000, 'submit wc maps=2 reduces=1'],
   ],
   'a job that is cancelled': [

@@ -79,7 +79,7 @@ export async function loadInputs(
   for (const [name, path] of Object.entries(request.files ?? {})) {
     if (replay === undefined || !isUrl(path) || Object.hasOwn(replay.files, name)) continue;
     const message = `The replay id names the remote side file ${JSON.stringify(path)}`;
-    throw new LispingError('LISPING_E_REPLAY_INPUT', message, {
+    throw new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
       hint: `If it is your file, pass it with \`--file ${name}=URL\`.`,
     });
   }
@@ -194,13 +194,15 @@ function assertSameSideFile(
  */
 function recordedFileMismatch(path: string, flag: string): LispingError {
   const message = `The replay id names the file ${JSON.stringify(path)}, whose content differs from the recorded one`;
-  return new LispingError('LISPING_E_REPLAY_INPUT', message, {
+  return new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
     hint: `Restore the file. To replay with other content, name the file yourself: \`${flag} --anyway\`.`,
   });
 }
 
 export function inputMismatch(message: string): LispingError {
-  return new LispingError('LISPING_E_REPLAY_INPUT', message);
+  return new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
+    hint: 'Restore the input files, or name them with `--input` or `--file` and pass `--anyway`.',
+  });
 }
 
 /** Returns the files of a simulated pass as the inputs with which it runs `alone`. */

@@ -160,17 +160,21 @@ function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): reado
       hint: `Set "pass" to at most ${jobs.length - 1}, or omit it to run every pass.`,
     });
   }
-  throw new LispingError(
-    'LISPING_E_REPLAY_JOB',
-    `The replay id is for pass ${pass + 1}, but the job has only ${jobs.length}`,
-  );
+  throw jobMismatch(`The replay id is for pass ${pass + 1}, but the job has only ${jobs.length}`);
+}
+
+function jobMismatch(message: string): LispingError {
+  return new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
+    hint: 'Restore the job file, or pass `--anyway`.',
+  });
 }
 
 function assertSameProtocol(record: ReplayRecord, fingerprint: string): void {
   if (record.fingerprint === fingerprint) return;
   throw new LispingError(
-    'LISPING_E_REPLAY_PROTOCOL',
+    'LISPING_E_REPLAY_MISMATCH',
     `The replay id was created by another version of Lisping (protocol ${record.fingerprint}, this is ${fingerprint})`,
+    { hint: 'Use the Lisping version that recorded it, or pass `--anyway`.' },
   );
 }
 
@@ -180,7 +184,7 @@ function assertSameProgram({ record, program }: Replay, actual: Loaded): void {
       record.job === null
         ? `The replay id was created with the built-in word count, not with ${program.path}`
         : `${program.path} differs from the job that created the replay id`;
-    throw new LispingError('LISPING_E_REPLAY_JOB', message);
+    throw jobMismatch(message);
   }
   if (program.kind === 'workload' && record.workload?.hash !== actual.workload?.hash) {
     throw inputMismatch(`${program.path} differs from the workload that created the replay id`);

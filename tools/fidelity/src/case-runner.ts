@@ -232,7 +232,7 @@ export function withWarnings({
   return { ...counters, ...Object.fromEntries(ofTasks.map(({ code, count }) => [code, count])) };
 }
 
-const HOST_WARNINGS = /_W_(EMPTY_OUTPUT|LOCALE|TIME_ZONE|UNUSED_PARAMETER)$/;
+const HOST_WARNINGS = /_W_(EMPTY_OUTPUT|LOCALE|UNUSED_OPTION)$/;
 
 /** Small enough that crashes are likely to hit running tasks. */
 const CLUSTER = { replicas: 4, slots: 2, failRate: 0.4, schedules: 1 } as const;

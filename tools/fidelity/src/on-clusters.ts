@@ -176,7 +176,7 @@ async function failureIsExplained(cluster: HadoopCluster): Promise<void> {
   const { error } = await lisping(cluster, 'submit', 'job.ts', ...flags);
   assert.deepEqual(
     [error?.code, error?.where?.line, error?.record?.text],
-    ['LISPING_E_MAP_THREW', 5, 'poison'],
+    ['LISPING_E_JOB_THREW', 5, 'poison'],
     JSON.stringify(error),
   );
 }

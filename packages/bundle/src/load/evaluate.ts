@@ -1,5 +1,11 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
-import { errorMessage, isLispingError, LispingError, type AnyJob } from '@lisping/core';
+import {
+  errorMessage,
+  isLispingError,
+  LispingError,
+  notAJobError,
+  type AnyJob,
+} from '@lisping/core';
 import type { Watchers } from '../host.ts';
 import { loadPasses } from '../load-passes.ts';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
@@ -117,11 +123,10 @@ export function jobsOf(
   const path = displayPath(options.file);
   const isAsync = Object.prototype.toString.call(exported) === '[object AsyncFunction]';
   if (isAsync)
-    throw new LispingError('LISPING_E_NOT_A_JOB', `${path} exports an async function`, {
+    throw new LispingError('LISPING_E_JOB_SHAPE', `${path} exports an async function`, {
       hint: 'The function must return a dataset at once. Remove `async`.',
     });
-  throw new LispingError(
-    'LISPING_E_NOT_A_JOB',
+  throw notAJobError(
     exported === undefined
       ? `${path} has no default export`
       : `The default export of ${path} is not a job, a pipeline or a dataset`,

@@ -35,7 +35,7 @@ export interface JobFactory {
   /**
    * Returns the passes. For a job file, their module state is fresh.
    *
-   * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_NOT_A_JOB`, or an error from
+   * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_JOB_SHAPE`, or an error from
    * `job()`, with the source location if it is known.
    */
   readonly instantiate: () => Promise<readonly AnyJob[]>;

@@ -38,7 +38,7 @@ const purity = property('purity', (subject) => {
   const records = describeRecords(found.records.slice(0, RECORDS_SHOWN_MAX));
   return {
     status: 'failed',
-    ...(code === 'LISPING_E_OPERATOR_THREW'
+    ...(code === 'LISPING_E_JOB_THREW'
       ? { message: `When it was called twice on one row, ${message}`, hint: STATE_HINT }
       : { code, message, hint }),
     ...(where && { where }),

@@ -1,6 +1,7 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
 // The output lines should also be those of a single reduce task.
 import { quoteRecord, recordText, type AnyJob } from '@lisping/core';
+import { isFromPartition } from '../error-origin.ts';
 import { compare, counterexampleOf, findDifference, shrinkable } from '../difference.ts';
 import { finalOutcome } from '../downstream.ts';
 import { encodedText, type Subject } from '../harness.ts';
@@ -91,7 +92,7 @@ function violation(
   });
   for (const split of [records, records.toReversed()]) {
     const { error } = subject.run({ splits: [split], reduces, adapt, combine: 'never' });
-    if (error?.code === 'LISPING_E_PARTITION' || error?.code === 'LISPING_E_PARTITION_THREW') {
+    if (error !== null && isFromPartition(error)) {
       return {
         status: 'failed',
         code: error.code,

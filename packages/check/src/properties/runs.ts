@@ -1,17 +1,17 @@
 // The job runs on its own input without an error. The other properties depend on this one.
-import type { ErrorCode, LispingError } from '@lisping/core';
+import type { LispingError } from '@lisping/core';
+import { isFromPartition, isFromReduce } from '../error-origin.ts';
 import type { Pair, Subject } from '../harness.ts';
 import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
-import { isFromReduce, type Sample } from '../sample/sample.ts';
+import type { Sample } from '../sample/sample.ts';
 import { shrink } from '../shrink.ts';
 
-/** Errors that violate a more specific property. */
-const PROPERTY_OF_ERROR: Partial<Record<ErrorCode, PropertyName>> = {
-  LISPING_E_COMBINE_KEY: 'combiner-types',
-  LISPING_E_PARTITION: 'partition',
-  LISPING_E_PARTITION_THREW: 'partition',
-};
+/** Some errors violate a more specific property. */
+function propertyOf(error: LispingError): PropertyName {
+  if (isFromPartition(error)) return 'partition';
+  return error.code === 'LISPING_E_COMBINE_KEY' ? 'combiner-types' : 'runs';
+}
 
 /** @throws The job's error if the command is at fault, as with a missing parameter. */
 export function runs({
@@ -36,7 +36,7 @@ export function runs({
   const mayBeIncomplete = !isInputWhole || (!isWhole && isFromReduce(error));
   return {
     ...base,
-    name: PROPERTY_OF_ERROR[code] ?? base.name,
+    name: propertyOf(error),
     status: mayBeIncomplete ? 'warning' : 'failed',
     code,
     message,

@@ -11,7 +11,7 @@ import {
   runParser,
   SOURCE_FILE,
   sumCounters,
-  warningCodeOf,
+  warningKindOf,
   withInput,
   type AnyJob,
   type Counters,
@@ -151,7 +151,7 @@ function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
   const head = sampleRange(reader, file, 0, size, share);
   // A window could start inside a record that spans lines.
   const spansLines = Object.keys(head.counters).some(
-    (name) => warningCodeOf(name) === 'LISPING_W_MULTILINE_RECORD',
+    (name) => warningKindOf(name) === 'LISPING_W_MULTILINE_RECORD',
   );
   const startsAnywhere = format.splittable && format.planSplits === undefined;
   if (head.isWhole || (startsAnywhere && (spansLines || windows < 2))) return head;
@@ -199,7 +199,7 @@ function sampleRange(
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
         count: (counter, n) => counters.add(counter, n),
-        warn: (code, describe) => counters.warn(code, describe),
+        warn: (kind, describe) => counters.warn(kind, describe),
       });
     if ('bytes' in file) parse(lineByLine(job, file, start, end));
     else readSplit({ format: inputFormatOf(job), open, file, split }, parse);

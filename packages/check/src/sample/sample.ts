@@ -2,6 +2,7 @@
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
 import type { OpenFile } from '@lisping/io';
+import { isFromReduce } from '../error-origin.ts';
 import {
   createSubject,
   encodedText,
@@ -120,14 +121,6 @@ function runScanned(
   const outcome = subject.run({ splits: [subject.records] });
   if (isWhole || !isFromReduce(outcome.error)) return { outcome, rejected: null };
   return { outcome: runLeniently(subject).outcome, rejected: outcome.error };
-}
-
-/** Whether the user's code threw on the values of a key. */
-export function isFromReduce(error: LispingError | null): boolean {
-  if (error?.code === 'LISPING_E_REDUCE_THREW') return true;
-  return (
-    error?.code === 'LISPING_E_OPERATOR_THREW' && /^reduce-\d+$/.test(error.record?.input ?? '')
-  );
 }
 
 /** Runs the pass, and skips the keys for which `reduce` throws. */

@@ -11,7 +11,7 @@ export type Program =
 export function toJobPath<T>(job: T | URL): T | string {
   if (!(job instanceof URL)) return job;
   if (job.protocol === 'file:') return fileURLToPath(job);
-  throw new LispingError('LISPING_E_NOT_A_JOB', `Cannot load a job from a ${job.protocol} URL`, {
+  throw new LispingError('LISPING_E_JOB_SHAPE', `Cannot load a job from a ${job.protocol} URL`, {
     hint: 'Pass the path of a local job file, or its file: URL.',
   });
 }

@@ -1,7 +1,7 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
 import { loadPasses } from '@lisping/bundle/load-passes';
-import { LispingError, type AnyJob } from '@lisping/core';
+import { LispingError, notAJobError, type AnyJob } from '@lisping/core';
 import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
@@ -145,5 +145,5 @@ export function passesOf(
 ): readonly AnyJob[] {
   const passes = loadPasses(program, parameters);
   if (passes !== null) return passes;
-  throw new LispingError('LISPING_E_NOT_A_JOB', 'The function did not return a dataset');
+  throw notAJobError('The function did not return a dataset');
 }

@@ -41,11 +41,11 @@ async function show(
     const hint = 'Names that start with _ or . are skipped. Pass the path of a file.';
     throw new LispingError('LISPING_E_INPUT_MISSING', `${input} has no files`, { hint });
   }
-  const warnings: Warning[] = [];
-  const warn: FormatContext['warn'] = (code, describe) => {
-    if (warnings.some((each) => each.code === code)) return;
+  const byKind = new Map<string, Warning>();
+  const warn: FormatContext['warn'] = (kind, describe) => {
+    if (byKind.has(kind)) return;
     const { message, hint } = describe();
-    warnings.push(createWarning(code, message, hint));
+    byKind.set(kind, createWarning(kind, message, hint));
   };
   const paths = files.map(({ path }) => path);
   const found = await runReading(fileSystems, file, preview(file, paths, rows, warn));
@@ -55,7 +55,7 @@ async function show(
     file: isUrl(file.location) ? file.location : file.path,
     ...found,
     call,
-    warnings,
+    warnings: [...byKind.values()],
   };
   return success({ ...result, rows: toJson(found.rows) }, formatHead(result, io.stdout));
 }

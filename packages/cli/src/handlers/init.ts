@@ -12,15 +12,14 @@ import {
 } from 'node:fs';
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createWarning, LispingError, shellQuote, type Warning } from '@lisping/core';
+import { LispingError, shellQuote } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/io';
 import { usageError } from '../flags/usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';
-import { successBadge, warningLines } from '../render/diagnostics/warnings.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
-import { header } from '../render/terminal/layout.ts';
+import { badge, header, row } from '../render/terminal/layout.ts';
 import type { Output } from '../render/terminal/output.ts';
 
 const TEMPLATES = fileURLToPath(new URL('../../templates', import.meta.url));
@@ -39,15 +38,15 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
   files.set('vendor/lisping.tgz', await packTarball());
   writeProject(path, files);
 
-  const warnings = pathWarnings(realpathSync(directory));
+  const notes = pathNotes(realpathSync(directory));
   const json = {
     directory,
     name,
     template,
     files: [...files.keys()].sort((a, b) => (a < b ? -1 : 1)),
-    warnings,
+    notes,
   };
-  return success(json, formatSummary(directory, path, template, warnings, io.stdout));
+  return success(json, formatSummary(directory, path, template, notes, io.stdout));
 }
 
 /** @throws LISPING_E_FILE unless `path` is missing or an empty directory. */
@@ -69,13 +68,15 @@ function requireEmpty(path: string): void {
  * Vite treats the path as a URL, Node refuses a backslash in the URL of a module, and npm adds the
  * path to PATH.
  */
-function pathWarnings(directory: string): Warning[] {
+function pathNotes(directory: string): string[] {
   const names = directory.replaceAll(sep, '');
   const found = ['#', '?', '%', '\\', delimiter].filter((each) => names.includes(each));
   if (found.length === 0) return [];
   const characters = found.map((each) => `"${each}"`).join(', ');
-  const message = `\`npm test\` will fail, because the path ${directory} contains ${characters}`;
-  return [createWarning('LISPING_W_PROJECT_PATH', message)];
+  const problem = `\`npm test\` will fail, because the path ${directory} contains ${characters}`;
+  const remedy =
+    'Move the project to a path without any of # ? % \\ and :, which have a special meaning in a URL or in PATH.';
+  return [`${problem}. ${remedy}`];
 }
 
 /** Derives a valid npm package name, such as `sales-2026` from `Sales (2026)`. */
@@ -124,16 +125,16 @@ function formatSummary(
   directory: string,
   path: string,
   template: string,
-  warnings: readonly Warning[],
+  notes: readonly string[],
   output: Output,
 ): string {
   const step = (command: string, purpose: string): string =>
     `    ${command.padEnd(15)}${output.style('dim', `# ${purpose}`)}`;
   const cd = `    cd ${escapeControls(shellQuote(path.startsWith('-') ? `./${path}` : path))}`;
   return [
-    `${header('lisping init', [template], output)}${successBadge('DONE', warnings, output)} Created ${escapeControls(directory)}`,
+    `${header('lisping init', [template], output)}${badge('green', 'DONE', output)} Created ${escapeControls(directory)}`,
     '',
-    ...(warnings.length === 0 ? [] : [...warningLines(warnings, output), '']),
+    ...notes.flatMap((note) => [row('Note', note, output), '']),
     '  The job is in job.ts, and its sample input in input/. Next:',
     '',
     ...(directory === process.cwd() ? [] : [cd]),

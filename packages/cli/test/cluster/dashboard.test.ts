@@ -88,7 +88,7 @@ describe.skipIf(executablePath === undefined)('the page', () => {
       /map-0\/2\.0\s+sessions\s+10\.0\.0\.11:7071\s+81%/,
     );
     expect(await page.innerText('#failures')).toMatch(
-      /LISPING_E_MAP_THREW at sessions\.ts:14:11 \(logs\/03\.log, offset 48211\)/,
+      /LISPING_E_JOB_THREW at sessions\.ts:14:11 \(logs\/03\.log, offset 48211\)/,
     );
     expect(await page.innerText('#jobs')).toContain('Retrying map task 7');
     expect(await page.innerText('#counters')).toMatch(/bots\s+18,204/);

@@ -131,7 +131,7 @@ test('a queued job and a retried task say why they wait', async () => {
   expect(await statusOf(cluster)).toContain(`Queued behind job ${id}`);
   hog.process.kill('SIGINT');
   const { code, stderr } = await run.result;
-  expect(stderr).toMatch(/Retrying map task \d after LISPING_E_MAP_THREW: .*once/);
+  expect(stderr).toMatch(/Retrying map task \d after LISPING_E_JOB_THREW: .*once/);
   expect(code).toBe(0);
 });
 

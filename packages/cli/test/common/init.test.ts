@@ -31,16 +31,16 @@ test('fills the current directory, and lists the files under --json', async () =
     directory: sandbox.path,
     template: 'dataset',
     files,
-    warnings: [],
+    notes: [],
   });
   expect(files).toEqual(expect.arrayContaining(['.gitignore', 'job.ts', 'vendor/lisping.tgz']));
 });
 
-test('warns about characters that break `npm test`, also in a parent directory', async () => {
+test('notes characters that break `npm test`, also in a parent directory', async () => {
   const { code, stdout } = await emptySandbox().lisping('init', 'a#1/b?%\\:');
   expect(code).toBe(0);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-    /1 warning\..*contains "#", "\?", "%", "\\", ":".*LISPING_W_PROJECT_PATH/,
+    /Note .*contains "#", "\?", "%", "\\", ":"\. Move the project/,
   );
 });
 

@@ -81,7 +81,7 @@ describe.each(Object.keys(CALLS) as Name[])('%s()', (name) => {
 
   test('rejects a plain object as the job', async () => {
     const result = call({ map() {} } as never, valid as never);
-    await expect(result).rejects.toMatchObject({ code: 'LISPING_E_NOT_A_JOB' });
+    await expect(result).rejects.toMatchObject({ code: 'LISPING_E_JOB_SHAPE' });
   });
 
   test('suggests the nearest name for an unknown option', async () => {

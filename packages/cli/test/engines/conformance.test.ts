@@ -99,7 +99,7 @@ test('the local engine gives the right answers', async () => {
   });
   expect(diamond!.warnings).toEqual([
     { code: 'LISPING_W_MALFORMED_RECORD', count: 1, pass: { index: 0, name: 'join' } },
-    { code: 'LISPING_W_UNUSED_PARAMETER', count: 1 },
+    { code: 'LISPING_W_UNUSED_OPTION', count: 1 },
   ]);
   const part = (city: string, task: number): string =>
     `day=1970-01-01/city=${city}%2F../part-0000${task}`;

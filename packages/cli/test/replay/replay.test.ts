@@ -93,7 +93,7 @@ describe('lisping replay', () => {
     const args = ['throws.ts', '--input', 'in', '--reduces', '0', '--replicas', '3'];
     const { shrunk } = await sim(...args, '--seed', 'a');
     const id = (shrunk as Json)['replay'];
-    expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_MAP_THREW' } });
+    expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_JOB_THREW' } });
   });
 
   it('reproduces a value-order failure, including its trace', { tags: 'long' }, async () => {
@@ -139,13 +139,13 @@ describe('lisping replay', () => {
       fingerprint: '0123456789abcdef',
     });
     expect(await replay(other, 'wc.ts')).toMatchObject({
-      error: { code: 'LISPING_E_REPLAY_PROTOCOL' },
+      error: { code: 'LISPING_E_REPLAY_MISMATCH', message: expect.stringContaining('protocol') },
     });
     expect(await replay(other, 'wc.ts', '--anyway')).toMatchObject({ verdict: 'passed' });
 
     appendFileSync(sandbox.file('in/b.txt'), 'more\n');
     expect(await replay(id, 'wc.ts')).toMatchObject({
-      error: { code: 'LISPING_E_REPLAY_INPUT', message: expect.stringContaining('in/b.txt') },
+      error: { code: 'LISPING_E_REPLAY_MISMATCH', message: expect.stringContaining('in/b.txt') },
     });
     expect(await replay(id, 'wc.ts', '--input=in', '--anyway')).toMatchObject({
       verdict: 'passed',
@@ -154,7 +154,7 @@ describe('lisping replay', () => {
     writeFileSync(sandbox.file('in/b.txt'), 'b\n');
     appendFileSync(sandbox.file('wc.ts'), '// changed\n');
     expect(await replay(id, 'wc.ts')).toMatchObject({
-      error: { code: 'LISPING_E_REPLAY_JOB', message: expect.stringContaining('wc.ts') },
+      error: { code: 'LISPING_E_REPLAY_MISMATCH', message: expect.stringContaining('wc.ts') },
     });
   });
 
@@ -167,7 +167,10 @@ describe('lisping replay', () => {
   it('rejects a JOB for the built-in job, and an unknown ID format', async () => {
     const id = await builtInJobId();
     expect(await replay(id, 'wc.ts')).toMatchObject({
-      error: { code: 'LISPING_E_REPLAY_JOB', message: expect.stringContaining('not with wc.ts') },
+      error: {
+        code: 'LISPING_E_REPLAY_MISMATCH',
+        message: expect.stringContaining('not with wc.ts'),
+      },
     });
     expect(await replay(id.replace('r1.', 'r9.'))).toMatchObject({
       error: { message: expect.stringContaining('Unsupported replay id format r9') },

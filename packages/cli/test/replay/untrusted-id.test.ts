@@ -68,12 +68,12 @@ test('the job that an id names is not loaded', async () => {
 test('the command for a missing JOB can be pasted into a shell', async () => {
   const { replay } = parseJson(await sandbox.lisping('sim', ...SIM, '--json', '--', ODD_NAME));
   const { stderr } = await sandbox.lisping('replay', String(replay));
-  expect(runPrinted(stderr)).toMatchObject({ code: 'LISPING_E_MAP_THREW' });
+  expect(runPrinted(stderr)).toMatchObject({ code: 'LISPING_E_JOB_THREW' });
 });
 
 test("the command after a failure has the job and the user's variables", async () => {
   const { stdout } = await sandbox.lisping('sim', ...SIM, '--env=NODE_ENV=a b', '--', ODD_NAME);
-  expect(runPrinted(stdout)).toMatchObject({ code: 'LISPING_E_MAP_THREW' });
+  expect(runPrinted(stdout)).toMatchObject({ code: 'LISPING_E_JOB_THREW' });
 });
 
 test("the command after a replay does not pass the id's variables as the user's", async () => {
@@ -109,8 +109,8 @@ test.each([
   ['--file=table=secret', { files: { table: SECRET } }],
 ])('a file with unknown content is used only with %s', async (flag, changes) => {
   const args = ['throws.ts', '--anyway'];
-  expect(await errorOf(changes, ...args)).toMatchObject({ code: 'LISPING_E_REPLAY_INPUT' });
-  expect(await errorOf(changes, ...args, flag)).toMatchObject({ code: 'LISPING_E_MAP_THREW' });
+  expect(await errorOf(changes, ...args)).toMatchObject({ code: 'LISPING_E_REPLAY_MISMATCH' });
+  expect(await errorOf(changes, ...args, flag)).toMatchObject({ code: 'LISPING_E_JOB_THREW' });
 });
 
 test('a pipe that an id names is not opened', async () => {

@@ -15,29 +15,28 @@ const jobOf = (top: string, value = '1'): string =>
 
 /** A module that exports `add(i32, i32)`. */
 const WASM = '0061736d0100000001070160027f7f017f030201000707010361646400000a09010700200020016a0b';
-const MODULE = 'LISPING_W_UNBUNDLED_MODULE';
-const FILE = 'LISPING_W_UNBUNDLED_FILE';
+const code = 'LISPING_W_UNBUNDLED';
 
 const CASES = [
-  ['alias', jobOf(`library.alias('./locale/de');`), MODULE, /index\.js:2 requires ".\/locale\/de"/],
-  ['glob', jobOf('', `library.glob('de')`), MODULE, /index\.js:3 requires ".\/locale\/de"/],
+  ['alias', jobOf(`library.alias('./locale/de');`), /index\.js:2 requires ".\/locale\/de"/],
+  ['glob', jobOf('', `library.glob('de')`), /index\.js:3 requires ".\/locale\/de"/],
   [
     'create-require',
     jobOf(`attempt(() => createRequire(import.meta.url)('./table.json'));`),
-    MODULE,
+
     /create-require\.mjs:4 requires ".\/table\.json"/,
   ],
   [
     'exists',
     jobOf(`fs.existsSync(new URL('./table.json', import.meta.url));`),
-    FILE,
+
     /exists\.mjs:4 looks for .*table\.json/,
   ],
-  ['wasm', jobOf('', 'library.wasm().length'), FILE, /index\.js:4 looks for .*add\.wasm/],
+  ['wasm', jobOf('', 'library.wasm().length'), /index\.js:4 looks for .*add\.wasm/],
   [
     'dataset',
     `${HEAD}\nexport default read('in', lines()).map(() => String(fs.readdirSync(import.meta.dirname + '/in'))).write(lines());`,
-    FILE,
+
     /dataset\.mjs:4 looks for .*in,/,
   ],
 ] as const;
@@ -71,7 +70,7 @@ async function runJob(name: string, files = {}) {
   return { pairs, warnings: result.warnings };
 }
 
-test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, code, message) => {
+test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, message) => {
   const { warnings } = await runJob(name);
   expect(warnings).toMatchObject([{ code, message: expect.stringMatching(message), count: 1 }]);
 });
@@ -93,7 +92,7 @@ test.each([
   ['sim', (job: string, more?: object) => simulate(job, { input, schedules: 1, ...more })],
   ['check', (job: string, more?: object) => check(job, { input, ...more })],
 ])('%s reports the same', { tags: ['long'] }, async (_, command) => {
-  for (const [name, , code] of [CASES[0], CASES[4]])
+  for (const [name] of [CASES[0], CASES[4]])
     expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);
   expect((await command(sandbox.file('correct.mjs'), { files })).warnings).toEqual([]);
 });

@@ -43,12 +43,12 @@ const NAMES = "The program's inputs are: sales, items";
 
 // prettier-ignore
 test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
-  ['sales.map((row) => row.a.b)', 'OPERATOR_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
-  ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'OPERATOR_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
+  ['sales.map((row) => row.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+  ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'JOB_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
   ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['sales.flatMap(async function* () {})', 'ASYNC', 'The function of flatMap() returned an async generator'],
   ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
-  ['async () => sales', 'NOT_A_JOB', 'exports an async function', { line: null }],
+  ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
   ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
   ['sales.sortBy("m")', 'ROW', 'sortBy() needs the column "m", but the row is an object with id, n'],
   ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],

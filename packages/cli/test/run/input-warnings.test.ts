@@ -51,14 +51,14 @@ const [JAN, SHOP] = ['stop,n\nQuay,1\n', { a: 'id,name\n1,Ada\n', b: 'id,item\n1
 
 // prettier-ignore
 test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
-  ['a renamed column', stops, { a: JAN, b: 'Stop,n\nMill,2\n' }, [/^UNKNOWN_COLUMN: in.b has no column "stop"/, /^HEADER_MISMATCH: .*in.b lacks "stop", .*in.a/]],
+  ['a renamed column', stops, { a: JAN, b: 'Stop,n\nMill,2\n' }, [/^MISSING_COLUMN: in.b has no column "stop"/, /^HEADER_MISMATCH: .*in.b lacks "stop", .*in.a/]],
   ['an added column, compressed', whole, { a: JAN, 'b.gz': gzipSync('stop,n,x\nMill,2,3\n') }, [/^HEADER_MISMATCH: .*in.a lacks "x"/]],
   ['a renamed column, in a job that labels rows', table((_, file) => file()), { a: JAN, b: 'stop,N\nMill,2\n' }, [/^HEADER_MISMATCH/]],
   ['reordered columns', stops, { a: JAN, b: 'n,stop\n2,Mill\n', empty: '' }, []],
   ['an optional column', table((row) => row['x'], { optional: ['x'] }), { a: JAN, b: 'stop,n,x\nMill,2,3\n' }, []],
   ['a join', joined, SHOP, []],
-  ['a misspelled column', joined, { a: SHOP.a, b: SHOP.a }, [/^UNKNOWN_COLUMN: in.a has no column "item"/]],
-  ['a column that a dataset lacks', dataset, { a: 'halt,n\nQuay,1\n' }, [/^UNKNOWN_COLUMN/]],
+  ['a misspelled column', joined, { a: SHOP.a, b: SHOP.a }, [/^MISSING_COLUMN: in.a has no column "item"/]],
+  ['a column that a dataset lacks', dataset, { a: 'halt,n\nQuay,1\n' }, [/^MISSING_COLUMN/]],
   ['a short row', table((row) => row['n'], { relaxColumnCount: true }), { a: 'stop,n\nQuay\n' }, []],
   ['a row that is cloned and tested', table((row) => [structuredClone(row), 'x' in row]), { a: JAN }, []],
   ['a dataset that shuffles its rows', read('in', csv({ header: true })).distinct(), { a: JAN }, []],

@@ -105,11 +105,11 @@ test.each([
     /source\(\) threw TypeError: bad/,
   ],
   ['returns a promise', `source: async () => [1],`, /source\(\) returned a Promise/],
-])('a source that %s fails with LISPING_E_SOURCE_THREW', async (_what, source, message) => {
+])('a source that %s fails with LISPING_E_JOB_THREW', async (_what, source, message) => {
   sandbox = createSandbox({ 'job.ts': jobFile(`${source} map(n, emit) { emit(n); },`) });
   const result = await sandbox.lisping('run', 'job.ts', '--output', 'out', '--json');
   expect(parseJson(result)['error']).toMatchObject({
-    code: 'LISPING_E_SOURCE_THREW',
+    code: 'LISPING_E_JOB_THREW',
     message: expect.stringMatching(message),
   });
   expect(sandbox.listFiles()).toEqual(['job.ts']);

@@ -57,7 +57,7 @@ test.each([[['run', '--output=failed']], [['sim', '--no-shrink']]])(
   async (args) => {
     const result = await sandbox.lisping(...args, 'throws.mjs', '--input=in', '--json');
     expect(parseJson(result)['error']).toMatchObject({
-      code: 'LISPING_E_MAP_THREW',
+      code: 'LISPING_E_JOB_THREW',
       message: expect.stringContaining('mapCleanup() threw Error: no'),
       where: { line: 4 },
     });
@@ -83,7 +83,7 @@ test('a replay id records its side files, and notices a change', async () => {
   expect(await sandbox.lisping('replay', String(replay), 'side.mjs')).toMatchObject({ code: 0 });
   writeFileSync(sandbox.file('changes'), 'new');
   const changed = await sandbox.lisping('replay', String(replay), 'side.mjs', '--json');
-  expect(parseJson(changed)['error']).toMatchObject({ code: 'LISPING_E_REPLAY_INPUT' });
+  expect(parseJson(changed)['error']).toMatchObject({ code: 'LISPING_E_REPLAY_MISMATCH' });
 });
 
 test.each([
@@ -95,8 +95,8 @@ test.each([
 });
 
 test.each([
-  ['run', ['LISPING_W_UNUSED_FILE']],
-  ['sim', ['LISPING_W_SHARED_STATE', 'LISPING_W_UNUSED_FILE']],
+  ['run', ['LISPING_W_UNUSED_OPTION']],
+  ['sim', ['LISPING_W_SHARED_STATE', 'LISPING_W_UNUSED_OPTION']],
 ])('%s of a job with top-level await and an unused --file warns of %j', async (command, codes) => {
   const args = ['awaits.mjs', '--file=table=side.mjs', `--output=awaits-${command}`, '--json'];
   expect(parseJson(await sandbox.lisping(command, ...args))).toMatchObject({

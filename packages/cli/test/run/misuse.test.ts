@@ -43,7 +43,7 @@ const withTotals = (properties: string): string =>
 const TOTALS = 'a 19 b 2';
 const ASYNC = 'LISPING_E_ASYNC here';
 const SHARED = 'LISPING_E_FOLD_SHARED';
-const NOT_AN_ARRAY = 'LISPING_E_REDUCE_THREW here';
+const NOT_AN_ARRAY = 'LISPING_E_JOB_THREW here';
 const BOX = 'class Box { n = 0; } const box = new Box();';
 const LAST = 'combine: { start: () => null, add: (_, value) => value, merge: (_, right) => right }';
 
@@ -65,7 +65,7 @@ test.each<[source: string, outcome: string]>([
   [withTotals('reduce: (key, values, emit) => emit(key, values[0] ?? 0)'), NOT_AN_ARRAY],
   [withTotals('reduce: (key, values, emit) => emit(key, `${values}`)'), NOT_AN_ARRAY],
   [withTotals('reduce: (key, values, emit) => emit(key, Object.keys(values).length)'), NOT_AN_ARRAY],
-  ['export default groups.flatMapGroups((key, rows) => [rows[0] ?? null]);', 'LISPING_E_OPERATOR_THREW here'],
+  ['export default groups.flatMapGroups((key, rows) => [rows[0] ?? null]);', 'LISPING_E_JOB_THREW here'],
   [withTotals('reduce(key, [first], emit) { emit(key, first); }'), 'a 9 b 2'],
 
   [withTotals('combine: (key, values, emit) => sum(values)'), 'LISPING_E_COMBINE_RETURNED'],

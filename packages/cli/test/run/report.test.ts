@@ -69,7 +69,7 @@ test('explains a failure, and hides the values of parameters and variables', asy
     verdict: 'failed',
     command: 'lisping run throws.ts --input in --output out --param p=… --env E=…',
     failure: {
-      code: 'LISPING_E_MAP_THREW',
+      code: 'LISPING_E_JOB_THREW',
       facts: [
         ['At', expect.stringContaining('throws.ts:4:')],
         ['Record', 'in/b.txt at byte 0: "c"'],

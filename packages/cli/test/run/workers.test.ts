@@ -112,7 +112,7 @@ test('tasks do not share global variables', async () => {
 });
 
 test.each([
-  ['throws.ts', 'LISPING_E_MAP_THREW', /bad \(map task 1 failed 4 times\)/],
+  ['throws.ts', 'LISPING_E_JOB_THREW', /bad \(map task 1 failed 4 times\)/],
   ['exits.ts', 'LISPING_E_TASK_DIED', /process\.exit\(3\)/],
   [
     'hoards.ts',
@@ -120,7 +120,7 @@ test.each([
     /out of memory in map task \d, on the record at byte \d+ of in/,
   ],
   ['large-group.ts', 'LISPING_E_TASK_DIED', /memory in reduce task 0, on the key "large"$/],
-  ['both-throw.ts', 'LISPING_E_MAP_THREW', /map task 0 failed/],
+  ['both-throw.ts', 'LISPING_E_JOB_THREW', /map task 0 failed/],
 ])('%s gives one error and leaves nothing', async (job, code, message) => {
   const before = sandbox.listFiles();
   const environment = { NODE_OPTIONS: '--max-old-space-size=64' };

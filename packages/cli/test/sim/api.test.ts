@@ -47,7 +47,7 @@ describe.each([
     const printed = await sandbox.lisping(command, file, '--input', path, '--seed=s', '--json');
     const result = await call(pathToFileURL(file), { input: path, seed: 's' });
     // Only the command can set the time zone.
-    const warnings = result.warnings.filter(({ code }) => code !== 'LISPING_W_TIME_ZONE');
+    const warnings = result.warnings.filter(({ code }) => code !== 'LISPING_W_LOCALE');
     expect(parseJson(printed)).toEqual({
       ...result,
       ...('counters' in result && {
@@ -128,7 +128,7 @@ test('the word count is the only built-in job', async () => {
   expect(result).toMatchObject({ verdict: 'passed', output: { records: 1 } });
   // @ts-expect-error: JavaScript callers can pass any name.
   const other = simulate({ builtIn: 'sort' });
-  await expect(other).rejects.toMatchObject({ code: 'LISPING_E_NOT_A_JOB' });
+  await expect(other).rejects.toMatchObject({ code: 'LISPING_E_JOB_SHAPE' });
 });
 
 test('importing lisping does not load the simulator', () => {

@@ -44,7 +44,7 @@ it('prints a working replay ID, and writes only the file for that ID', async () 
   const files = sandbox.listFiles().filter((name) => name.endsWith('.replay'));
   expect(files.map((name) => sandbox.file(name))).toEqual([id]);
   const again = parseJson(await sandbox.lisping('replay', id, 'much.ts', '--json'));
-  expect(again).toMatchObject({ verdict: 'failed', error: { code: 'LISPING_E_REDUCE_THREW' } });
+  expect(again).toMatchObject({ verdict: 'failed', error: { code: 'LISPING_E_JOB_THREW' } });
 });
 
 it('announces the failure, and prints its summary when interrupted', async () => {

@@ -91,7 +91,7 @@ describe('lisping sim', () => {
         verdict: 'failed',
         replay: expect.stringMatching(/^r1\./),
         error: {
-          code: 'LISPING_E_MAP_THREW',
+          code: 'LISPING_E_JOB_THREW',
           where: { file: 'bad.ts', line: 4 },
           record: { input: 'in.txt', offset: 0, text: 'x' },
         },

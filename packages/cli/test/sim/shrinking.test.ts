@@ -126,7 +126,7 @@ describe('lisping sim', () => {
     );
     expect(parseJson(result)).toMatchObject({
       verdict: 'failed',
-      error: { code: 'LISPING_E_MAP_THREW' },
+      error: { code: 'LISPING_E_JOB_THREW' },
       warnings: [{ code: 'LISPING_W_NOT_MINIMIZED' }],
     });
     expect(existsSync(sandbox.file('r.html'))).toBe(true);

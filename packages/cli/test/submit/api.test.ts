@@ -47,7 +47,7 @@ test('takes a file URL, and rejects a NameNode without a scheme', async () => {
 
 test('rejects a job object', async () => {
   const result = submit(job({ map() {} }) as never, valid);
-  await expect(result).rejects.toMatchObject({ code: 'LISPING_E_NOT_A_JOB' });
+  await expect(result).rejects.toMatchObject({ code: 'LISPING_E_JOB_SHAPE' });
 });
 
 test('rejects with the reason of an aborted signal as the cause', async () => {

@@ -99,7 +99,7 @@ describe.skipIf(skipReason({ secure: true }) !== null)(
       const oneAttempt = ['--property', 'mapreduce.map.maxattempts=1'];
       expect(parseJson(await submit('bad.ts', 'in/a', 'bad', ...oneAttempt))).toMatchObject({
         error: {
-          code: 'LISPING_E_MAP_THREW',
+          code: 'LISPING_E_JOB_THREW',
           where: { file: 'bad.ts', line: 4 },
           record: { input: `${home}/in/a`, offset: 4, text: 'one two' },
         },

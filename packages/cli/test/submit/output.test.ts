@@ -164,7 +164,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       expect(result).toMatchObject({
         via: 'http',
         parts: [{ records: 1 }],
-        warnings: [{ code: 'LISPING_W_UNUSED_FILE', message: expect.stringContaining('spare') }],
+        warnings: [{ code: 'LISPING_W_UNUSED_OPTION', message: expect.stringContaining('spare') }],
       });
       expect(sandbox.readDirectory('side-fetched')['part-00000']).toBe(
         'local,rest\n.txt from here,".json from HDFS\nnorth\n321"\n',

@@ -84,7 +84,7 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
         expect(result.code).toBe(1);
         expect(parseJson(result)).toMatchObject({
           error: {
-            code: 'LISPING_E_MAP_THREW',
+            code: 'LISPING_E_JOB_THREW',
             message: expect.stringMatching(/not for us; map task 0 of .* failed after 1 attempt/),
             where: { file: 'lib/refuse.ts', line: 2 },
             record: { offset: 4, text: 'one two' },

@@ -44,7 +44,7 @@ export function busyCluster(
     }),
   );
   const error = {
-    code: 'LISPING_E_MAP_THREW',
+    code: 'LISPING_E_JOB_THREW',
     message,
     where: { file: 'sessions.ts', line: 14, column: 11 },
     record: { input: 'logs/03.log', offset: 48_211, text: '31/Feb GET /cart' },
@@ -66,7 +66,7 @@ export function busyCluster(
         progress: progress(152, 0),
         counters,
         omittedCounters: 0,
-        wait: { kind: 'retrying', message: 'Retrying map task 7 after LISPING_E_MAP_THREW', error },
+        wait: { kind: 'retrying', message: 'Retrying map task 7 after LISPING_E_JOB_THREW', error },
         error: null,
       },
       {

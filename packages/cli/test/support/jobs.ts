@@ -34,6 +34,6 @@ export default job({
         "The job reads NEEDLE from the environment at job.ts:3. Tasks on a cluster do not get this machine's variables",
       count: 1,
     },
-    { code: 'LISPING_W_UNUSED_PARAMETER', message: 'The job never read --param typo', count: 1 },
+    { code: 'LISPING_W_UNUSED_OPTION', message: 'The job never read --param typo', count: 1 },
   ],
 } as const;

@@ -18,7 +18,7 @@ export interface ErrorEntry {
  * The `exit` code, `title` and default `hint` of each error code.
  *
  * @example
- * ERRORS.LISPING_E_MAP_THREW.exit; // 1
+ * ERRORS.LISPING_E_JOB_THREW.exit; // 1
  */
 export const ERRORS = {
   // Loading the job file.
@@ -37,51 +37,16 @@ export const ERRORS = {
     title: 'The job file threw while loading',
     hint: 'Fix the top-level code of the job file. It runs on import, before any task starts.',
   },
-  LISPING_E_NOT_A_JOB: {
-    exit: 2,
-    title: 'The default export is not a job',
-    hint: 'End the file with `export default job({ map(record, emit) { ... } })`, or export a dataset.',
-  },
   LISPING_E_JOB_SHAPE: {
     exit: 2,
-    title: 'Invalid job definition',
+    title: 'Invalid or missing job definition',
     hint: 'A job is `job({ map, combine, reduce })`, where only `map` is required. See the doc comment of job() for all properties.',
-  },
-  LISPING_E_COMBINE_SHAPE: {
-    exit: 2,
-    title: 'Invalid combiner',
-    hint: 'Set `combine` to a fold (sum, min, max, exactSum or `{ start, add, merge }`) or to a function `(key, values, emit) => { ... }`.',
   },
 
   // Running the job's functions.
-  LISPING_E_MAP_THREW: {
+  LISPING_E_JOB_THREW: {
     exit: 1,
-    title: 'map() threw an error',
-    hint: 'Handle this record in map(), or fix the input.',
-  },
-  LISPING_E_REDUCE_THREW: {
-    exit: 1,
-    title: 'reduce() threw an error',
-    hint: 'Handle this key in reduce(), or stop emitting it from map().',
-  },
-  LISPING_E_COMBINE_THREW: {
-    exit: 1,
-    title: 'The combiner threw an error',
-    hint: 'A combiner can run any number of times, so it must accept its own output as input.',
-  },
-  LISPING_E_PARTITION_THREW: {
-    exit: 1,
-    title: 'partition() threw an error',
-    hint: 'partition() must return an integer from 0 to partitions - 1 for every key that map() emits.',
-  },
-  LISPING_E_SOURCE_THREW: {
-    exit: 1,
-    title: 'source() or final() threw an error',
-    hint: 'Fix the function at the reported location.',
-  },
-  LISPING_E_OPERATOR_THREW: {
-    exit: 1,
-    title: 'A function of a dataset threw an error',
+    title: 'A function of a job or dataset threw an error',
     hint: 'Handle this row in the function, or filter it out before.',
   },
   LISPING_E_ROW: {
@@ -154,14 +119,9 @@ export const ERRORS = {
     title: 'A custom codec failed',
     hint: 'encode() must return a Uint8Array or a string, and decode(encode(x)) must equal x.',
   },
-  LISPING_E_SUM_FRACTION: {
+  LISPING_E_SUM: {
     exit: 1,
-    title: 'sum() received a fraction',
-    hint: 'Floating-point sums depend on the order of addition. Use exactSum, or scale the values to integers (such as cents).',
-  },
-  LISPING_E_SUM_RANGE: {
-    exit: 1,
-    title: 'A sum overflowed',
+    title: 'A sum overflowed, or sum() received a fraction',
     hint: 'Numbers hold every integer only up to 2^53. In a dataset, add bigints. In a job, write a custom fold over strings of digits.',
   },
   LISPING_E_VALUES_TWICE: {
@@ -248,7 +208,7 @@ export const ERRORS = {
   },
   LISPING_E_INPUT_CHANGED: {
     exit: 4,
-    title: 'An input changed while the job was running',
+    title: 'A file changed while it was in use',
     hint: 'Wait until the file is no longer being written, then run the job again.',
   },
   LISPING_E_INPUT_READ: {
@@ -355,20 +315,10 @@ export const ERRORS = {
     title: 'Invalid replay id',
     hint: 'Copy the complete id, or pass the path of the file that contains it.',
   },
-  LISPING_E_REPLAY_PROTOCOL: {
+  LISPING_E_REPLAY_MISMATCH: {
     exit: 2,
-    title: 'The replay id was recorded with a different protocol version',
-    hint: 'Use the Lisping version that recorded it, or pass `--anyway`.',
-  },
-  LISPING_E_REPLAY_JOB: {
-    exit: 2,
-    title: 'The job file has changed since the replay id was recorded',
-    hint: 'Restore the job file, or pass `--anyway`.',
-  },
-  LISPING_E_REPLAY_INPUT: {
-    exit: 2,
-    title: 'The input has changed since the replay id was recorded',
-    hint: 'Restore the input files, or name them with `--input` or `--file` and pass `--anyway`.',
+    title: 'The job, its input or Lisping has changed since the replay id was recorded',
+    hint: 'Restore what has changed, or pass `--anyway`.',
   },
   LISPING_E_REPLAY_TRACE: {
     exit: 1,
@@ -466,11 +416,6 @@ export const ERRORS = {
     exit: 4,
     title: "The server's response is not WebHDFS",
     hint: "Use the NameNode's HTTP port (9870, 9871 for HTTPS, or 14000 for HttpFS), and check for a proxy in between.",
-  },
-  LISPING_E_HDFS_CHANGED: {
-    exit: 4,
-    title: 'An HDFS file changed during the operation',
-    hint: 'Wait until the file is no longer being written, then try again.',
   },
   LISPING_E_HDFS_OUTCOME_UNKNOWN: {
     exit: 4,

@@ -2,7 +2,7 @@
 // `npm run docs` lists them in docs/reference/errors.md.
 import type { PassRef } from './lisping-error.ts';
 
-/** All warning codes, in alphabetical order. A code has at most 40 characters, to fit a Hadoop counter. */
+/** All warning codes, in alphabetical order. */
 export const WARNINGS = {
   LISPING_W_BLANK_ROW: {
     summary: 'A blank line in a CSV file with one column was skipped',
@@ -49,8 +49,8 @@ export const WARNINGS = {
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
   },
   LISPING_W_LOCALE: {
-    summary: 'The job ran in another locale than on a cluster',
-    hint: "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').",
+    summary: 'The job ran in another locale or time zone than on a cluster',
+    hint: 'Start Node with LC_ALL=en_US.UTF-8 and TZ=UTC.',
   },
   LISPING_W_LOGS_INCOMPLETE: {
     summary: 'Some of what the tasks printed could not be shown',
@@ -65,7 +65,7 @@ export const WARNINGS = {
     hint: 'Bind the input by name, with `--input NAME=PATH`.',
   },
   LISPING_W_MISSING_COLUMN: {
-    summary: 'A file lacks a column that allows null',
+    summary: 'A file lacks a column that the job reads, or that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
   },
   LISPING_W_MULTILINE_RECORD: {
@@ -92,10 +92,6 @@ export const WARNINGS = {
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
-  LISPING_W_PROJECT_PATH: {
-    summary: 'The path of a new project has a character that breaks `npm test`',
-    hint: 'Move the project to a path without any of # ? % \\ and :, which have a special meaning in a URL or in PATH.',
-  },
   LISPING_W_PROPERTY: {
     summary: 'A property of the job may not hold',
     hint: 'Run `lisping check` to see the records, and decide whether the behavior is intended.',
@@ -120,45 +116,78 @@ export const WARNINGS = {
     summary: 'CSV fields beyond the last column were dropped',
     hint: 'Check for an unquoted delimiter in a field. To keep all fields, name more `columns`, or read rows as arrays with csv() without `header` and `columns`.',
   },
-  LISPING_W_TIME_ZONE: {
-    summary: 'The job ran in another time zone than on a cluster',
-    hint: 'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.',
-  },
-  LISPING_W_UNBUNDLED_FILE: {
-    summary: 'The job looked for a file beside its code, which tasks on a cluster do not have',
-    hint: "Import the file, which bundles it, or pass it with `--file NAME=PATH` and read context.file('NAME').",
-  },
-  LISPING_W_UNBUNDLED_MODULE: {
-    summary: 'The job required a module that is not in its bundle',
-    hint: "The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file, such as moment/locale/de.js for moment's German locale.",
+  LISPING_W_UNBUNDLED: {
+    summary: 'The job used a module or file that is not in its bundle',
+    hint: 'Import it in the job file, or pass the file with `--file NAME=PATH`.',
   },
   LISPING_W_UNTESTED_PASS: {
     summary: 'A pass received no rows, so it was not tested',
     hint: 'Check an input with records that reach this pass.',
   },
-  LISPING_W_UNKNOWN_COLUMN: {
-    summary: 'The job read a column that the header of a CSV file lacks',
-    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
-  },
-  LISPING_W_UNUSED_FILE: {
-    summary: 'The job never asked for a side file',
-    hint: 'Check its name against the calls of context.file(), or remove the --file.',
-  },
-  LISPING_W_UNUSED_PARAMETER: {
-    summary: 'The job never read a parameter',
-    hint: 'Check its spelling against the calls of context.parameter(), or remove the --param.',
+  LISPING_W_UNUSED_OPTION: {
+    summary: 'The job never read a parameter or side file',
+    hint: 'Check its name against the calls of context.parameter() or context.file(), or remove the option.',
   },
 } as const;
 
 /** A key of {@link WARNINGS}. */
 export type WarningCode = keyof typeof WARNINGS;
 
+/** Problems that share a code. Counters keep one description per kind, so each needs its own kind. */
+const VARIANTS = {
+  'LISPING_W_MISSING_COLUMN.read': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    summary: 'The job read a column that the header of a CSV file lacks',
+    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
+  },
+  'LISPING_W_MISSING_COLUMN.schema': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    summary: 'A file lacks a column that allows null',
+    hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
+  },
+  'LISPING_W_UNBUNDLED.file': {
+    code: 'LISPING_W_UNBUNDLED',
+    summary: 'The job looked for a file beside its code, which tasks on a cluster do not have',
+    hint: "Import the file, which bundles it, or pass it with `--file NAME=PATH` and read context.file('NAME').",
+  },
+  'LISPING_W_UNBUNDLED.module': {
+    code: 'LISPING_W_UNBUNDLED',
+    summary: 'The job required a module that is not in its bundle',
+    hint: "The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file, such as moment/locale/de.js for moment's German locale.",
+  },
+} as const;
+
+/** A problem that tasks count separately. It has at most 40 characters, to fit a Hadoop counter. */
+export type WarningKind = WarningCode | keyof typeof VARIANTS;
+
+function isVariant(name: string): name is keyof typeof VARIANTS {
+  return Object.hasOwn(VARIANTS, name);
+}
+
+export function isWarningKind(name: string): name is WarningKind {
+  return Object.hasOwn(WARNINGS, name) || isVariant(name);
+}
+
+/** Returns the code, summary and default hint of a kind. */
+export function warningEntry(kind: WarningKind): {
+  code: WarningCode;
+  summary: string;
+  hint: string;
+} {
+  return isVariant(kind) ? VARIANTS[kind] : { code: kind, ...WARNINGS[kind] };
+}
+
+/** Returns whether a warning has only a summary, because its description was lost on the way. */
+export function lacksDescription({ message }: Warning): boolean {
+  return Object.values({ ...WARNINGS, ...VARIANTS }).some(({ summary }) => summary === message);
+}
+
 /** Returns whether a warning is about the job's code or host, so that each task and pass would repeat it. */
 export function isAboutWholeRun(code: WarningCode): boolean {
   return (
     code === 'LISPING_W_ENVIRONMENT' ||
     code === 'LISPING_W_NODE_VERSION' ||
-    code.startsWith('LISPING_W_UNBUNDLED_')
+    code === 'LISPING_W_UNBUNDLED'
   );
 }
 
@@ -176,5 +205,5 @@ export interface Warning {
   readonly pass?: PassRef;
 }
 
-/** Describes one occurrence of a warning. Without a hint, the code's default applies. */
+/** Describes one occurrence of a warning. Without a hint, the kind's default applies. */
 export type DescribeWarning = () => { readonly message: string; readonly hint?: string };

@@ -20,7 +20,7 @@ export function roundBig(parts: Parts, shift: number): number {
     throw new InvalidValueError(
       'the total of exactSum() exceeds Number.MAX_VALUE',
       'Scale the values down before you add them.',
-      'LISPING_E_SUM_RANGE',
+      'LISPING_E_SUM',
     );
   }
   return total < 0n ? -result : result;

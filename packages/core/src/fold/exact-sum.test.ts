@@ -75,7 +75,5 @@ test('rejects non-finite values and an overflowing total', () => {
   expect(() => exactSum([Infinity])).toThrow(expect.objectContaining({ code: 'LISPING_E_VALUE' }));
   expect(() => exactSum(['1' as never])).toThrow(/expects finite numbers, got "1"/);
   const most = Number.MAX_VALUE;
-  expect(() => exactSum([most, most])).toThrow(
-    expect.objectContaining({ code: 'LISPING_E_SUM_RANGE' }),
-  );
+  expect(() => exactSum([most, most])).toThrow(expect.objectContaining({ code: 'LISPING_E_SUM' }));
 });

@@ -44,12 +44,16 @@ test('sum, min, max and count aggregate values and normalize -0', () => {
 });
 
 test('sum rejects a fraction, a string, and a total above 2^53 - 1', () => {
-  expect(() => sum([0.5])).toThrow(expect.objectContaining({ code: 'LISPING_E_SUM_FRACTION' }));
+  expect(() => sum([0.5])).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_SUM', hint: expect.stringContaining('exactSum') }),
+  );
   expect(() => sum(['1' as never])).toThrow(expect.objectContaining({ code: 'LISPING_E_VALUE' }));
   expect(() => sum([NaN])).toThrow(expect.objectContaining({ code: 'LISPING_E_VALUE' }));
   const most = Number.MAX_SAFE_INTEGER;
   expect(sum([most])).toBe(most);
-  expect(() => sum([most, 1])).toThrow(expect.objectContaining({ code: 'LISPING_E_SUM_RANGE' }));
+  expect(() => sum([most, 1])).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_SUM', hint: expect.stringContaining('2^53') }),
+  );
 });
 
 test('isFold recognizes custom folds and built-in folds from another copy of the module', () => {

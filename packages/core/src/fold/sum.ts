@@ -18,12 +18,17 @@ function sumError(total: unknown, value: unknown): InvalidValueError {
       'Convert the value with Number(), and skip it if the result is NaN or infinite.',
     );
   }
-  if (!Number.isInteger(value))
-    return new InvalidValueError(problem, undefined, 'LISPING_E_SUM_FRACTION');
+  if (!Number.isInteger(value)) {
+    return new InvalidValueError(
+      problem,
+      'Floating-point sums depend on the order of addition. Use exactSum, or scale the values to integers (such as cents).',
+      'LISPING_E_SUM',
+    );
+  }
   return new InvalidValueError(
     `${describeValue(total)} + ${describeValue(value)} is outside the safe integer range`,
     undefined,
-    'LISPING_E_SUM_RANGE',
+    'LISPING_E_SUM',
   );
 }
 
@@ -31,7 +36,7 @@ function sumError(total: unknown, value: unknown): InvalidValueError {
  * Adds integers exactly. Use it as a job's `combine`, or call it on the values in `reduce`. For
  * fractions, use `exactSum`.
  *
- * @throws `LISPING_E_SUM_FRACTION` for a fraction; `LISPING_E_SUM_RANGE` if the total leaves
+ * @throws `LISPING_E_SUM` for a fraction, or if the total leaves
  * ±(2^53 - 1); `LISPING_E_VALUE` for NaN, an infinity or a non-number.
  * @example
  * job({

@@ -1,7 +1,7 @@
 // The interface between the engine and input formats. A host pushes bytes into a parser, which
 // emits records. The built-in formats are in @lisping/formats.
 import type { Decoder } from '../bytes/utf8-decode.ts';
-import type { DescribeWarning, WarningCode } from '../errors/warnings.ts';
+import type { DescribeWarning, WarningKind } from '../errors/warnings.ts';
 
 /**
  * The split that a parser reads, in bytes. The first byte written to the parser is the one at
@@ -43,7 +43,7 @@ export interface FormatContext {
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */
-  warn(code: WarningCode, describe: DescribeWarning): void;
+  warn(kind: WarningKind, describe: DescribeWarning): void;
 }
 
 /** Parses one split. It may read past the end of the split to complete the last record. */

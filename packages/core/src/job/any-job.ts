@@ -202,7 +202,7 @@ export function asJob(parts: Omit<AnyJob, typeof JOB>): AnyJob {
  * Returns whether `value` was created by `job()`, even by another copy of Lisping.
  *
  * @example
- * if (!isJob(module.default)) throw new LispingError('LISPING_E_NOT_A_JOB', file);
+ * if (!isJob(module.default)) throw new LispingError('LISPING_E_JOB_SHAPE', file);
  */
 export function isJob(value: unknown): value is AnyJob {
   return typeof value === 'object' && value !== null && JOB in value;

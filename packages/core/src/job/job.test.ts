@@ -61,10 +61,10 @@ test.each([
   ['count, which is not a fold', count, /1 parameter$/],
   ['an incomplete fold', { start: () => 0 }, /an object/],
   ['a string', 'sum', /"sum"/],
-])('rejects %s as combine with LISPING_E_COMBINE_SHAPE', (_what, combine, message) => {
+])('rejects %s as combine with LISPING_E_JOB_SHAPE', (_what, combine, message) => {
   expect(() => load({ map, reduce, combine })).toThrow(
     expect.objectContaining({
-      code: 'LISPING_E_COMBINE_SHAPE',
+      code: 'LISPING_E_JOB_SHAPE',
       message: expect.stringMatching(message),
     }),
   );

@@ -59,8 +59,7 @@ type MaybeFormat = InputFormat<unknown> | undefined;
  * The key and value types are inferred from the fold in `combine`, the `key` and `value` codecs, or
  * an annotated `emit: Emit<K, V>`. They default to `string` and `unknown`.
  *
- * @throws `LISPING_E_JOB_SHAPE` for an unknown, missing or invalid property;
- * `LISPING_E_COMBINE_SHAPE` for an invalid `combine`.
+ * @throws `LISPING_E_JOB_SHAPE` for an unknown, missing or invalid property.
  * @example
  * export default job({
  *   name: 'word-count',

@@ -95,7 +95,7 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
       : { expected: 'a boolean', hint: 'Set `sortValues: true`, or omit it.' },
 };
 
-/** @throws `LISPING_E_JOB_SHAPE` or `LISPING_E_COMBINE_SHAPE`. */
+/** @throws `LISPING_E_JOB_SHAPE`. */
 export function validateDefinition(definition: unknown): ValidDefinition {
   if (typeof definition !== 'object' || definition === null) {
     throw definitionError(`job() expects an object, got ${describeValue(definition)}`);
@@ -162,8 +162,11 @@ function checkCombine(combine: unknown): void {
     ? `a function with ${arity} parameter${arity === 1 ? '' : 's'}`
     : describeValue(combine);
   throw new LispingError(
-    'LISPING_E_COMBINE_SHAPE',
+    'LISPING_E_JOB_SHAPE',
     `Job property "combine" must be a fold or a synchronous function of (key, values, emit), got ${actual}`,
+    {
+      hint: 'Set `combine` to a fold (sum, min, max, exactSum or `{ start, add, merge }`) or to a function `(key, values, emit) => { ... }`.',
+    },
   );
 }
 

@@ -1,10 +1,15 @@
 // The counters of one attempt. They count toward the job only if the attempt is committed.
 //
 // Warnings travel as counters, so every host commits them exactly once. Such a counter is named
-// `lisping.warning.CODE`, followed by a space and the first occurrence as JSON. A sum keeps only the
-// first description of each code, so its size does not grow with the number of tasks.
-import { WARNINGS } from '../errors/warnings.ts';
-import type { DescribeWarning, Warning, WarningCode } from '../errors/warnings.ts';
+// `lisping.warning.KIND`, followed by a space and the first occurrence as JSON. A sum keeps only the
+// first description of each kind, so its size does not grow with the number of tasks.
+import {
+  isWarningKind,
+  warningEntry,
+  type DescribeWarning,
+  type Warning,
+  type WarningKind,
+} from '../errors/warnings.ts';
 import { compareStrings } from '../strings.ts';
 
 /** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
@@ -16,7 +21,7 @@ const MAX_WARNING_LENGTH = 1_000;
 /** Accumulates counters while a task runs. */
 export class CounterSet {
   readonly #totals = new Map<string, number>();
-  /** The name of the counter of each warning code that has occurred. */
+  /** The name of the counter of each kind of warning that has occurred. */
   readonly #warnings = new Map<string, string>();
   /** True after `snapshot`. Later increments would be lost. */
   isClosed = false;
@@ -29,15 +34,15 @@ export class CounterSet {
     this.#totals.delete(name);
   }
 
-  /** Counts a warning. `describe` is called only for the first occurrence of `code`. */
-  warn(code: WarningCode, describe: DescribeWarning): void {
-    let name = this.#warnings.get(code);
+  /** Counts a warning. `describe` is called only for the first occurrence of `kind`. */
+  warn(kind: WarningKind, describe: DescribeWarning): void {
+    let name = this.#warnings.get(kind);
     if (name === undefined) {
       const { message, hint } = describe();
       const texts = hint === undefined ? [message] : [message, hint];
       const sample = JSON.stringify(texts.map((text) => text.slice(0, MAX_WARNING_LENGTH)));
-      name = `${WARNING_PREFIX}${code} ${sample}`;
-      this.#warnings.set(code, name);
+      name = `${WARNING_PREFIX}${kind} ${sample}`;
+      this.#warnings.set(kind, name);
     }
     this.add(name, 1);
   }
@@ -45,9 +50,9 @@ export class CounterSet {
   /** Adds the counters of another task. */
   merge(counters: Counters): void {
     for (const [name, n] of Object.entries(counters)) {
-      const code = warningCodeOf(name);
-      if (code !== null && !this.#warnings.has(code)) this.#warnings.set(code, name);
-      this.add(code === null ? name : this.#warnings.get(code)!, n);
+      const kind = warningKindOf(name);
+      if (kind !== null && !this.#warnings.has(kind)) this.#warnings.set(kind, name);
+      this.add(kind === null ? name : this.#warnings.get(kind)!, n);
     }
   }
 
@@ -66,11 +71,11 @@ export function sumCounters(all: readonly Counters[]): Counters {
   return totals.snapshot();
 }
 
-/** Returns the code of the warning that a counter carries, or null for an ordinary counter. */
-export function warningCodeOf(name: string): WarningCode | null {
+/** Returns the kind of the warning that a counter carries, or null for an ordinary counter. */
+export function warningKindOf(name: string): WarningKind | null {
   if (!name.startsWith(WARNING_PREFIX)) return null;
-  const code = name.slice(WARNING_PREFIX.length).split(' ', 1)[0]!;
-  return Object.hasOwn(WARNINGS, code) ? (code as WarningCode) : null;
+  const kind = name.slice(WARNING_PREFIX.length).split(' ', 1)[0]!;
+  return isWarningKind(kind) ? kind : null;
 }
 
 /**
@@ -83,12 +88,13 @@ export function splitWarnings(all: Counters): { counters: Counters; warnings: Wa
   const counters: [string, number][] = [];
   const warnings: Warning[] = [];
   for (const [name, count] of Object.entries(all)) {
-    const code = warningCodeOf(name);
-    if (code === null) counters.push([name, count]);
+    const kind = warningKindOf(name);
+    if (kind === null) counters.push([name, count]);
     else {
-      const sample = name.slice(WARNING_PREFIX.length + code.length + 1);
-      const [message = WARNINGS[code].summary, hint = WARNINGS[code].hint] = parseSample(sample);
-      warnings.push({ code, message, hint, count });
+      const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
+      const entry = warningEntry(kind);
+      const [message = entry.summary, hint = entry.hint] = parseSample(sample);
+      warnings.push({ code: entry.code, message, hint, count });
     }
   }
   return { counters: Object.fromEntries(counters), warnings };

@@ -30,7 +30,7 @@ describe('map', () => {
         throw new TypeError('oops');
       }),
       {},
-      'LISPING_E_MAP_THREW',
+      'LISPING_E_JOB_THREW',
       /map\(\) threw TypeError: oops/,
     ],
     [
@@ -39,7 +39,7 @@ describe('map', () => {
         throw 'oops';
       }),
       {},
-      'LISPING_E_MAP_THREW',
+      'LISPING_E_JOB_THREW',
       /map\(\) threw "oops"/,
     ], // oxlint-disable-line no-throw-literal
     [
@@ -48,7 +48,7 @@ describe('map', () => {
         throw { code: 7 };
       }),
       {},
-      'LISPING_E_MAP_THREW',
+      'LISPING_E_JOB_THREW',
       /map\(\) threw {"code":7}/,
     ], // oxlint-disable-line no-throw-literal
     ['returns a promise', onBad(() => Promise.resolve()), {}, 'LISPING_E_ASYNC', /a Promise/],
@@ -84,7 +84,7 @@ describe('map', () => {
       'emits a fraction into sum',
       onBad((emit) => emit('k', 0.5)),
       { combine: sum },
-      'LISPING_E_SUM_FRACTION',
+      'LISPING_E_SUM',
       /0\.5/,
     ],
     [
@@ -176,7 +176,7 @@ test('reading values.length throws instead of returning undefined', () => {
   });
   expect(() => runRecords(failing, [['a']], { reduces: 1 })).toThrow(
     expect.objectContaining({
-      code: 'LISPING_E_REDUCE_THREW',
+      code: 'LISPING_E_JOB_THREW',
       message: expect.stringContaining('The values of a key are not an array'),
     }),
   );
@@ -249,7 +249,12 @@ describe('partition', () => {
       one(() => {
         throw new Error('x');
       }),
-    ).toThrow(expect.objectContaining({ code: 'LISPING_E_PARTITION_THREW' }));
+    ).toThrow(
+      expect.objectContaining({
+        code: 'LISPING_E_JOB_THREW',
+        hint: expect.stringContaining('partition() must return'),
+      }),
+    );
   });
 });
 
@@ -281,7 +286,12 @@ describe('combine', () => {
       combining(() => {
         throw new Error('no');
       }),
-    ).toThrow(expect.objectContaining({ code: 'LISPING_E_COMBINE_THREW' }));
+    ).toThrow(
+      expect.objectContaining({
+        code: 'LISPING_E_JOB_THREW',
+        hint: expect.stringContaining('A combiner can run'),
+      }),
+    );
   });
 
   test('fails if it iterates the values twice', () => {
@@ -302,7 +312,7 @@ test('a fold called in reduce reports the function and the invalid value', () =>
   });
   expect(() => runRecords(one, [['x']])).toThrow(
     expect.objectContaining({
-      code: 'LISPING_E_SUM_FRACTION',
+      code: 'LISPING_E_SUM',
       message: 'Invalid value in reduce(): sum() expects integers, got 0.5',
     }),
   );
@@ -333,7 +343,7 @@ test('an error in reduce reports the key and its index', () => {
   });
   expect(() => runRecords(one, [['bad', 'good']])).toThrow(
     expect.objectContaining({
-      code: 'LISPING_E_REDUCE_THREW',
+      code: 'LISPING_E_JOB_THREW',
       message: 'reduce() threw RangeError: no',
       record: { input: 'reduce-0', offset: 1, text: 'good' },
     }),

@@ -1,10 +1,10 @@
 // Turns exceptions in a task into errors that identify the current record. It remembers the first
 // failure, so the task fails even if the job's code catches the error and continues.
 import type { Role } from '../codec/codec.ts';
-import type { ErrorCode } from '../errors/codes.ts';
-import { describeThrown, describeValue } from '../errors/describe.ts';
+import { describeValue } from '../errors/describe.ts';
 import { isLispingError, LispingError } from '../errors/lisping-error.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { threwError, type JobFunction } from '../errors/threw.ts';
 import { recordAt, type Position } from './position.ts';
 import type { TaskConfig } from './config.ts';
 
@@ -27,26 +27,24 @@ export class FailureTracker {
   }
 
   /** Records that a job function threw. */
-  threw(code: ErrorCode, functionName: string, cause: unknown): LispingError {
+  threw(functionName: JobFunction, cause: unknown): LispingError {
     if (this.first !== null) return this.first;
     // The function called a fold, such as `sum(values)`, on a value that the fold rejects.
     if (cause instanceof InvalidValueError)
       return this.record(cause.about(`value in ${functionName}()`));
     if (isLispingError(cause)) return this.record(cause);
-    return this.record(
-      new LispingError(code, `${functionName}() threw ${describeThrown(cause)}`, { cause }),
-    );
+    return this.record(threwError(functionName, cause));
   }
 
   /** Records that a key or value could not be encoded or decoded. */
   encodingFailed(role: Role, cause: unknown): LispingError {
-    return this.rejectedOrThrew(role, 'LISPING_E_CODEC', 'codec', cause);
+    return this.rejectedOrThrew(role, 'codec', cause);
   }
 
-  /** Records an invalid key or value, or else an exception in `functionName` under `code`. */
-  rejectedOrThrew(role: Role, code: ErrorCode, functionName: string, cause: unknown): LispingError {
+  /** Records an invalid key or value, or else an exception in `functionName`. */
+  rejectedOrThrew(role: Role, functionName: JobFunction, cause: unknown): LispingError {
     if (this.first !== null) return this.first;
-    if (!(cause instanceof InvalidValueError)) return this.threw(code, functionName, cause);
+    if (!(cause instanceof InvalidValueError)) return this.threw(functionName, cause);
     const isKey = role === 'key' && cause.code === 'LISPING_E_VALUE';
     return this.record(cause.about(role, isKey ? 'LISPING_E_KEY' : cause.code));
   }
@@ -68,12 +66,12 @@ export class FailureTracker {
   }
 
   /** Calls a setup or cleanup function. Its failures do not belong to any record. */
-  callHook(code: ErrorCode, functionName: string, call: () => unknown): void {
+  callHook(functionName: JobFunction, call: () => unknown): void {
     this.#hasRecord = false;
     try {
       this.check(functionName, call());
     } catch (cause) {
-      throw this.threw(code, functionName, cause);
+      throw this.threw(functionName, cause);
     } finally {
       this.#hasRecord = true;
     }

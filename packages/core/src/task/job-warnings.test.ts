@@ -19,6 +19,18 @@ test('counts all occurrences, and describes the first in task order', () => {
   });
 });
 
+test('reports two kinds of problem that share a code separately', () => {
+  const tasks = (['file', 'module', 'file'] as const).map((variant) => {
+    const counters = new CounterSet();
+    counters.warn(`LISPING_W_UNBUNDLED.${variant}`, () => ({ message: variant }));
+    return counters.snapshot();
+  });
+  expect(passWarnings(sumCounters(tasks)).warnings).toMatchObject([
+    { code: 'LISPING_W_UNBUNDLED', message: 'file', hint: expect.stringContaining('--file') },
+    { code: 'LISPING_W_UNBUNDLED', message: 'module', hint: expect.stringContaining('require()') },
+  ]);
+});
+
 test('a parameter is unused only if no task has read it', () => {
   const totals = sumCounters([task(['c', 'other', 'c'], []), task(['c', 'a'], [])]);
   expect(passWarnings(totals).counters).toEqual({ own: 2 });

@@ -1,6 +1,11 @@
 // Collects the warnings of a finished job from its counters, in the same way on every host.
 import { describePass, LispingError } from '../errors/lisping-error.ts';
-import { isAboutWholeRun, WARNINGS, type Warning, type WarningCode } from '../errors/warnings.ts';
+import {
+  isAboutWholeRun,
+  warningEntry,
+  type Warning,
+  type WarningKind,
+} from '../errors/warnings.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
@@ -12,8 +17,14 @@ type Named = Readonly<Record<string, unknown>>;
  * the sorted names, so a task needs only one counter for each flag.
  */
 const TRACKED = {
-  param: { prefix: 'lisping.parameters_read.', code: 'LISPING_W_UNUSED_PARAMETER' },
-  file: { prefix: 'lisping.files_read.', code: 'LISPING_W_UNUSED_FILE' },
+  param: {
+    prefix: 'lisping.parameters_read.',
+    hint: 'Check its spelling against the calls of context.parameter(), or remove the --param.',
+  },
+  file: {
+    prefix: 'lisping.files_read.',
+    hint: 'Check its name against the calls of context.file(), or remove the --file.',
+  },
 } as const;
 type TrackedFlag = keyof typeof TRACKED;
 /** Counts the map tasks that read `context.input` on files that name their own columns. */
@@ -51,7 +62,7 @@ export function unusedWarnings(
   counters: Counters,
   alsoRead: readonly string[] = [],
 ): Warning[] {
-  const { prefix, code } = TRACKED[flag];
+  const { prefix, hint } = TRACKED[flag];
   let mask = 0n;
   for (const name of Object.keys(counters)) {
     if (name.startsWith(prefix)) mask |= BigInt(`0x${/[0-9a-f]+$/.exec(name)?.[0] ?? 0}`);
@@ -61,12 +72,13 @@ export function unusedWarnings(
   );
   if (unused.length === 0) return [];
   const message = `The job never read ${unused.map((name) => `--${flag} ${name}`).join(', ')}`;
-  return [{ ...createWarning(code, message), count: unused.length }];
+  return [{ ...createWarning('LISPING_W_UNUSED_OPTION', message, hint), count: unused.length }];
 }
 
 /** Creates a warning that occurred once. */
-export function createWarning(code: WarningCode, message: string, hint?: string): Warning {
-  return { code, message, hint: hint ?? WARNINGS[code].hint, count: 1 };
+export function createWarning(kind: WarningKind, message: string, hint?: string): Warning {
+  const entry = warningEntry(kind);
+  return { code: entry.code, message, hint: hint ?? entry.hint, count: 1 };
 }
 
 /** Returns the warnings that a pass's counters carry, and its other counters. */

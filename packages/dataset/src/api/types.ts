@@ -53,7 +53,7 @@ type Stop<R> =
  * these. A function may run more than once for a row, so it must be pure and must not modify the row. The
  * output then does not depend on the engine, the workers, the memory or the splits.
  *
- * A function that throws fails the run with `LISPING_E_OPERATOR_THREW`. An invalid row or key fails it
+ * A function that throws fails the run with `LISPING_E_JOB_THREW`. An invalid row or key fails it
  * with `LISPING_E_ROW` or `LISPING_E_KEY`.
  *
  * @example

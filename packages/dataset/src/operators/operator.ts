@@ -127,7 +127,7 @@ export class Operator {
     const onRow = row === undefined ? '' : `, on ${show(row)}`;
     const message = `${this.name}() threw ${describeThrown(cause)}${onRow}`;
     const hint = isLispingError(cause) ? cause.hint : undefined;
-    return this.error('LISPING_E_OPERATOR_THREW', message, hint, cause);
+    return this.error('LISPING_E_JOB_THREW', message, hint, cause);
   }
 
   #asyncError(result: string): LispingError {

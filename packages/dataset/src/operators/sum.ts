@@ -64,7 +64,7 @@ export function mergeSums(left: Sum, [count, high, low, hasFloat, rest]: Sum): S
  * Returns a Decimal if any value was one, or else a bigint if any was one, or else a number. The checks
  * wait for the final total, since a partial one depends on the order of rows.
  *
- * @throws `LISPING_E_SUM_RANGE` if a sum of safe integers would be rounded, and `LISPING_E_VALUE` if
+ * @throws `LISPING_E_SUM` if a sum of safe integers would be rounded, and `LISPING_E_VALUE` if
  * bigints or Decimals are mixed with other numbers than safe integers.
  */
 export function sumOf(sum: Sum): number | bigint | Decimal {
@@ -80,7 +80,7 @@ export function sumOf(sum: Sum): number | bigint | Decimal {
   throw new InvalidValueError(
     `the sum of these integers is ${total}, which a number would round to ${BigInt(rounded)}`,
     "Add bigints: give the column the type 'bigint', or write `a.sum((row) => BigInt(row.n))`.",
-    'LISPING_E_SUM_RANGE',
+    'LISPING_E_SUM',
   );
 }
 

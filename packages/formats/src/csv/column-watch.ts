@@ -27,7 +27,7 @@ export function watchColumns(
     get(target, name, row): unknown {
       if (typeof name === 'string' && !(name in target || known.has(name) || PROBED.test(name))) {
         known.add(name);
-        context.warn('LISPING_W_UNKNOWN_COLUMN', () => {
+        context.warn('LISPING_W_MISSING_COLUMN.read', () => {
           const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
           const { message, hint } = missingColumnError(name, input, names, remedy);
           return { message: `${message}, which the job reads`, hint };

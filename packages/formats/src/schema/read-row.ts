@@ -60,7 +60,7 @@ export function reportMissing(
     throw missingColumnError(name, file, found, remedy);
   }
   if (optional.includes(name)) return;
-  context.warn('LISPING_W_MISSING_COLUMN', () => {
+  context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
     const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
     const { message, hint } = missingColumnError(name, file, found, remedy);
     return { message: `${message}, so it is null there`, hint };

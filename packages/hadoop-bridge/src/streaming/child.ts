@@ -14,6 +14,7 @@ import {
   isOutputFormat,
   LispingError,
   nodeVersionWarnings,
+  notAJobError,
   toLispingError,
   type AnyJob,
   type Counters,
@@ -157,7 +158,7 @@ function run(
 function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
   const job = loadPasses(exported, parameters)?.[pass];
   if (job !== undefined) return job;
-  throw new LispingError('LISPING_E_NOT_A_JOB', 'The default export of the job file is not a job');
+  throw notAJobError('The default export of the job file is not a job');
 }
 
 /** Reports the error and exits. */

@@ -1,8 +1,8 @@
 // Carries warnings through Hadoop's counters, of which a job may have only 120, with short names.
 // Every task reports its counts. Only the first mapper and reducer add their descriptions, in pieces.
-import { compareStrings, warningCodeOf, type Counters } from '@lisping/core';
+import { compareStrings, warningKindOf, type Counters } from '@lisping/core';
 
-const PIECE = /^lisping\.text\.(map|reduce)\.(\w+)\.\d+\.([\w-]+)$/;
+const PIECE = /^lisping\.text\.(map|reduce)\.([\w.]+)\.\d+\.([\w-]+)$/;
 /** With its prefix, a piece fits the 182 characters of a counter's group and name. */
 const PIECE_LENGTH = 116;
 const MAX_PIECES = 10;
@@ -16,17 +16,17 @@ export function packWarnings(
   const packed: [string, number][] = [];
   let room = task === 0 ? Math.min(MAX_PIECES, limit - Object.keys(counters).length) : 0;
   for (const [name, n] of Object.entries(counters)) {
-    const code = warningCodeOf(name);
+    const warning = warningKindOf(name);
     const at = name.indexOf(' ');
-    packed.push([code === null ? name : name.slice(0, at), n]);
-    if (code === null) continue;
+    packed.push([warning === null ? name : name.slice(0, at), n]);
+    if (warning === null) continue;
     const text = Buffer.from(name.slice(at + 1)).toString('base64url');
     const pieces = Math.ceil(text.length / PIECE_LENGTH);
     if (pieces > room) continue;
     room -= pieces;
     for (let index = 0; index < pieces; index++) {
       const piece = text.slice(index * PIECE_LENGTH, (index + 1) * PIECE_LENGTH);
-      packed.push([`lisping.text.${kind}.${code}.${index}.${piece}`, 1]);
+      packed.push([`lisping.text.${kind}.${warning}.${index}.${piece}`, 1]);
     }
   }
   return Object.fromEntries(packed);
@@ -36,15 +36,15 @@ export function packWarnings(
 export function unpackWarnings(totals: Counters): Counters {
   const texts = new Map<string, string>();
   for (const name of Object.keys(totals).sort(compareStrings)) {
-    const [, kind, code, piece] = PIECE.exec(name) ?? [];
+    const [, kind, warning, piece] = PIECE.exec(name) ?? [];
     if (piece !== undefined)
-      texts.set(`${kind} ${code}`, (texts.get(`${kind} ${code}`) ?? '') + piece);
+      texts.set(`${kind} ${warning}`, (texts.get(`${kind} ${warning}`) ?? '') + piece);
   }
   const entries = Object.entries(totals).filter(([name]) => !PIECE.test(name));
   return Object.fromEntries(
     entries.map(([name, n]) => {
-      const code = warningCodeOf(name);
-      const text = texts.get(`map ${code}`) ?? texts.get(`reduce ${code}`);
+      const warning = warningKindOf(name);
+      const text = texts.get(`map ${warning}`) ?? texts.get(`reduce ${warning}`);
       return [
         text === undefined ? name : `${name} ${Buffer.from(text, 'base64url').toString()}`,
         n,

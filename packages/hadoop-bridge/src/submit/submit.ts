@@ -6,9 +6,9 @@ import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   createWarning,
+  lacksDescription,
   LispingError,
   splitPathList,
-  WARNINGS,
   type PassOutline,
   type PassRef,
   type Warning,
@@ -167,7 +167,7 @@ type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
  *
  * If a preflight check fails, `result` rejects before anything is uploaded, with
  * LISPING_E_HDFS_EXISTS, LISPING_E_HDFS_MISSING, LISPING_E_HDFS_QUOTA, LISPING_E_YARN or similar.
- * If a task fails, it rejects with the task's own error, such as LISPING_E_MAP_THREW with the
+ * If a task fails, it rejects with the task's own error, such as LISPING_E_JOB_THREW with the
  * source position and the record. Failing that, it rejects with an error derived from Hadoop's
  * diagnostics, or with LISPING_E_HADOOP_JOB.
  *
@@ -507,7 +507,7 @@ function taskHdfsOf(
 
 /** A warning whose description did not fit into Hadoop's counters is in the logs of its pass. */
 function withLogs(warning: Warning, applications: readonly string[]): Warning {
-  if (warning.message !== WARNINGS[warning.code].summary) return warning;
+  if (!lacksDescription(warning)) return warning;
   const command = `yarn logs -applicationId ${applications[warning.pass?.index ?? 0]} | grep ${WARNING_PREFIX}`;
   return { ...warning, hint: `${warning.hint} For the locations, run \`${command}\`.` };
 }

@@ -48,7 +48,7 @@ const mapping = (line: string): string => `0\tfine\n5\t${line}\n100\tnever\n`;
 
 describe('a map failure', () => {
   test.each([
-    ['throw', 'LISPING_E_MAP_THREW', 4],
+    ['throw', 'LISPING_E_JOB_THREW', 4],
     ['exit', 'LISPING_E_TASK_DIED', 5],
     ['NaN', 'LISPING_E_VALUE', 14],
     ['surrogate', 'LISPING_E_KEY', 15],
@@ -93,7 +93,7 @@ test('a reduce failure is reported with the key and the group index', () => {
   expect(failure).toMatchObject({
     kind: 'reduce',
     error: {
-      code: 'LISPING_E_REDUCE_THREW',
+      code: 'LISPING_E_JOB_THREW',
       where: { line: 22 },
       record: { offset: 1, text: 'bad' },
     },
@@ -159,7 +159,7 @@ export default job({
   const [fine, failed] = [dots.map('0\tfine\n'), dots.map(mapping('throw'))];
   dots.remove();
   expect(fine.log).toContain('lisping:order:counter:lisping check,records_read,1');
-  expect(failed.failure?.error).toMatchObject({ code: 'LISPING_E_MAP_THREW', where: { line: 5 } });
+  expect(failed.failure?.error).toMatchObject({ code: 'LISPING_E_JOB_THREW', where: { line: 5 } });
 });
 
 test('input that a custom format skips is still read and counted', async () => {

@@ -58,7 +58,7 @@ export default job({ map: (_line, emit) => emit(String(found)) });`;
   onTestFinished(() => prepared.remove());
   const { log } = prepared.map('0\ta\n');
   expect(log.filter((line) => line.startsWith('lisping:warning'))).toEqual([
-    expect.stringMatching(/UNBUNDLED_FILE: .*:3 looks for blocked\.txt/),
-    expect.stringMatching(/UNBUNDLED_MODULE: .*:4 requires "\.\/de"/),
+    expect.stringMatching(/UNBUNDLED: .*:3 looks for blocked\.txt/),
+    expect.stringMatching(/UNBUNDLED: .*:4 requires "\.\/de"/),
   ]);
 });

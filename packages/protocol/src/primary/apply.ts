@@ -3,7 +3,7 @@
  * marks as journaled. Newly written and replayed entries take the same path, so a successor
  * reaches the same journaled state as its predecessor.
  */
-import { unreachable, warningCodeOf } from '@lisping/core';
+import { unreachable, warningKindOf } from '@lisping/core';
 import { checksumsDigest, partsDigest, versionElement } from '../digest.ts';
 import type { JobId } from '../ids.ts';
 import { withItem } from '../lists.ts';
@@ -175,12 +175,12 @@ function uncommittedProgress(running: ReadonlySet<LiveAttempt>): number {
 export function sumCounters(job: Job): TaskCounters {
   // Use no prototype, because a counter may have a name such as "constructor".
   const sums = Object.create(null) as Record<string, number>;
-  // The name of a warning's counter describes an occurrence. Keep only the first of each code.
+  // The name of a warning's counter describes an occurrence. Keep only the first of each kind.
   const firstNames: Record<string, string> = {};
   const add = (counters: TaskCounters): void => {
     for (const name of Object.keys(counters)) {
-      const code = warningCodeOf(name);
-      const total = code === null ? name : (firstNames[code] ??= name);
+      const kind = warningKindOf(name);
+      const total = kind === null ? name : (firstNames[kind] ??= name);
       sums[total] = (sums[total] ?? 0) + (counters[name] ?? 0);
     }
   };

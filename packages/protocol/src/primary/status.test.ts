@@ -15,7 +15,7 @@ const SLOTS = 8;
 /** Takes three bytes per character in UTF-8, and six for a control character in JSON. */
 const LONG = '語\u0001'.repeat(10_000);
 const ERROR: TaskError = {
-  code: 'LISPING_E_MAP_THREW',
+  code: 'LISPING_E_JOB_THREW',
   message: LONG,
   record: { input: LONG, offset: 0, text: LONG },
   where: { file: LONG, line: 1, column: 1 },

@@ -1,7 +1,7 @@
 /**
  * Reports the status of a job, or of the whole cluster, to clients.
  */
-import { shorten, warningCodeOf } from '@lisping/core';
+import { shorten, warningKindOf } from '@lisping/core';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation } from '../ids.ts';
 import type { JobId, Microseconds, NodeId } from '../ids.ts';
@@ -130,7 +130,7 @@ function summarizeJob(
   counters: TaskCounters,
 ): JobSummary {
   const all = Object.entries(counters).map(([name, n]): [string, number] => [
-    warningCodeOf(name) ?? name,
+    warningKindOf(name) ?? name,
     n,
   ]);
   const listed = takeBytes(all, MAX_COUNTER_BYTES_PER_JOB);

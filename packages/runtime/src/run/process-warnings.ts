@@ -11,14 +11,22 @@ export function processWarnings(job: unknown, options: RunOptions): Warning[] {
   const zone = otherTimeZone(TZ);
   if (zone !== null) {
     const message = `The tasks run in this process's time zone, ${zone}, instead of ${TZ}`;
-    warnings.push(createWarning('LISPING_W_TIME_ZONE', message));
+    warnings.push(timeZoneWarning(message));
   }
   if (typeof job !== 'string' && !hasStandardLocale(process.env)) {
     const { locale } = new Intl.Collator().resolvedOptions();
     const message = `A job object runs in this process's locale, ${locale}, instead of en-US`;
-    warnings.push(createWarning('LISPING_W_LOCALE', message));
+    const hint =
+      "Start Node with LC_ALL=en_US.UTF-8, and name other locales in the job, as in toLocaleString('sv').";
+    warnings.push(createWarning('LISPING_W_LOCALE', message, hint));
   }
   return warnings;
+}
+
+export function timeZoneWarning(message: string): Warning {
+  const hint =
+    'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.';
+  return createWarning('LISPING_W_LOCALE', message, hint);
 }
 
 /** Returns this process's time zone, which its threads share, or null if it is `wanted`. */

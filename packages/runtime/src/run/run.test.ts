@@ -28,7 +28,7 @@ test('does not retry a map over a source, whose records it may have mutated', as
     },
   });
   await expect(run(emptying, { output })).rejects.toMatchObject({
-    code: 'LISPING_E_MAP_THREW',
+    code: 'LISPING_E_JOB_THREW',
     record: { text: '["bob","4"]' },
   });
   expect(existsSync(output)).toBe(false);

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
   decodeRow,
-  describeThrown,
   encodeRow,
   isLispingError,
   isOutputFormat,
   LispingError,
+  threwError,
   type AnyJob,
   type Result,
 } from '@lisping/core';
@@ -88,9 +88,7 @@ export function callFinal({ final }: AnyJob, paths: readonly string[]): void {
       throw new LispingError('LISPING_E_ASYNC', 'final() returned a Promise');
   } catch (cause) {
     if (isLispingError(cause)) throw cause;
-    throw new LispingError('LISPING_E_SOURCE_THREW', `final() threw ${describeThrown(cause)}`, {
-      cause,
-    });
+    throw threwError('final', cause);
   }
 }
 

@@ -153,7 +153,7 @@ function mapRecords(
   }
   if (sourceFailure !== undefined) {
     const { thrown } = sourceFailure;
-    const code = isLispingError(thrown) ? thrown.code : 'LISPING_E_SOURCE_THREW';
+    const code = isLispingError(thrown) ? thrown.code : 'LISPING_E_JOB_THREW';
     throw new TaskFailure({ record: null, message: messageOf(thrown), code });
   }
   inHook(() => job.mapCleanup?.(emitAt(position.offset), context));

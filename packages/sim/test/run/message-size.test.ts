@@ -83,7 +83,7 @@ test('a long error message is truncated', () => {
     },
     reduce() {},
   });
-  expect(failureOf(failing)).toBe('LISPING_E_MAP_THREW');
+  expect(failureOf(failing)).toBe('LISPING_E_JOB_THREW');
 });
 
 test.each([

@@ -79,17 +79,17 @@ describe('user code', () => {
       ),
     );
     expect(result.verdict).toBe('failed');
-    expect(result.error?.code).toBe('LISPING_E_MAP_THREW');
+    expect(result.error?.code).toBe('LISPING_E_JOB_THREW');
     expect(result.error?.record?.text).toContain('lighthouse');
     expect(result.error?.cause).toMatchObject({ message: 'dark' });
   });
 
   test.each([
-    ['throws', () => raise(new Error('the database is down')), 'LISPING_E_SOURCE_THREW'],
-    ['throws after some records', () => failingAfter(['a', 'b']), 'LISPING_E_SOURCE_THREW'],
-    ['throws after a bad record', () => failingAfter(['bad']), 'LISPING_E_MAP_THREW'],
-    ['returns nothing iterable', () => 7 as unknown as string[], 'LISPING_E_SOURCE_THREW'],
-  ])('a source that %s fails the job, not the simulator', (_, source, code) => {
+    ['throws', () => raise(new Error('the database is down')), 'source() threw'],
+    ['throws after some records', () => failingAfter(['a', 'b']), 'source() threw'],
+    ['throws after a bad record', () => failingAfter(['bad']), 'map() threw'],
+    ['returns nothing iterable', () => 7 as unknown as string[], 'source() returned'],
+  ])('a source that %s fails the job, not the simulator', (_, source, message) => {
     const sourced = job({
       source,
       map: (record, emit) => (record === 'bad' ? raise(new Error('bad')) : emit(record, 1)),
@@ -97,7 +97,8 @@ describe('user code', () => {
     });
     for (const reduces of [0, 2]) {
       const result = simulate({ ...options(sourced), inputs: [], reduces, schedules: 2 });
-      expect([result.verdict, result.error?.code]).toEqual(['failed', code]);
+      expect([result.verdict, result.error?.code]).toEqual(['failed', 'LISPING_E_JOB_THREW']);
+      expect(result.error?.message).toContain(message);
       expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);
     }
   });
@@ -115,7 +116,7 @@ describe('user code', () => {
 
   test('a map may throw a value that cannot be converted to a string', () => {
     const result = simulate(options(countWords(() => raise(Object.create(null)))));
-    expect(result.error?.code).toBe('LISPING_E_MAP_THREW');
+    expect(result.error?.code).toBe('LISPING_E_JOB_THREW');
   });
 
   test('a map that never returns is stopped, and its record is reported', () => {

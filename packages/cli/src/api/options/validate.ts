@@ -69,7 +69,7 @@ function validateClusterRun(job: unknown, options: RunOptions): void {
 
 export function validateSubmit(job: unknown, options: SubmitOptions | undefined): void {
   if (typeof job !== 'string') {
-    throw new LispingError('LISPING_E_NOT_A_JOB', 'submit() expects the path of a job file', {
+    throw new LispingError('LISPING_E_JOB_SHAPE', 'submit() expects the path of a job file', {
       hint: 'A job object cannot be sent to a cluster. Pass the path of a file that exports it.',
     });
   }
@@ -111,7 +111,7 @@ function validateCall(
 ): void {
   if (typeof job !== 'string' && typeof job !== 'function' && !isProgram(job)) {
     const message = `${owner}() expects a job, a pipeline, a dataset or a path`;
-    throw new LispingError('LISPING_E_NOT_A_JOB', message, {
+    throw new LispingError('LISPING_E_JOB_SHAPE', message, {
       hint: 'Pass the result of job() or pipeline(), a dataset, or the path of a job file, as the first argument.',
     });
   }

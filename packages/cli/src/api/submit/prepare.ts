@@ -2,12 +2,13 @@
 // preparing the job, and translating a submission's events.
 import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { createWarning, describePass, LispingError, type Warning } from '@lisping/core';
+import { describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
 import {
   otherTimeZone,
+  timeZoneWarning,
   type PlannedJob,
   type Planner,
   type PlannerOptions,
@@ -80,7 +81,7 @@ function timeZoneWarnings(env: PlannerOptions['env']): Warning[] {
   const zone = otherTimeZone(TZ);
   if (zone === null) return [];
   const message = `The passes were planned in this process's time zone, ${zone}, but the tasks run in ${TZ}`;
-  return [createWarning('LISPING_W_TIME_ZONE', message)];
+  return [timeZoneWarning(message)];
 }
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;

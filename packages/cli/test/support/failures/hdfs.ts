@@ -79,7 +79,7 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
       void (await hdfs.create(`${output}/part-00001`, Buffer.from('mine\n'))),
     expected: {
       exit: 4,
-      error: { code: 'LISPING_E_HDFS_CHANGED' },
+      error: { code: 'LISPING_E_INPUT_CHANGED' },
       message: /Found 2 parts in \S+\/out, but the job wrote 1/,
       hint: /a different --output/,
     },

@@ -8,7 +8,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
     body: `${MAP_AT_TWO} throw new Error('not for us');\n      emit(word, 1);\n    }\n  },`,
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_MAP_THREW', where: at(6), record: RECORD },
+      error: { code: 'LISPING_E_JOB_THREW', where: at(6), record: RECORD },
       message: /not for us; map task 0 of application_\w+ failed after 4 attempts/,
       hint: /Handle this record in map/,
     },
@@ -19,7 +19,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
     flags: ['--split-bytes', '4', ...ONE_ATTEMPT],
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_REDUCE_THREW', where: at(5), record: { text: 'two' } },
+      error: { code: 'LISPING_E_JOB_THREW', where: at(5), record: { text: 'two' } },
       message: /too much; reduce task 0 of/,
       hint: /Handle this key in reduce/,
     },
@@ -32,7 +32,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
     expected: {
       exit: 1,
       error: {
-        code: 'LISPING_E_MAP_THREW',
+        code: 'LISPING_E_JOB_THREW',
         where: at(5),
         record: { input: expect.stringMatching(/^pass-1\/part-/) as string, offset: 0 },
       },
@@ -46,7 +46,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
     flags: ONE_ATTEMPT,
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_COMBINE_THREW', where: at(5) },
+      error: { code: 'LISPING_E_JOB_THREW', where: at(5) },
       message: /no combining/,
       hint: /any number of times/,
     },
@@ -168,7 +168,7 @@ export const JOB_CODE_FAILURES: readonly FailureCase[] = [
     flags: ONE_ATTEMPT,
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_SUM_RANGE', record: RECORD },
+      error: { code: 'LISPING_E_SUM', record: RECORD },
       message: /map task 0/,
       hint: /2\^53/,
     },

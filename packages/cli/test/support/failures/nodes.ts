@@ -183,7 +183,7 @@ export const NODE_FAILURES: readonly FailureCase[] = [
     flags: [...ONE_ATTEMPT, '--split-bytes', '4'],
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_MAP_THREW', where: at(5), record: { text: 'three' } },
+      error: { code: 'LISPING_E_JOB_THREW', where: at(5), record: { text: 'three' } },
       message: /this one; map task \d of/,
       hint: /Handle this record in map/,
     },

@@ -109,7 +109,7 @@ function combineGroup(
       throw new LispingError('LISPING_E_COMBINE_RETURNED', message);
     }
   } catch (cause) {
-    throw failures.threw('LISPING_E_COMBINE_THREW', 'combine', cause);
+    throw failures.threw('combine', cause);
   } finally {
     isCombining = false;
   }

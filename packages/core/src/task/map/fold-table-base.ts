@@ -24,5 +24,5 @@ export interface FoldTable {
 }
 
 export function foldError({ failures }: TaskState, cause: unknown): Error {
-  return failures.rejectedOrThrew('value', 'LISPING_E_COMBINE_THREW', 'combine', cause);
+  return failures.rejectedOrThrew('value', 'combine', cause);
 }

@@ -112,11 +112,10 @@ export function beginMapTask(
     formatContext: {
       decode,
       count: (counter, n) => counters.add(counter, n),
-      warn: (code, describe) => counters.warn(code, describe),
+      warn: (kind, describe) => counters.warn(kind, describe),
     },
     start() {
-      if (mapSetup !== null)
-        failures.callHook('LISPING_E_MAP_THREW', 'mapSetup', () => mapSetup(context));
+      if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
     record(record, offset, buffer, start = 0) {
       inputRecords++;
@@ -129,7 +128,7 @@ export function beginMapTask(
       try {
         result = map(record, emit, context);
       } catch (cause) {
-        throw failures.threw('LISPING_E_MAP_THREW', 'map', cause);
+        throw failures.threw('map', cause);
       } finally {
         isMapping = false;
         ranges.setSource(); // forces a late emitRange onto the slow path, which rejects it
@@ -142,7 +141,7 @@ export function beginMapTask(
       if (mapCleanup !== null) {
         isMapping = true;
         try {
-          failures.callHook('LISPING_E_MAP_THREW', 'mapCleanup', () => mapCleanup(emit, context));
+          failures.callHook('mapCleanup', () => mapCleanup(emit, context));
         } finally {
           isMapping = false;
           ranges.setSource();

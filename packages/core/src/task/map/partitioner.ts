@@ -31,7 +31,7 @@ function callPartition(
   try {
     chosen = partition(key, reduces);
   } catch (cause) {
-    throw failures.threw('LISPING_E_PARTITION_THREW', 'partition', cause);
+    throw failures.threw('partition', cause);
   }
   if (typeof chosen === 'number' && Number.isInteger(chosen) && chosen >= 0 && chosen < reduces) {
     return chosen + 0;

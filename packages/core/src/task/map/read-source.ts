@@ -1,13 +1,14 @@
 // Reads the in-memory records of a job with a `source`.
-import { describeThrown, describeValue } from '../../errors/describe.ts';
+import { describeValue } from '../../errors/describe.ts';
 import { isLispingError, LispingError } from '../../errors/lisping-error.ts';
+import { threwError } from '../../errors/threw.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import { isIterable } from '../../job/validate.ts';
 
 /**
  * Calls `record` for each record of the job's source, with its index as the offset.
  *
- * @throws `LISPING_E_SOURCE_THREW` if the source throws or does not return an iterable.
+ * @throws `LISPING_E_JOB_THREW` if the source throws or does not return an iterable.
  * @example
  * readSource(job, task.record);
  */
@@ -22,13 +23,9 @@ function* recordsOf({ source }: AnyJob): Generator<unknown, void, undefined> {
   const records = guardSource(() => {
     const iterable: unknown = typeof source === 'function' ? source() : source;
     if (isIterable(iterable)) return iterable[Symbol.iterator]();
-    throw new LispingError(
-      'LISPING_E_SOURCE_THREW',
-      `source() returned ${describeValue(iterable)}`,
-      {
-        hint: 'Return an iterable, such as an array or a generator.',
-      },
-    );
+    throw new LispingError('LISPING_E_JOB_THREW', `source() returned ${describeValue(iterable)}`, {
+      hint: 'Return an iterable, such as an array or a generator.',
+    });
   });
   let isExhausted = false;
   try {
@@ -48,8 +45,6 @@ function guardSource<T>(action: () => T): T {
     return action();
   } catch (cause) {
     if (isLispingError(cause)) throw cause;
-    throw new LispingError('LISPING_E_SOURCE_THREW', `source() threw ${describeThrown(cause)}`, {
-      cause,
-    });
+    throw threwError('source', cause);
   }
 }

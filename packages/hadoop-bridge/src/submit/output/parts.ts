@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { compareStrings, isLispingError, LispingError, type ErrorCode } from '@lisping/core';
+import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { EmptyFile } from '@lisping/driver';
 import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
 import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
@@ -58,17 +58,17 @@ export async function readParts(
   try {
     return await readAllParts(files, parts, reading);
   } catch (error) {
-    throw isLispingError(error) && !UNWRAPPED_CODES.includes(error.code)
+    throw isLispingError(error) && isFetchFailure(error, reading.output)
       ? fetchError(error, reading.output)
       : error;
   }
 }
 
-const UNWRAPPED_CODES: readonly ErrorCode[] = [
-  'LISPING_E_INTERRUPTED',
-  'LISPING_E_HDFS_CHANGED',
-  'LISPING_E_HADOOP_JOB',
-];
+function isFetchFailure({ code }: LispingError, output: string): boolean {
+  // S3 also reports an object that it cannot find as changed.
+  if (code === 'LISPING_E_INPUT_CHANGED') return isS3(output);
+  return code !== 'LISPING_E_INTERRUPTED' && code !== 'LISPING_E_HADOOP_JOB';
+}
 
 /** Points out that the job succeeded, so that the user does not rerun it. */
 function fetchError(error: LispingError, output: string): LispingError {
@@ -164,7 +164,7 @@ function assertCompression(parts: readonly FileRef[], compress: 'gzip' | undefin
 export function assertPartCount(output: string, found: number, count: number): void {
   if (found === count) return;
   const text = `Found ${found} parts in ${output}, but the job wrote ${count}`;
-  throw new LispingError('LISPING_E_HDFS_CHANGED', text, {
+  throw new LispingError('LISPING_E_INPUT_CHANGED', text, {
     hint: 'Another client is writing to the same directory. Submit again with a different --output.',
   });
 }

@@ -90,7 +90,8 @@ async function assertUnchanged(client: Client, before: FileVersion): Promise<voi
   const now = await statusOf(client, before.path);
   if (isSameFile(before, now)) return;
   throw permanentFailure(
-    'LISPING_E_HDFS_CHANGED',
+    'LISPING_E_INPUT_CHANGED',
     `${before.path} changed while it was being read`,
+    'Wait until the file is no longer being written, then try again.',
   );
 }

@@ -115,7 +115,7 @@ export const READ_CASES: readonly ConformanceCase[] = [
           pieces.push(chunk);
         }
       };
-      await expect(reading()).rejects.toMatchObject({ code: 'LISPING_E_HDFS_CHANGED' });
+      await expect(reading()).rejects.toMatchObject({ code: 'LISPING_E_INPUT_CHANGED' });
     },
   },
   {
@@ -126,7 +126,7 @@ export const READ_CASES: readonly ConformanceCase[] = [
       await hdfs.delete(`${dir}/f`);
       await hdfs.create(`${dir}/f`, pseudorandomBytes(200_000, 'longer'));
       await expect(collect(hdfs.open(`${dir}/f`, { status }))).rejects.toMatchObject({
-        code: 'LISPING_E_HDFS_CHANGED',
+        code: 'LISPING_E_INPUT_CHANGED',
       });
     },
   },

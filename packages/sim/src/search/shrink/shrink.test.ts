@@ -73,7 +73,8 @@ test.each([
     },
   });
   const shrunk = shrinkFailure(optionsFor(onePrice, text, { seed: 'a' }));
-  expect(shrunk.error?.code).toBe('LISPING_E_REDUCE_THREW');
+  expect(shrunk.error?.code).toBe('LISPING_E_JOB_THREW');
+  expect(shrunk.error?.message).toContain('Several prices');
 });
 
 test('shrinks a join by key, which keeps its two sides together', () => {

@@ -1,0 +1,17 @@
+// Tells which of the user's functions caused an error.
+import { functionThatThrew, type LispingError } from '@lisping/core';
+
+/** Whether `partition` threw, or returned an invalid partition. */
+export function isFromPartition(error: LispingError): boolean {
+  return error.code === 'LISPING_E_PARTITION' || functionThatThrew(error) === 'partition';
+}
+
+/** Whether the user's code threw in a reduce task. */
+export function isFromReduce(error: LispingError | null): boolean {
+  if (error?.code !== 'LISPING_E_JOB_THREW') return false;
+  // The errors of `reduceSetup` and `reduceCleanup` have no record.
+  return (
+    functionThatThrew(error)?.startsWith('reduce') === true ||
+    /^reduce-\d+$/.test(error.record?.input ?? '')
+  );
+}

@@ -1,0 +1,8 @@
+import { LispingError } from './lisping-error.ts';
+
+/** The error for a file or function that should provide a program, but does not. */
+export function notAJobError(message: string): LispingError {
+  return new LispingError('LISPING_E_JOB_SHAPE', message, {
+    hint: 'End the file with `export default job({ map(record, emit) { ... } })`, or export a dataset.',
+  });
+}
