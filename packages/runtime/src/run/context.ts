@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { passName } from '@lisping/core';
 import type { Engine, PassPlan, ResolvedInputs } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
+import { resultsPath } from '../task/result-capture.ts';
 import type { RunObserver } from './observer.ts';
 
 export interface EngineContext {
@@ -38,6 +39,17 @@ export function passDirectory(
   step: number,
 ): string {
   return join(workspace, passName(step));
+}
+
+/** Returns the files with the captured pairs of a pass. */
+export function resultsOf(
+  context: Pick<EngineContext, 'workspace'>,
+  step: number,
+  tasks: number,
+): string[] {
+  return Array.from({ length: tasks }, (_, task) =>
+    resultsPath(passDirectory(context, step), task),
+  );
 }
 
 /** Whether the tasks of a pass must record their output pairs, in the files of `resultsPath`. */

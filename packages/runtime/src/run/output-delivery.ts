@@ -1,0 +1,211 @@
+// Delivers the output of a run: as a directory, on stdout, or as an async iterable.
+import { createReadStream, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { makeJobDirectory } from '@lisping/bundle/load';
+import { errorCode, isUrl, LispingError, type PassOutline } from '@lisping/core';
+import { commitOutputs, type CallerWatch } from '@lisping/driver';
+import {
+  OutputCommitter,
+  overwriteModeOf,
+  withWriteErrors,
+  type FileSystems,
+  type JobSetup,
+  type Part,
+  type PartitionChanges,
+  type StagingArea,
+} from '@lisping/io';
+import { readResults } from '../task/result-capture.ts';
+import { resultsOf } from './context.ts';
+import type { RunOptions } from './run-options.ts';
+import { STANDARD_STREAM } from './stdin.ts';
+
+const MIB = 1024 * 1024;
+
+interface DeliveryContext {
+  readonly options: RunOptions;
+  readonly files: FileSystems;
+  readonly watch: CallerWatch;
+  readonly onNotice: (message: string) => void;
+}
+
+/** The directories that a run writes to. */
+interface RunDirectories {
+  readonly staging: StagingArea;
+  /** A local directory for temporary files. */
+  readonly workspace: string;
+}
+
+/** The output of a run whose passes have ended. It is ready to be staged. */
+export interface PendingOutput extends RunDirectories {
+  readonly passes: readonly PassOutline[];
+  readonly outputs: Parameters<typeof commitOutputs>[0];
+}
+
+interface DeliveredOutput {
+  readonly parts: readonly Part[];
+  readonly partitions: PartitionChanges | null;
+  /** The option `output`, or the results if the option is not set. */
+  readonly destination: { readonly output: string } | AsyncIterable<unknown>;
+}
+
+/** Owns the committer and the temporary directory of a run. Call `abort` if the run fails. */
+export class OutputDelivery {
+  /** Stands for the workspace in errors. */
+  readonly displayPath: string;
+  readonly #context: DeliveryContext;
+  readonly #committer: OutputCommitter;
+  /** Holds output that is not kept, or the workspace for remote output. */
+  readonly #temporary: string | null;
+  #setup: Promise<StagingArea> | undefined;
+
+  /** Opens the committer, which rejects an existing output directory. */
+  static async open(context: DeliveryContext): Promise<OutputDelivery> {
+    const { options, files, watch, onNotice } = context;
+    const { location, temporary } = createLocation(options.output);
+    try {
+      const committer = await watch.race(
+        OutputCommitter.open(files, location, {
+          mode: overwriteModeOf(options),
+          nameNode: options.nameNode,
+          onNotice,
+          signal: watch.stopped,
+        }),
+      );
+      return new OutputDelivery(context, committer, { location, temporary });
+    } catch (error) {
+      removeTemporary(temporary);
+      throw error;
+    }
+  }
+
+  constructor(
+    context: DeliveryContext,
+    committer: OutputCommitter,
+    { location, temporary }: OutputLocation,
+  ) {
+    this.#context = context;
+    this.#committer = committer;
+    this.#temporary = temporary;
+    this.displayPath = temporary === null ? location : tmpdir();
+  }
+
+  /** @throws LISPING_E_USAGE if the output must go to stdout, but is not one table of text. */
+  assertDeliverable(passes: readonly PassOutline[]): void {
+    if (this.#context.options.output !== STANDARD_STREAM) return;
+    const written = writingPasses(passes);
+    if (written.length > 1 || written[0]?.writesArchives) {
+      const message = 'Cannot use --output -: the output is binary, or has several directories';
+      throw new LispingError('LISPING_E_USAGE', message, { hint: 'Pass a directory to --output.' });
+    }
+  }
+
+  async setUp(setup: JobSetup): Promise<RunDirectories> {
+    this.#setup = this.#committer.setupJob(setup);
+    const staging = await this.#setup;
+    return { staging, workspace: this.#temporary ?? staging.workspace };
+  }
+
+  async deliver({ passes, outputs, staging, workspace }: PendingOutput): Promise<DeliveredOutput> {
+    const { options, files, watch } = this.#context;
+    const { output, compress } = options;
+    const committer = this.#committer;
+    const parts = await commitOutputs(outputs, {
+      files,
+      committer,
+      compress,
+      signal: watch.stopped,
+    });
+    if (output === STANDARD_STREAM) {
+      const header = writingPasses(passes)[0]?.header ?? '';
+      await watch.race(printParts(staging.directory, parts, header, watch.stopped));
+    }
+    watch.stopped.throwIfAborted();
+    if (output === undefined) {
+      const results = outputs.flatMap(({ step, parts: ofTasks }) =>
+        resultsOf({ workspace }, step, ofTasks.length),
+      );
+      const hasRows = passes.some(({ facts }) => facts.hasRows);
+      const destination = iterateOnce(results, hasRows, () => removeTemporary(this.#temporary));
+      return { parts, partitions: null, destination };
+    }
+    const partitions = output === STANDARD_STREAM ? null : await committer.commitJob();
+    removeTemporary(this.#temporary);
+    return { parts, partitions, destination: { output } };
+  }
+
+  /** Removes what the run has written. No worker may be running. */
+  async abort(): Promise<void> {
+    // An interrupted run does not wait for `setUp`, which may still be creating directories.
+    await this.#setup?.catch(() => undefined);
+    await this.#committer.abortJob();
+    removeTemporary(this.#temporary);
+  }
+}
+
+interface OutputLocation {
+  /** The directory that the committer writes. */
+  readonly location: string;
+  readonly temporary: string | null;
+}
+
+/** Creates a temporary directory, unless the output is a local directory. */
+function createLocation(output: string | undefined): OutputLocation {
+  if (output !== undefined && output !== STANDARD_STREAM)
+    return { location: output, temporary: isUrl(output) ? makeJobDirectory() : null };
+  const temporary = makeJobDirectory();
+  return { location: join(temporary, 'output'), temporary };
+}
+
+function removeTemporary(directory: string | null): void {
+  if (directory !== null) rmSync(directory, { recursive: true, force: true });
+}
+
+function writingPasses(passes: readonly PassOutline[]): PassOutline[] {
+  return passes.filter(({ directory }) => directory !== null);
+}
+
+/** Prints one table, with only the first header. Stops quietly if the reader closes the pipe, as `head` does. */
+async function printParts(
+  directory: string,
+  parts: readonly Part[],
+  header: string,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const [index, { name }] of parts.filter(({ bytes }) => bytes > 0).entries()) {
+    const options = { start: index === 0 ? 0 : Buffer.byteLength(header), highWaterMark: MIB };
+    for await (const chunk of createReadStream(join(directory, name), options)) {
+      signal.throwIfAborted();
+      // The stream has no encoding.
+      const error = await new Promise((resolve) => process.stdout.write(chunk as Buffer, resolve));
+      if (errorCode(error) === 'EPIPE') return;
+      withWriteErrors('stdout', () => {
+        if (error instanceof Error) throw error;
+      });
+    }
+  }
+}
+
+/** The files are removed when the iteration ends, or else by a run after this process has ended. */
+function iterateOnce(
+  results: readonly string[],
+  hasRows: boolean,
+  discard: () => void,
+): AsyncIterable<unknown> {
+  let hasStarted = false;
+  return {
+    async *[Symbol.asyncIterator]() {
+      if (hasStarted) {
+        throw new LispingError('LISPING_E_USAGE', 'The results of run() can be read only once', {
+          hint: 'Collect them in an array, or pass `output` to keep them in files.',
+        });
+      }
+      hasStarted = true;
+      try {
+        for (const pair of readResults(results)) yield hasRows ? pair[0] : pair;
+      } finally {
+        discard();
+      }
+    },
+  };
+}
