@@ -16,7 +16,7 @@ import {
 } from '@lisping/hdfs';
 import { readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
-import { checkQueue } from '../submit/preflight.ts';
+import { checkQueue } from '../submit/yarn-checks.ts';
 import {
   findRoute,
   canFallBackToCommand,
@@ -25,7 +25,7 @@ import {
   type RouteOptions,
 } from '../submit/route.ts';
 import { userStagingDirectory } from '../submit/http/prepare.ts';
-import type { SubmitEvent } from '../submit/submit.ts';
+import type { SubmitEvent } from '../submit/options.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
 import { createResourceManager } from '../yarn/resource-manager.ts';
 import { createCheckRunner, KERBEROS, type Check, type CheckRunner } from './check.ts';

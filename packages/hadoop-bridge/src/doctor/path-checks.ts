@@ -9,7 +9,7 @@ import {
 } from '@lisping/hdfs';
 import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
-import { inHdfs } from '../submit/output/job-output.ts';
+import { inHdfs } from '../submit/output/directory.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
 

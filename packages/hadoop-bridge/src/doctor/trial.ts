@@ -6,7 +6,8 @@ import { outlineOf } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
-import { submit, type Submission, type SubmitOptions } from '../submit/submit.ts';
+import type { SubmitOptions } from '../submit/options.ts';
+import { submit, type Submission } from '../submit/submit.ts';
 import { readSmallFile } from './hdfs-checks.ts';
 import trialJob from './trial-job.ts';
 

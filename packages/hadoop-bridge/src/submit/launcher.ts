@@ -30,8 +30,8 @@ import { submitApplication } from './http/submit-application.ts';
 import type { HadoopCounter } from './output/counters.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
 import { prepareSubmission, stagingDirectory } from './http/prepare.ts';
-import { checkMemory, checkQueue } from './preflight.ts';
 import type { StreamingInput, StreamingJob } from './streaming-job.ts';
+import { checkMemory, checkQueue } from './yarn-checks.ts';
 
 export interface RunningPass {
   /** Resolves when the job succeeds; to null if its counters are unavailable. */

@@ -1,19 +1,23 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
 import { splitPathList, LispingError } from '@lisping/core';
-import { ambiguousPathError, isS3 } from '@lisping/io';
+import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
+import { reducesOf, resolveInputs, validateInputs, type ResolvedInputs } from '@lisping/driver';
 import {
+  createWriteProbe,
   parentOf,
   statusOrNull,
   type Access,
-  type Configuration,
   type Hdfs,
   type WriteProbe,
 } from '@lisping/hdfs';
-import type { Queue } from '../yarn/resource-manager.ts';
 import { allInOrder } from './all-in-order.ts';
+import type { Context } from './context.ts';
+import { CLUSTER } from './engine.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
-import { requestedMemory } from './memory.ts';
+import type { SubmitOptions } from './options.ts';
+import { assertNotReserved } from './reserved-properties.ts';
+import { assertRouteServesS3 } from './s3.ts';
 
 /** The paths that a job writes to, and the client to check them with. */
 interface OutputCheck {
@@ -24,12 +28,63 @@ interface OutputCheck {
   readonly reduces: number;
 }
 
+/** Checks what needs no cluster. */
+export function checkOptions(options: SubmitOptions): void {
+  assertNotReserved(options.properties);
+  assertRouteServesS3(options.via, options);
+  validateInputs(options.passes, { command: 'submit', inputs: options.inputs });
+}
+
+/** Tries out the directory of `--fetch`, so that it does not fail after the job has run. */
+export async function openFetch(fetch: string | null): Promise<OutputCommitter | null> {
+  if (fetch === null) return null;
+  const committer = await OutputCommitter.open(localFileSystem, fetch, { mode: 'unsupported' });
+  try {
+    await committer.setupJob();
+  } finally {
+    await committer.abortJob();
+  }
+  return committer;
+}
+
+/** Checks the inputs, the output and the queue, and returns the resolved inputs. */
+export async function checkCluster(
+  { route, launcher, hdfs, fileSystems, home, program, output }: Context,
+  options: SubmitOptions,
+): Promise<ResolvedInputs> {
+  const { user, nameNodes } = route;
+  const reduces = Math.max(...reducesOf(program.passes, options.reduces));
+  const staging = `${route.cluster.staging}/${user}`;
+  const locate = (list: string): string =>
+    splitPathList(list)
+      .map((path) => (isS3(path) ? path : CLUSTER + toClusterPath(path, home)))
+      .join();
+  const outputLocation = isS3(options.output) ? options.output : CLUSTER + output;
+  const probe = createWriteProbe({ ...options.hdfs, nameNodes, user });
+  try {
+    await checkLists(
+      hdfs,
+      options.inputs.filter((input) => typeof input === 'string'),
+      home,
+    );
+    const [, inputs] = await allInOrder([
+      checkOutput({ probe, output, staging, reduces }),
+      resolveInputs(
+        program.passes,
+        { ...options, command: 'submit', locate, outputLocation },
+        fileSystems,
+      ),
+      launcher.check(options.queue),
+    ]);
+    for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
+    return inputs;
+  } finally {
+    probe.close();
+  }
+}
+
 /** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */
-export async function checkLists(
-  hdfs: Hdfs,
-  inputs: readonly string[],
-  home: PathContext,
-): Promise<void> {
+async function checkLists(hdfs: Hdfs, inputs: readonly string[], home: PathContext): Promise<void> {
   for (const input of inputs) {
     // A name in HDFS cannot contain the colon of a second URI.
     if (isS3(input) || splitPathList(input).length === 1 || /,.*:/s.test(input)) continue;
@@ -39,7 +94,7 @@ export async function checkLists(
 }
 
 /** Hadoop would expand `${...}` in the path, and read or write a different file. */
-export function assertNoVariables(what: 'input' | 'output', path: string): void {
+function assertNoVariables(what: 'input' | 'output', path: string): void {
   const [variable] = /\$\{[^}$ ]+\}/.exec(path) ?? [];
   if (variable === undefined) return;
   const text = `The ${what} path ${path} contains ${variable}, which Hadoop would expand as a variable`;
@@ -100,40 +155,4 @@ async function checkQuota({ probe }: OutputCheck, path: string, names: number): 
 
 function quotaError(directory: string, reason: string): LispingError {
   return new LispingError('LISPING_E_HDFS_QUOTA', `HDFS quota of ${directory} exceeded: ${reason}`);
-}
-
-/**
- * Does nothing if the scheduler does not list its queues.
- *
- * @throws LISPING_E_YARN if the queue does not exist or is stopped.
- */
-export function checkQueue(wanted: string | null, queues: readonly Queue[] | null): void {
-  if (queues === null || queues.length === 0) return;
-  const name = wanted ?? 'default';
-  const queue = queues.find((each) => each.name === name || each.path === name);
-  const others = queues.filter(({ isRunning }) => isRunning).map((each) => each.name);
-  const hint = `Choose one with --queue: ${others.join(', ')}.`;
-  if (queue === undefined) {
-    if (wanted === null) return; // the cluster may have placement rules instead of a default queue
-    throw new LispingError('LISPING_E_YARN', `Unknown queue "${name}"`, { hint });
-  }
-  if (queue.isRunning) return;
-  throw new LispingError('LISPING_E_YARN', `Queue "${name}" is stopped`, { hint });
-}
-
-/**
- * Catches an oversized request now. The application master would fail the job half a minute later.
- *
- * @throws LISPING_E_YARN if a task requests more than the maximum container size.
- */
-export function checkMemory(configuration: Configuration, memoryMax: number): void {
-  for (const side of ['map', 'reduce'] as const) {
-    const requested = requestedMemory(configuration, side) ?? 0;
-    if (requested <= memoryMax) continue;
-    throw new LispingError(
-      'LISPING_E_YARN',
-      `A ${side} task requests ${requested} MB, but the maximum container size is ${memoryMax} MB`,
-      { hint: `Request less: --property mapreduce.${side}.memory.mb=${memoryMax}.` },
-    );
-  }
 }

@@ -2,126 +2,57 @@
 // gives the program to the driver, and reads the output.
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   createWarning,
   lacksDescription,
   LispingError,
   splitPathList,
-  type PassOutline,
-  type PassRef,
   type Warning,
   type WarningCode,
 } from '@lisping/core';
 import {
   allFilesOf,
   outputLayouts,
-  reducesOf,
-  resolveInputs,
   runPasses,
-  validateInputs,
-} from '@lisping/driver';
-import type {
-  InputArgument,
-  Program,
-  ResolvedInputs,
-  RunProgress,
-  RunSummary,
+  type Program,
+  type ResolvedInputs,
+  type RunProgress,
+  type RunSummary,
 } from '@lisping/driver';
 import {
-  createWriteProbe,
   defaultAuthority,
   hdfsFileSystem,
   nameNodeUrls,
   temporaryPathIn,
   webHdfs,
   type Hdfs,
-  type HdfsOptions,
 } from '@lisping/hdfs';
 import {
   FileSystems,
   isS3,
-  localFileSystem,
-  OutputCommitter,
   overwriteModeOf,
   splitOrigin,
-  type OverwriteOptions,
   type PartitionChanges,
 } from '@lisping/io';
-import type { S3FileSystem } from '@lisping/s3';
 import type { HdfsSettings } from '../streaming/plan.ts';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
-import { allInOrder } from './all-in-order.ts';
+import type { Context } from './context.ts';
 import { CLUSTER, HadoopEngine } from './engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from './hdfs-location.ts';
 import { isKerberized } from './http/application-token.ts';
-import { createLauncher, type Launcher } from './launcher.ts';
+import { createLauncher } from './launcher.ts';
 import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
+import type { SubmitOptions } from './options.ts';
 import { removeQuietly } from './output/directory.ts';
-import { openHdfsOutput, openS3Output } from './output/job-output.ts';
+import { openHdfsOutput } from './output/hdfs-output.ts';
 import type { CommittedOutput, JobOutput, JobProgress, OpenOutput } from './output/job-output.ts';
 import { findParts, readParts, type HdfsPart } from './output/parts.ts';
-import { assertNoVariables, checkLists, checkOutput } from './preflight.ts';
-import { assertNotReserved } from './reserved-properties.ts';
-import {
-  findRoute,
-  type CommandRoute,
-  type HttpRoute,
-  type RouteOptions,
-  type Via,
-} from './route.ts';
+import { openS3Output } from './output/uploaded.ts';
+import { checkCluster, checkOptions, openFetch } from './preflight.ts';
+import { findRoute, type Via } from './route.ts';
 import { assertRouteServesS3, lazyS3 } from './s3.ts';
-
-/** Options of {@link submit}. */
-export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
-  /** The job, or the passes of a pipeline. */
-  readonly passes: readonly PassOutline[];
-  /** Returns the program of these passes, which reads from `files`. */
-  readonly connect: (files: FileSystems) => Program;
-  /** The value of `--reduces`. */
-  readonly reduces?: number | undefined;
-  /** The bundle that contains all passes. */
-  readonly bundle: PortableBundle;
-  /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
-  readonly inputs: readonly InputArgument[];
-  /** Reads the subdirectories of input directories, to any depth. Default: false. */
-  readonly recursive?: boolean;
-  readonly output: string;
-  /** Writes the parts as `part-00000.gz` and so on. */
-  readonly compress?: 'gzip' | undefined;
-  /** Null to split at the block boundaries of the input files. */
-  readonly splitBytes: number | null;
-  readonly parameters: Readonly<Record<string, string>>;
-  /** The side files by name: local paths, or URLs in the cluster's HDFS or in S3. */
-  readonly files?: Readonly<Record<string, string>>;
-  /** Environment variables for the tasks. */
-  readonly env?: Readonly<Record<string, string>>;
-  /** Fails, and removes the output, if there are warnings. */
-  readonly strict?: boolean;
-  /** Further options of the HDFS client. */
-  readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
-  /** The YARN queue, or null to let the cluster choose. */
-  readonly queue: string | null;
-  /** Upload the running Node binary, for clusters that have no Node. */
-  readonly shipNode: boolean;
-  /** A new local directory to download the output to, or null to leave it in HDFS only. */
-  readonly fetch: string | null;
-  readonly onEvent: (event: SubmitEvent) => void;
-  /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`. */
-  readonly environment?: NodeJS.ProcessEnv;
-}
-
-/** A progress event of a submission. */
-export type SubmitEvent =
-  | { readonly kind: 'route'; readonly via: Via; readonly reason: string }
-  | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
-  /** The application is being sent to YARN, and may be running from now on. */
-  | { readonly kind: 'submitted'; readonly application: string }
-  | { readonly kind: 'accepted'; readonly application: string }
-  | { readonly kind: 'progress'; readonly progress: RunProgress }
-  | { readonly kind: 'note'; readonly text: string };
 
 /** The result of a successful `submit()`. */
 export interface SubmitResult extends Omit<RunSummary, 'inputRecords'> {
@@ -185,20 +116,6 @@ export function submit(options: SubmitOptions): Submission {
   };
 }
 
-/** The cluster of a submission, and what it is to run. */
-interface Context {
-  readonly route: HttpRoute | CommandRoute;
-  readonly launcher: Launcher;
-  readonly hdfs: Hdfs;
-  readonly fileSystems: FileSystems;
-  readonly home: PathContext;
-  readonly program: Program;
-  /** An absolute HDFS path. For an output in S3, it is in a temporary directory. */
-  readonly output: string;
-  /** The bucket of an output in S3. */
-  readonly bucket: S3FileSystem | null;
-}
-
 class Submitter {
   readonly #options: SubmitOptions;
   /** The warnings from before the first pass. */
@@ -217,15 +134,10 @@ class Submitter {
   }
 
   async run(): Promise<SubmitResult> {
-    const { output, properties, environment = process.env } = this.#options;
+    const { output, environment = process.env } = this.#options;
     const stop = this.#stop.signal;
-    assertNotReserved(properties);
-    assertRouteServesS3(this.#options.via, this.#options);
-    validateInputs(this.#options.passes, {
-      command: 'submit',
-      inputs: this.#options.inputs,
-    });
-    const fetch = await this.#openFetch();
+    checkOptions(this.#options);
+    const fetch = await openFetch(this.#options.fetch);
     const finding = findRoute({ ...this.#options, environment, onWait: this.#onNote, stop });
     // Nothing has to be cleaned up yet, so a kill need not wait for a silent server or KDC.
     const killed = once(stop, 'abort').then(() => {
@@ -238,7 +150,8 @@ class Submitter {
     try {
       const context = await this.#createContext(route);
       const opened = await this.#openOutput(context);
-      const inputs = await this.#check(context);
+      const inputs = await checkCluster(context, this.#options);
+      for (const { message } of inputs.warnings ?? []) this.#onNote(message);
       const { summary, parts, partitions } = await this.#runPasses(context, opened, inputs);
       this.#hasSucceeded = true;
       const { applications } = this.#engine!;
@@ -295,19 +208,6 @@ class Submitter {
     this.#onNote(text);
   }
 
-  /** Tries out the directory of `--fetch`, so that it does not fail after the job has run. */
-  async #openFetch(): Promise<OutputCommitter | null> {
-    const { fetch } = this.#options;
-    if (fetch === null) return null;
-    const committer = await OutputCommitter.open(localFileSystem, fetch, { mode: 'unsupported' });
-    try {
-      await committer.setupJob();
-    } finally {
-      await committer.abortJob();
-    }
-    return committer;
-  }
-
   async #createContext(route: Context['route']): Promise<Context> {
     const { output: given, environment = process.env } = this.#options;
     const { user, nameNodes, cluster } = route;
@@ -354,47 +254,6 @@ class Submitter {
       { hdfs, files, path: output, configuration, launcherCreatesOutput },
       options,
     );
-  }
-
-  async #check({
-    route,
-    launcher,
-    hdfs,
-    fileSystems,
-    home,
-    program,
-    output,
-  }: Context): Promise<ResolvedInputs> {
-    const { user, nameNodes } = route;
-    const reduces = Math.max(...reducesOf(program.passes, this.#options.reduces));
-    const staging = `${route.cluster.staging}/${user}`;
-    const locate = (list: string): string =>
-      splitPathList(list)
-        .map((path) => (isS3(path) ? path : CLUSTER + toClusterPath(path, home)))
-        .join();
-    const outputLocation = isS3(this.#options.output) ? this.#options.output : CLUSTER + output;
-    const probe = createWriteProbe({ ...this.#options.hdfs, nameNodes, user });
-    try {
-      await checkLists(
-        hdfs,
-        this.#options.inputs.filter((input) => typeof input === 'string'),
-        home,
-      );
-      const [, inputs] = await allInOrder([
-        checkOutput({ probe, output, staging, reduces }),
-        resolveInputs(
-          program.passes,
-          { ...this.#options, command: 'submit', locate, outputLocation },
-          fileSystems,
-        ),
-        launcher.check(this.#options.queue),
-      ]);
-      for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
-      for (const { message } of inputs.warnings ?? []) this.#onNote(message);
-      return inputs;
-    } finally {
-      probe.close();
-    }
   }
 
   async #runPasses(

@@ -64,3 +64,12 @@ export async function removeQuietly(hdfs: Hdfs, path: string): Promise<void> {
     if (!isLispingError(error)) throw error;
   }
 }
+
+/** Hadoop itself, and the claim of an output, report an existing directory as an error of HDFS. */
+export function inHdfs(error: unknown): never {
+  if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_EXISTS') throw error;
+  throw new LispingError('LISPING_E_HDFS_EXISTS', error.message, {
+    hint: error.hint,
+    cause: error,
+  });
+}

@@ -1,0 +1,21 @@
+import type { Program } from '@lisping/driver';
+import type { Hdfs } from '@lisping/hdfs';
+import type { FileSystems } from '@lisping/io';
+import type { S3FileSystem } from '@lisping/s3';
+import type { PathContext } from './hdfs-location.ts';
+import type { Launcher } from './launcher.ts';
+import type { CommandRoute, HttpRoute } from './route.ts';
+
+/** The cluster of a submission, and what it is to run. */
+export interface Context {
+  readonly route: HttpRoute | CommandRoute;
+  readonly launcher: Launcher;
+  readonly hdfs: Hdfs;
+  readonly fileSystems: FileSystems;
+  readonly home: PathContext;
+  readonly program: Program;
+  /** An absolute HDFS path. For an output in S3, it is in a temporary directory. */
+  readonly output: string;
+  /** The bucket of an output in S3. */
+  readonly bucket: S3FileSystem | null;
+}

@@ -1,0 +1,56 @@
+// The options of a submission, and the events that it reports.
+import type { PortableBundle } from '@lisping/bundle';
+import type { PassOutline, PassRef } from '@lisping/core';
+import type { InputArgument, Program, RunProgress } from '@lisping/driver';
+import type { HdfsOptions } from '@lisping/hdfs';
+import type { FileSystems, OverwriteOptions } from '@lisping/io';
+import type { RouteOptions, Via } from './route.ts';
+
+/** Options of `submit()`. */
+export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
+  /** The job, or the passes of a pipeline. */
+  readonly passes: readonly PassOutline[];
+  /** Returns the program of these passes, which reads from `files`. */
+  readonly connect: (files: FileSystems) => Program;
+  /** The value of `--reduces`. */
+  readonly reduces?: number | undefined;
+  /** The bundle that contains all passes. */
+  readonly bundle: PortableBundle;
+  /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
+  readonly inputs: readonly InputArgument[];
+  /** Reads the subdirectories of input directories, to any depth. Default: false. */
+  readonly recursive?: boolean;
+  readonly output: string;
+  /** Writes the parts as `part-00000.gz` and so on. */
+  readonly compress?: 'gzip' | undefined;
+  /** Null to split at the block boundaries of the input files. */
+  readonly splitBytes: number | null;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** The side files by name: local paths, or URLs in the cluster's HDFS or in S3. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Environment variables for the tasks. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Fails, and removes the output, if there are warnings. */
+  readonly strict?: boolean;
+  /** Further options of the HDFS client. */
+  readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
+  /** The YARN queue, or null to let the cluster choose. */
+  readonly queue: string | null;
+  /** Upload the running Node binary, for clusters that have no Node. */
+  readonly shipNode: boolean;
+  /** A new local directory to download the output to, or null to leave it in HDFS only. */
+  readonly fetch: string | null;
+  readonly onEvent: (event: SubmitEvent) => void;
+  /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`. */
+  readonly environment?: NodeJS.ProcessEnv;
+}
+
+/** A progress event of a submission. */
+export type SubmitEvent =
+  | { readonly kind: 'route'; readonly via: Via; readonly reason: string }
+  | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
+  /** The application is being sent to YARN, and may be running from now on. */
+  | { readonly kind: 'submitted'; readonly application: string }
+  | { readonly kind: 'accepted'; readonly application: string }
+  | { readonly kind: 'progress'; readonly progress: RunProgress }
+  | { readonly kind: 'note'; readonly text: string };

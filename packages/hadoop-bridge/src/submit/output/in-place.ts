@@ -1,0 +1,28 @@
+// Commits a new directory in HDFS without partitions. Hadoop's own committer writes it, so the client
+// need not outlive the job (ADR 23).
+import { parentOf, temporaryPathIn } from '@lisping/hdfs';
+import { CLUSTER } from '../engine.ts';
+import { claimOutput, removeFailedOutput, removeQuietly } from './directory.ts';
+import type { HdfsOutput, JobOutput } from './job-output.ts';
+import { locateParts } from './locate-parts.ts';
+
+export async function setUpInPlace(output: HdfsOutput): Promise<JobOutput> {
+  const { hdfs, files, path, configuration, launcherCreatesOutput } = output;
+  const work = temporaryPathIn(parentOf(path));
+  if (!launcherCreatesOutput) await claimOutput(hdfs, path, `${work}-output`, configuration);
+  return {
+    directory: path,
+    work,
+    isInPlace: true,
+    async commit(parts) {
+      for (const { name, bytes } of parts.empty) await hdfs.create(`${path}/${name}`, bytes);
+      return { parts: await locateParts(files, CLUSTER + path, parts), partitions: null };
+    },
+    async abort(progress) {
+      // Hadoop may have succeeded with an output that is wrong, or that `strict` rejects.
+      if (progress === 'succeeded') await removeQuietly(hdfs, path);
+      else if (progress === 'accepted' || !launcherCreatesOutput)
+        await removeFailedOutput(hdfs, path);
+    },
+  };
+}

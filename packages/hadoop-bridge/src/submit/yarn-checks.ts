@@ -1,0 +1,41 @@
+// The preflight checks of what a job requests from YARN.
+import { LispingError } from '@lisping/core';
+import type { Configuration } from '@lisping/hdfs';
+import type { Queue } from '../yarn/resource-manager.ts';
+import { requestedMemory } from './memory.ts';
+
+/**
+ * Does nothing if the scheduler does not list its queues.
+ *
+ * @throws LISPING_E_YARN if the queue does not exist or is stopped.
+ */
+export function checkQueue(wanted: string | null, queues: readonly Queue[] | null): void {
+  if (queues === null || queues.length === 0) return;
+  const name = wanted ?? 'default';
+  const queue = queues.find((each) => each.name === name || each.path === name);
+  const others = queues.filter(({ isRunning }) => isRunning).map((each) => each.name);
+  const hint = `Choose one with --queue: ${others.join(', ')}.`;
+  if (queue === undefined) {
+    if (wanted === null) return; // the cluster may have placement rules instead of a default queue
+    throw new LispingError('LISPING_E_YARN', `Unknown queue "${name}"`, { hint });
+  }
+  if (queue.isRunning) return;
+  throw new LispingError('LISPING_E_YARN', `Queue "${name}" is stopped`, { hint });
+}
+
+/**
+ * Catches an oversized request now. The application master would fail the job half a minute later.
+ *
+ * @throws LISPING_E_YARN if a task requests more than the maximum container size.
+ */
+export function checkMemory(configuration: Configuration, memoryMax: number): void {
+  for (const side of ['map', 'reduce'] as const) {
+    const requested = requestedMemory(configuration, side) ?? 0;
+    if (requested <= memoryMax) continue;
+    throw new LispingError(
+      'LISPING_E_YARN',
+      `A ${side} task requests ${requested} MB, but the maximum container size is ${memoryMax} MB`,
+      { hint: `Request less: --property mapreduce.${side}.memory.mb=${memoryMax}.` },
+    );
+  }
+}
