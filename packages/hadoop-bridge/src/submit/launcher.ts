@@ -167,6 +167,17 @@ function runThroughCommand(
   return { ...running, kill };
 }
 
+/**
+ * What the client knows about an application.
+ *
+ * - `preparing`: its files are being staged, and YARN has not been asked to run it.
+ * - `submitted`: it may be running, even if the request seems to fail.
+ * - `accepted`: YARN has accepted it.
+ * - `ended`: it has ended after YARN accepted it.
+ * - `not accepted`: it was killed or rejected before YARN accepted it.
+ */
+type ApplicationState = 'preparing' | 'submitted' | 'accepted' | 'ended' | 'not accepted';
+
 function runOverHttp(
   route: HttpRoute,
   application: NewApplication,
@@ -180,26 +191,27 @@ function runOverHttp(
     application: application.id,
     onProgress: (progress) => reportProgress(progress, events),
   };
-  let isSubmitted = false;
-  let ended = false;
-  let killed = false;
-  let hasStarted = false;
+  let state: ApplicationState = 'preparing';
+  // A kill can be requested in any state, and takes effect later.
+  let isKillRequested = false;
+  const isIn = (...states: ApplicationState[]): boolean => states.includes(state);
+  const mayRun = (): boolean => isIn('submitted', 'accepted');
   const kill = async (): Promise<void> => {
-    killed = true;
-    if (isSubmitted) await killWithRetry(tracked, () => ended);
+    isKillRequested = true;
+    if (mayRun()) await killWithRetry(tracked, () => !mayRun());
   };
   const follow = async (submission: object): Promise<Application> => {
-    isSubmitted = true; // from here on the job may be running, even if the request seems to fail
+    state = 'submitted';
     events.onSubmitted(application.id);
     const first = await submitApplication(tracked, submission, {
       isRecoverable: route.configuration.get('yarn.resourcemanager.recovery.enabled') === 'true',
-      isKilled: () => killed,
+      isKilled: () => isKillRequested,
       onReceived: async () => {
-        if (killed) await kill();
+        if (isKillRequested) await kill();
       },
     });
-    ended = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
-    hasStarted = !ended;
+    const isOver = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
+    state = isOver ? 'not accepted' : 'accepted';
     if (isLispingError(first)) throw first;
     if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
     events.onAccepted(application.id);
@@ -208,7 +220,7 @@ function runOverHttp(
       `${redactUrl(resourceManager.service.url).replace(/\/$/, '')}/proxy/${application.id}/`,
     );
     const last = await waitUntilEnded(tracked);
-    ended = true;
+    if (state === 'accepted') state = 'ended';
     return last;
   };
   const run = async (token: string | null): Promise<readonly HadoopCounter[] | null> => {
@@ -221,9 +233,10 @@ function runOverHttp(
       token,
     });
     try {
-      ended = killed;
-      if (killed)
+      if (isKillRequested) {
+        state = 'not accepted';
         throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
+      }
       const last = await follow(submission);
       if (last.state === 'KILLED') {
         await waitForMasterExit(resourceManager, application.id);
@@ -233,10 +246,10 @@ function runOverHttp(
     } finally {
       // The application master deletes the staging directory, unless it was killed or never
       // started.
-      if (ended) await hdfs.delete(staging, { recursive: true }).catch(() => false);
+      if (isIn('ended', 'not accepted'))
+        await hdfs.delete(staging, { recursive: true }).catch(() => false);
     }
   };
-  const mayRun = (): boolean => isSubmitted && !ended;
   const runWithToken = async (): Promise<readonly HadoopCounter[] | null> => {
     const { url } = resourceManager.service;
     const token = await getApplicationToken(hdfsOptions, configuration, url);
@@ -244,7 +257,8 @@ function runOverHttp(
       return await run(token);
     } finally {
       // YARN cancels the token of an application that it has started, after aggregating the logs.
-      if (token !== null && !hasStarted && !mayRun()) await cancelToken(hdfsOptions, token);
+      if (token !== null && isIn('preparing', 'not accepted'))
+        await cancelToken(hdfsOptions, token);
     }
   };
   return { counters: runWithToken(), mayRun, kill };
