@@ -4,12 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { CaseRunner, type Case } from './fidelity/src/case-runner.ts';
-import { orderedCase } from './fidelity/src/cases.ts';
-import { checkCases, ignoreUnknownOrder } from './fidelity/src/check.ts';
+import { checkCases } from './fidelity/src/check.ts';
 import { difference } from './fidelity/src/compare.ts';
 import { startLocalHadoop, type LocalHadoop } from './fidelity/src/local-hadoop.ts';
 
@@ -237,23 +235,6 @@ describe.skipIf(skipReason() !== null)('output matches Hadoop', () => {
     await checkCases(runner, { cases: CASES, seed: SEED, onDifference });
     expect(differences).toEqual([]);
   });
-
-  const ordered = Math.ceil(CASES / 5);
-  test(
-    `${ordered} generated cases that depend on value order`,
-    { timeout: 60_000 + CASES * CASE_MS },
-    async () => {
-      let known = 0;
-      const property = fc.asyncProperty(orderedCase, async (testCase) => {
-        const both = await runner.run(testCase).catch(ignoreUnknownOrder);
-        if (both === null) return;
-        known++;
-        expect(difference(both, testCase)).toBeNull();
-      });
-      await fc.assert(property, { numRuns: ordered, seed: SEED });
-      expect(known).toBeGreaterThan(ordered / 3);
-    },
-  );
 
   test(
     'the comparison detects a wrong part, a wrong counter and a missing file',

@@ -50,11 +50,6 @@ export interface Case {
   /** The size limit of a mapper's combine buffer. */
   readonly combineBytes?: number;
   /**
-   * Set if the job depends on value order. The local engine then emulates Hadoop's, and nothing is
-   * simulated.
-   */
-  readonly valueOrder?: 'hadoop';
-  /**
    * `real` starts Node with the bundle for each task, as on a cluster. The default is stub
    * children.
    */
@@ -108,7 +103,6 @@ export class CaseRunner {
     this.#children.close();
   }
 
-  /** @throws LISPING_E_HADOOP_ORDER if Hadoop's value order is not predictable for this case. */
   async run(testCase: Case): Promise<Outcomes> {
     const directory = join(this.#scratch, 'case');
     rmSync(directory, { recursive: true, force: true });
@@ -118,8 +112,7 @@ export class CaseRunner {
       writeFileSync(join(input, name), bytes);
     const ready = await this.#ready(testCase.job);
     const local = await runLocally(ready.job, testCase, input, join(directory, 'local'));
-    const simulated =
-      testCase.valueOrder === undefined ? runSimulated(ready.job, testCase, input) : null;
+    const simulated = runSimulated(ready.job, testCase, input);
     const hadoop = await this.#runOnHadoop(ready, testCase, input, join(directory, 'hadoop'));
     return { local, simulated, hadoop };
   }
@@ -209,7 +202,6 @@ export async function runLocally(
     output,
     splitBytes: testCase.splitBytes,
     parameters: PARAMETERS,
-    ...(testCase.valueOrder === undefined ? {} : { valueOrder: testCase.valueOrder }),
     ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
   });
   return { ...partsIn(output), counters: withWarnings({ counters, warnings }) };

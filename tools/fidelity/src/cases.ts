@@ -164,31 +164,3 @@ export const anyCase: fc.Arbitrary<Case> = fc
       ? { ...rest, splitBytes }
       : { ...rest, splitBytes, combineBytes };
   });
-
-/** A small vocabulary, so that keys have many values, in files of different lengths. */
-const wordy = fc
-  .array(
-    fc.tuple(
-      fc.constantFrom('a', 'b', 'ab', 'the', 'é', '世界', ''),
-      fc.constantFrom(' ', ' ', '\n'),
-    ),
-    {
-      minLength: 1,
-      maxLength: 400,
-      size: 'max',
-    },
-  )
-  .map((words) => utf8(words.map(([word, end]) => word + end).join('')));
-
-/** Cases whose jobs depend on value order. For some of them, Hadoop's order is not predictable. */
-export const orderedCase: fc.Arbitrary<Case> = fc
-  .record({
-    job: fc.constantFrom('in-order', 'in-order-partitioned', 'in-order-combined'),
-    files: fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), wordy, { minKeys: 1 }),
-    reduces: fc.integer({ min: 1, max: 4 }),
-    splits: fc.integer({ min: 1, max: SPLITS_MAX }),
-  })
-  .map(({ splits, ...rest }) => {
-    const total = Object.values(rest.files).reduce((sum, bytes) => sum + bytes.length, 0);
-    return { ...rest, splitBytes: Math.ceil(total / splits), valueOrder: 'hadoop' };
-  });

@@ -3,9 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { isLispingError } from '@lisping/core';
 import { CaseRunner, type Case } from './case-runner.ts';
-import { anyCase, orderedCase } from './cases.ts';
+import { anyCase } from './cases.ts';
 import { difference } from './compare.ts';
 import { startLocalHadoop } from './local-hadoop.ts';
 
@@ -16,16 +15,11 @@ export interface CheckOptions {
   readonly cases: number;
   /** The seed of the first batch. */
   readonly seed: number;
-  /**
-   * Called for each case without a difference. `isKnown` is false if Hadoop's value order was
-   * unpredictable.
-   */
-  readonly onCase?: (testCase: Case, isKnown: boolean) => void;
+  /** Called for each case without a difference. */
+  readonly onCase?: (testCase: Case) => void;
   /** Receives the shrunk case and its first difference. */
   readonly onDifference: (message: string) => void;
 }
-
-const drawn = fc.oneof({ weight: 9, arbitrary: anyCase }, { weight: 1, arbitrary: orderedCase });
 
 /** Starts a local Hadoop and runs {@link checkCases} on it. */
 export async function checkFidelity(options: CheckOptions): Promise<void> {
@@ -37,14 +31,13 @@ export async function checkCases(runner: CaseRunner, options: CheckOptions): Pro
   const { cases, seed, onCase, onDifference } = options;
   for (let done = 0; done < cases; done += CASES_PER_SEED) {
     let isFirst = true;
-    const property = fc.asyncProperty(drawn, async (drawnCase) => {
+    const property = fc.asyncProperty(anyCase, async (drawnCase) => {
       // Real children are slow, so only one case per batch uses them.
       const testCase: Case = isFirst ? { ...drawnCase, children: 'real' } : drawnCase;
       isFirst = false;
-      const outcomes = await runner.run(testCase).catch(ignoreUnknownOrder);
-      const found = outcomes === null ? null : difference(outcomes, testCase);
+      const found = difference(await runner.run(testCase), testCase);
       if (found !== null) throw new Error(found);
-      onCase?.(testCase, outcomes !== null);
+      onCase?.(testCase);
     });
     const result = await fc.check(property, {
       numRuns: Math.min(CASES_PER_SEED, cases - done),
@@ -60,12 +53,6 @@ function messageOf(result: fc.RunDetails<[Case]>): string {
   const { errorInstance: error } = result;
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return `${fc.defaultReportMessage(result) ?? 'failed'}\n${why}`;
-}
-
-/** A `catch` handler that returns null if Hadoop's value order is unpredictable. */
-export function ignoreUnknownOrder(error: unknown): null {
-  if (isLispingError(error) && error.code === 'LISPING_E_HADOOP_ORDER') return null;
-  throw error;
 }
 
 /** Runs `action` with a temporary Hadoop and scratch directory. */

@@ -8,7 +8,6 @@ const seed = Number(process.argv[3] ?? Date.now() % 0x7fff_ffff);
 const begin = performance.now();
 const byJob = new Map<string, number>();
 let done = 0;
-let unknown = 0;
 let differences = 0;
 
 const print = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -18,9 +17,8 @@ print(`fidelity: ${cases} cases, seed ${seed}`);
 await checkFidelity({
   cases,
   seed,
-  onCase({ job }, isKnown) {
+  onCase({ job }) {
     byJob.set(job, (byJob.get(job) ?? 0) + 1);
-    if (!isKnown) unknown++;
     if (++done % CASES_PER_SEED === 0) print(`${done} equal after ${minutes()} min`);
   },
   onDifference(message) {
@@ -30,7 +28,7 @@ await checkFidelity({
 });
 const jobs = [...byJob].map(([job, n]) => `${job} ${n}`).sort((a, b) => (a < b ? -1 : 1));
 process.stdout.write(
-  `${done - unknown} of ${cases} cases equal, ${unknown} with an unpredictable value order, ` +
+  `${done} of ${cases} cases equal, ` +
     `${differences} differences, seed ${seed}, ${minutes()} min: ${jobs.join(', ')}\n`,
 );
 process.exitCode = differences === 0 ? 0 : 1;

@@ -1,5 +1,4 @@
 // `lisping run`: runs a job on this machine, or on a live cluster.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import { addressFlag, SECRET_FILE } from '../flags/cluster.ts';
 import {
@@ -84,10 +83,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
         'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 512]',
     }),
     namenode: namenodeFlag,
-    'value-order': Flags.option({ options: ['hadoop'] as const })({
-      helpValue: 'hadoop',
-      summary: "Pass each key's values to reduce in the order that Hadoop would",
-    }),
     report: nonEmptyFlag({
       helpGroup: 'OUTPUT',
       helpValue: 'FILE',
@@ -126,7 +121,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       maxMemory: flags['max-memory'],
       ...toTaskOptions(flags),
       strict: flags.strict,
-      valueOrder: flags['value-order'],
       nameNode: flags.namenode,
       report: flags.report,
       on: flags.on,

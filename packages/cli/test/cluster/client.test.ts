@@ -363,7 +363,6 @@ const ON = { on: '127.0.0.1:1', secretFile: 'secret' };
 test.each([
   [{ ...ON, workers: 2 }, 'Cannot use --workers with --on'],
   [{ ...ON, maxMemory: 64 }, 'Cannot use --max-memory with --on'],
-  [{ ...ON, valueOrder: 'hadoop' as const }, 'Cannot use --value-order with --on'],
   [{ on: ON.on }, '--on requires --secret-file'],
   [{ secretFile: 'secret' }, '--secret-file requires --on'],
   [{ attach: 'id' }, '--attach requires --on'],

@@ -55,7 +55,6 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['overwrite', 'false', "a boolean, got 'false'", ['run']],
   ['maxMemory', Number.NaN, 'a number of MiB, at least 1, got NaN', ['run']],
   ['maxMemory', 0, 'a number of MiB, at least 1, got 0', ['run']],
-  ['valueOrder', 'spark', `"hadoop", got 'spark'`, ['run']],
   ['via', 'rest', `"http" or "cli", got 'rest'`, ['submit']],
   ['failRate', 10, 'a number from 0 to 1, got 10', ['simulate']],
 ];

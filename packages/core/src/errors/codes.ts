@@ -179,11 +179,6 @@ export const ERRORS = {
     title: 'Output depends on how the combiner or fold is applied',
     hint: 'A combiner or fold may run on any grouping of the values. Make it associative and commutative, and finish its partial results only in reduce().',
   },
-  LISPING_E_HADOOP_ORDER: {
-    exit: 1,
-    title: "Hadoop's order of values cannot be reproduced",
-    hint: 'Remove `--value-order hadoop`, or try a smaller or different `--split-bytes`. The order is reproducible only if each map spills once, each reduce merges in memory, and map outputs that share a key differ in length.',
-  },
 
   // Input.
   LISPING_E_INPUT_MISSING: {

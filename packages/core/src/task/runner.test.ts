@@ -15,9 +15,7 @@ import type { Emit, EmitOutput } from '../job/functions.ts';
 import { job } from '../job/job.ts';
 import { sumCounters } from './counters.ts';
 import { createMapTask } from './map/map-task.ts';
-import { executeReduce } from './reduce/reduce-task.ts';
 import { runBoundedMapTask, runBoundedReduceTask, runMapTask, type MapInput } from './runner.ts';
-import { segmentSource } from './segment/segment.ts';
 import type { ScratchFile } from './spill/pre-merge.ts';
 import { totalLength, type StoredSegment } from './spill/stored-run.ts';
 
@@ -56,15 +54,14 @@ function inputOf(records: readonly string[]): MapInput {
 interface Options {
   readonly memoryBytes: number;
   readonly reduces?: number;
-  readonly valueOrder?: 'hadoop';
   readonly write?: (chunk: Uint8Array) => void;
   readonly onRecord?: (offset: number | null) => void;
 }
 
 function boundedMap(one: AnyJob, records: readonly string[], options: Options, task = 0) {
-  const { memoryBytes, valueOrder, onRecord } = options;
+  const { memoryBytes, onRecord } = options;
   const data = new MemoryScratchFile();
-  const config = { ...taskConfigOf(one, options), valueOrder, task, file: 'in.txt' };
+  const config = { ...taskConfigOf(one, options), task, file: 'in.txt' };
   const host = { memoryBytes, crc32, write: options.write ?? data.append, onRecord };
   const output = runBoundedMapTask(config, inputOf(records), host);
   const segments = output.segments.map((info): StoredSegment => ({ ...info, read: data.read }));
@@ -253,39 +250,6 @@ test('a map-only task writes before its input ends', () => {
     onRecord: (at) => void (offset = at ?? offset),
   });
   expect(writtenAt[0]).toBeLessThan(290); // the offset of the 30th record
-});
-
-describe("Hadoop's order of values", () => {
-  test('is kept with more segments than the fan-in', () => {
-    const inputs = [50, 20, 40, 30].map((count) => LINES.slice(0, count));
-    const maps = inputs.map((records, task) => {
-      const config = { ...taskConfigOf(listing), task, file: 'in.txt' };
-      return runMapTask(createMapTask({ ...config, valueOrder: 'hadoop' }), inputOf(records));
-    });
-    const unbounded = maps.map(({ segments }) => segments[0]!);
-    const chunks: string[] = [];
-    executeReduce(
-      { ...taskConfigOf(listing), task: 0 },
-      unbounded.map(segmentSource),
-      (chunk) => chunks.push(decodeUtf8(chunk)),
-      { hadoopLengths: unbounded.map(({ hadoopLength }) => hadoopLength!) },
-    );
-    const { parts } = runBounded(listing, inputs, { memoryBytes: 8000, valueOrder: 'hadoop' });
-    expect(parts).toEqual([chunks.join('')]);
-    expect(parts).not.toEqual(runRecords(listing, inputs).parts);
-  });
-
-  test.each([listing, ...Object.values(COMBINED)])(
-    'is refused if a map task would spill',
-    (one) => {
-      expect(() => boundedMap(one, LINES, { memoryBytes: 2000, valueOrder: 'hadoop' })).toThrow(
-        expect.objectContaining({
-          code: 'LISPING_E_HADOOP_ORDER',
-          hint: expect.stringContaining('--max-memory'),
-        }),
-      );
-    },
-  );
 });
 
 describe('a storage error', () => {

@@ -1,7 +1,7 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
 import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/bundle/environment';
-import { assert, COMBINE_BYTES, type InputFile, type PassOutline } from '@lisping/core';
+import { assert, type InputFile, type PassOutline } from '@lisping/core';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 
@@ -11,6 +11,8 @@ export const PROGRAM_NAME = 'lisping-job.mjs';
 export const HDFS_ACCESS_NAME = 'lisping-hdfs.mjs';
 /** The name of the application's secret that holds the credentials for S3. */
 export const S3_SECRET_NAME = 'lisping.s3';
+/** The approximate number of bytes that a mapper buffers for its combiner. */
+const COMBINE_BYTES = 64 * 1024 * 1024;
 
 /** How a task reaches HDFS by itself. */
 export interface HdfsSettings {

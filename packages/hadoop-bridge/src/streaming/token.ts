@@ -1,7 +1,6 @@
 // Custom partitioning on Hadoop. A JavaScript partition function cannot run in the JVM, so the
 // mapper prefixes each key with a token that KeyFieldBasedPartitioner hashes to the desired
 // partition. All keys of a partition share one token, so their sort order is unchanged.
-import { tokenDigits } from '@lisping/core';
 
 const BASE = 31; // the hash multiplier, which makes a token a base-31 number
 const DIGIT_ZERO = 0x30; // the digits are '0' to 'N', which excludes TAB, quotes and backslash
@@ -11,7 +10,8 @@ const DIGIT_ZERO = 0x30; // the digits are '0' to 'N', which excludes TAB, quote
  * `partition`.
  */
 export function partitionToken(partition: number, partitions: number): Uint8Array {
-  const digits = tokenDigits(partitions); // enough for every remainder; the hash then stays far below 2^31
+  let digits = 1; // enough for every remainder; the hash then stays far below 2^31
+  for (let reach = BASE; reach < partitions; reach *= BASE) digits++;
   let zeros = 0; // the hash of the token whose digits are all 0
   for (let i = 0; i < digits; i++) zeros = zeros * BASE + DIGIT_ZERO;
   let rest = (((partition - zeros) % partitions) + partitions) % partitions;

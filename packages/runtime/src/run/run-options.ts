@@ -34,8 +34,6 @@ export interface RunOptions extends OverwriteOptions {
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Fails with `LISPING_E_STRICT`, and leaves no output, if there are warnings. [default: false] */
   readonly strict?: boolean | undefined;
-  /** `hadoop` reproduces Hadoop's order of values. [default: by map task, then emit order] */
-  readonly valueOrder?: 'hadoop' | undefined;
   /** The number of threads for a job file. [default: the available cores] */
   readonly workers?: number | undefined;
   /** The limit for the buffers of all workers together, in MiB. [default: 512] */

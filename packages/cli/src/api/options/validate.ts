@@ -15,7 +15,6 @@ import { CHECK, RUN, SIMULATE, SUBMIT, type Option } from './schema.ts';
 const LOCAL_ONLY = {
   workers: 'Remove it. `lisping replica --slots` sets the number of tasks that a machine runs.',
   maxMemory: 'Remove it. `lisping replica --task-memory` limits the memory of a task.',
-  valueOrder: 'Remove it, or run the job locally. Set `sortValues` in the job for a fixed order.',
 } as const;
 
 /** Errors that the command line can cause name flags. The options have their names in camel case. */
@@ -61,7 +60,7 @@ function validateClusterRun(job: unknown, options: RunOptions): void {
       'Pass the path of a job file that exports it.',
     );
   }
-  for (const name of ['workers', 'maxMemory', 'valueOrder'] as const) {
+  for (const name of ['workers', 'maxMemory'] as const) {
     if (options[name] === undefined) continue;
     throw usageError(`Cannot use ${flagOf(name)} with --on`, LOCAL_ONLY[name]);
   }

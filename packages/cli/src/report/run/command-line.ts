@@ -33,7 +33,6 @@ export function commandOf(jobFile: string, options: RunOptions): string {
       flag('file', `${name}=${withoutCredentials(path)}`),
     ),
     ...flag('strict', options.strict),
-    ...flag('value-order', options.valueOrder),
     ...flag('workers', options.workers),
     ...flag('max-memory', options.maxMemory),
     ...flag('namenode', options.nameNode && withoutCredentials(options.nameNode)),

@@ -60,7 +60,7 @@ export function createMapTask(config: MapConfig): MapTask {
  * has bounded memory, so a key may be written more than once. `finish` returns no segments or part.
  *
  * @example
- * const task = createStreamingMapTask(config, { lines, tokens: null, combineBytes: COMBINE_BYTES });
+ * const task = createStreamingMapTask(config, { lines, tokens: null, combineBytes: 2 ** 26 });
  */
 export function createStreamingMapTask(config: MapConfig, output: StreamingOutput): MapTask {
   return beginMapTask(config, (given, shared) => createStreamingCollector(given, shared, output));

@@ -6,13 +6,11 @@ import { putVarint } from '../../bytes/varint.ts';
 import type { RecordStore } from './record-store.ts';
 import { partitionSizes } from './sort-records.ts';
 
-/** A segment in memory. Equal keys are in emit order, or in Hadoop's order if that was requested. */
+/** A segment in memory. Equal keys are in emit order. */
 export interface Segment {
   readonly bytes: Uint8Array;
   readonly records: number;
   readonly checksum: Checksum;
-  /** The length in Hadoop's IFile format. Present only with `valueOrder: 'hadoop'`. */
-  readonly hadoopLength?: number;
 }
 
 /** A sorted sequence of pairs that is read in blocks. */

@@ -28,8 +28,6 @@ export interface SegmentInfo {
   readonly runs: readonly RunExtent[];
   /** The CRC-32 of the bytes of all runs. It identifies the segment on a cluster. */
   readonly checksum: number;
-  /** The length in Hadoop's IFile format. Present only with `valueOrder: 'hadoop'`. */
-  readonly hadoopLength?: number;
 }
 
 /** Fills `buffer` from a position in a file. Returns the bytes read, fewer only at its end. */
