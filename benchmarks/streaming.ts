@@ -16,22 +16,20 @@ const MEGABYTES = Number(process.argv[2] ?? 32);
 const ROUNDS = Number(process.argv[3] ?? 3);
 const ONLY = process.argv[4] ?? ''; // Run only the candidates whose name contains this.
 
-const jobOf = (input: string, isEnd: string, put: string, combine = ''): string => `
-import { bytes, emitRange, job, lineBlocks, sum, type Emit } from 'lisping';
-export default job({ input: ${input}, key: bytes(), ${combine}
+const jobOf = (put: string, combine = ''): string => `
+import { bytes, emitRange, job, sum, type Emit } from 'lisping';
+export default job({ input: bytes(), key: bytes(), ${combine}
   map(given, emit: Emit<Uint8Array, number>) {
     const { length } = given;
     for (let at = 0; at < length; at++) {
-      if (${isEnd}) continue;
+      if (given[at] === 0x20) continue;
       const start = at;
-      do at++; while (at < length && !(${isEnd}));
+      do at++; while (at < length && given[at] !== 0x20);
       ${put};
     }
   },
   reduce(word, counts, emit) { emit(word, sum(counts)); } });
 `;
-const AT_SPACE = 'given[at] === 0x20';
-const AT_SPACE_OR_LF = 'given[at] === 0x20 || given[at] === 0x0a';
 const AS_RANGE = 'emitRange(emit, given, start, at, 1)';
 const AS_OBJECT = 'emit(given.subarray(start, at), 1)';
 const TEXT_JOB = `import { job, sum } from 'lisping';
@@ -146,24 +144,11 @@ try {
   const all: [name: string, command: string, input: 'plain' | 'numbered'][] = [
     ['cat', 'cat', 'plain'],
     ['hand-written, tuned', `${process.execPath} ${scratch}/tuned.mjs`, 'plain'],
-    [
-      'child, blocks, emitRange',
-      await child('blocks', jobOf('lineBlocks()', AT_SPACE_OR_LF, AS_RANGE)),
-      'numbered',
-    ],
-    [
-      'child, bytes, emitRange',
-      await child('range', jobOf('bytes()', AT_SPACE, AS_RANGE)),
-      'numbered',
-    ],
-    [
-      'child, bytes, subarray',
-      await child('object', jobOf('bytes()', AT_SPACE, AS_OBJECT)),
-      'numbered',
-    ],
+    ['child, bytes, emitRange', await child('range', jobOf(AS_RANGE)), 'numbered'],
+    ['child, bytes, subarray', await child('object', jobOf(AS_OBJECT)), 'numbered'],
     [
       'child, bytes, emitRange, fold',
-      await child('fold', jobOf('bytes()', AT_SPACE, AS_RANGE, 'combine: sum,')),
+      await child('fold', jobOf(AS_RANGE, 'combine: sum,')),
       'numbered',
     ],
     ['child, strings, fold', await child('text', TEXT_JOB), 'numbered'],

@@ -79,8 +79,8 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 0,
   },
   {
-    title: 'line blocks with CR endings at a split boundary',
-    job: 'blocks',
+    title: 'byte lines with CR endings at a split boundary',
+    job: 'ranges',
     files: { a: 'hello\rx\n' },
     splitBytes: 4,
     reduces: 0,

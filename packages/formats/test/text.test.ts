@@ -2,7 +2,7 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import { decodeUtf8, type FormatContext, type InputFormat, job, pipeline } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { bytes, csv, jsonLines, keyValue, lineBlocks, lines, wholeFiles } from '../src/index.ts';
+import { bytes, csv, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const raw = (text: string): Buffer => Buffer.from(text, 'latin1');
@@ -55,7 +55,7 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['UTF-16BE', utf16('id\r\nada\r\n').swap16()],
     ['UTF-32', raw('\xff\xfe\0\0a\0\0\0')],
   ])('refuses %s', (name, file) => {
-    for (const format of [lines(), jsonLines(), keyValue(), csv({ quote: false }), lineBlocks()]) {
+    for (const format of [lines(), jsonLines(), keyValue(), csv({ quote: false })]) {
       expect(() => read(format, file, host)).toThrow(new RegExp(`^Cannot read f as .* ${name}\\b`));
     }
     expect(read(bytes(), file, host).records).not.toEqual([]);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { job, type AnyJob, type Emit } from '@lisping/core';
-import { csv, lineBlocks } from '@lisping/formats';
+import { csv } from '@lisping/formats';
 import { simulate, type SimulationOptions } from '@lisping/sim';
 import { expect, test } from 'vitest';
 import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
@@ -79,16 +79,6 @@ test('reads the header of a CSV file for each window of the scan', () => {
   const tested = testProperties(optionsFor(firstOfTail, `n\n${numbers(120_000)}`), { pass: 0 });
   expect(tested.sample).toBeDefined();
   expect(failedProperty(tested.properties)?.name).toBe('value-order');
-});
-
-test('each line is a record of lineBlocks(), so that the input can be split', () => {
-  const firstBlock = job({
-    input: lineBlocks(),
-    map: (block, emit: Emit<string, number>) => emit('size', block.length),
-    reduce: (key, [size], emit) => emit(key, size),
-  });
-  const { properties } = testProperties(optionsFor(firstBlock, 'a\nbb\n'), { pass: 0 });
-  expect(failedProperty(properties)?.name).toBe('value-order');
 });
 
 test('tests the whole input if the job emits nothing on the sample', () => {

@@ -101,7 +101,6 @@ const jobs: Readonly<Record<string, fc.Arbitrary<Uint8Array>>> = {
   longest: anyBytes,
   'raw-groups': anyBytes,
   ranges: anyBytes,
-  blocks: anyBytes,
   sorted: anyBytes,
   'sorted-raw': anyBytes,
   'sorted-partitioned': anyBytes,

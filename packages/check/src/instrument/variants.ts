@@ -13,7 +13,6 @@ const MAX_WORDS = 12;
 /** Enough for exponential backtracking to never end, and too little for polynomial time to matter. */
 const LONG_WORD = 64;
 const LONG_TEXT = 2_000;
-const LF = 0x0a;
 
 export const VERY_LONG = 'is very long';
 
@@ -44,13 +43,11 @@ function fieldVariants<Name>(
   );
 }
 
-/** A block of lines is cut to its first line, and keeps the line break that ends it. */
 function byteVariants(bytes: Uint8Array): RecordVariant[] {
-  const isBlock = bytes.at(-1) === LF;
-  const text = new TextDecoder().decode(isBlock ? bytes.subarray(0, bytes.indexOf(LF)) : bytes);
+  const text = new TextDecoder().decode(bytes);
   return textVariants(text).map(({ change, value }) => ({
     change,
-    value: new TextEncoder().encode(isBlock ? `${value}\n` : value),
+    value: new TextEncoder().encode(value),
   }));
 }
 

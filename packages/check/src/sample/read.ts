@@ -206,7 +206,7 @@ function sampleRange(
   });
 }
 
-/** Feeds the parser as the simulator's oracle does, so a record of `lineBlocks()` is one line. */
+/** Feeds the parser one line at a time, as the simulator's oracle does. */
 function lineByLine(
   job: AnyJob,
   { path, basePath, bytes }: InputBytes,

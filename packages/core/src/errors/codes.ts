@@ -298,7 +298,7 @@ export const ERRORS = {
   LISPING_E_OUTPUT_DIFFERS: {
     exit: 1,
     title: 'The output differs from the sequential reference run',
-    hint: 'Make the output independent of `context.attempt` and of the block boundaries of lineBlocks(). `lisping check` tests for other causes. If the job is correct, please report this as a bug in Lisping, with the replay id.',
+    hint: 'Make the output independent of `context.attempt`. `lisping check` tests for other causes. If the job is correct, please report this as a bug in Lisping, with the replay id.',
   },
   LISPING_E_NO_CONVERGENCE: {
     exit: 3,

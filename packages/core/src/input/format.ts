@@ -60,16 +60,12 @@ export interface RecordParser {
   end(): void;
 }
 
-/**
- * Receives a record and its byte offset in the file. If the record is a `Uint8Array` in a shared
- * buffer, the parser may also pass a view of the whole buffer and the record's start in it. That
- * saves `emitRange` a slow lookup per record.
- */
-export type OnRecord<R> = (record: R, offset: number, buffer?: DataView, start?: number) => void;
+/** Receives a record and its byte offset in the file. */
+export type OnRecord<R> = (record: R, offset: number) => void;
 
 /**
  * Parses input files into records of type `R`. The built-in formats are `lines()`, `bytes()`,
- * `lineBlocks()`, `keyValue()`, `jsonLines()`, `csv()`, `parquet()`, `avro()`, `sequenceFile()` and
+ * `keyValue()`, `jsonLines()`, `csv()`, `parquet()`, `avro()`, `sequenceFile()` and
  * `wholeFiles()`.
  *
  * @example

@@ -46,14 +46,13 @@ const LINES = ['a b a', '', ' ', 'b a\u0080 é', `${'long'.repeat(5000)} a`].map
   encodeUtf8(line),
 );
 
-/** Feeds the lines as views of one buffer, passing the optional buffer arguments of `OnRecord`. */
+/** Feeds the lines as views of one buffer. */
 function feedFromSharedBuffer(record: OnRecord<Uint8Array>): void {
   const all = new Uint8Array(LINES.reduce((length, line) => length + line.length, 0));
-  const view = new DataView(all.buffer);
   let start = 0;
   for (const line of LINES) {
     all.set(line, start);
-    record(all.subarray(start, start + line.length), start, view, start);
+    record(all.subarray(start, start + line.length), start);
     start += line.length;
   }
 }
@@ -176,7 +175,7 @@ test('rejects a call after map has returned', () => {
   expect(() => emitRange(kept!, encodeUtf8('x'), 0, 1, 1)).toThrow(/had returned/);
 });
 
-describe('the streaming fast path', () => {
+describe('a streaming map task', () => {
   const output = { tokens: null, combineBytes: 1e6 };
   const begin = (put: Put, out: string[]): MapTask =>
     createStreamingMapTask(
@@ -194,7 +193,7 @@ describe('the streaming fast path', () => {
       emitRange(emit, bytes, from, to, 1);
     }, out);
     const line = encodeUtf8('abc defghijklmn');
-    task.record(line, 0, new DataView(line.buffer), 0);
+    task.record(line, 0);
     task.finish();
     const pairs = ['abc', 'scratch', 'Xbc', 'defghijklmn', 'scratch', 'Xefghijklmn'];
     expect(out.join('')).toBe(pairs.map((key) => `${key}\t1\n`).join(''));
@@ -207,7 +206,7 @@ describe('the streaming fast path', () => {
       emitRange(emit, bytes, from, to, 1);
     }, []);
     const line = encodeUtf8('one two three and more');
-    task.record(line, 0, new DataView(line.buffer), 0);
+    task.record(line, 0);
     expect(() => emitRange(kept!, line, 0, 3, 1)).toThrow(/had returned/);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeUtf8, type InputFormat } from '@lisping/core';
-import { bytes, lineBlocks, lines } from '../index.ts';
+import { bytes, lines } from '../index.ts';
 
 function read(format: InputFormat<unknown>, numbered: string): [string, number][] {
   const found: [string, number][] = [];
@@ -17,7 +17,7 @@ function read(format: InputFormat<unknown>, numbered: string): [string, number][
   return found;
 }
 
-const FORMATS = [lines(), bytes(), lineBlocks()] as const;
+const FORMATS = [lines(), bytes()] as const;
 const offset = fc.oneof(fc.nat(20_000), fc.maxSafeNat());
 const line = fc.string({ unit: fc.constantFrom('a', '1', '\t', 'é'), maxLength: 12 });
 
@@ -27,8 +27,6 @@ test('parses any offsets in any order, before lines that contain TABs', () => {
       const numbered = drawn.map(([text, at]) => `${at}\t${text}\n`).join('');
       expect(read(lines(), numbered)).toEqual(drawn);
       expect(read(bytes(), numbered)).toEqual(drawn);
-      const block = drawn.map(([text]) => `${text}\n`).join('');
-      expect(read(lineBlocks(), numbered)).toEqual([[block, drawn[0]![1]]]);
     }),
   );
 });

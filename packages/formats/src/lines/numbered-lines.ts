@@ -63,7 +63,7 @@ export function createNumberedByteLines(
 }
 
 /** Returns the number of digits in the offset at `at`. Throws if the line has no offset. */
-export function offsetLength(view: DataView, at: number, file: string): number {
+function offsetLength(view: DataView, at: number, file: string): number {
   let length = 0;
   while (isDigit(view.getUint8(at + length))) length++; // the line's LF stops this
   if (length === 0 || view.getUint8(at + length) !== TAB) throw missingOffsetError(file, '');
@@ -79,7 +79,7 @@ function isDigit(byte: number): boolean {
  * `digits` digits. Callers guess the previous offset's digit count, which is nearly always right.
  * `length` is the view's `byteLength`, which is slow to read.
  */
-export function offsetAt(view: DataView, at: number, digits: number, length: number): number {
+function offsetAt(view: DataView, at: number, digits: number, length: number): number {
   const end = at + digits;
   if (end >= length || view.getUint8(end) !== TAB) return -1;
   let number = 0;
@@ -114,7 +114,7 @@ function emitNumberedLines(slab: Uint8Array, file: string, onLine: OnRecord<Uint
     }
     const start = at + digits + 1;
     const stop = search.indexOf(LF, start);
-    onLine(new Uint8Array(buffer, start, stop - start), offset, view, start);
+    onLine(new Uint8Array(buffer, start, stop - start), offset);
     at = stop + 1;
   }
   return count;

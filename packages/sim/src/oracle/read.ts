@@ -3,8 +3,8 @@
  *
  * - Each file is parsed whole, and each record is then assigned to the split that owns it. If the
  *   engine reads a record in two splits or in none, the outputs differ.
- * - The parser is fed one line at a time, so a `lineBlocks()` record is always a single line. If a
- *   job depends on how lines are grouped into blocks, the outputs differ.
+ * - The parser is fed one line at a time, and not in the engine's chunks. If its records depend on
+ *   where a chunk ends, the outputs differ.
  */
 import type { AnyJob, FormatContext, Split } from '@lisping/core';
 import { runParser, SOURCE_FILE } from '@lisping/core';

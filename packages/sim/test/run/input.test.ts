@@ -1,6 +1,6 @@
-// How the simulator feeds input to a job: empty input, line blocks and mutable records.
+// How the simulator feeds input to a job: empty input, line endings and mutable records.
 import { type AnyJob, type Emit, job, sum } from '@lisping/core';
-import { bytes, lineBlocks } from '@lisping/formats';
+import { bytes } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
 import type { SimulationOptions } from '../../src/run/options.ts';
@@ -29,37 +29,20 @@ test.each([0, 3])('a job with no input and %i reduces finishes under any faults'
   expect([verdict, schedules]).toEqual(['passed', 100]);
 });
 
-const LF = 0x0a;
-const TERMINATORS = ['\n', '\r\n', '\r'];
-const TWENTY_LINES = Array.from({ length: 20 }, (_, i) => `a line${TERMINATORS[i % 3]}`).join('');
-
-// The number of lines in a block depends on the host, so a job must not depend on it.
-test.each([
-  ['counts blocks fails', (): number => 1, ['output-equals-oracle']],
-  ['counts lines passes', (block: Uint8Array) => block.filter((byte) => byte === LF).length, []],
-])('a lineBlocks() job that %s', (_, count, failed) => {
-  const counting = job({
-    input: lineBlocks(),
-    map: (block, emit: Emit<string, number>) => emit('read', count(block)),
-    reduce: (key, counts, emit) => emit(key, sum(counts)),
-  });
-  expect(failedChecks(counting, Buffer.from(TWENTY_LINES))).toEqual(failed);
-});
-
 test('the oracle assigns a line after a lone CR to the same split as the engine', () => {
   const measuring = job({
-    input: lineBlocks(),
-    map: (block, emit: Emit<string, number>) => emit('read', block.length),
+    input: bytes(),
+    map: (line, emit: Emit<string, number>) => emit('read', line.length),
   });
   const text = Buffer.from('hello\rx\n');
   expect(failedChecks(measuring, text, { splitBytes: 4, reduces: 0 })).toEqual([]);
 });
 
-test.each([bytes(), lineBlocks()])('a map may overwrite its $name record', (input) => {
+test('a map may overwrite its record', () => {
   const text = 'some words\nand more\n'.repeat(20);
   const buffer = Buffer.from(text);
   const overwriting = job({
-    input,
+    input: bytes(),
     map(record, emit: Emit<string, number>) {
       for (const letter of Buffer.from(record).toString()) emit(letter, 1);
       record.fill(0x78);

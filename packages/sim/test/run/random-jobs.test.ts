@@ -4,7 +4,7 @@
  */
 import { describe, expect } from 'vitest';
 import { fc, test } from '@fast-check/vitest';
-import { bytes, keyValue, lineBlocks, lines } from '@lisping/formats';
+import { bytes, keyValue, lines } from '@lisping/formats';
 import { exactSum, job, max, min, sum } from '@lisping/core';
 import type { AnyJob } from '@lisping/core';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -17,7 +17,7 @@ const REPLICAS = 3;
 
 /** A job, as a choice from each part of the grammar. */
 interface JobChoice {
-  readonly record: 'lines' | 'bytes' | 'lineBlocks' | 'keyValue';
+  readonly record: 'lines' | 'bytes' | 'keyValue';
   readonly keyOf: 'word' | 'length' | 'first letter';
   readonly fold: 'none' | 'sum' | 'min' | 'max' | 'exactSum' | 'function' | 'custom';
   readonly partition: 'default' | 'custom';
@@ -25,7 +25,7 @@ interface JobChoice {
 }
 
 const jobChoices: fc.Arbitrary<JobChoice> = fc.record({
-  record: fc.constantFrom('lines', 'bytes', 'lineBlocks', 'keyValue'),
+  record: fc.constantFrom('lines', 'bytes', 'keyValue'),
   keyOf: fc.constantFrom('word', 'length', 'first letter'),
   fold: fc.constantFrom('none', 'sum', 'min', 'max', 'exactSum', 'function', 'custom'),
   partition: fc.constantFrom('default', 'custom'),
@@ -90,7 +90,6 @@ function makeJob(choice: JobChoice): AnyJob {
   const formats = {
     lines: lines(),
     bytes: bytes(),
-    lineBlocks: lineBlocks(),
     keyValue: keyValue(),
   };
   const partition = (key: string, partitions: number): number => key.length % partitions;

@@ -1,5 +1,4 @@
 // The interface between a map task and the collector that buffers, combines and writes its pairs.
-import type { RangeCopier } from '../../bytes/range-copier.ts';
 import type { MapContext } from '../../job/context.ts';
 import type { FailureTracker } from '../failure-tracker.ts';
 import type { CounterSet } from '../counters.ts';
@@ -12,8 +11,6 @@ export interface CollectorContext {
   readonly position: Position;
   readonly failures: FailureTracker;
   readonly context: MapContext;
-  /** Holds the array that `emitRange` is currently emitting from. */
-  readonly ranges: RangeCopier;
 }
 
 /** Receives the pairs of one map attempt. */
@@ -21,8 +18,6 @@ export interface Collector {
   emit(key: unknown, value?: unknown): void;
   /** Emits a key given as a byte range. Null if the key must be passed to `emit` as a subarray. */
   readonly emitRange: EmitRange | null;
-  /** Wraps `slowPath` in a fast path for short keys. `ranges.copied` counts the fast-path pairs. */
-  readonly withFastPath?: (slowPath: EmitRange) => EmitRange;
   /** Flushes, and returns any retained output: the segments, or the part of a map-only job. */
   finish(): { readonly segments: readonly Segment[]; readonly part: Uint8Array | null };
 }

@@ -1,6 +1,5 @@
 // Runs the job's `map` over records. The emitted pairs go to a collector, which either sorts them
 // into segments or streams them to a host that does its own sorting.
-import { RangeCopier } from '../../bytes/range-copier.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { recordText } from '../../errors/describe.ts';
 import type { FormatContext, OnRecord } from '../../input/format.ts';
@@ -82,8 +81,7 @@ export function beginMapTask(
     readsFileName = true;
     return { file, offset: position.offset };
   });
-  const ranges = new RangeCopier();
-  const collector = createCollector(config, { counters, position, failures, context, ranges });
+  const collector = createCollector(config, { counters, position, failures, context });
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
   let outputRecords = 0;
@@ -97,15 +95,14 @@ export function beginMapTask(
   const emitPart =
     collector.emitRange ??
     ((bytes, start, end, value) => collector.emit(bytes.subarray(start, end), value));
-  const slowEmitRange: EmitRange = (bytes, start, end, value) => {
+  const emitRange: EmitRange = (bytes, start, end, value) => {
     if (!isMapping) throw failures.lateCall('map');
     if (!isValidRange(bytes, start, end))
       throw failures.encodingFailed('key', invalidRangeError(bytes, start, end));
-    if (bytes !== ranges.bytes) ranges.setSource(bytes);
     outputRecords++;
     emitPart(bytes, start, end, value);
   };
-  attachRangeEmitter(emit, collector.withFastPath?.(slowEmitRange) ?? slowEmitRange);
+  attachRangeEmitter(emit, emitRange);
 
   return {
     config,
@@ -117,21 +114,18 @@ export function beginMapTask(
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
-    record(record, offset, buffer, start = 0) {
+    record(record, offset) {
       inputRecords++;
       current = record;
       position.offset = offset;
       let result: unknown;
       isMapping = true;
-      // A parser passes `buffer` only with byte records.
-      if (buffer !== undefined) ranges.setSourceInBuffer(record as Uint8Array, buffer, start);
       try {
         result = map(record, emit, context);
       } catch (cause) {
         throw failures.threw('map', cause);
       } finally {
         isMapping = false;
-        ranges.setSource(); // forces a late emitRange onto the slow path, which rejects it
       }
       if (result !== undefined || failures.first !== null) failures.check('map', result);
     },
@@ -144,11 +138,9 @@ export function beginMapTask(
           failures.callHook('mapCleanup', () => mapCleanup(emit, context));
         } finally {
           isMapping = false;
-          ranges.setSource();
         }
       }
       const output = collector.finish();
-      outputRecords += ranges.copied;
       if (readsFileName && job.input?.csv?.columns) counters.add(READS_FILE_NAME, 1);
       counters.add('lisping.map_input_records', inputRecords);
       counters.add('lisping.map_output_records', outputRecords);

@@ -2,11 +2,9 @@
 // token selects the partition. Here the "head" is the part before the key, and the "tail" is the
 // part after it. `PairLineReader` parses these lines.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import type { RangeCopier } from '../../bytes/range-copier.ts';
 import type { StreamingOutput } from './streaming-output.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
-import type { EmitRange } from './collector.ts';
 import type { RecordStore } from '../segment/record-store.ts';
 import { NO_VALUE } from '../values.ts';
 
@@ -23,14 +21,10 @@ export class PairLineWriter implements EncodedPairs {
   readonly #headLength: number;
   readonly #tail = new ByteWriter();
   #tailValue: unknown = NO_VALUE; // the value encoded in `#tail`; never an object, which could mutate
-  readonly #ranges: RangeCopier;
-  #fastTailValue: unknown = NO_VALUE; // the same value, if the fast path can write it
-  #fastTail = 0.5; // the tail's bytes (at most eight) as a double, for a single store
 
-  constructor(encoder: PairEncoder, output: StreamingOutput, ranges: RangeCopier) {
+  constructor(encoder: PairEncoder, output: StreamingOutput) {
     this.#encoder = encoder;
     this.#output = output;
-    this.#ranges = ranges;
     const token = output.tokens?.[0];
     this.#headLength = token === undefined ? 0 : token.length + 1;
   }
@@ -55,27 +49,6 @@ export class PairLineWriter implements EncodedPairs {
       value,
       this.#encoder.partitionOf(undefined, lines.bytes, start, lines.length),
     );
-  }
-
-  /**
-   * Adds a fast path for a short key from the current source with the same value as the last pair.
-   * It runs once per word, so keep it small enough for V8 to inline into the job's loop.
-   */
-  withFastPath(slowPath: EmitRange): EmitRange {
-    const ranges = this.#ranges;
-    const lines = this.#lines;
-    return (bytes, start, end, value) => {
-      if (bytes === ranges.bytes && value === this.#fastTailValue && lines.length < CHUNK) {
-        const { view } = lines;
-        const at = ranges.copy(start, end, view, lines.length);
-        if (at >= 0) {
-          view.setFloat64(at, this.#fastTail, true);
-          lines.length = at + this.#tail.length;
-          return;
-        }
-      }
-      slowPath(bytes, start, end, value);
-    };
   }
 
   writeEncoded(key: Uint8Array, from: number, to: number, value: unknown, partition: number): void {
@@ -123,7 +96,7 @@ export class PairLineWriter implements EncodedPairs {
 
   #encodeTail(value: unknown): void {
     const tail = this.#tail;
-    this.#tailValue = this.#fastTailValue = NO_VALUE; // in case encoding throws
+    this.#tailValue = NO_VALUE; // in case encoding throws
     tail.length = 0;
     tail.writeByte(TAB);
     this.#encoder.writeValue(tail, value);
@@ -132,10 +105,6 @@ export class PairLineWriter implements EncodedPairs {
     // 0 === -0, but a codec may distinguish them
     if (typeof value === 'object' || value === 0) return;
     this.#tailValue = value;
-    if (this.#headLength > 0 || tail.length > 8) return;
-    this.#fastTailValue = value;
-    tail.bytes.fill(0, tail.length, 8); // rules out a NaN, whose bits might not be preserved
-    this.#fastTail = tail.view.getFloat64(0, true);
   }
 
   #end(start: number, partition: number): void {

@@ -28,7 +28,7 @@ export function createStreamingCollector(
   const needsPartitions = output.tokens !== null || job.partition !== null;
   const reduces = needsPartitions ? config.reduces : 1; // a single partition skips hashing
   const encoder = new PairEncoder(job, reduces, shared.failures, config.encode);
-  const writer = new PairLineWriter(encoder, output, shared.ranges);
+  const writer = new PairLineWriter(encoder, output);
   const { combine } = job;
   switch (combine.kind) {
     case 'fold': {
@@ -82,8 +82,6 @@ export function createStreamingCollector(
         emitRange: encoder.takesRanges
           ? (bytes, start, end, value) => writer.writeRange(bytes, start, end, value)
           : null,
-        withFastPath: (slowPath) =>
-          encoder.takesRanges ? writer.withFastPath(slowPath) : slowPath,
         finish: () => finishStreaming(writer),
       };
   }
