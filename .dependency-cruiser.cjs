@@ -38,7 +38,6 @@ const simLayers = {
   checkers: [...base, 'cluster', 'workload', 'oracle'],
   trace: [...base, 'cluster'],
   run: belowRun,
-  model: [...belowRun, 'run'],
   search: [...belowRun, 'run'],
 };
 const simRules = Object.entries(simLayers).map(([folder, allowed]) => ({

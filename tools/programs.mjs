@@ -23,7 +23,10 @@ const PROGRAMS = {
     cluster: benchmark('cluster'),
     hadoop: benchmark('hadoop/main'),
     profile: benchmark('profile', YOUNG_SPACE),
-    scale: benchmark('scale', YOUNG_SPACE, '--max-old-space-size=600'),
+    scale: {
+      ...benchmark('scale/benchmarks/scale', YOUNG_SPACE, '--max-old-space-size=600'),
+      project: 'benchmarks/tsconfig.scale.json',
+    },
     sim: benchmark('simulator'),
     streaming: benchmark('streaming'),
     webhdfs: benchmark('webhdfs'),

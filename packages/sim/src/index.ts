@@ -61,17 +61,6 @@ export {
   describeDivergence,
 } from './search/determinism/divergence.ts';
 
-// Modeled workloads.
-export type { ModelJob, ModelTasks, ModelWorkload } from './model/model.ts';
-export {
-  type ModelOptions,
-  type ModelResult,
-  modelRunAhead,
-  simulateModel,
-} from './model/simulate-model.ts';
-export type { ModelSummary } from './model/summary.ts';
-export { parseWorkload } from './model/workload-file.ts';
-
 // Simulating other protocols.
 export {
   type ClientOperation,

@@ -40,7 +40,6 @@ test('sums canceled and failed jobs over all passes', async () => {
     splitBytes: null,
     reduces: 1,
     locator: null,
-    workload: null,
     fingerprint: '',
     loadAnew: null,
     sideFiles: {},

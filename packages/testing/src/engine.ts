@@ -7,11 +7,8 @@ import type { Engine, PassOutput, RunRequest, RunSummary } from '@lisping/driver
 import type { FileRef } from '@lisping/io';
 import {
   simulate,
-  simulateModel,
   type Check,
   type InputBytes,
-  type ModelSummary,
-  type ModelWorkload,
   type SimulationOptions,
   type SimulationResult,
 } from '@lisping/sim';
@@ -60,10 +57,8 @@ export interface PassesResult {
   readonly properties: readonly PropertyResult[];
   /** The sample of the first pass whose properties were not tested on its whole input. */
   readonly sample?: TestedPass['sample'];
-  /** The options of each pass. Empty for a workload model. */
+  /** The options of each pass. */
   readonly passOptions: readonly SimulationOptions[];
-  /** The summary of a workload model, or `null` for jobs. */
-  readonly model: ModelSummary | null;
   readonly summary: Pick<RunSummary, 'passes' | 'counters' | 'warnings'>;
   /** Null unless every pass has passed and produced output. */
   readonly outputs: readonly PassOutput[] | null;
@@ -188,7 +183,6 @@ export async function simulatePasses(
   );
   return {
     ...outcome,
-    model: null,
     results,
     total: sumResults(
       results,
@@ -197,43 +191,6 @@ export async function simulatePasses(
     properties,
     sample,
     passOptions,
-  };
-}
-
-/** Simulates a workload model and reports it as a single pass. */
-export function simulateWorkload(
-  workload: ModelWorkload,
-  shared: SharedOptions,
-  [makespan]: readonly number[],
-  traceOf: TraceOfPass,
-): PassesResult {
-  const { replicas, slots, failRate, seed, schedules, keepGoing, faultsOf } = shared;
-  const { onSchedule, onTasks, withPool = withoutPool } = shared;
-  const trace = traceOf(0) ?? null;
-  const options = {
-    workload,
-    replicas,
-    slots,
-    failRate,
-    seed,
-    schedules,
-    keepGoing,
-    faults: faultsOf(0),
-    ...(makespan === undefined ? {} : { makespan }),
-    ...(trace === null ? {} : { trace }),
-    ...(onSchedule === undefined ? {} : { onSchedule }),
-    ...(onTasks === undefined ? {} : { onTasks }),
-  };
-  const { model, ...result } = withPool(0, options, (pool) => simulateModel(options, pool));
-  const summary = { passes: [], counters: {}, warnings: [] };
-  return {
-    results: [result],
-    total: result,
-    properties: [],
-    passOptions: [],
-    model,
-    summary,
-    outputs: null,
   };
 }
 

@@ -37,7 +37,6 @@ export function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaul
 
 /** Returns the job and task numbers that a faults file may name. It applies to every pass and job. */
 function numberedIn({
-  workload,
   jobs: [job, other],
   program,
   inputs,
@@ -45,14 +44,6 @@ function numberedIn({
   reduces,
 }: LoadedSimulation): WorkloadSize {
   const most = (counts: number[]): number => counts.reduce((a, b) => Math.max(a, b), 0);
-  if (workload !== null) {
-    const models = workload.model.jobs;
-    return {
-      jobs: models.length,
-      maps: most(models.map((job) => job.maps.count)),
-      reduces: most(models.map((job) => job.reduces.count)),
-    };
-  }
   return {
     jobs: 1,
     // The input of later passes does not exist yet, so their map count is unknown.

@@ -15,7 +15,6 @@ import { recordedVariables } from './replay/variables.ts';
 import { contentHash } from './files/content-hash.ts';
 import { alone, inputMismatch, loadInputs, type LoadedInputs } from './inputs.ts';
 import type { SimRequest } from './messages.ts';
-import { readWorkloadFile, type WorkloadFile } from './files/workload.ts';
 import { programOf, replayOf, type Replay } from './subject.ts';
 
 export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
@@ -36,8 +35,6 @@ export interface LoadedProgram {
   /** Problems with the source files of a user's job. */
   readonly warnings?: LoadedJob['warnings'];
   readonly locator: SourceLocator | null;
-  /** A workload model to simulate instead of `jobs`. */
-  readonly workload: WorkloadFile | null;
   readonly fingerprint: string;
   readonly watchers: Watchers;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
@@ -64,7 +61,6 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
     jobs,
     jobHash: null,
     locator: null,
-    workload: null,
     loadAnew: async () => ({ jobs, locator: null }),
     fingerprint: protocolFingerprint(),
     watchers: NO_WATCHERS,
@@ -112,15 +108,12 @@ async function load(request: SimRequest): Promise<Loaded> {
       return await loadUserJob(request, program.path);
     case 'built-in':
       return { ...WITHOUT_FILE, jobs: [referenceWorkload().job], isBuiltIn: true };
-    case 'workload':
-      return { ...WITHOUT_FILE, jobs: [], workload: readWorkloadFile(program.path) };
   }
 }
 
 const WITHOUT_FILE = {
   jobHash: null,
   locator: null,
-  workload: null,
   loadAnew: null,
   watchers: NO_WATCHERS,
 };
@@ -141,7 +134,6 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   });
   return {
     jobs: passesOf(request, passes),
-    workload: null,
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
@@ -185,9 +177,6 @@ function assertSameProgram({ record, program }: Replay, actual: Loaded): void {
         ? `The replay id was created with the built-in word count, not with ${program.path}`
         : `${program.path} differs from the job that created the replay id`;
     throw jobMismatch(message);
-  }
-  if (program.kind === 'workload' && record.workload?.hash !== actual.workload?.hash) {
-    throw inputMismatch(`${program.path} differs from the workload that created the replay id`);
   }
 }
 

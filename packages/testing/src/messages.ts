@@ -6,7 +6,6 @@ import type {
   Fault,
   InputBytes,
   Knobs,
-  ModelSummary,
   SimulationResult,
   TimelineLine,
   TaskProgress,
@@ -135,8 +134,6 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
   readonly shrunk: ShrunkReply | null;
-  /** The summary of a workload model, or `null` for a job. */
-  readonly model: ModelSummary | null;
   /** A few lines that show where two executions of the schedule diverge. */
   readonly divergence?: readonly string[];
   /** The error's stack trace, shown with LISPING_DEBUG. */

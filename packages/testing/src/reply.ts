@@ -13,11 +13,11 @@ import { embedsInput, replayOf } from './subject.ts';
 
 export function titleOf(
   request: SimRequest,
-  { jobs, program, reduces, workload }: LoadedSimulation,
+  { jobs, program, reduces }: LoadedSimulation,
   faults: SimFaults,
 ): SimHeader {
   return {
-    job: workload?.model.name ?? nameOf(program.passes),
+    job: nameOf(program.passes),
     ...(program.passes.some(({ facts }) => facts.hasRows) && { hasRows: true }),
     seed: request.seed,
     replicas: request.replicas,
@@ -39,7 +39,7 @@ export function replyOf(
   request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  { results, total, model, properties, sample, summary, outputs, passOptions }: PassesResult,
+  { results, total, properties, sample, summary, outputs, passOptions }: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { output, error, resolved: _, ...figures } = total;
   const named = error === undefined ? null : located(error, loaded);
@@ -48,12 +48,7 @@ export function replyOf(
     title: titleOf(request, loaded, faults),
     counters: summary.counters,
     passes: results.map(({ tasks, schedules }, pass) => ({
-      ...(summary.passes[pass] ?? {
-        index: 0,
-        name: model!.workload,
-        counters: {},
-        wallMilliseconds: 0,
-      }),
+      ...summary.passes[pass]!,
       maps: tasks.map.total / Math.max(1, schedules),
       reduces: passOptions[pass]?.reduces ?? 0,
       schedules,
@@ -69,7 +64,6 @@ export function replyOf(
     error: named === null ? null : reportOf(named, request),
     stack: named?.stack ?? '',
     shrunk: null,
-    model,
     replay: encodeReplayId(recordOf(request, loaded, faults, results)),
     properties,
     sample,

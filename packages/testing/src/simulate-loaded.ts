@@ -13,7 +13,7 @@ import { testProperties } from './job-properties.ts';
 import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findNondeterminism } from './nondeterminism.ts';
-import { simulatePasses, simulateWorkload, type SharedOptions } from './engine.ts';
+import { simulatePasses, type SharedOptions } from './engine.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -79,7 +79,6 @@ async function runSimulation(
   { directory, settled }: { directory: () => string; settled: () => Promise<void> },
 ): Promise<SimReply> {
   const began = performance.now();
-  const { workload } = loaded;
   const { sample } = request;
   const asTest = replayOf(request.subject)?.asTest;
   const locate = (error: unknown) => loaded.locator?.find(error);
@@ -125,10 +124,7 @@ async function runSimulation(
     warnings,
     directory,
   };
-  const run =
-    workload === null
-      ? await simulatePasses(loaded, shared, driver, makespans, recorder.traceOf)
-      : simulateWorkload(workload.model, shared, makespans, recorder.traceOf);
+  const run = await simulatePasses(loaded, shared, driver, makespans, recorder.traceOf);
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();
   if (asTest === undefined) assertSameTrace(request, run);

@@ -1,4 +1,4 @@
-// What a simulation runs: a job, a workload model, or a recorded schedule of either.
+// What a simulation runs: a job, or a recorded schedule of one.
 import type { ReplayRecord } from './replay/record.ts';
 
 export type SimSubject = SimProgram | Replay;
@@ -7,9 +7,7 @@ export type SimSubject = SimProgram | Replay;
 export type SimProgram =
   | { readonly kind: 'job'; readonly path: string }
   /** The reference word count, which has a default input. */
-  | { readonly kind: 'built-in' }
-  /** A workload model, which has task durations instead of code. */
-  | { readonly kind: 'workload'; readonly path: string };
+  | { readonly kind: 'built-in' };
 
 /** One recorded schedule. The record is untrusted, and the rest comes from the user. */
 export interface Replay {

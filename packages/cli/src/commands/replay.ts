@@ -32,7 +32,7 @@ The exit codes are those of "lisping sim".`;
       description: 'Replay ID printed by "lisping sim", or a file that contains one',
     }),
     job: stringArg({
-      description: 'Job or workload file. Omit it only if the ID is for a built-in job',
+      description: 'Job file. Omit it only if the ID is for a built-in job',
     }),
   };
 

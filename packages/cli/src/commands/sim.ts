@@ -27,10 +27,6 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
       description: 'Use small splits, and write an HTML report',
       command: 'lisping sim job.ts --input books --split-bytes 64KB --report run.html',
     },
-    {
-      description: 'Simulate a recorded workload',
-      command: 'lisping sim --workload jobs.tsv --replicas 600 --fail-rate 0.05',
-    },
   ];
 
   static override args = {
@@ -49,32 +45,11 @@ Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid u
   }
 }
 
-const NOT_WITH_WORKLOAD = [
-  'JOB',
-  '--input',
-  '--reduces',
-  '--split-bytes',
-  '--param',
-  '--file',
-  '--env',
-  '--sample',
-  '--no-memo',
-  '--output',
-  '--check-determinism',
-];
-
 /** Rejects arguments that would be silently ignored. `passed` lists those on the command line. */
 function rejectConflicts(passed: readonly string[], flags: Omit<SimFlags, 'json'>): void {
   const reject = (flag: string, other: string | undefined, hint: string): void => {
     if (other !== undefined) throw usageError(`${other} cannot be used with ${flag}`, hint);
   };
-  if (flags.workload !== undefined) {
-    reject(
-      '--workload',
-      passed.find((name) => NOT_WITH_WORKLOAD.includes(name)),
-      'A workload file defines its own tasks and runs no job code. Remove one of the two.',
-    );
-  }
   if (flags.faults !== undefined && flags.faults !== 'none') {
     reject(
       '--faults',

@@ -18,10 +18,6 @@ export const simFlags = {
   namenode: namenodeFlag,
   recursive: recursiveFlag,
   ...jobFlags,
-  workload: nonEmptyFlag({
-    helpValue: 'FILE',
-    summary: 'Simulate a workload of many jobs instead of JOB: a SWIM trace or YARN SLS JSON',
-  }),
 
   replicas: integerFlag({
     ...SIMULATION,

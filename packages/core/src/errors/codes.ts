@@ -335,11 +335,6 @@ export const ERRORS = {
     title: 'Invalid faults file',
     hint: 'Fix the reported entry in the file passed to `--faults`.',
   },
-  LISPING_E_WORKLOAD_FILE: {
-    exit: 2,
-    title: 'Invalid workload file',
-    hint: 'Fix the reported line or entry. Supported formats: SWIM tables and YARN SLS JSON traces.',
-  },
 
   // Clusters and Hadoop.
   LISPING_E_NETWORK: {

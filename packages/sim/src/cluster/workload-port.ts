@@ -1,6 +1,6 @@
 /**
  * The interface through which hosts obtain job plans, task results and task durations. It is
- * implemented by real user code (`workload/memo.ts`) and by workload models (`model/`).
+ * implemented by real user code (`workload/memo.ts`) and by workload models (`test/support/model`).
  */
 import type { LispingError } from '@lisping/core';
 import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';

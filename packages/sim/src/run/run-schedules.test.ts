@@ -1,6 +1,5 @@
 import { job, sum, type AnyJob } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { modelRunAhead, simulateModel } from '../model/simulate-model.ts';
 import { swarmKnobs } from '../search/swarm/swarm-knobs.ts';
 import { swarmFaults } from '../search/swarm/swarm.ts';
 import type { SimulationOptions } from './options.ts';
@@ -77,18 +76,6 @@ describe.each([false, true])('with keepGoing %s', (keepGoing) => {
       expect(simulate(options, pool)).toEqual(alone);
     }
   });
-});
-
-test('1, 2 and 7 threads agree on a workload model', () => {
-  const tasks = { count: 3, durations: [2_000_000] };
-  const bytes = { inputBytes: 1e6, shuffleBytes: 1e5, outputBytes: 1e4 };
-  const jobs = [{ id: 'one', after: 0, maps: tasks, reduces: tasks, ...bytes }];
-  const options = { ...CLUSTER, workload: { name: 'model', jobs }, keepGoing: true, faults: null };
-  const alone = simulateModel(options);
-  for (const threads of [2, 7]) {
-    const pool = poolOf(threads, () => modelRunAhead(options));
-    expect(simulateModel(options, pool)).toEqual(alone);
-  }
 });
 
 test('the loop runs only the schedules that fill the memo or are reported', () => {

@@ -5,7 +5,7 @@ import type { AnyJob } from '@lisping/core';
 import { encodedSize, type Message } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Observer } from '../../src/cluster/protocol.ts';
-import { simulateModel } from '../../src/model/simulate-model.ts';
+import { simulateModel } from '../support/model/simulate-model.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 

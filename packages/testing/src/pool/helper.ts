@@ -2,17 +2,15 @@
 import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
-import { modelRunAhead, runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
+import { runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
 import { loadSubject, type LoadedProgram } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
-import type { SimSubject } from '../subject.ts';
 import { Claims } from './claims.ts';
 import type { HelperReply, HelperTask } from './pool.ts';
 
 function runnerFor(task: HelperTask, loaded: LoadedProgram): RunAhead {
   const { options, pass, isSwarm, jobHash } = task;
   const swarm = isSwarm ? { faults: swarmFaults, knobs: swarmKnobs } : {};
-  if ('workload' in options) return modelRunAhead({ ...options, ...swarm });
   const job = loaded.jobs[pass];
   if (job === undefined || loaded.jobHash !== jobHash) throw new Error('The job file has changed');
   return runAhead({ ...options, ...swarm, job });
@@ -21,9 +19,7 @@ function runnerFor(task: HelperTask, loaded: LoadedProgram): RunAhead {
 await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
   async ({ request, port }) => {
     // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
-    const subject: SimSubject =
-      request.subject.kind === 'workload' ? { kind: 'built-in' } : request.subject;
-    const loaded = await loadSubject({ ...request, subject });
+    const loaded = await loadSubject(request);
     // The port closes when the worker ends. A loop that kept waiting would be an unsettled await.
     for await (const [message] of on(port, 'message', { close: ['close'] })) {
       const task = message as HelperTask; // only pool.ts writes to this port

@@ -2,7 +2,7 @@
 // waits for a helper: it runs later schedules meanwhile, and eventually the missing one. A helper
 // that is slow or dies therefore costs only time.
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { ModelOptions, SchedulePool, ScheduleSummary, SimulationOptions } from '@lisping/sim';
+import type { SchedulePool, ScheduleSummary, SimulationOptions } from '@lisping/sim';
 import { Claims } from './claims.ts';
 
 /** Each helper needs this much remaining work to pay for its loading and JIT warm-up. */
@@ -22,7 +22,7 @@ export interface HelperTask {
   /** Whether the swarm generates the faults and knobs. */
   readonly isSwarm: boolean;
   /** The pass's options without the job and without functions, which cannot cross threads. */
-  readonly options: Omit<SimulationOptions, 'job'> | ModelOptions;
+  readonly options: Omit<SimulationOptions, 'job'>;
   readonly jobHash: string | null;
 }
 
@@ -35,7 +35,7 @@ export interface HelperReply {
 /** Runs one pass with a pool. */
 export type WithPool = <Result>(
   pass: number,
-  options: SimulationOptions | ModelOptions,
+  options: SimulationOptions,
   simulate: (pool?: SchedulePool) => Result,
 ) => Result;
 
@@ -114,7 +114,7 @@ function estimator(schedules: number): (schedule: number) => number {
   };
 }
 
-function cloneable(options: SimulationOptions | ModelOptions): HelperTask['options'] {
+function cloneable(options: SimulationOptions): HelperTask['options'] {
   const entries = Object.entries(options).filter(
     ([name, value]) => name !== 'job' && typeof value !== 'function',
   );

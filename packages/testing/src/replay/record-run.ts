@@ -25,9 +25,6 @@ export function recordOf(
       program.kind === 'job'
         ? { path: program.path, hash: loaded.jobHash ?? '0'.repeat(16) }
         : null,
-    ...(program.kind === 'workload' && {
-      workload: { path: program.path, hash: loaded.workload?.hash ?? '' },
-    }),
     inputs:
       program.kind !== 'job' && request.inputs.length === 0
         ? (replayOf(request.subject)?.record.inputs ?? [])

@@ -1,6 +1,5 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import { LispingError } from '@lisping/core';
 import { nameOf, reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import { inputsAlone, staysInFile } from '../inputs.ts';
@@ -17,10 +16,6 @@ export function regressionTest(
   isNondeterministic: boolean,
 ): JobTest {
   const program = programOf(request.subject);
-  if (program.kind === 'workload') {
-    const message = '--as-test needs a job, but this replay id is for a workload model';
-    throw new LispingError('LISPING_E_USAGE', message);
-  }
   const { faults, knobs } = total.resolved;
   const last = passOptions.at(-1);
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.

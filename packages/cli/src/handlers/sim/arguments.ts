@@ -22,8 +22,8 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   if (flags.compress !== undefined && flags.output === undefined) {
     throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
   }
-  const { workload, faults = 'none', schedules, seed = randomSeed() } = flags;
-  const subject = programAt(workload ?? job, workload !== undefined);
+  const { faults = 'none', schedules, seed = randomSeed() } = flags;
+  const subject = programAt(job);
   const taskOptions = toTaskOptions(flags);
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = simCommandLine(job, { ...flags, seed });
@@ -56,29 +56,28 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   };
 }
 
-/** `file` is the job or workload file that the user named. */
+/** `file` is the job file that the user named. */
 export function replayCall(
   id: string,
   file: string | undefined,
   flags: Omit<ReplayFlags, 'json'>,
 ): SimCall {
   const record = decodeReplayId(id);
-  const recorded = record.workload ?? record.job;
+  const recorded = record.job;
   if (file === undefined && recorded !== null) {
-    const kind = record.workload === undefined ? 'job' : 'workload';
     // A path with invisible characters could not be checked by reading it.
     const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'JOB';
     let command = replayCommandLine(id, path, flags);
     for (const flag of ['as-test', 'trace', 'report'] as const)
       if (flags[flag] !== undefined) command += ` --${flag} ${shellQuote(flags[flag])}`;
-    throw new LispingError('LISPING_E_NO_JOB', `This replay id needs its ${kind} file`, {
-      hint: `The path below comes from the id, which can name any file. If it is your ${kind}, run:\n${command}`,
+    throw new LispingError('LISPING_E_NO_JOB', 'This replay id needs its job file', {
+      hint: `The path below comes from the id, which can name any file. If it is your job, run:\n${command}`,
     });
   }
   const { anyway, 'as-test': asTest } = flags;
   if (asTest !== undefined) assertTestFileIsNew(asTest);
   const { env, files } = toTaskOptions(flags);
-  const program = programAt(file, record.workload !== undefined);
+  const program = programAt(file);
   const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = replayCommandLine(id, file, flags);
@@ -110,9 +109,9 @@ export function replayCall(
   };
 }
 
-function programAt(path: string | undefined, isWorkload: boolean): SimProgram {
+function programAt(path: string | undefined): SimProgram {
   if (path === undefined) return { kind: 'built-in' };
-  return { kind: isWorkload ? 'workload' : 'job', path };
+  return { kind: 'job', path };
 }
 
 /** Returns the `lisping replay` command line with these arguments, without the flags that write files. */
@@ -139,7 +138,6 @@ function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>):
     if (value !== undefined) words.push(`--${flag}`, String(value));
   };
   if (job !== undefined) words.push(pathArgument(job));
-  add('workload', flags.workload);
   for (const input of flags.input ?? []) add('input', input);
   if (flags.recursive) words.push('--recursive');
   add('namenode', flags.namenode);

@@ -19,7 +19,6 @@ export function simOutcome(
     exit: exitCode(reply),
     json: {
       ...simResult(workerReply, error, wallMilliseconds),
-      workload: reply.model === null ? undefined : workloadJson(reply.model),
       parts: options.output === undefined ? undefined : (workerReply.parts ?? []),
     },
     text: formatSimSummary(reply, { wallMilliseconds, error, invocation }, io.stdout),
@@ -33,14 +32,4 @@ function withPrintableId(reply: SimReply): SimReply {
   return shrunk === null
     ? { ...reply, replay: printableReplayId(reply.replay) }
     : { ...reply, shrunk: { ...shrunk, replay: printableReplayId(shrunk.replay) } };
-}
-
-function workloadJson(model: NonNullable<SimReply['model']>): object {
-  const { workload, makespan, latency, ...totals } = model;
-  return {
-    name: workload,
-    ...totals,
-    makespanMicroseconds: makespan,
-    latencyMicroseconds: latency,
-  };
 }

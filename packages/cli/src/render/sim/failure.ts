@@ -84,8 +84,7 @@ export function reproduceCommands(
   { subject, rerunCommand }: Invocation,
 ): [label: string, command: string][] {
   const commands: [string, string][] = [['Replay', replay]];
-  // A workload model has no job to test.
-  if (reply.model === null && replayOf(subject)?.asTest === undefined) {
+  if (replayOf(subject)?.asTest === undefined) {
     commands.push(['Save test', `${replay} --as-test ${testName(reply)}.test.ts`]);
   }
   // The file with the ID stays on this machine, so a CI log also needs the command itself.

@@ -27,8 +27,8 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
     notes.push(`${subject} failed${inSchedules(failedJobs)}, as expected under these faults.`);
   }
 
-  // The remaining notes are about weak tests. Replays and workload models do not test a job.
-  if (isReplay || reply.model !== null) return notes;
+  // The remaining notes are about weak tests. Replays do not test a job.
+  if (isReplay) return notes;
   if (reply.isSplittable && passes[0]?.maps === 1) {
     notes.push(
       'The input is a single split, so faults can hit only one map task. Try a smaller --split-bytes.',

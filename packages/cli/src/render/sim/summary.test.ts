@@ -51,7 +51,6 @@ const PASSED: SimReply = {
   shrunk: null,
   properties: [],
   warnings: [],
-  model: null,
   replay: 'r1.abc',
   isSplittable: true,
 };

@@ -60,15 +60,11 @@ export function formatSimSummary(reply: SimReply, options: SummaryOptions, outpu
 }
 
 /** One line per pass: `splits 200 ─▸ map 200 ─▸ shuffle 200×16 ─▸ reduce 16 ─▸ output 16`. */
-function dataflowLines({ title, passes, model }: SimReply, { style, width }: Output): string[] {
+function dataflowLines({ title, passes }: SimReply, { style, width }: Output): string[] {
   const line = (stages: Record<string, string>): string => {
     const items = Object.entries(stages).map(([name, size]) => `${style('dim', name)} ${size}`);
     return `  ${wrapItems(items, style('dim', ' ─▸ '), 2, width)}`;
   };
-  if (model !== null) {
-    const [map, reduce] = [formatCount(model.tasks.maps), formatCount(model.tasks.reduces)];
-    return [line({ jobs: formatCount(model.jobs.total), map, reduce })];
-  }
   // A loop shows its last round.
   return [...new Map(passes.map((pass) => [pass.index, pass])).values()].map((pass) => {
     const { index, name, round } = pass;
@@ -98,7 +94,6 @@ function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output
   add('Faults', faultCounts(reply));
   add('Maps', taskCounts(tasks.map));
   if (tasks.reduce.total > 0) add('Reduces', taskCounts(tasks.reduce));
-  if (reply.model !== null) rows.push(...workloadRows(reply.model, output));
   add('Trace', [plural(reply.events, 'event'), `hash ${reply.traceHash}`]);
   const simulated = reply.simulatedMicroseconds / 1000;
   const speedup = formatCount(Math.max(1, simulated / Math.max(1, simulationMilliseconds)));
@@ -113,25 +108,6 @@ function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output
 function taskCounts({ total, attempts, lost }: SimReply['tasks']['map']): string[] {
   const items = [plural(total, 'task'), plural(attempts, 'attempt')];
   return lost === 0 ? items : [...items, `${formatCount(lost)} lost`];
-}
-
-function workloadRows(model: NonNullable<SimReply['model']>, output: Output): string[] {
-  const { jobs, makespan, slotUtilization, latency } = model;
-  const outcomes = [`${formatCount(jobs.succeeded)} succeeded`];
-  if (jobs.failed > 0) outcomes.push(`${formatCount(jobs.failed)} failed`);
-  if (jobs.cancelled > 0) outcomes.push(`${formatCount(jobs.cancelled)} canceled`);
-  const percentiles = (['p50', 'p90', 'p99', 'max'] as const).map(
-    (name) => `${name} ${formatDuration(latency[name] / 1000)}`,
-  );
-  const cluster = [
-    `makespan ${formatDuration(makespan / 1000)}`,
-    `slot utilization ${(100 * slotUtilization).toFixed(1)}%`,
-  ];
-  return [
-    row('Jobs', outcomes, output),
-    row('Latency', jobs.succeeded === 0 ? 'n/a (no job succeeded)' : percentiles, output),
-    row('Cluster', cluster, output),
-  ];
 }
 
 /** The plural is given only where it is irregular. */

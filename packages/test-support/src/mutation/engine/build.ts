@@ -20,13 +20,17 @@ let bundleCount = 0;
 /**
  * Builds and imports a mutated copy of `@lisping/sim`.
  *
+ * @param entry The module to import instead, as a path from `packages/`.
  * @throws If an anchor does not occur exactly once.
  */
-export async function buildMutant(mutant: Pick<Mutant, 'edits'>): Promise<typeof simulator> {
-  const file = await bundleProgram(mutant, "export * from '@lisping/sim';");
+export async function buildMutant<Exports = typeof simulator>(
+  mutant: Pick<Mutant, 'edits'>,
+  entry = '@lisping/sim',
+): Promise<Exports> {
+  const file = await bundleProgram(mutant, `export * from '${entry}';`);
   try {
-    // The bundle re-exports the whole package, so it has the same type.
-    return (await import(pathToFileURL(file).href)) as typeof simulator;
+    // The bundle re-exports the whole module, so it has the same type.
+    return (await import(pathToFileURL(file).href)) as Exports;
   } finally {
     rmSync(file);
   }

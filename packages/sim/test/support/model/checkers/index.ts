@@ -3,18 +3,18 @@
  * that track many jobs at once.
  */
 import { jobId, type Timing } from '@lisping/protocol';
-import { recoveryDelay, maxLatency, speculationDelay } from '../../cluster/deadline.ts';
-import type { CheckContext, Checker } from '../../checkers/checker.ts';
-import { combineChecks } from '../../checkers/index.ts';
-import { FencingChecker } from '../../checkers/safety/fencing.ts';
-import { HandledChecker } from '../../checkers/safety/handled.ts';
-import type { Checks } from '../../checkers/index.ts';
-import { AttemptHistory } from '../../checkers/support/attempt-history.ts';
-import { LeaseChecker } from '../../checkers/safety/lease.ts';
-import { LeakChecker } from '../../checkers/liveness/leaks.ts';
-import { SlotLimitChecker } from '../../checkers/safety/slot-limit.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../cluster/config.ts';
+import { recoveryDelay, maxLatency, speculationDelay } from '../../../../src/cluster/deadline.ts';
+import type { CheckContext, Checker } from '../../../../src/checkers/checker.ts';
+import { combineChecks } from '../../../../src/checkers/index.ts';
+import { FencingChecker } from '../../../../src/checkers/safety/fencing.ts';
+import { HandledChecker } from '../../../../src/checkers/safety/handled.ts';
+import type { Checks } from '../../../../src/checkers/index.ts';
+import { AttemptHistory } from '../../../../src/checkers/support/attempt-history.ts';
+import { LeaseChecker } from '../../../../src/checkers/safety/lease.ts';
+import { LeakChecker } from '../../../../src/checkers/liveness/leaks.ts';
+import { SlotLimitChecker } from '../../../../src/checkers/safety/slot-limit.ts';
+import type { Fault } from '../../../../src/cluster/faults/fault.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../../src/cluster/config.ts';
 import type { ModelWorkload } from '../model.ts';
 import { ModelFinalStatusChecker } from './final-status.ts';
 import { ModelTerminationChecker } from './termination.ts';

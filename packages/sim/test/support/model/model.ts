@@ -3,8 +3,8 @@
  * records. They run on the real protocol (ADR 11).
  */
 import { jobId, type JobSpec, type Microseconds } from '@lisping/protocol';
-import { transferTime } from '../kernel/network.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../cluster/config.ts';
+import { transferTime } from '../../../src/kernel/network.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../src/cluster/config.ts';
 
 /** The map tasks or the reduce tasks of one job. */
 export interface ModelTasks {

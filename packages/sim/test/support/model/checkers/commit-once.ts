@@ -10,9 +10,9 @@ import {
   type StoreOperation,
   type StoreStatus,
 } from '@lisping/protocol';
-import { nodeName } from '../../cluster/nodes.ts';
-import { BaseChecker } from '../../checkers/base-checker.ts';
-import type { CheckContext } from '../../checkers/checker.ts';
+import { nodeName } from '../../../../src/cluster/nodes.ts';
+import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
+import type { CheckContext } from '../../../../src/checkers/checker.ts';
 import { attemptCode, statusCode } from './commit-table.ts';
 import type { Decision, CommitTable, DecisionListener } from './commit-table.ts';
 

@@ -10,9 +10,9 @@ import type {
   StoreOperation,
   StoreStatus,
 } from '@lisping/protocol';
-import { CLIENT } from '../../cluster/nodes.ts';
-import { BaseChecker } from '../../checkers/base-checker.ts';
-import type { CheckContext } from '../../checkers/checker.ts';
+import { CLIENT } from '../../../../src/cluster/nodes.ts';
+import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
+import type { CheckContext } from '../../../../src/checkers/checker.ts';
 import { STATUS_NAMES, statusCode } from './commit-table.ts';
 import type { Decision, CommitTable, DecisionListener } from './commit-table.ts';
 

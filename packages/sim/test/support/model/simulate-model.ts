@@ -6,34 +6,29 @@ import {
   type Microseconds,
   type Timing,
 } from '@lisping/protocol';
-import type { FaultGenerator } from '../cluster/faults/generator.ts';
-import { isCausedByFault } from '../checkers/fault-excuses.ts';
-import { taskFaultHint } from '../cluster/replica/task-faults.ts';
-import { faultsAtRate } from '../run/fail-rate.ts';
-import { recordInjectionPoints } from '../trace/injection-points.ts';
-import type { Fault } from '../cluster/faults/fault.ts';
-import { Schedule } from '../cluster/cluster.ts';
-import type { ScheduleOutcome } from '../cluster/cluster.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../cluster/config.ts';
-import type { Observer } from '../cluster/protocol.ts';
-import { NO_KNOBS } from '../cluster/knobs.ts';
-import { summarizeOutput } from '../run/result.ts';
-import { runAheadInHelper, runSchedules } from '../run/run-schedules.ts';
-import type { RunAhead, SchedulePool } from '../run/run-schedules.ts';
-import { Memo } from '../workload/memo.ts';
-import { MAKESPAN_SEED } from '../run/simulate.ts';
-import { scheduleSeed } from '../kernel/random.ts';
-import { eventLimit } from '../run/schedule-factory.ts';
-import type { Check } from '../checkers/index.ts';
-import type { SimulationResult } from '../run/result.ts';
-import { Timeline } from '../trace/timeline.ts';
-import type { TimelineLine } from '../kernel/timeline.ts';
-import { progressObservers } from '../trace/progress.ts';
-import type { TaskProgress } from '../trace/progress.ts';
-import { combinedHash } from '../kernel/trace-hash.ts';
-import { tracer } from '../trace/tracer.ts';
-import type { TraceEvent } from '../trace/tracer.ts';
-import { Arena } from '../cluster/arena.ts';
+import type { FaultGenerator } from '../../../src/cluster/faults/generator.ts';
+import { isCausedByFault } from '../../../src/checkers/fault-excuses.ts';
+import { taskFaultHint } from '../../../src/cluster/replica/task-faults.ts';
+import { faultsAtRate } from '../../../src/run/fail-rate.ts';
+import { recordInjectionPoints } from '../../../src/trace/injection-points.ts';
+import type { Fault } from '../../../src/cluster/faults/fault.ts';
+import { Schedule } from '../../../src/cluster/cluster.ts';
+import type { ScheduleOutcome } from '../../../src/cluster/cluster.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../src/cluster/config.ts';
+import type { Observer } from '../../../src/cluster/protocol.ts';
+import { NO_KNOBS } from '../../../src/cluster/knobs.ts';
+import { summarizeOutput } from '../../../src/run/result.ts';
+import { runSchedules } from '../../../src/run/run-schedules.ts';
+import { Memo } from '../../../src/workload/memo.ts';
+import { MAKESPAN_SEED } from '../../../src/run/simulate.ts';
+import { scheduleSeed } from '../../../src/kernel/random.ts';
+import { eventLimit } from '../../../src/run/schedule-factory.ts';
+import type { Check } from '../../../src/checkers/index.ts';
+import type { SimulationResult } from '../../../src/run/result.ts';
+import { Timeline } from '../../../src/trace/timeline.ts';
+import type { TimelineLine } from '../../../src/kernel/timeline.ts';
+import { combinedHash } from '../../../src/kernel/trace-hash.ts';
+import { Arena } from '../../../src/cluster/arena.ts';
 import { createModelCheckers } from './checkers/index.ts';
 import { ModelWorkloadPort } from './workload-port.ts';
 import type { ModelWorkload } from './model.ts';
@@ -59,13 +54,8 @@ export interface ModelOptions {
   readonly timing?: Partial<Timing>;
   /** The makespan without faults. Measured on demand if omitted. */
   readonly makespan?: Microseconds;
-  readonly trace?: (event: TraceEvent) => void;
   /** Creates additional observers for each schedule. */
   readonly observe?: () => readonly Observer[];
-  /** Called with the number of finished schedules. Return `false` to stop. */
-  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
-  /** Reports task progress within a schedule, including the initial fault-free run. */
-  readonly onTasks?: (tasks: TaskProgress) => void;
 }
 
 /** The result of {@link simulateModel}. Its `output`, `counters` and `memo` are empty. */
@@ -85,13 +75,8 @@ export interface ModelResult extends SimulationResult {
  * const result = simulateModel({ workload: { name: 'example', jobs: [job] }, replicas: 50, slots: 2,
  *   failRate: 0.1, seed: 'a', schedules: 10, keepGoing: false, faults: null });
  */
-export function simulateModel(options: ModelOptions, pool?: SchedulePool): ModelResult {
-  return new ModelSimulation(options).run(pool);
-}
-
-/** Prepares a helper thread to run schedules for the pool of `simulateModel(options, pool)`. */
-export function modelRunAhead(options: ModelOptions): RunAhead {
-  return runAheadInHelper(new ModelSimulation(options));
+export function simulateModel(options: ModelOptions): ModelResult {
+  return new ModelSimulation(options).run();
 }
 
 interface CheckedRun {
@@ -124,14 +109,13 @@ class ModelSimulation {
     this.makespan = options.makespan ?? this.measureMakespan();
   }
 
-  run(pool?: SchedulePool): ModelResult {
+  run(): ModelResult {
     const { options } = this;
-    const { totals, reported, memo } = runSchedules(this, options, pool);
+    const { totals, reported, memo } = runSchedules(this, options, undefined);
     const failing = reported.verdict === 'passed' ? null : reported;
-    const { replicas, slots, workload, trace } = options;
+    const { replicas, slots, workload } = options;
     const { clientStart } = DEFAULT_CLUSTER_CONFIG;
-    const timeline =
-      failing === null && trace === undefined ? [] : this.replayForTimeline(reported);
+    const timeline = failing === null ? [] : this.replayForTimeline(reported);
     const scenarios: string[] = [];
     if (failing !== null) this.generateFaults(failing.seed, (name) => scenarios.push(name));
     return {
@@ -164,7 +148,7 @@ class ModelSimulation {
     const schedule = this.schedule(seed, faults);
     const { observers, checkers } = this.createCheckers(schedule, faults);
     const extra = options.observe?.() ?? [];
-    const outcome = schedule.run([...observers, ...extra, ...this.progressFor(number)]);
+    const outcome = schedule.run([...observers, ...extra]);
     const checks: Check[] = checkers.map((checker) => ({
       name: checker.name,
       title: checker.title,
@@ -173,10 +157,6 @@ class ModelSimulation {
     const [first] = outcome.completions.values();
     const run = addVerdict({ outcome, faults, seed, checks }, typeof options.faults === 'function');
     return { completion: first?.result ?? null, ...run };
-  }
-
-  private progressFor(schedule: number | null): Observer[] {
-    return progressObservers(this.options.onTasks, schedule, this.maps + this.reduces);
   }
 
   private createCheckers(schedule: Schedule, faults: readonly Fault[]) {
@@ -191,22 +171,19 @@ class ModelSimulation {
     });
   }
 
-  /** Reruns a schedule to record its timeline and trace, which the first run skips for speed. */
+  /** Reruns a schedule to record its timeline, which the first run skips for speed. */
   private replayForTimeline({
     seed,
     faults,
     checks,
     outcome,
   }: CheckedRun): readonly TimelineLine[] {
-    const { trace } = this.options;
     const jobs = this.options.workload.jobs.length;
     const timeline = new Timeline(jobs);
-    const timelineObservers = outcome.events < MAX_TIMELINE_EVENTS ? [timeline] : [];
-    if (timelineObservers.length === 0 && trace === undefined) return timeline.lines(checks);
+    if (outcome.events >= MAX_TIMELINE_EVENTS) return timeline.lines(checks);
     const schedule = this.schedule(seed, faults);
     const { observers } = this.createCheckers(schedule, faults);
-    const tracers = trace === undefined ? [] : [tracer(trace, jobs)];
-    schedule.run([...observers, ...timelineObservers, ...tracers]);
+    schedule.run([...observers, timeline]);
     return timeline.lines(checks);
   }
 
@@ -260,7 +237,7 @@ class ModelSimulation {
   private measureMakespan(): Microseconds {
     const { faults, failRate } = this.options;
     const isNeeded = typeof faults === 'function' || (faults === null && failRate > 0);
-    return isNeeded ? this.schedule(MAKESPAN_SEED, []).run(this.progressFor(null)).completedAt : 0;
+    return isNeeded ? this.schedule(MAKESPAN_SEED, []).run([]).completedAt : 0;
   }
 }
 

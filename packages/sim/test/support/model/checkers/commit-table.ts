@@ -13,8 +13,8 @@ import {
   type Microseconds,
   type NodeId,
 } from '@lisping/protocol';
-import type { Adoption } from '../../cluster/observer.ts';
-import type { Observer } from '../../cluster/protocol.ts';
+import type { Adoption } from '../../../../src/cluster/observer.ts';
+import type { Observer } from '../../../../src/cluster/protocol.ts';
 import type { ModelJob, ModelWorkload } from '../model.ts';
 
 /** A journal entry reduced to the index of its task or job and one number. */

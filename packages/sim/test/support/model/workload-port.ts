@@ -16,18 +16,18 @@ import {
   type TaskCounters,
   type TaskError,
 } from '@lisping/protocol';
-import type { RemainingWork } from '../cluster/deadline.ts';
-import { mixKey } from '../kernel/random.ts';
-import { planOf } from '../workload/job-workload.ts';
+import type { RemainingWork } from '../../../src/cluster/deadline.ts';
+import { mixKey } from '../../../src/kernel/random.ts';
+import { planOf } from '../../../src/workload/job-workload.ts';
 import type {
   Executed,
   ClusterSnapshot,
   SubmittedJob,
   WorkloadPort,
-} from '../cluster/workload-port.ts';
+} from '../../../src/cluster/workload-port.ts';
 import { taskDuration, jobSlotTime, partCount, jobSpec } from './model.ts';
 import type { ModelJob, ModelWorkload } from './model.ts';
-import type { MapResult, ReduceResult } from '../cluster/task-result.ts';
+import type { MapResult, ReduceResult } from '../../../src/cluster/task-result.ts';
 
 const NO_BYTES = new Uint8Array(0);
 /** Modeled tasks have no counters and never throw. */

@@ -1,13 +1,13 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
-import type { Fault } from '../cluster/faults/fault.ts';
-import type { FaultGenerator } from '../cluster/faults/generator.ts';
-import { FAULT_KINDS } from '../cluster/faults/fault.ts';
-import { swarmFaults } from '../search/swarm/swarm.ts';
-import type { ModelJob, ModelWorkload } from './model.ts';
-import { simulateModel } from './simulate-model.ts';
-import type { ModelOptions } from './simulate-model.ts';
+import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { FaultGenerator } from '../../src/cluster/faults/generator.ts';
+import { FAULT_KINDS } from '../../src/cluster/faults/fault.ts';
+import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import type { ModelJob, ModelWorkload } from '../support/model/model.ts';
+import { simulateModel } from '../support/model/simulate-model.ts';
+import type { ModelOptions } from '../support/model/simulate-model.ts';
 
 const REPLICAS = 12;
 
@@ -113,7 +113,10 @@ describe('a model of six jobs', () => {
 });
 
 test('a stalled run names the job, the waiting reduce and the missing map output', async () => {
-  const mutant = await buildMutant(mutantNamed('lost-output-not-recomputed'));
+  const mutant = await buildMutant<{ simulateModel: typeof simulateModel }>(
+    mutantNamed('lost-output-not-recomputed'),
+    './sim/test/support/model/simulate-model.ts',
+  );
   const job: ModelJob = {
     id: 'nightly',
     after: 0,

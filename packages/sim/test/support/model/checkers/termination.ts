@@ -9,10 +9,10 @@ import {
   type Microseconds,
   type NodeId,
 } from '@lisping/protocol';
-import { BaseChecker } from '../../checkers/base-checker.ts';
-import type { CheckContext } from '../../checkers/checker.ts';
-import { MissingTasks } from '../../checkers/liveness/missing-tasks.ts';
-import type { WorldView } from '../../cluster/observer.ts';
+import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
+import type { CheckContext } from '../../../../src/checkers/checker.ts';
+import { MissingTasks } from '../../../../src/checkers/liveness/missing-tasks.ts';
+import type { WorldView } from '../../../../src/cluster/observer.ts';
 import type { ModelJob } from '../model.ts';
 import type { CommitTable } from './commit-table.ts';
 
