@@ -46,13 +46,13 @@ test('sums canceled and failed jobs over all passes', async () => {
     watchers: NO_WATCHERS,
   };
   const environment = { passed: { TZ: 'UTC' }, unpassed: [] };
-  const request = {
+  const options = {
     environment,
     strict: false,
     warnings: [],
     directory: () => expect.unreachable(),
-  };
-  const shared = {
+    makespans: [],
+    traceOf: () => null,
     replicas: 3,
     slots: 2,
     failRate: 0,
@@ -64,7 +64,7 @@ test('sums canceled and failed jobs over all passes', async () => {
     knobsOf: () => NO_KNOBS,
     faultsOf: (pass: number) => firstScheduleOnly(pass === 1 ? full : cancelled),
   };
-  const { total, results } = await simulatePasses(loaded, shared, request, [], () => null);
+  const { total, results } = await simulatePasses(loaded, options);
   expect(results).toHaveLength(3);
   expect(total).toMatchObject({ verdict: 'passed', cancelled: 2, failedJobs: 1 });
 });

@@ -18,23 +18,31 @@ import { failedProperty, withProperties, type TestedPass } from './job-propertie
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
-/** The options that are the same for every pass. */
-export interface SharedOptions extends Omit<
-  SimulationOptions,
-  | 'job'
-  | 'jobName'
-  | 'inputs'
-  | 'reduces'
-  | 'splitBytes'
-  | 'splits'
-  | 'files'
-  | 'makespan'
-  | 'trace'
-  | 'faults'
-  | 'knobs'
-> {
-  readonly faultsOf: FaultsOfPass;
-  readonly knobsOf: KnobsOfPass;
+/** The simulator's options that all passes share, the driver's, and the sources of the others. */
+interface PassesOptions
+  extends
+    Pick<RunRequest, 'environment' | 'strict' | 'warnings'>,
+    Omit<
+      SimulationOptions,
+      | 'job'
+      | 'jobName'
+      | 'inputs'
+      | 'reduces'
+      | 'splitBytes'
+      | 'splits'
+      | 'files'
+      | 'makespan'
+      | 'trace'
+      | 'faults'
+      | 'knobs'
+    > {
+  readonly faultsOf: (pass: number) => SimulationOptions['faults'];
+  readonly knobsOf: (pass: number) => NonNullable<SimulationOptions['knobs']>;
+  readonly traceOf: TraceOfPass;
+  /** The fault-free makespan of each pass, if it is known. */
+  readonly makespans: readonly number[];
+  /** Returns a local directory for side files, which must outlive the result. */
+  readonly directory: () => string;
   /** [default: one thread] */
   readonly withPool?: WithPool;
   /** Tests the job's own properties on the input of a pass. [default: none] */
@@ -43,10 +51,6 @@ export interface SharedOptions extends Omit<
 
 /** Returns the trace listener for a pass (counted from 0 as they run), or `null` to skip tracing. */
 export type TraceOfPass = (pass: number) => SimulationOptions['trace'] | null;
-
-export type FaultsOfPass = (pass: number) => SimulationOptions['faults'];
-
-export type KnobsOfPass = (pass: number) => NonNullable<SimulationOptions['knobs']>;
 
 export interface PassesResult {
   /** One result per pass that ran. A pipeline stops at the first pass that fails. */
@@ -69,19 +73,22 @@ function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult): bool
   return cancelled + failedJobs < schedules;
 }
 
-/** The settings of the run that the simulator does not use itself. */
-interface DriverOptions extends Pick<RunRequest, 'environment' | 'strict' | 'warnings'> {
-  /** Returns a local directory for side files, which must outlive the result. */
-  readonly directory: () => string;
-}
-
 /** Simulates the passes in order, until one fails or produces no output. */
 export async function simulatePasses(
   loaded: LoadedSimulation,
-  { faultsOf, knobsOf, withPool = withoutPool, propertiesOf, ...shared }: SharedOptions,
-  { directory, ...request }: DriverOptions,
-  makespans: readonly number[],
-  traceOf: TraceOfPass,
+  {
+    faultsOf,
+    knobsOf,
+    traceOf,
+    makespans,
+    directory,
+    withPool = withoutPool,
+    propertiesOf,
+    environment,
+    strict,
+    warnings,
+    ...shared
+  }: PassesOptions,
 ): Promise<PassesResult> {
   const { jobs, program, fileSystems, reduces, splitBytes, locator } = loaded;
   const results: SimulationResult[] = [];
@@ -178,7 +185,7 @@ export async function simulatePasses(
   const { parameters } = shared;
   const outcome = await runPasses(
     program,
-    { ...request, inputs, reduces, splitBytes, parameters },
+    { environment, strict, warnings, inputs, reduces, splitBytes, parameters },
     { runPass },
   );
   return {

@@ -2,11 +2,10 @@
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import { NO_KNOBS, parseFaults, splitsOf, swarmFaults, swarmKnobs } from '@lisping/sim';
-import type { Fault, WorkloadSize } from '@lisping/sim';
+import type { Fault, KnobGenerator, Knobs, SimulationOptions, WorkloadSize } from '@lisping/sim';
 import { readFaultsFile } from './files/faults.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimRequest } from './messages.ts';
-import type { FaultsOfPass, KnobsOfPass } from './engine.ts';
 import { parseKnobs } from './replay/record.ts';
 import { replayOf } from './subject.ts';
 
@@ -55,7 +54,7 @@ function numberedIn({
   };
 }
 
-export function faultsOfPass(faults: SimFaults, pass: number): ReturnType<FaultsOfPass> {
+export function faultsOfPass(faults: SimFaults, pass: number): SimulationOptions['faults'] {
   if (faults === 'swarm') return swarmFaults;
   if (faults === null || !('drawn' in faults)) return faults;
   return () => (pass === (faults.pass ?? pass) ? faults.drawn : []);
@@ -66,7 +65,7 @@ export function knobsOfPass(
   { subject, knobs }: SimRequest,
   faults: SimFaults,
   pass: number,
-): ReturnType<KnobsOfPass> {
+): Knobs | KnobGenerator {
   if (faults === 'swarm') return swarmKnobs;
   if (knobs !== undefined) return parseKnobs(knobs);
   const generator = replayOf(subject)?.record.generator;

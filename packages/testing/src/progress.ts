@@ -1,13 +1,13 @@
 // Turns the simulator's callbacks into progress messages.
+import type { SimulationOptions } from '@lisping/sim';
 import type { SimProgress } from './messages.ts';
-import type { SharedOptions } from './engine.ts';
 
 const PROGRESS_INTERVAL_MS = 50;
 const LONG_SCHEDULE_MS = 1_000;
 
 /** Throttles progress messages, and adds task counts when a single schedule runs for long. */
 export function progressReporters(progress: (progress: SimProgress) => void): Required<
-  Pick<SharedOptions, 'onSchedule' | 'onTasks'>
+  Pick<SimulationOptions, 'onSchedule' | 'onTasks'>
 > & {
   readonly onProperty: (progress: SimProgress) => void;
 } {

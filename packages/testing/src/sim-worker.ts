@@ -1,9 +1,11 @@
 // The worker thread that simulates a job file.
+import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
 import { loadSubject } from './load.ts';
-import type { SimReply, WorkerProgress } from './messages.ts';
-import { simulateLoaded, type WorkerTask } from './simulate-loaded.ts';
+import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
+import { simulateLoaded } from './simulate-loaded.ts';
 
-await workerMain<WorkerTask, WorkerProgress, SimReply>(async (request, progress, thread) =>
-  simulateLoaded(request, await loadSubject(request), progress, thread),
+await workerMain<{ request: SimRequest; ports: MessagePort[] }, WorkerProgress, SimReply>(
+  async ({ request, ports }, progress, thread) =>
+    simulateLoaded(request, await loadSubject(request), { ...thread, ports, progress }),
 );

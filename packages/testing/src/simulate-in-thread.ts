@@ -12,12 +12,13 @@ export async function simulateInThread(
   fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
-  return await simulateLoaded(
-    { ...request, ports: [] },
-    loadJobObjects(request, jobs),
-    (event) =>
+  return await simulateLoaded(request, loadJobObjects(request, jobs), {
+    fileSystems,
+    ports: [],
+    progress: (event) =>
       event.kind === 'start-helper' || event.kind === 'verdict' ? undefined : onProgress(event),
     // The thread's uncaught errors and its exit belong to the calling program.
-    { fileSystems, settled: async () => undefined, onExit: () => undefined },
-  );
+    settled: async () => undefined,
+    onExit: () => undefined,
+  });
 }

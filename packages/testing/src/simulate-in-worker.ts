@@ -43,7 +43,7 @@ export function simulateInWorker(
   const ports = channels.map(({ port1 }) => port1);
   const worker = supervise<WorkerProgress, SimReply>(
     new URL('sim-worker.js', import.meta.url),
-    { ...request, ports },
+    { request, ports },
     {
       ...options,
       onProgress(event) {

@@ -13,7 +13,7 @@ import { testProperties } from './job-properties.ts';
 import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findNondeterminism } from './nondeterminism.ts';
-import { simulatePasses, type SharedOptions } from './engine.ts';
+import { simulatePasses } from './engine.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -27,24 +27,21 @@ import { replayOf } from './subject.ts';
 /** The properties of a loop are tested on this many rounds, unless on the whole input. */
 const ROUNDS_TESTED = 3;
 
-export interface WorkerTask extends SimRequest {
-  /** One port for each helper thread that the worker may ask for. */
-  readonly ports: readonly MessagePort[];
-}
-
 /** What the simulation needs from the thread that it runs on. */
 interface Thread {
   readonly fileSystems: FileSystems;
+  /** One port for each helper thread that this thread may ask for. */
+  readonly ports: readonly MessagePort[];
+  readonly progress: (progress: WorkerProgress) => void;
   /** Throws the first error from a timer or promise in the job. */
-  settled(): Promise<void>;
+  readonly settled: () => Promise<void>;
   /** Sets the error to report if the job calls `process.exit()`. */
-  onExit(error: (code: number) => LispingError): void;
+  readonly onExit: (error: (code: number) => LispingError) => void;
 }
 
 export async function simulateLoaded(
-  request: WorkerTask,
+  request: SimRequest,
   program: LoadedProgram,
-  progress: (progress: WorkerProgress) => void,
   thread: Thread,
 ): Promise<SimReply> {
   const rethrow = (error: unknown): never => {
@@ -53,11 +50,9 @@ export async function simulateLoaded(
   const loaded = await withInputs(request, program, thread.fileSystems).catch(rethrow);
   thread.onExit((code) => located(processExitError(code), loaded));
   const faults = faultsOf(request, loaded);
-  progress({ kind: 'started', title: titleOf(request, loaded, faults) });
-  const run = (task: WorkerTask): Promise<SimReply> =>
-    withJobDirectory((directory) =>
-      runSimulation(task, loaded, faults, progress, { directory, settled: () => thread.settled() }),
-    );
+  thread.progress({ kind: 'started', title: titleOf(request, loaded, faults) });
+  const run = (task: SimRequest): Promise<SimReply> =>
+    withJobDirectory((directory) => runSimulation(task, loaded, faults, thread, directory));
   try {
     return await run(request).catch(async (error: unknown) => {
       if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
@@ -72,11 +67,11 @@ export async function simulateLoaded(
 }
 
 async function runSimulation(
-  { ports, ...request }: WorkerTask,
+  request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  progress: (progress: WorkerProgress) => void,
-  { directory, settled }: { directory: () => string; settled: () => Promise<void> },
+  { ports, progress, settled }: Thread,
+  directory: () => string,
 ): Promise<SimReply> {
   const began = performance.now();
   const { sample } = request;
@@ -85,7 +80,7 @@ async function runSimulation(
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
   const { onSchedule, onTasks, onProperty } = progressReporters(progress);
-  const shared: SharedOptions = {
+  const run = await simulatePasses(loaded, {
     replicas: request.replicas,
     slots: SLOTS,
     failRate: request.failRate,
@@ -111,20 +106,13 @@ async function runSimulation(
           ? { properties: [] }
           : testProperties(options, { pass, sample, locate }, onProperty),
     }),
-  };
-  const makespans = makespansOf(request);
-  const warnings = [
-    ...request.warnings,
-    ...(loaded.warnings ?? []),
-    ...(loaded.inputWarnings ?? []),
-  ];
-  const driver = {
+    makespans: makespansOf(request),
+    traceOf: recorder.traceOf,
     environment: jobEnvironment(request.env, {}),
     strict: request.strict,
-    warnings,
+    warnings: [...request.warnings, ...(loaded.warnings ?? []), ...(loaded.inputWarnings ?? [])],
     directory,
-  };
-  const run = await simulatePasses(loaded, shared, driver, makespans, recorder.traceOf);
+  });
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();
   if (asTest === undefined) assertSameTrace(request, run);

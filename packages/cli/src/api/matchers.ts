@@ -6,7 +6,7 @@ import { escapeControls } from '../render/terminal/escape.ts';
 import { PLAIN, type Output } from '../render/terminal/output.ts';
 import { check, type CheckOptions } from './check/check.ts';
 import type { SimulateOptions } from './simulate/options.ts';
-import { simulateJob } from './simulate/simulate-job.ts';
+import { simulateJob } from './simulate/simulation.ts';
 
 declare module 'vitest' {
   interface Matchers {

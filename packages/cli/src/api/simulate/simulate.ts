@@ -1,4 +1,4 @@
-// The public `simulate()`, which simulate-job.ts implements.
+// The public `simulate()`, which simulation.ts implements.
 import type { Program } from '../job-path.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 
@@ -19,6 +19,6 @@ export async function simulate(
   options: SimulateOptions = {},
 ): Promise<SimulateResult> {
   // Imported on demand, because every job file that imports `lisping` loads this module.
-  const { simulateJob } = await import('./simulate-job.ts');
+  const { simulateJob } = await import('./simulation.ts');
   return (await simulateJob(job, options)).result;
 }

@@ -2,7 +2,7 @@
 import { LispingError, shellQuote } from '@lisping/core';
 import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
 import type { SimProgram, SimSubject } from '@lisping/testing';
-import type { SubjectOptions } from '../../api/simulate/simulate-subject.ts';
+import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { randomSeed } from '../../api/test-options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
 import { toTaskOptions } from '../../flags/common.ts';

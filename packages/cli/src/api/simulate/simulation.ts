@@ -1,4 +1,5 @@
-// Runs one simulation. `simulate()`, the matchers, `lisping sim` and `lisping replay` all call it.
+// Runs one simulation: `simulateJob` for `simulate()` and the matchers, and `simulateSubject` for
+// `lisping sim` and `lisping replay`.
 import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
 import type { AnyJob, Warning } from '@lisping/core';
@@ -11,11 +12,20 @@ import {
   type Part,
 } from '@lisping/io';
 import { processWarnings } from '@lisping/runtime';
-import { simulateInThread, simulateInWorker } from '@lisping/testing';
-import type { SimProgress, SimReply, SimRequest, SimSubject } from '@lisping/testing';
+import {
+  simulateInThread,
+  simulateInWorker,
+  type SimProgress,
+  type SimReply,
+  type SimRequest,
+  type SimSubject,
+} from '@lisping/testing';
 import { RUNNING_COPY } from '../../running-copy.ts';
-import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
-import type { SimulateOptions } from './options.ts';
+import { toJobPath, type Program } from '../job-path.ts';
+import { validateSimulate } from '../options/validate.ts';
+import { inputsOf, passesOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
+import { simError, simResult } from './result.ts';
 
 /** The options of `simulate()`, and those that only the commands have. */
 export interface SubjectOptions
@@ -34,6 +44,35 @@ export interface SubjectOptions
 interface JobObjects {
   readonly kind: 'objects';
   readonly jobs: readonly AnyJob[];
+}
+
+/** Implements `simulate()`. It also returns the reply, from which the matchers render a failure. */
+export async function simulateJob(
+  given: Program | string | URL | BuiltInJob,
+  options: SimulateOptions,
+): Promise<{ result: SimulateResult; reply: SimReply }> {
+  const began = performance.now();
+  const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
+  validateSimulate(job, options);
+  const { onProgress: report, schedules = 1 } = options;
+  const onProgress = (event: SimProgress): void => {
+    if (event.kind === 'shrinking') return report?.({ phase: 'shrinking', fraction: event.share });
+    if (event.kind !== 'schedules') return;
+    return report?.({ phase: 'schedules', fraction: event.done / schedules });
+  };
+  let subject: SimSubject | JobObjects;
+  if (isBuiltIn(given)) subject = { kind: 'built-in' };
+  else if (typeof job === 'string') subject = { kind: 'job', path: job };
+  else subject = { kind: 'objects', jobs: passesOf(job, options) };
+  const reply = await simulateSubject(subject, { ...options, onProgress });
+  const wallMilliseconds = Math.round(performance.now() - began);
+  return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
+}
+
+function isBuiltIn(job: unknown): job is BuiltInJob {
+  return (
+    typeof job === 'object' && job !== null && 'builtIn' in job && job.builtIn === 'word-count'
+  );
 }
 
 /** Expects valid options. If it rejects, its threads have stopped and no partial file remains. */
