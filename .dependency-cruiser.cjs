@@ -21,6 +21,8 @@ const formats =
   '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview)|schema/partitions)\\.';
 const bundle =
   '^packages/bundle/dist/(index|current-record|environment|host|intercept|load/index|load-passes|pending-work|source-map)\\.';
+/** What `sim` and `check` both use to control a job's code. */
+const instruments = '^packages/bundle/dist/(clock|default-locale|random|watchdog)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
@@ -103,7 +105,7 @@ module.exports = {
       core,
       io,
       builtin,
-      npm('es-module-lexer', 'esbuild', 'get-tsconfig'),
+      npm('es-module-lexer', 'esbuild', 'get-tsconfig', 'seedrandom'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
     only(
@@ -155,9 +157,8 @@ module.exports = {
       core,
       protocol,
       formats,
-      '^packages/bundle/dist/default-locale\\.',
+      instruments,
       builtin,
-      npm('seedrandom'),
       npm('fast-check'),
     ),
     ...simRules,
@@ -206,14 +207,13 @@ module.exports = {
     only('report', 'Reports render traces and run nothing.', core, protocol, sim, builtin),
     only(
       'check',
-      'Properties are tested without a cluster, and do not depend on testing.',
+      'Properties are tested without a cluster, and depend on neither sim nor testing.',
       core,
       formats,
       bundle,
       io,
       driver,
-      sim,
-      '^packages/bundle/dist/default-locale\\.',
+      instruments,
       built('runtime'),
       builtin,
       npm('fast-check'),

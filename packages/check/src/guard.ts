@@ -1,9 +1,9 @@
 // Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
 // The job runs many times, so what it prints is discarded.
 import { syncBuiltinESMExports } from 'node:module';
+import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/bundle/watchdog';
 import { LispingError, type RecordRef } from '@lisping/core';
 import { processExitError } from '@lisping/runtime';
-import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/sim';
 import { intercept } from '@lisping/bundle/intercept';
 
 /** How long the job may spend on one record, key or value. */

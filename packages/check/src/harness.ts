@@ -1,5 +1,7 @@
 // Runs one pass of a job over parsed records, in memory, with core's task runner and codecs. A
 // property varies the plan of a run and compares the outcomes.
+import { Draws } from '@lisping/bundle/random';
+import { withGroupSteps } from '@lisping/bundle/watchdog';
 import {
   compareStrings,
   createMapTask,
@@ -20,7 +22,6 @@ import {
   type SourceRef,
   type TaskConfig,
 } from '@lisping/core';
-import { Draws, withGroupSteps } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from './guard.ts';
 import { blockSideEffects, type SideEffect } from './instrument/side-effects.ts';
 import { snapshot, type InputRecord } from './records.ts';

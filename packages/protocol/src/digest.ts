@@ -3,18 +3,9 @@
  * integer. A digest is the sum of its elements' hashes modulo 2^32, so adding or removing an
  * element takes constant time.
  */
+import { mix32 } from '@lisping/core';
 import type { AttemptId, ContentChecksum, JobId } from './ids.ts';
 import type { PartIdentity } from './plan.ts';
-
-/**
- * Mixes the bits of a 32-bit integer with MurmurHash3's finalizer (Austin Appleby, public domain).
- */
-export function mix32(value: number): number {
-  let h = value | 0;
-  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
-  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return h ^ (h >>> 16);
-}
 
 /** Hashes a job id to 32 bits: FNV-1a followed by {@link mix32}. */
 export function jobHash(job: JobId): number {

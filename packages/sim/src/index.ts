@@ -15,15 +15,6 @@ export { SIMULATION_LIMITS } from './run/thread-limits.ts';
 export { type InputBytes, splitsOf } from './workload/job-workload.ts';
 export { type ReferenceWorkload, referenceWorkload } from './workload/reference/workload.ts';
 
-// For testing the properties of a job.
-export { Draws, textKey } from './kernel/random.ts';
-export {
-  runWithWatchdog,
-  WatchdogTimeout,
-  withGroupSteps,
-  type Step,
-} from './workload/watchdog.ts';
-
 // Faults and knobs.
 export { describeFaultEnd, describeFault } from './cluster/faults/describe.ts';
 export { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
@@ -54,7 +45,6 @@ export { InputPieces } from './search/shrink/input-pieces.ts';
 export { shrink, type ShrinkOptions, type ShrinkResult } from './search/shrink/shrink.ts';
 
 // Finding nondeterminism in a job.
-export { replaceClock } from './kernel/date-and-locale.ts';
 export {
   type Divergence,
   checkDeterminism,

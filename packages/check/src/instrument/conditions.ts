@@ -1,8 +1,9 @@
 // Controls what a task can observe besides its input: random numbers, the clock and the locale.
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
+import { replaceClock } from '@lisping/bundle/clock';
+import { Draws } from '@lisping/bundle/random';
 import { replaceDefaultLocale } from '@lisping/bundle/default-locale';
-import { Draws, replaceClock } from '@lisping/sim';
 import { intercept } from '@lisping/bundle/intercept';
 
 export interface Conditions {

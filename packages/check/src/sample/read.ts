@@ -16,10 +16,10 @@ import {
   type AnyJob,
   type Counters,
   type MapInput,
+  type InputBytes,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
 import { localFileSystem, readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
-import type { InputBytes } from '@lisping/sim';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { snapshot, type InputRecord } from '../records.ts';
 

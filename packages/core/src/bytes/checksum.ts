@@ -28,7 +28,7 @@ export function checksum(bytes: Uint8Array): Checksum {
     low = mixLow(low, word);
     high = mixHigh(high, word);
   }
-  return ((finish(high ^ low) >>> 11) * 0x1_0000_0000 + (finish(low) >>> 0)) as Checksum;
+  return ((mix32(high ^ low) >>> 11) * 0x1_0000_0000 + (mix32(low) >>> 0)) as Checksum;
 }
 
 function mixLow(lane: number, word: number): number {
@@ -43,9 +43,9 @@ function mixHigh(lane: number, word: number): number {
   return (Math.imul((h << 17) | (h >>> 15), 5) + 0x561ccd1b) | 0;
 }
 
-/** MurmurHash3's finalizer (fmix32), which avalanches all bits. */
-function finish(lane: number): number {
-  let h = Math.imul(lane ^ (lane >>> 16), 0x85ebca6b);
+/** Mixes the bits of a 32-bit integer with MurmurHash3's finalizer (Austin Appleby, public domain). */
+export function mix32(value: number): number {
+  let h = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
   return h ^ (h >>> 16);
 }

@@ -9,6 +9,7 @@ import {
   InvalidValueError,
   isDecimal,
   isPlainObject,
+  mix32,
   ORDERED_END,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
@@ -119,7 +120,5 @@ export function hashOf(text: string): number {
   let hash = 0x811c_9dc5;
   for (let at = 0; at < text.length; at++)
     hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return mix32(hash) >>> 0;
 }

@@ -3,6 +3,7 @@
  * share both, so a determinism check would miss code that reads them. The check therefore runs its
  * second execution under this shift.
  */
+import { replaceClock } from '@lisping/bundle/clock';
 import { replaceDefaultLocale } from '@lisping/bundle/default-locale';
 
 /** Chosen so that the year, month, day, weekday, hour, minute and second all change. */
@@ -19,18 +20,6 @@ export function withOtherDateAndLocale<T>(work: () => T): T {
     restoreClock();
     restoreLocale();
   }
-}
-
-/** Makes `Date` read the time from `now`, and returns a function that restores it. */
-export function replaceClock(now: () => number): () => void {
-  const Real = globalThis.Date;
-  globalThis.Date = new Proxy(Real, {
-    get: (target, name): unknown => (name === 'now' ? now : Reflect.get(target, name)),
-    apply: () => new Real(now()).toString(),
-    construct: (target, args, newTarget): object =>
-      Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget) as object,
-  });
-  return () => void (globalThis.Date = Real);
 }
 
 const { Collator } = Intl;

@@ -11,7 +11,7 @@
  * and all lanes, so the lanes never affect the order.
  */
 import { assert } from '@lisping/core';
-import { mix32 } from '@lisping/protocol';
+import { mix32 } from '@lisping/core';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
 import { unboxed } from './random.ts';

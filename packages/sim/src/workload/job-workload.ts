@@ -2,6 +2,7 @@
  * Runs a job's user code on the real record engine: executes a map over a
  * split or a reduce over segments. It knows nothing about simulated time, nodes or faults.
  */
+import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from '@lisping/bundle/watchdog';
 import {
   checksum,
   createMapTask,
@@ -17,6 +18,7 @@ import {
   withInput,
 } from '@lisping/core';
 import type {
+  InputBytes,
   AnyJob,
   ByteRange,
   MapInput,
@@ -27,23 +29,10 @@ import type {
 } from '@lisping/core';
 import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
 import { inputFormatOf } from '@lisping/formats';
-import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from './watchdog.ts';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 
-/** An input file, held in memory. */
-export interface InputBytes {
-  /** The name that `context.input.file` and error messages show. */
-  readonly path: string;
-  /** As in `FormatContext`. */
-  readonly basePath?: string | undefined;
-  /** The contents, already decompressed. */
-  readonly bytes: Uint8Array;
-  /** The size on disk in bytes, if the file is compressed. Map tasks are ordered by that size. */
-  readonly compressedSize?: number;
-  /** If the job has several inputs, the index of this file's. An input with a `source` has one empty file. */
-  readonly input?: number | undefined;
-}
+export type { InputBytes };
 
 export interface JobWorkloadOptions {
   readonly job: AnyJob;

@@ -1,5 +1,6 @@
 // The protocol fingerprint is a hash of the compiled code that determines a simulated execution:
-// core, formats, protocol and sim. A replay id is valid only for the fingerprint that produced it.
+// core, formats, protocol, sim and the keyed randomness. A replay id is valid only for the fingerprint
+// that produced it.
 //
 // The hash covers the modules reachable by relative imports from each package's entry point, so
 // stale build output and source maps do not affect it.
@@ -7,7 +8,13 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { compareStrings } from '@lisping/core';
 
-const PACKAGES = ['@lisping/core', '@lisping/formats', '@lisping/protocol', '@lisping/sim'];
+const PACKAGES = [
+  '@lisping/bundle/random',
+  '@lisping/core',
+  '@lisping/formats',
+  '@lisping/sim',
+  '@lisping/protocol',
+];
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.{1,2}\/[^'"]+)['"]/g;
 const SOURCE_MAP_COMMENT = /^\/\/# sourceMappingURL=.*$/gm;
 

@@ -1,7 +1,7 @@
 /**
  * Stops user code that makes no progress, so that an infinite loop becomes an error instead of
- * hanging the simulator (ADR 9). The watchdog can only abort or restart an action; it never changes
- * a completed result.
+ * hanging `sim` or `check` (ADR 9). The watchdog can only abort or restart an action; it never
+ * changes a completed result.
  */
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
@@ -17,7 +17,6 @@ export class WatchdogTimeout extends Error {
 /** Reports progress. It must be tied to something finite, such as the input, and never to `emit`. */
 export type Step = () => void;
 
-// oxlint-disable-next-line no-restricted-globals -- the simulator's only real clock, which affects no result
 const now = (): number => performance.now();
 
 /** The first deadline exceeds the timeout, so that a loop near the start needs no second run. */
