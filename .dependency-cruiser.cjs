@@ -241,6 +241,13 @@ module.exports = {
       to: { path: '^packages/cli/src/(commands|handlers)/' },
     },
     {
+      name: 'cli-api-without-flags',
+      comment: 'The public functions do not depend on the command line.',
+      severity: 'error',
+      from: { path: '^packages/cli/src/api/' },
+      to: { path: '^packages/cli/src/flags/' },
+    },
+    {
       name: 'no-imports-of-cli',
       comment: 'The cli package is the top layer.',
       severity: 'error',

@@ -2,7 +2,8 @@
 // errors, and runs the command under the output and signal handling of lifecycle.ts.
 import { LispingError } from '@lisping/core';
 import { Command, Flags } from '@oclif/core';
-import { toUsageError, usageError, type CommandSyntax } from './flags/usage-error.ts';
+import { toUsageError, type CommandSyntax } from './flags/parse-errors.ts';
+import { usageError } from './usage-error.ts';
 import { beforeDoubleDash, runToExit, type CommandIO } from './lifecycle.ts';
 import type { Outcome } from './outcome.ts';
 

@@ -1,6 +1,6 @@
 // Hands a command line to oclif. This is a separate module so that `main` can load oclif lazily.
 import { run, settings } from '@oclif/core';
-import { toUsageError } from './flags/usage-error.ts';
+import { toUsageError } from './flags/parse-errors.ts';
 import { runToExit } from './lifecycle.ts';
 
 /** Runs a command. `root` is the directory of the package.json that configures oclif. */

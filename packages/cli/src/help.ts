@@ -2,7 +2,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { Help, type Hook, type Interfaces } from '@oclif/core';
 import { normalizeArgv } from '@oclif/core/help';
-import { unknownCommandError, usageError } from './flags/usage-error.ts';
+import { unknownCommandError } from './flags/parse-errors.ts';
+import { usageError } from './usage-error.ts';
 import { hasFlag, runToExit } from './lifecycle.ts';
 import { success } from './outcome.ts';
 

@@ -11,7 +11,7 @@ import {
   secretFileFlag,
 } from '../flags/cluster.ts';
 import { integerFlag, memoryFlag } from '../flags/types.ts';
-import { usageError } from '../flags/usage-error.ts';
+import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 import { lispingBuild } from '../version.ts';

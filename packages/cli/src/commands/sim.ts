@@ -3,7 +3,7 @@ import { BaseCommand } from '../base-command.ts';
 import { JOB_DESCRIPTION } from '../flags/common.ts';
 import { simFlags, type SimFlags } from '../flags/sim.ts';
 import { stringArg } from '../flags/types.ts';
-import { usageError } from '../flags/usage-error.ts';
+import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 

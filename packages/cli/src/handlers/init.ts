@@ -14,7 +14,7 @@ import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LispingError, shellQuote } from '@lisping/core';
 import { withWriteErrors, writeError } from '@lisping/io';
-import { usageError } from '../flags/usage-error.ts';
+import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';

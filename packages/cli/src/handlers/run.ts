@@ -3,7 +3,7 @@ import { isLispingError } from '@lisping/core';
 import type { RunProgress } from '@lisping/driver';
 import type { RunOptions } from '@lisping/runtime';
 import { run } from '../api/run.ts';
-import { usageError } from '../flags/usage-error.ts';
+import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, success, type Outcome } from '../outcome.ts';
 import { warningLines } from '../render/diagnostics/warnings.ts';

@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
 import { REPORT_SIGNATURE } from '@lisping/report';
-import { usageError } from '../flags/usage-error.ts';
+import { usageError } from '../usage-error.ts';
 
 /** The first bytes of each kind of file. A trace is either JSON Lines or in Perfetto's format. */
 const SIGNATURES = { trace: ['{"at":', '{"traceEvents":['], report: [REPORT_SIGNATURE] };

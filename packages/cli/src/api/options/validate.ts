@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { assertKnownOptions, isProgram, LispingError, shorten } from '@lisping/core';
 import type { RunOptions } from '@lisping/runtime';
 import * as v from 'valibot';
-import { usageError } from '../../flags/usage-error.ts';
+import { usageError } from '../../usage-error.ts';
 import type { SimulateOptions } from '../simulate/options.ts';
 import type { SubmitOptions } from '../submit/options.ts';
 import type { TestOptions } from '../test-options.ts';

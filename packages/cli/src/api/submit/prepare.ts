@@ -13,8 +13,8 @@ import {
   type Planner,
   type PlannerOptions,
 } from '@lisping/runtime';
-import { parseServerUrls } from '../../flags/server-url.ts';
-import { usageError } from '../../flags/usage-error.ts';
+import { parseServerUrls } from '../options/server-url.ts';
+import { usageError } from '../../usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';
 

@@ -10,7 +10,7 @@ import {
   selectClient,
   type Hdfs,
 } from '@lisping/hdfs';
-import { usageError } from '../../flags/usage-error.ts';
+import { usageError } from '../../usage-error.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';

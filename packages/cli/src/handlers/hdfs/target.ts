@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { LispingError } from '@lisping/core';
 import { statusOrNull, type Hdfs } from '@lisping/hdfs';
-import { usageError } from '../../flags/usage-error.ts';
+import { usageError } from '../../usage-error.ts';
 
 const PASS_A_DIRECTORY = 'Pass an existing directory as the target.';
 

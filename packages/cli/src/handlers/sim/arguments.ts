@@ -6,7 +6,7 @@ import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { randomSeed } from '../../api/test-options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
 import { toTaskOptions } from '../../flags/common.ts';
-import { usageError } from '../../flags/usage-error.ts';
+import { usageError } from '../../usage-error.ts';
 import type { Invocation } from '../../render/sim/invocation.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
 

@@ -1,6 +1,7 @@
-// Builds usage errors (exit code 2), and rewords oclif's parse errors as usage errors.
-import { LispingError, nearestName } from '@lisping/core';
+// Rewords oclif's parse errors as usage errors.
+import { type LispingError, nearestName } from '@lisping/core';
 import type { Errors } from '@oclif/core';
+import { usageError } from '../usage-error.ts';
 
 /** The parts of a command that a usage error refers to. */
 export interface CommandSyntax {
@@ -13,10 +14,6 @@ const ROOT: CommandSyntax = {
   name: 'lisping',
   flags: { version: { type: 'boolean' }, json: { type: 'boolean' } },
 };
-
-export function usageError(message: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', message, { hint });
-}
 
 /** Thrown by a flag's parser. oclif overwrites `message`, so the text is kept in `problem`. */
 export class InvalidFlagValue extends Error {
