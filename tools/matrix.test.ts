@@ -2,8 +2,12 @@
 // cell the job must finish with the same output as a sequential run.
 // @module-tag long
 import { writeFileSync } from 'node:fs';
-import { referenceWorkload, simulate } from '@lisping/sim';
-import type { SimulationOptions, SimulationResult } from '@lisping/sim';
+import {
+  referenceWorkload,
+  simulate,
+  type SimulationOptions,
+  type SimulationResult,
+} from '@lisping/sim';
 import { describe, expect, test } from 'vitest';
 import { lispingJson, partsIn, scratch } from '@lisping/test-support/cli';
 

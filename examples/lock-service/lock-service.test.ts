@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { simulateLockService } from './simulation.ts';
-import type { SavedSchedule } from './simulation.ts';
+import { simulateLockService, type SavedSchedule } from './simulation.ts';
 
 const LOST = 'no acknowledged increment is lost';
 const text = readFileSync(join(import.meta.dirname, 'slow-disk.json'), 'utf8');

@@ -1,8 +1,7 @@
 // Runs the simulation and prints its report. Usage: node run.js FENCE [SCHEDULE.json]
 import { readFileSync } from 'node:fs';
 import type { Fence } from './lock-service.ts';
-import { simulateLockService } from './simulation.ts';
-import type { SavedSchedule } from './simulation.ts';
+import { simulateLockService, type SavedSchedule } from './simulation.ts';
 
 const FENCES: readonly Fence[] = ['none', 'in memory', 'on disk'];
 const [, , name, file] = process.argv;

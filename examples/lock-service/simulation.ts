@@ -1,8 +1,6 @@
 // The simulation of the lock service: its nodes, its faults and its checks.
-import { simulateMachines } from 'lisping/sim';
-import type { BaseFault, MachinesResult } from 'lisping/sim';
-import { GOAL, lockServer, store, worker } from './lock-service.ts';
-import type { Fence, Context } from './lock-service.ts';
+import { simulateMachines, type BaseFault, type MachinesResult } from 'lisping/sim';
+import { GOAL, lockServer, store, worker, type Context, type Fence } from './lock-service.ts';
 
 /** A schedule to replay instead of running the swarm. */
 export interface SavedSchedule {

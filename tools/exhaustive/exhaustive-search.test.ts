@@ -2,8 +2,7 @@ import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { subsetOfCommit } from '@lisping/test-support/rotation';
 import { VARIANTS } from '@lisping/test-support/variants';
-import { exhaustiveSearch, searchSingleFaults } from './exhaustive-search.ts';
-import type { SearchStep } from './exhaustive-search.ts';
+import { exhaustiveSearch, searchSingleFaults, type SearchStep } from './exhaustive-search.ts';
 
 const LONG = { timeout: 600_000, tags: ['long'] };
 

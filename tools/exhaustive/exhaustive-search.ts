@@ -3,8 +3,7 @@
  * every variant. The second stage adds another fault, and can be sharded across threads.
  */
 import { VARIANTS, type Variant } from '@lisping/test-support/variants';
-import { VariantSearch, SearchStats } from './variant-search.ts';
-import type { Branch, FailingSchedule } from './variant-search.ts';
+import { SearchStats, VariantSearch, type Branch, type FailingSchedule } from './variant-search.ts';
 
 export interface SearchOptions {
   /** The maximum number of faults per schedule: 0, 1 or 2. Each variant limits the pairs it tries. */

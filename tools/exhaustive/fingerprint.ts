@@ -12,8 +12,11 @@ import { PrimaryHost } from '../../packages/sim/src/cluster/primary/host.ts';
 import { ReplicaHost } from '../../packages/sim/src/cluster/replica/host.ts';
 import { StoreHost } from '../../packages/sim/src/cluster/store/host.ts';
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
-import { EVENT, QueuedEvent } from '../../packages/sim/src/kernel/event-queue.ts';
-import type { PendingEvent } from '../../packages/sim/src/kernel/event-queue.ts';
+import {
+  EVENT,
+  QueuedEvent,
+  type PendingEvent,
+} from '../../packages/sim/src/kernel/event-queue.ts';
 import type { VariantRun } from './variant-runner.ts';
 import type { ObservedQueue } from './observed-queue.ts';
 import type { MapReduce } from '../../packages/sim/src/cluster/protocol.ts';

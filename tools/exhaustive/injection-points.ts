@@ -18,8 +18,7 @@ import {
 import type { ClusterEvent, ClusterOperation } from '../../packages/sim/src/cluster/protocol.ts';
 import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
 import type { Schedule } from '../../packages/sim/src/cluster/cluster.ts';
-import { packetOf } from './packets.ts';
-import type { LateHandling, Packet } from './packets.ts';
+import { packetOf, type LateHandling, type Packet } from './packets.ts';
 import type { QueueListener } from './observed-queue.ts';
 
 const NODES = nodeCount(MAX_REPLICAS);

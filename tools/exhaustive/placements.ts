@@ -8,8 +8,11 @@ import {
   STORE,
   SUCCESSOR,
 } from '../../packages/sim/src/cluster/nodes.ts';
-import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
-import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
+import {
+  FAULT_KINDS,
+  type Fault,
+  type FaultKind,
+} from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { BroaderFault } from './packets.ts';
 import type { InjectionPoint } from './injection-points.ts';
 

@@ -10,8 +10,7 @@ import { nodeName, replicaIndex } from '../../packages/sim/src/cluster/nodes.ts'
 import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
 import type { Observer } from '../../packages/sim/src/cluster/protocol.ts';
 import { allFaults, placementsAt } from './placements.ts';
-import { PointCollector } from './injection-points.ts';
-import type { InjectionPoint } from './injection-points.ts';
+import { PointCollector, type InjectionPoint } from './injection-points.ts';
 import { VariantSearch, SearchStats } from './variant-search.ts';
 import type { VariantRunner } from './variant-runner.ts';
 

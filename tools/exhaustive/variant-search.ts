@@ -8,17 +8,23 @@
  */
 import type { Microseconds } from '@lisping/protocol';
 import { BASELINE_CLUSTER, BASELINE_TIMING, type Variant } from '@lisping/test-support/variants';
-import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
-import type { Fault, FaultKind } from '../../packages/sim/src/cluster/faults/fault.ts';
+import {
+  FAULT_KINDS,
+  type Fault,
+  type FaultKind,
+} from '../../packages/sim/src/cluster/faults/fault.ts';
 import { Fingerprint } from './fingerprint.ts';
-import { Traffic } from './packets.ts';
-import type { BroaderFault } from './packets.ts';
-import { allFaults, filterByKind, placementsAt } from './placements.ts';
-import type { Placement, BroaderPlacement } from './placements.ts';
+import { Traffic, type BroaderFault } from './packets.ts';
+import {
+  allFaults,
+  filterByKind,
+  placementsAt,
+  type BroaderPlacement,
+  type Placement,
+} from './placements.ts';
 import { PointCollector } from './injection-points.ts';
 import { runInterleaved, INTERLEAVED_RUNS } from './interleave.ts';
-import { failedCheck, VariantRunner } from './variant-runner.ts';
-import type { VariantRun } from './variant-runner.ts';
+import { failedCheck, VariantRunner, type VariantRun } from './variant-runner.ts';
 import { kindMask, VisitedStates } from './visited-states.ts';
 
 /** The interval at which a run's state is fingerprinted. */

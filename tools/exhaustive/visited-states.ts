@@ -3,8 +3,7 @@
  * that led to it, because checkers tolerate some outcomes only after certain faults.
  */
 import { assert } from '@lisping/core';
-import { FAULT_KINDS } from '../../packages/sim/src/cluster/faults/fault.ts';
-import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import { FAULT_KINDS, type Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
 
 /** Returns a bit mask of the fault kinds, with an extra bit if a kind occurs twice. */
 export function kindMask(faults: readonly Fault[]): number {

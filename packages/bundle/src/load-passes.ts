@@ -4,8 +4,16 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { getHeapStatistics } from 'node:v8';
-import { asJob, INPUT_SCOPE, isProgram, passesOf, readParameter } from '@lisping/core';
-import type { AnyJob, Context, LispingError } from '@lisping/core';
+import {
+  asJob,
+  INPUT_SCOPE,
+  isProgram,
+  passesOf,
+  readParameter,
+  type AnyJob,
+  type Context,
+  type LispingError,
+} from '@lisping/core';
 import { watchCallbacks } from './pending-work.ts';
 
 const CHUNK_BYTES = 64 * 1024;

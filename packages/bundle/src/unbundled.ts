@@ -4,8 +4,13 @@ import fs from 'node:fs';
 import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CounterSet, createWarning } from '@lisping/core';
-import type { Counters, LispingError, WarningKind } from '@lisping/core';
+import {
+  CounterSet,
+  createWarning,
+  type Counters,
+  type LispingError,
+  type WarningKind,
+} from '@lisping/core';
 import type { Locate } from './environment.ts';
 import { intercept } from './intercept.ts';
 

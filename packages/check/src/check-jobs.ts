@@ -14,8 +14,17 @@ import {
   type AnyJob,
   type Warning,
 } from '@lisping/core';
-import { LocalCopies, pathsOf, programOf, resolveInputs, runPasses } from '@lisping/driver';
-import type { Engine, InputArgument, PassPlan, RunRequest } from '@lisping/driver';
+import {
+  LocalCopies,
+  pathsOf,
+  programOf,
+  resolveInputs,
+  runPasses,
+  type Engine,
+  type InputArgument,
+  type PassPlan,
+  type RunRequest,
+} from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import type { Subject, SubjectOptions } from './harness.ts';
 import { propertiesOf, ROOT_CAUSES } from './properties/index.ts';

@@ -1,6 +1,12 @@
 // Compares the shortcuts of aggregates with the plain computation. `FC_RUNS=100000` runs more cases.
-import { decodeOrdered, encodeOrdered, encodeOrderedValue, exactSum } from '@lisping/core';
-import { packedCodec, stringCodec } from '@lisping/core';
+import {
+  decodeOrdered,
+  encodeOrdered,
+  encodeOrderedValue,
+  exactSum,
+  packedCodec,
+  stringCodec,
+} from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromRows } from '../src/index.ts';
@@ -8,8 +14,14 @@ import { currentCall } from '../src/logical/call.ts';
 import type { GroupKey } from '../src/logical/expressions.ts';
 import { createGrouping } from '../src/operators/grouping.ts';
 import { Operator } from '../src/operators/operator.ts';
-import { addToSum, emptySum, mergeSums, SUM_PACKING, sumOf } from '../src/operators/sum.ts';
-import type { Sum } from '../src/operators/sum.ts';
+import {
+  addToSum,
+  emptySum,
+  mergeSums,
+  SUM_PACKING,
+  sumOf,
+  type Sum,
+} from '../src/operators/sum.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const numRuns = Number(process.env['FC_RUNS'] ?? 300);

@@ -4,8 +4,17 @@ import { crc32 } from 'node:zlib';
 import { csv, jsonLines } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { desc, fromRows, outputs, read } from '../src/index.ts';
-import type { Aggregators, Dataset, Key, RowContext, SortKey } from '../src/index.ts';
+import {
+  desc,
+  fromRows,
+  outputs,
+  read,
+  type Aggregators,
+  type Dataset,
+  type Key,
+  type RowContext,
+  type SortKey,
+} from '../src/index.ts';
 import {
   encode,
   Model,

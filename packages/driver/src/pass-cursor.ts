@@ -1,6 +1,14 @@
 // How far a run has come: the next pass, the rounds of its loops, and the output that is still needed.
-import { LispingError, partName, passName, plural, withSite } from '@lisping/core';
-import type { PassLoop, PassOutline, PassRef } from '@lisping/core';
+import {
+  LispingError,
+  partName,
+  passName,
+  plural,
+  withSite,
+  type PassLoop,
+  type PassOutline,
+  type PassRef,
+} from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PassResult } from './engine.ts';
 

@@ -6,8 +6,11 @@ import {
   outlineOf,
   runParser,
   withInput,
+  type AnyJob,
+  type ByteRange,
+  type PassOutline,
+  type Reading,
 } from '@lisping/core';
-import type { AnyJob, ByteRange, PassOutline, Reading } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
 import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 

@@ -1,7 +1,14 @@
 // Tests that output can be read back: as CSV, and by the next pass of a pipeline.
 import { inspect } from 'node:util';
-import { createMapTask, job, pipeline, runMapTask, splitWarnings } from '@lisping/core';
-import type { AnyJob, OutputFormat } from '@lisping/core';
+import {
+  createMapTask,
+  job,
+  pipeline,
+  runMapTask,
+  splitWarnings,
+  type AnyJob,
+  type OutputFormat,
+} from '@lisping/core';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

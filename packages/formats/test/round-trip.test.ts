@@ -7,8 +7,7 @@ import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@l
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { createPartitionNamer, csv, jsonLines, mapOf, parquet } from '../src/index.ts';
-import type { Schema } from '../src/index.ts';
+import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { preview } from '../src/preview/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';

@@ -1,8 +1,7 @@
 import { beforeAll, describe } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
-import { testFileSystem } from '../../io/test/support/contract.ts';
-import type { WithFileSystem } from '../../io/test/support/contract.ts';
+import { testFileSystem, type WithFileSystem } from '../../io/test/support/contract.ts';
 import { hdfsFileSystem, webHdfs } from '../src/index.ts';
 import { withFixture } from './support/fixture.ts';
 

@@ -1,8 +1,15 @@
 // Files in memory, for the input of tests and the intermediate output of simulations.
 import { assert, type ByteRange } from '@lisping/core';
 import { inputChangedError } from './errors.ts';
-import type { Content, DirectoryEntry, FileRef, FileStatus, FileSystem } from './file-system.ts';
-import type { RandomAccessFile, StagingArea } from './file-system.ts';
+import type {
+  Content,
+  DirectoryEntry,
+  FileRef,
+  FileStatus,
+  FileSystem,
+  RandomAccessFile,
+  StagingArea,
+} from './file-system.ts';
 import { directoryStaging } from './output/directory-staging.ts';
 
 /** The origin of every location in memory. */

@@ -6,8 +6,13 @@ import { expect, test } from 'vitest';
 import { repairTable, type FileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import type { Processes } from '../src/output/lock.ts';
-import { commit, createTree, partitionedBy, replacing } from './support/committer-contract.ts';
-import type { Tree } from './support/committer-contract.ts';
+import {
+  commit,
+  createTree,
+  partitionedBy,
+  replacing,
+  type Tree,
+} from './support/committer-contract.ts';
 import { treeOf } from './support/contract.ts';
 import { FaultyProcess, type Faults } from './support/faulty-process.ts';
 

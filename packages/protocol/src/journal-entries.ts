@@ -2,9 +2,8 @@
  * The entries of the primary's write-ahead journal. The primary persists each decision before it
  * acts on it, so a successor that replays the journal learns every decision that took effect.
  */
-import type { AttemptId, Endpoint, JobId, NodeId } from './ids.ts';
+import type { AttemptId, ContentChecksum, Endpoint, JobId, NodeId } from './ids.ts';
 import type { JobPlan, JobProgress, PartIdentity, TaskCounters, TaskError } from './plan.ts';
-import type { ContentChecksum } from './ids.ts';
 
 /** What the primary retains of an ended job, to answer status requests and late submissions. */
 export interface EndedJob {

@@ -16,11 +16,12 @@ import type {
   JobState,
   MapOutputLocation,
   Outcome,
+  TaskCounters,
+  TaskError,
   TaskSpec,
 } from './plan.ts';
 import type { ClusterStatus, WaitReason } from './cluster-status.ts';
 import type { MapOutputSummary } from './digest.ts';
-import type { TaskCounters, TaskError } from './plan.ts';
 
 interface Envelope {
   readonly epoch: Epoch;

@@ -1,7 +1,12 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
 import { errorCode, LispingError, parseJson } from '@lisping/core';
-import { inParallel, splitOrigin } from '@lisping/io';
-import type { Content, FileStatus, FileSystem } from '@lisping/io';
+import {
+  inParallel,
+  splitOrigin,
+  type Content,
+  type FileStatus,
+  type FileSystem,
+} from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';

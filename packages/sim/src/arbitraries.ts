@@ -4,8 +4,7 @@
  * optional peer dependency.
  */
 import fc from 'fast-check';
-import { FAULT_KINDS } from './cluster/faults/fault.ts';
-import type { Fault, FaultKind } from './cluster/faults/fault.ts';
+import { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from './cluster/faults/generator.ts';
 
 /** The maximum duration of a fault, in microseconds. */

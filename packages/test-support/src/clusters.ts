@@ -2,8 +2,7 @@
  * Small clusters and jobs, each of which reaches parts of the protocol that the others do not.
  * Tests, `npm run swarm` and `npm run mutants` share them.
  */
-import { job, sum } from '@lisping/core';
-import type { AnyJob } from '@lisping/core';
+import { job, sum, type AnyJob } from '@lisping/core';
 import type { SimulationOptions } from '@lisping/sim';
 
 /** A cluster size together with a job and its input. */

@@ -2,8 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { HadoopCluster } from '../src/hadoop/index.ts';
-import { skipReason, STARTING_MS } from '../src/hadoop/index.ts';
+import { skipReason, STARTING_MS, type HadoopCluster } from '../src/hadoop/index.ts';
 import { isAlive } from '../src/hadoop/processes.ts';
 
 const main = fileURLToPath(new URL('../dist/hadoop/main.js', import.meta.url));

@@ -2,8 +2,16 @@
 // results.
 import { propertyWarnings, type PropertyResult } from '@lisping/check';
 import { BLOCK_BYTES_DEFAULT, type AnyJob } from '@lisping/core';
-import { isSource, LocalCopies, pathsOf, runPasses } from '@lisping/driver';
-import type { Engine, PassOutput, RunRequest, RunSummary } from '@lisping/driver';
+import {
+  isSource,
+  LocalCopies,
+  pathsOf,
+  runPasses,
+  type Engine,
+  type PassOutput,
+  type RunRequest,
+  type RunSummary,
+} from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 import {
   simulate,

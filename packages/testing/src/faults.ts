@@ -1,8 +1,18 @@
 // Selects the faults and knobs of each pass, from a request's options or from its replay record.
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
-import { NO_KNOBS, parseFaults, splitsOf, swarmFaults, swarmKnobs } from '@lisping/sim';
-import type { Fault, KnobGenerator, Knobs, SimulationOptions, WorkloadSize } from '@lisping/sim';
+import {
+  NO_KNOBS,
+  parseFaults,
+  splitsOf,
+  swarmFaults,
+  swarmKnobs,
+  type Fault,
+  type KnobGenerator,
+  type Knobs,
+  type SimulationOptions,
+  type WorkloadSize,
+} from '@lisping/sim';
 import { readFaultsFile } from './files/faults.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimRequest } from './messages.ts';

@@ -1,8 +1,7 @@
 // The shuffle sorts by UTF-8 bytes, whereas JavaScript compares strings by UTF-16 code units and
 // numbers by value. What a job assumes cannot be decided, so this warns if its lines change when it
 // receives keys and sorted values in JavaScript's order.
-import { compareStrings } from '@lisping/core';
-import type { AnyJob } from '@lisping/core';
+import { compareStrings, type AnyJob } from '@lisping/core';
 import { counterexampleOf, findDifference, type Difference } from '../difference.ts';
 import { encodedText, type Outcome } from '../harness.ts';
 import { passed, property, skipped, type Property } from './invariance.ts';

@@ -1,8 +1,7 @@
 // Follows a submitted job to its end. It reports progress, and turns a failure into the error that a
 // local run would throw.
 import { dirname, resolve } from 'node:path';
-import { LispingError } from '@lisping/core';
-import type { Counters } from '@lisping/core';
+import { LispingError, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 import { displayPath } from '@lisping/bundle/load';

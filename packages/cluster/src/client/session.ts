@@ -12,8 +12,8 @@ import {
   nodeVersionWarnings,
   sideFileSuffix,
   sumCounters,
+  type ErrorCode,
 } from '@lisping/core';
-import type { ErrorCode } from '@lisping/core';
 import { checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
@@ -23,8 +23,13 @@ import {
   type ResolvedInputs,
 } from '@lisping/driver';
 import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
-import { capturesResults, passDirectory } from '@lisping/runtime';
-import type { ClusterSession, EngineContext, RunOptions } from '@lisping/runtime';
+import {
+  capturesResults,
+  passDirectory,
+  type ClusterSession,
+  type EngineContext,
+  type RunOptions,
+} from '@lisping/runtime';
 import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { requestCancel } from './cancel.ts';

@@ -7,20 +7,40 @@
 // An upload is one file, so that one rename publishes it: a header that describes it, the part, and
 // the captured pairs. A job's directory is named after it, so it cannot belong to another job.
 import { createHash } from 'node:crypto';
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
-import { renameSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode, isLispingError, parseJson, partName, unreachable } from '@lisping/core';
-import type { LispingError } from '@lisping/core';
+import {
+  errorCode,
+  isLispingError,
+  parseJson,
+  partName,
+  unreachable,
+  type LispingError,
+} from '@lisping/core';
 import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/protocol';
 import { writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { identityOf } from '../part-identity.ts';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
-import { attemptFileName, partNameSchema, uploadSchema } from '../transport/primary-api.ts';
-import type { StoredFile, StoredPart, Upload } from '../transport/primary-api.ts';
+import {
+  attemptFileName,
+  partNameSchema,
+  uploadSchema,
+  type StoredFile,
+  type StoredPart,
+  type Upload,
+} from '../transport/primary-api.ts';
 import { badRequest } from '../transport/server.ts';
 import { contentBytesOf, type Extent } from './checksums.ts';
 import { corruptError, receiveFile, renew } from './files.ts';

@@ -2,8 +2,14 @@
 // data of a plan.
 import { assertKnownOptions, describeValue } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
-import { isDescending } from '../logical/expressions.ts';
-import type { GroupKey, JoinKey, Order, Selector, SortColumn } from '../logical/expressions.ts';
+import {
+  isDescending,
+  type GroupKey,
+  type JoinKey,
+  type Order,
+  type Selector,
+  type SortColumn,
+} from '../logical/expressions.ts';
 import type { Join } from '../logical/nodes.ts';
 
 /** The arguments of each method, for hints. */

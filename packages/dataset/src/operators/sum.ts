@@ -1,6 +1,13 @@
 // The accumulator of `sum` and `mean`. It is exact, so its result does not depend on the order of rows.
-import { describeValue, exactSum, InvalidValueError, isDecimal } from '@lisping/core';
-import type { Decimal, ExactTotal, Packing } from '@lisping/core';
+import {
+  describeValue,
+  exactSum,
+  InvalidValueError,
+  isDecimal,
+  type Decimal,
+  type ExactTotal,
+  type Packing,
+} from '@lisping/core';
 
 /**
  * The exact total is `high + low + rest`. `high` is the sum that `+` would give, and `low` collects its

@@ -1,9 +1,21 @@
 // Runs a program through the driver and the task runner, with all files in memory.
 import { crc32 } from 'node:zlib';
-import { passesOf, runBoundedMapTask, runBoundedReduceTask } from '@lisping/core';
-import { sumCounters, withInput, type ByteRange, type MapInput } from '@lisping/core';
-import { commitOutputs, programOf, runPasses } from '@lisping/driver';
-import type { PassPlan, PassResult } from '@lisping/driver';
+import {
+  passesOf,
+  runBoundedMapTask,
+  runBoundedReduceTask,
+  sumCounters,
+  withInput,
+  type ByteRange,
+  type MapInput,
+} from '@lisping/core';
+import {
+  commitOutputs,
+  programOf,
+  runPasses,
+  type PassPlan,
+  type PassResult,
+} from '@lisping/driver';
 import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
 import { readSplit, type FileRef } from '@lisping/io';
 

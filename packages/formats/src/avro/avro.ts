@@ -2,8 +2,13 @@
 import type { InputFormat, Reading } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
 import type { Describe } from '../binary/description.ts';
-import { assertMarker, decompressed, parseStart } from '../binary/synced-format.ts';
-import { supported, syncedFormat } from '../binary/synced-format.ts';
+import {
+  assertMarker,
+  decompressed,
+  parseStart,
+  supported,
+  syncedFormat,
+} from '../binary/synced-format.ts';
 import { tableInput, type ColumnsOption, type Project } from '../binary/table-input.ts';
 import type { BlockCodec } from '../compression/block.ts';
 import { zlib } from '../libraries.ts';

@@ -1,7 +1,11 @@
 // The rows of JSON Lines: reading them with a schema, and writing them.
-import { describeValue, encodeRow, InvalidValueError, isDate, isDecimal } from '@lisping/core';
 import {
+  describeValue,
   digitsOf,
+  encodeRow,
+  InvalidValueError,
+  isDate,
+  isDecimal,
   mayHaveBigInteger,
   parseDecimal,
   type FormatContext,

@@ -1,6 +1,12 @@
 // The default input format, with one record per line.
-import { describeValue, encodeUtf8, InvalidValueError } from '@lisping/core';
-import type { InputFormat, OutputFormat, PartFormatter } from '@lisping/core';
+import {
+  describeValue,
+  encodeUtf8,
+  InvalidValueError,
+  type InputFormat,
+  type OutputFormat,
+  type PartFormatter,
+} from '@lisping/core';
 import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';

@@ -1,8 +1,14 @@
 // Describes the columns of a Parquet file from its footer, for `lisping head`.
 import type { Reading } from '@lisping/core';
 import type { ColumnMetaData, SchemaElement, SchemaTree } from 'hyparquet';
-import { decimalOf, exactly, nanoseconds, structOf, widened } from '../binary/description.ts';
-import type { Describe } from '../binary/description.ts';
+import {
+  decimalOf,
+  exactly,
+  nanoseconds,
+  structOf,
+  widened,
+  type Describe,
+} from '../binary/description.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { leavesOf, readFooter } from './footer.ts';
 import { isText, kindOf, scaleOf, shapeOf } from './values.ts';

@@ -3,8 +3,13 @@ import type { InputFormat, OutputFormat } from '@lisping/core';
 import { tableInput, type ColumnsOption } from '../binary/table-input.ts';
 import type { MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
-import { columnsOf, outputOf } from '../schema/schema.ts';
-import type { Schema, SchemaOptions, Table } from '../schema/schema.ts';
+import {
+  columnsOf,
+  outputOf,
+  type Schema,
+  type SchemaOptions,
+  type Table,
+} from '../schema/schema.ts';
 import { parquetInput } from './reader.ts';
 import { parquetOutput } from './writer.ts';
 

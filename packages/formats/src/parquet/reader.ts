@@ -1,12 +1,13 @@
 // Reads the row groups of a Parquet file. It fetches only the chunks of the columns in use.
-import { isLispingError, LispingError } from '@lisping/core';
-import type {
-  ByteRange,
-  Decoder,
-  FormatContext,
-  InputFormat,
-  OnRecord,
-  Reading,
+import {
+  isLispingError,
+  LispingError,
+  type ByteRange,
+  type Decoder,
+  type FormatContext,
+  type InputFormat,
+  type OnRecord,
+  type Reading,
 } from '@lisping/core';
 import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';

@@ -4,8 +4,12 @@ import type { ByteWriter, ColumnSource, ParquetWriter, SchemaElement } from 'hyp
 import { hyparquetWriter, hysnappy } from '../libraries.ts';
 import { jsonView } from '../lines/json-rows.ts';
 import { optionError } from '../options.ts';
-import { createValuesOf } from '../schema/write-row.ts';
-import type { Encoder, OutputColumns, ValuesOf } from '../schema/write-row.ts';
+import {
+  createValuesOf,
+  type Encoder,
+  type OutputColumns,
+  type ValuesOf,
+} from '../schema/write-row.ts';
 import { leavesOf, type Field } from '../types/column-type.ts';
 import { readFooter } from './footer.ts';
 

@@ -1,6 +1,12 @@
 // Reads the first records of a file, and no more of it than they need.
-import { compressionOf, LispingError } from '@lisping/core';
-import type { FormatContext, InputFile, InputFormat, Reading } from '@lisping/core';
+import {
+  compressionOf,
+  LispingError,
+  type FormatContext,
+  type InputFile,
+  type InputFormat,
+  type Reading,
+} from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 

@@ -1,6 +1,13 @@
 // Finds out a file's format and columns, and reads its first rows, for `lisping head`.
-import { isLispingError, replaceBigIntegers, shorten } from '@lisping/core';
-import type { FormatContext, InputFile, InputFormat, Reading } from '@lisping/core';
+import {
+  isLispingError,
+  replaceBigIntegers,
+  shorten,
+  type FormatContext,
+  type InputFile,
+  type InputFormat,
+  type Reading,
+} from '@lisping/core';
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';

@@ -1,6 +1,11 @@
 // Hive's `column=value` directories, which hold the columns that a table's files leave out.
-import { describeValue, InvalidValueError, isDate, isDecimal } from '@lisping/core';
-import type { PartitionColumn } from '@lisping/core';
+import {
+  describeValue,
+  InvalidValueError,
+  isDate,
+  isDecimal,
+  type PartitionColumn,
+} from '@lisping/core';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { parseScalar } from '../types/declaration.ts';
 import { BIGINT, NUMBER } from '../types/numbers.ts';

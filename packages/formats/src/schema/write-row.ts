@@ -2,8 +2,14 @@
 import { describeValue, encodeRow, InvalidValueError } from '@lisping/core';
 import { compile, escapeAll } from '../compile.ts';
 import { isScalar, type Field, type MapType, type ScalarType } from '../types/column-type.ts';
-import { allowNullHint, createConverter, formOf, isRow } from '../types/convert.ts';
-import type { Conversion, Convert } from '../types/convert.ts';
+import {
+  allowNullHint,
+  createConverter,
+  formOf,
+  isRow,
+  type Conversion,
+  type Convert,
+} from '../types/convert.ts';
 
 /** What a format writes. */
 export interface OutputColumns {

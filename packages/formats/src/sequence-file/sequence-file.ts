@@ -1,8 +1,15 @@
 // The input format for Hadoop's SequenceFiles, version 6, as the Javadoc of that class specifies them.
 import type { InputFormat } from '@lisping/core';
 import { Cursor } from '../binary/cursor.ts';
-import { assertMarker, decompressed, supported, syncedFormat } from '../binary/synced-format.ts';
-import type { Block, ReadText, SplitContext } from '../binary/synced-format.ts';
+import {
+  assertMarker,
+  decompressed,
+  supported,
+  syncedFormat,
+  type Block,
+  type ReadText,
+  type SplitContext,
+} from '../binary/synced-format.ts';
 import type { BlockCodec } from '../compression/block.ts';
 import { assertFormatOptions } from '../options.ts';
 

@@ -15,8 +15,15 @@ import {
   type FileSystems,
 } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
-import { emptyFileOf, isSource } from '@lisping/driver';
-import type { Engine, OnProgress, PassPlan, PassResult, Program } from '@lisping/driver';
+import {
+  emptyFileOf,
+  isSource,
+  type Engine,
+  type OnProgress,
+  type PassPlan,
+  type PassResult,
+  type Program,
+} from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';

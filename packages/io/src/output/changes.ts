@@ -4,10 +4,20 @@ import type { ListedFile, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { childOf, isWithin } from '../location.ts';
 import type { Changes } from './journal.ts';
-import { createdMeanwhileError, existsError, listReplaceable } from './overwrite.ts';
-import type { OverwriteMode } from './overwrite.ts';
-import { assertDistinct, columnsError, listPartitions } from './partitions.ts';
-import { partitionKey, partitionOfFile, type OutputLayout } from './partitions.ts';
+import {
+  createdMeanwhileError,
+  existsError,
+  listReplaceable,
+  type OverwriteMode,
+} from './overwrite.ts';
+import {
+  assertDistinct,
+  columnsError,
+  listPartitions,
+  partitionKey,
+  partitionOfFile,
+  type OutputLayout,
+} from './partitions.ts';
 import { SUCCESS } from './table.ts';
 import { CONCURRENCY, readDirectory } from './tree.ts';
 

@@ -7,8 +7,8 @@ import {
   partitionedBy,
   replacing,
   stage,
+  type Tree,
 } from '../../test/support/committer-contract.ts';
-import type { Tree } from '../../test/support/committer-contract.ts';
 import { hasCode, treeOf } from '../../test/support/contract.ts';
 import { findFiles } from '../input/find-files.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';

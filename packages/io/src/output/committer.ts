@@ -3,12 +3,21 @@
 import { posix } from 'node:path';
 import { assert, errorCode, isLispingError, LispingError } from '@lisping/core';
 import { inputChangedError, writeError } from '../errors.ts';
-import { contentOf, type FileRef, type FileSystem } from '../file-system.ts';
-import type { OutputFile, StagingArea } from '../file-system.ts';
+import {
+  contentOf,
+  type FileRef,
+  type FileSystem,
+  type OutputFile,
+  type StagingArea,
+} from '../file-system.ts';
 import { assertUnchanged } from '../input/find-files.ts';
 import { ancestorsOf, canonical, childOf, isS3 } from '../location.ts';
-import { planChanges, summarizeCreation } from './changes.ts';
-import type { CommitRequest, PartitionChanges } from './changes.ts';
+import {
+  planChanges,
+  summarizeCreation,
+  type CommitRequest,
+  type PartitionChanges,
+} from './changes.ts';
 import { Journal, type Changes, type Recovery } from './journal.ts';
 import { TableLock, type LockOptions } from './lock.ts';
 import {

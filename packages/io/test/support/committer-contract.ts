@@ -1,8 +1,15 @@
 // What `OutputCommitter` promises, as tests for every file system.
 import { LispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { findFiles, OutputCommitter, repairTable } from '../../src/index.ts';
-import type { CommitterOptions, FileSystem, JobSetup, OutputLayout } from '../../src/index.ts';
+import {
+  findFiles,
+  OutputCommitter,
+  repairTable,
+  type CommitterOptions,
+  type FileSystem,
+  type JobSetup,
+  type OutputLayout,
+} from '../../src/index.ts';
 import type { Processes } from '../../src/output/lock.ts';
 import type { OverwriteMode } from '../../src/output/overwrite.ts';
 import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';

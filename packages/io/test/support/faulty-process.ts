@@ -2,8 +2,16 @@
 // The process can crash before or after any of them, and can lose any response.
 import { LispingError } from '@lisping/core';
 import type { Scheduler } from 'fast-check';
-import { contentOf, directoryStaging, fileAt, isWithin, readAll } from '../../src/index.ts';
-import type { Content, FileSystem, StagingArea } from '../../src/index.ts';
+import {
+  contentOf,
+  directoryStaging,
+  fileAt,
+  isWithin,
+  readAll,
+  type Content,
+  type FileSystem,
+  type StagingArea,
+} from '../../src/index.ts';
 import { MEMORY, type MemoryFileSystem } from '../../src/memory.ts';
 
 /** The numbers count the process's operations from 0. */

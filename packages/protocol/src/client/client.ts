@@ -4,12 +4,17 @@
  */
 import { assert } from '@lisping/core';
 import type { Effect, JobCompleted, Machine, EffectResult } from '../effects.ts';
-import { epoch as asEpoch, incarnation } from '../ids.ts';
-import type { EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
-import { isFor } from '../messages.ts';
-import type { ClusterStatusResponse, Message, JobStatus } from '../messages.ts';
-import { isFinal, NO_PROGRESS } from '../plan.ts';
-import type { JobProgress, JobSpec } from '../plan.ts';
+import {
+  epoch as asEpoch,
+  incarnation,
+  type EffectId,
+  type Epoch,
+  type JobId,
+  type Microseconds,
+  type NodeId,
+} from '../ids.ts';
+import { isFor, type ClusterStatusResponse, type JobStatus, type Message } from '../messages.ts';
+import { isFinal, NO_PROGRESS, type JobProgress, type JobSpec } from '../plan.ts';
 import { PrimaryAddress } from '../primary-address.ts';
 import type { Timing } from '../config.ts';
 

@@ -14,11 +14,16 @@ import type {
   MapCommitted,
   PartCommitted,
 } from '../journal-entries.ts';
-import { NO_PROGRESS } from '../plan.ts';
-import type { JobProgress, TaskCounters } from '../plan.ts';
+import { NO_PROGRESS, type JobProgress, type TaskCounters } from '../plan.ts';
 import { replicaRecord } from './replica-records.ts';
-import { committingTasks, createJob, findTask } from './state.ts';
-import type { Job, LiveAttempt, PrimaryState } from './state.ts';
+import {
+  committingTasks,
+  createJob,
+  findTask,
+  type Job,
+  type LiveAttempt,
+  type PrimaryState,
+} from './state.ts';
 
 /** Applies one entry. `isThisEpoch` is false when the entry is replayed during recovery. */
 export function apply(state: PrimaryState, entry: JournalEntry, isThisEpoch: boolean): void {

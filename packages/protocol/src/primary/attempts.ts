@@ -5,12 +5,16 @@
  * remove it from the primary's state, so that its report is rejected. To *kill* it is to revoke it
  * and also tell its replica to stop it.
  */
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, Microseconds } from '../ids.ts';
+import { sameAttempt, type AttemptId, type Microseconds } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
 import { queueKill } from './replica-records.ts';
-import { findTask } from './state.ts';
-import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import {
+  findTask,
+  type LiveAttempt,
+  type PrimaryState,
+  type ReplicaRecord,
+  type Task,
+} from './state.ts';
 
 /** Returns true if the task has committed its part, or is a map whose output is available. */
 export function isDone(task: Task): boolean {

@@ -10,9 +10,8 @@ import { assert, unreachable } from '@lisping/core';
 import type { StoreStatus, StoreOperation } from '../effects.ts';
 import type { JobId, Microseconds } from '../ids.ts';
 import type { JobEnded, JobOutcome } from '../journal-entries.ts';
-import type { TaskError } from '../plan.ts';
+import { partCount, type TaskError } from '../plan.ts';
 import { counterLimitError } from '../limits.ts';
-import { partCount } from '../plan.ts';
 import { killAttempt, dequeue } from './attempts.ts';
 import { sumCounters } from './apply.ts';
 import { fatalFailure } from './task-failures.ts';
@@ -20,8 +19,14 @@ import { sendJobStatus } from './status.ts';
 import { assertJobInvariants } from './invariants.ts';
 import { propose, expectEffect } from './journal.ts';
 import { forgetJobOutputs } from './map-outputs.ts';
-import { committingTasks } from './state.ts';
-import type { Deletion, Job, PrimaryState, StoreRequest, Task } from './state.ts';
+import {
+  committingTasks,
+  type Deletion,
+  type Job,
+  type PrimaryState,
+  type StoreRequest,
+  type Task,
+} from './state.ts';
 
 // -------------------------------------------------------------------- operations
 

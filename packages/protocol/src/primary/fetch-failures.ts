@@ -8,16 +8,21 @@
  * shuffle-stall.ts fails the job.
  */
 import { unreachable } from '@lisping/core';
-import { nodeId } from '../ids.ts';
-import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
+import { nodeId, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
 import { unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, NO_NODES, replicaRecord, queueKill } from './replica-records.ts';
 import { recordFailedFetch } from './shuffle-stall.ts';
-import { findTask, taskOf } from './state.ts';
-import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import {
+  findTask,
+  taskOf,
+  type LiveAttempt,
+  type PrimaryState,
+  type ReplicaRecord,
+  type Task,
+} from './state.ts';
 
 export function onFetchFailure(
   state: PrimaryState,

@@ -15,8 +15,13 @@
  * state, so it does not matter which one a successor reads. The highest marker is never deleted.
  */
 import { assert, unreachable } from '@lisping/core';
-import { effectId, epoch as asEpoch } from '../ids.ts';
-import type { EffectId, Epoch, Microseconds } from '../ids.ts';
+import {
+  effectId,
+  epoch as asEpoch,
+  type EffectId,
+  type Epoch,
+  type Microseconds,
+} from '../ids.ts';
 import type { EffectResult, StepDown } from '../effects.ts';
 import type { JournalEntry } from '../journal-entries.ts';
 import { apply } from './apply.ts';

@@ -3,8 +3,7 @@
  * in pages that describe only its own partition, so no message grows with the number of reduces.
  */
 import { assert } from '@lisping/core';
-import { incarnation } from '../ids.ts';
-import type { AttemptId, NodeId } from '../ids.ts';
+import { incarnation, type AttemptId, type NodeId } from '../ids.ts';
 import type { LocationCursor, LocationRequest } from '../messages.ts';
 import type { MapOutputLocation } from '../plan.ts';
 import { replicaRecord, sendEpochNotice } from './replica-records.ts';

@@ -4,13 +4,18 @@
  */
 import { assert } from '@lisping/core';
 import { attemptElement } from '../digest.ts';
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, Microseconds } from '../ids.ts';
+import { sameAttempt, type AttemptId, type Microseconds } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
 import { enqueue, removeAttempt, killAttempt, dequeue } from './attempts.ts';
 import { appendLocation } from './locations.ts';
-import { taskOf } from './state.ts';
-import type { Job, MapOutputCopy, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import {
+  taskOf,
+  type Job,
+  type MapOutputCopy,
+  type PrimaryState,
+  type ReplicaRecord,
+  type Task,
+} from './state.ts';
 
 /**
  * Records that a replica holds a copy of a map's canonical output. The first copy is announced to

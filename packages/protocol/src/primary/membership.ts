@@ -6,10 +6,15 @@
  * register again.
  */
 import { assert } from '@lisping/core';
-import { attemptElement } from '../digest.ts';
-import type { MapOutputSummary } from '../digest.ts';
-import { includesAttempt, indexOfAttempt, sameAttempt } from '../ids.ts';
-import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
+import { attemptElement, type MapOutputSummary } from '../digest.ts';
+import {
+  includesAttempt,
+  indexOfAttempt,
+  sameAttempt,
+  type AttemptId,
+  type Microseconds,
+  type NodeId,
+} from '../ids.ts';
 import type { MembershipChange } from '../journal-entries.ts';
 import type { Heartbeat, RegisterRequest } from '../messages.ts';
 import { recordProgress } from './estimator.ts';
@@ -33,8 +38,7 @@ import {
   killsToSend,
 } from './replica-records.ts';
 import { recordShuffleProgress } from './shuffle-stall.ts';
-import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
-import { findTask } from './state.ts';
+import { findTask, type LiveAttempt, type PrimaryState, type ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
 const NO_JOBS: readonly AttemptId['job'][] = [];

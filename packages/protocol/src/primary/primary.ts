@@ -8,11 +8,17 @@
 import { assert, unreachable } from '@lisping/core';
 import type { ScoreboardEntry } from '../cluster-status.ts';
 import type { Effect, Machine, EffectResult } from '../effects.ts';
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, EffectId, Epoch, JobId, Microseconds, NodeId } from '../ids.ts';
+import {
+  sameAttempt,
+  type AttemptId,
+  type EffectId,
+  type Epoch,
+  type JobId,
+  type Microseconds,
+  type NodeId,
+} from '../ids.ts';
 import type { JournalEntry } from '../journal-entries.ts';
-import { isFor } from '../messages.ts';
-import type { Message, ToPrimary } from '../messages.ts';
+import { isFor, type Message, type ToPrimary } from '../messages.ts';
 import type { JobSpec } from '../plan.ts';
 import type { Timing } from '../config.ts';
 import { apply } from './apply.ts';
@@ -55,8 +61,7 @@ import {
   onReport,
 } from './task-reports.ts';
 import { pruneLostReplicas, sendEpochNotice, replicaRecord } from './replica-records.ts';
-import { createState, findTask } from './state.ts';
-import type { Job, PrimaryState } from './state.ts';
+import { createState, findTask, type Job, type PrimaryState } from './state.ts';
 import { onFetchFailure } from './fetch-failures.ts';
 
 export interface PrimaryOptions {

@@ -3,8 +3,14 @@
  * responses to a replica: attempts to kill and ended jobs. A command is repeated until
  * acknowledged.
  */
-import { incarnation as asIncarnation, sameAttempt } from '../ids.ts';
-import type { AttemptId, JobId, Microseconds, NodeId } from '../ids.ts';
+import {
+  incarnation as asIncarnation,
+  sameAttempt,
+  type AttemptId,
+  type JobId,
+  type Microseconds,
+  type NodeId,
+} from '../ids.ts';
 import type { PrimaryState, ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];

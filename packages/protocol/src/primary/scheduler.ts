@@ -5,8 +5,7 @@
  */
 import { assert } from '@lisping/core';
 import type { AttemptId, Microseconds } from '../ids.ts';
-import { SHUFFLE_SHARE } from '../plan.ts';
-import type { TaskSpec } from '../plan.ts';
+import { SHUFFLE_SHARE, type TaskSpec } from '../plan.ts';
 import {
   addAttempt,
   canAcceptWork,
@@ -15,8 +14,14 @@ import {
   killAttempt,
   dequeue,
 } from './attempts.ts';
-import { committingTasks } from './state.ts';
-import type { Job, LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import {
+  committingTasks,
+  type Job,
+  type LiveAttempt,
+  type PrimaryState,
+  type ReplicaRecord,
+  type Task,
+} from './state.ts';
 import type { Queue } from './queue.ts';
 
 /** How many queued tasks to examine when looking for one that does not avoid a replica. */

@@ -7,8 +7,7 @@
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
-import { SHUFFLE_SHARE } from '../plan.ts';
-import type { TaskError } from '../plan.ts';
+import { SHUFFLE_SHARE, type TaskError } from '../plan.ts';
 import { proposeOutcome } from './commit.ts';
 import type { PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts';
 import { describeFailingSources } from './wait-reason.ts';

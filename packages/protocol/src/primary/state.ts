@@ -4,18 +4,19 @@
  * snapshots. invariants.ts asserts the relations between the fields of a job and of its tasks.
  */
 import type { AttemptFailure } from '../cluster-status.ts';
-import { jobHash } from '../digest.ts';
+import { jobHash, type MapOutputSummary } from '../digest.ts';
 import type { Effect, StoreOperation } from '../effects.ts';
-import { epoch } from '../ids.ts';
-import type {
-  AttemptId,
-  EffectId,
-  Endpoint,
-  Epoch,
-  Incarnation,
-  JobId,
-  Microseconds,
-  NodeId,
+import {
+  epoch,
+  type AttemptId,
+  type ContentChecksum,
+  type EffectId,
+  type Endpoint,
+  type Epoch,
+  type Incarnation,
+  type JobId,
+  type Microseconds,
+  type NodeId,
 } from '../ids.ts';
 import type {
   EndedJob,
@@ -25,9 +26,7 @@ import type {
   ProcessLost,
 } from '../journal-entries.ts';
 import type { FetchFailure } from '../messages.ts';
-import type { MapOutputSummary } from '../digest.ts';
 import type { JobPlan, JobSpec, JobState, PartIdentity, TaskCounters, TaskError } from '../plan.ts';
-import type { ContentChecksum } from '../ids.ts';
 import type { Timing } from '../config.ts';
 import { JobList } from './job-list.ts';
 import { Queue } from './queue.ts';

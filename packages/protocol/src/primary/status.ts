@@ -3,11 +3,9 @@
  */
 import { shorten, warningKindOf } from '@lisping/core';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
-import { incarnation } from '../ids.ts';
-import type { JobId, Microseconds, NodeId } from '../ids.ts';
+import { incarnation, type JobId, type Microseconds, type NodeId } from '../ids.ts';
 import { jsonBytes, shortenError } from '../limits.ts';
-import { NO_PROGRESS } from '../plan.ts';
-import type { TaskCounters, TaskError } from '../plan.ts';
+import { NO_PROGRESS, type TaskCounters, type TaskError } from '../plan.ts';
 import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 import { hasNewerEpoch, waitReason } from './wait-reason.ts';

@@ -4,8 +4,7 @@
  * entry is durable.
  */
 import { unreachable } from '@lisping/core';
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, Microseconds, NodeId } from '../ids.ts';
+import { sameAttempt, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type {
   AttemptFailed,
   MapCommitted,
@@ -32,8 +31,13 @@ import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
 import { recordShuffleProgress } from './shuffle-stall.ts';
 import { recordFailure } from './status.ts';
-import { findTask } from './state.ts';
-import type { LiveAttempt, PrimaryState, ReplicaRecord, Task } from './state.ts';
+import {
+  findTask,
+  type LiveAttempt,
+  type PrimaryState,
+  type ReplicaRecord,
+  type Task,
+} from './state.ts';
 
 const PROCESS_CRASHED: TaskError = {
   code: 'LISPING_E_TASK_DIED',

@@ -3,8 +3,13 @@ import { compareStrings } from '@lisping/core';
 import type { WaitReason } from '../cluster-status.ts';
 import type { Microseconds } from '../ids.ts';
 import { isActive, isDone } from './attempts.ts';
-import { findTask } from './state.ts';
-import type { Job, PrimaryState, ReplicaRecord, ShuffleStall } from './state.ts';
+import {
+  findTask,
+  type Job,
+  type PrimaryState,
+  type ReplicaRecord,
+  type ShuffleStall,
+} from './state.ts';
 
 const MAX_LISTED = 5;
 

@@ -4,18 +4,22 @@
  */
 import { assert, unreachable } from '@lisping/core';
 import type { Fetch, EffectResult, StoreStatus } from '../effects.ts';
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, Microseconds } from '../ids.ts';
+import { sameAttempt, type AttemptId, type Microseconds } from '../ids.ts';
 import { counterLimitError, shortenError } from '../limits.ts';
 import { withItem } from '../lists.ts';
 import type { Assign, FetchFailure, LocationPage } from '../messages.ts';
 import type { MapOutputLocation, TaskCounters, TaskSpec } from '../plan.ts';
 import { finishAttempt } from './completion.ts';
 import type { Run } from './run.ts';
-import { Shuffle } from './shuffle.ts';
-import type { FetchBatch } from './shuffle.ts';
-import { hasLease, MAX_ASSIGNMENT_AGE, nextEffect, send } from './state.ts';
-import type { Pending, ReplicaState } from './state.ts';
+import { Shuffle, type FetchBatch } from './shuffle.ts';
+import {
+  hasLease,
+  MAX_ASSIGNMENT_AGE,
+  nextEffect,
+  send,
+  type Pending,
+  type ReplicaState,
+} from './state.ts';
 
 /** Shared by all attempts, since most leave this phase immediately. */
 const WAITING: Run['phase'] = { kind: 'waiting' };

@@ -2,14 +2,12 @@
  * How attempts end on a replica. A finished attempt is reported until the primary acknowledges the
  * report. A killed attempt is stopped and its output is deleted.
  */
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, JobId } from '../ids.ts';
+import { sameAttempt, type AttemptId, type JobId } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
 import type { TaskReportAck } from '../messages.ts';
 import type { Outcome } from '../plan.ts';
 import type { Run } from './run.ts';
-import { send } from './state.ts';
-import type { EndedAttempt, ReplicaState } from './state.ts';
+import { send, type EndedAttempt, type ReplicaState } from './state.ts';
 
 /** Ends a running attempt and reports its outcome. */
 export function finishAttempt(state: ReplicaState, run: Run, outcome: Outcome): void {

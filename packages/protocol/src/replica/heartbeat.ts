@@ -15,8 +15,14 @@ import type {
 } from '../messages.ts';
 import { killAttempt, dropJob, finishAttempt, sendReports } from './completion.ts';
 import { progressOf } from './run.ts';
-import { hasLease, HEARTBEATS_REMEMBERED, MAX_ASSIGNMENT_AGE, send, setTimer } from './state.ts';
-import type { ReplicaState } from './state.ts';
+import {
+  hasLease,
+  HEARTBEATS_REMEMBERED,
+  MAX_ASSIGNMENT_AGE,
+  send,
+  setTimer,
+  type ReplicaState,
+} from './state.ts';
 import { advanceRuns, startWaiting } from './attempts.ts';
 
 export const HEARTBEAT_TIMER = 1;

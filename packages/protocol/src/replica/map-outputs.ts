@@ -1,11 +1,9 @@
 /**
  * A replica's index of its local map outputs, and of the attempts that it must not start.
  */
-import { attemptElement, checksumsDigest, jobHash } from '../digest.ts';
-import type { MapOutputSummary } from '../digest.ts';
-import { includesAttempt, sameAttempt } from '../ids.ts';
+import { attemptElement, checksumsDigest, jobHash, type MapOutputSummary } from '../digest.ts';
+import { includesAttempt, sameAttempt, type AttemptId, type JobId } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
-import type { AttemptId, JobId } from '../ids.ts';
 import type { LocalMapOutput } from '../plan.ts';
 
 interface OutputEntry {

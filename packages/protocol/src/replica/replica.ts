@@ -5,11 +5,16 @@
  */
 import { assert, unreachable } from '@lisping/core';
 import type { EffectBuffer, Machine, EffectResult } from '../effects.ts';
-import { sameAttempt } from '../ids.ts';
-import type { AttemptId, EffectId, Epoch, Microseconds, NodeId } from '../ids.ts';
+import {
+  sameAttempt,
+  type AttemptId,
+  type EffectId,
+  type Epoch,
+  type Microseconds,
+  type NodeId,
+} from '../ids.ts';
 import { counterLimitError } from '../limits.ts';
-import { isFor } from '../messages.ts';
-import type { Message } from '../messages.ts';
+import { isFor, type Message } from '../messages.ts';
 import { onReportAck } from './completion.ts';
 import {
   beginDrain,
@@ -23,8 +28,14 @@ import {
   setHeartbeatTimer,
   checkLease,
 } from './heartbeat.ts';
-import { createState, sendTo, takePending } from './state.ts';
-import type { EndedAttempt, ReplicaOptions, ReplicaState } from './state.ts';
+import {
+  createState,
+  sendTo,
+  takePending,
+  type EndedAttempt,
+  type ReplicaOptions,
+  type ReplicaState,
+} from './state.ts';
 import { onAssign, onFetched, onLocationPage, onRunCompleted } from './attempts.ts';
 
 /** The replica state machine. Create it with {@link createReplica}. */

@@ -1,10 +1,8 @@
 /**
  * The state of an attempt on a replica, from its assignment until it ends.
  */
-import type { EffectId } from '../ids.ts';
-import type { AttemptId, Microseconds } from '../ids.ts';
-import type { PartIdentity, TaskCounters, TaskSpec } from '../plan.ts';
-import { SHUFFLE_SHARE } from '../plan.ts';
+import type { AttemptId, EffectId, Microseconds } from '../ids.ts';
+import { SHUFFLE_SHARE, type PartIdentity, type TaskCounters, type TaskSpec } from '../plan.ts';
 import type { Shuffle } from './shuffle.ts';
 
 /** A finished part that is being uploaded from the attempt's workspace to the output store. */

@@ -9,8 +9,7 @@
  */
 import { versionElement } from '../digest.ts';
 import type { FetchStatus } from '../effects.ts';
-import { nodeId } from '../ids.ts';
-import type { Endpoint, Microseconds, NodeId } from '../ids.ts';
+import { nodeId, type Endpoint, type Microseconds, type NodeId } from '../ids.ts';
 import type { LocationPage } from '../messages.ts';
 import type { MapOutputLocation } from '../plan.ts';
 import type { Timing } from '../config.ts';

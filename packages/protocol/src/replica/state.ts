@@ -4,15 +4,16 @@
 import { assert } from '@lisping/core';
 import type { EffectBuffer } from '../effects.ts';
 import type { MapOutputSummary } from '../digest.ts';
-import { effectId, epoch as asEpoch } from '../ids.ts';
-import type {
-  AttemptId,
-  EffectId,
-  Endpoint,
-  Epoch,
-  Incarnation,
-  Microseconds,
-  NodeId,
+import {
+  effectId,
+  epoch as asEpoch,
+  type AttemptId,
+  type EffectId,
+  type Endpoint,
+  type Epoch,
+  type Incarnation,
+  type Microseconds,
+  type NodeId,
 } from '../ids.ts';
 import type { Message } from '../messages.ts';
 import type { LocalMapOutput, Outcome } from '../plan.ts';

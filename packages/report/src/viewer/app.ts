@@ -7,11 +7,9 @@ import { Diagram } from './diagram.ts';
 import { button, h } from '../page/dom.ts';
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
-import { helpDialog, bindShortcuts } from './shortcuts.ts';
-import type { Shortcut } from './shortcuts.ts';
+import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
 import { listedRecords, type Listed } from './listed.ts';
-import { lowerBound } from './model.ts';
-import type { Run } from './model.ts';
+import { lowerBound, type Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
 import { PassGraph } from './pass-graph.ts';
@@ -21,8 +19,16 @@ import { RecordList } from './record-list.ts';
 import { search } from './search.ts';
 import { summaryView } from './summary.ts';
 import { readPalette } from './palette.ts';
-import { firstRun, firstView, hashOf, spanWithin, tabsOf, viewOfHash } from './view.ts';
-import type { Tab, View } from './view.ts';
+import {
+  firstRun,
+  firstView,
+  hashOf,
+  spanWithin,
+  tabsOf,
+  viewOfHash,
+  type Tab,
+  type View,
+} from './view.ts';
 
 /** With fewer slots than this, the lanes of a real run are already tall. */
 const CROWDED_SLOTS = 20;

@@ -1,7 +1,6 @@
 /** Shows the minimized failing schedule next to the original. */
 import { plural } from '@lisping/core/strings';
-import { Diagram } from './diagram.ts';
-import type { DiagramState } from './diagram.ts';
+import { Diagram, type DiagramState } from './diagram.ts';
 import { h } from '../page/dom.ts';
 import type { Run } from './model.ts';
 import { faultsSection, keyEventsSection } from './summary.ts';

@@ -1,6 +1,5 @@
 /** Formats times and records for display. */
-import { nodeName, shapeOf, textOf } from './model.ts';
-import type { Run } from './model.ts';
+import { nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */
 export function formatTime(at: number, digits: number = 3): string {

@@ -1,16 +1,11 @@
 /** The space-time diagram of a run: a canvas with one lane per node and a zoomable time axis. */
 import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw/scoreboard.ts';
-import { drawAxes, drawFaults, drawBackground, drawMarkers } from './draw/frame.ts';
-import type { Scene } from './draw/frame.ts';
-import { drawWork } from './draw/work.ts';
-import type { Layers } from './draw/work.ts';
-import { AXIS, GUTTER, layOut, timeAt, xOf } from './lanes.ts';
-import type { Layout, Span } from './lanes.ts';
-import { outcomeOf, lowerBound, nodeName, textOf } from './model.ts';
-import type { Run } from './model.ts';
-import { spansOf } from './spans.ts';
-import type { Spans } from './spans.ts';
+import { drawAxes, drawBackground, drawFaults, drawMarkers, type Scene } from './draw/frame.ts';
+import { drawWork, type Layers } from './draw/work.ts';
+import { AXIS, GUTTER, layOut, timeAt, xOf, type Layout, type Span } from './lanes.ts';
+import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
+import { spansOf, type Spans } from './spans.ts';
 import type { Palette } from './palette.ts';
 import { describeRecord, formatTime } from './describe.ts';
 

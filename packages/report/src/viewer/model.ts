@@ -1,6 +1,5 @@
 /** Decodes a run into typed-array columns. */
-import { OUTCOMES } from '../format/report.ts';
-import type { EncodedRun, ReportedFault, Shape } from '../format/report.ts';
+import { OUTCOMES, type EncodedRun, type ReportedFault, type Shape } from '../format/report.ts';
 
 export interface Bars {
   readonly count: number;

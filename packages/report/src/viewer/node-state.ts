@@ -2,8 +2,7 @@
  * Reconstructs the state of a node at any point of a run by folding its trace records. It uses only
  * the trace, not the state machines.
  */
-import { nodeName, shapeOf, textOf } from './model.ts';
-import type { Run } from './model.ts';
+import { nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 interface Running {
   readonly attempt: string;

@@ -1,7 +1,6 @@
 /** A virtualized list of records, which renders only the visible rows. */
 import { h } from '../page/dom.ts';
-import { lowerBound, nodeName } from './model.ts';
-import type { Run } from './model.ts';
+import { lowerBound, nodeName, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
 const ROW = 21;

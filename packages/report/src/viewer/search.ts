@@ -2,8 +2,7 @@
  * Full-text search over records. A record must match every word of the query. A query that is a
  * time, such as `12.5` or `12.5s`, jumps to that time instead.
  */
-import { lowerBound } from './model.ts';
-import type { Run } from './model.ts';
+import { lowerBound, type Run } from './model.ts';
 
 export interface Found {
   /** The matching records in order, or `null` if the query has no words. */

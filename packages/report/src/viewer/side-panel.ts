@@ -3,8 +3,7 @@ import { formatCount, plural } from '@lisping/core/strings';
 import type { LabeledText } from '../format/report.ts';
 import { h, term } from '../page/dom.ts';
 import { faultsAt } from './draw/frame.ts';
-import { barOf, nodeName, outcomeOf, shapeOf, textOf } from './model.ts';
-import type { Run } from './model.ts';
+import { barOf, nodeName, outcomeOf, shapeOf, textOf, type Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
 import { describeRecord, formatTime } from './describe.ts';
 

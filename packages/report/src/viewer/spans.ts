@@ -1,6 +1,5 @@
 /** Derives intervals from a run: when nodes are down or paused, and each scoreboard state. */
-import { shapeOf } from './model.ts';
-import type { Run } from './model.ts';
+import { shapeOf, type Run } from './model.ts';
 
 export interface Interval {
   readonly from: number;

@@ -1,8 +1,7 @@
 /** The view state, and its encoding as a URL fragment so that a view can be shared. */
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
-import { lowerBound, nodeName, textOf } from './model.ts';
-import type { Run } from './model.ts';
+import { lowerBound, nodeName, textOf, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
 const TABS = ['problems', 'timeline', 'scoreboard', 'summary', 'counters', 'compare'] as const;

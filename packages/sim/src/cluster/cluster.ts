@@ -31,43 +31,38 @@ import {
 } from './nodes.ts';
 import {
   convergenceBound,
-  locationLogReadTime,
   extraTransferBound,
   journalOpenTime,
+  locationLogReadTime,
   makespanBound,
   partitionedBound,
   recoveryDelay,
   sourcesAtRisk,
+  type RemainingWork,
 } from './deadline.ts';
-import type { RemainingWork } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
 import { ROUND_TRIP } from './codec.ts';
 import { Draws, mixKey } from '../kernel/random.ts';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';
-import { longestDuration, ScheduleStats } from './context.ts';
-import type { HostListener, HostContext } from './context.ts';
-import { chooseMinority, deadlineFactor, NO_MINORITY } from './liveness-mode.ts';
-import type { Minority } from './liveness-mode.ts';
+import { longestDuration, ScheduleStats, type HostContext, type HostListener } from './context.ts';
+import { chooseMinority, deadlineFactor, NO_MINORITY, type Minority } from './liveness-mode.ts';
 import { Journal } from './primary/journal.ts';
 import { Network } from '../kernel/network.ts';
 import type { ClusterEvent, MapReduce, Observer } from './protocol.ts';
 import type { ProcessView, ReplicaView, WorldView } from './observer.ts';
 import { PrimaryHost } from './primary/host.ts';
-import { Process } from '../kernel/process.ts';
-import type { Host } from '../kernel/process.ts';
+import { Process, type Host } from '../kernel/process.ts';
 import { EVENT } from '../kernel/event-queue.ts';
 import { ReplicaHost } from './replica/host.ts';
 import type { ClusterConfig } from './config.ts';
 import { StoreHost } from './store/host.ts';
 import { Dispatcher } from '../kernel/dispatch.ts';
 import type { WorkloadPort } from './workload-port.ts';
-import { World } from '../kernel/world.ts';
+import { World, type Controller } from '../kernel/world.ts';
 import type { CrashPoint } from '../faults/crash-point.ts';
-import type { Arena } from './arena.ts';
-import type { Controller } from '../kernel/world.ts';
-import { INTEREST_FILTER } from './arena.ts';
+import { INTEREST_FILTER, type Arena } from './arena.ts';
 
 export interface ScheduleOptions {
   readonly work: WorkloadPort;

@@ -1,7 +1,6 @@
 /** The simulated hardware and hosts: latencies, durations and host-side timeouts. */
 import type { Microseconds } from '@lisping/protocol';
-import { transferTime } from '../kernel/network.ts';
-import type { NetworkConfig } from '../kernel/network.ts';
+import { transferTime, type NetworkConfig } from '../kernel/network.ts';
 
 /** A duration of `base + bytes / bytesPerMicrosecond`, plus a random amount below `jitter`. */
 export interface StepDuration {

@@ -1,8 +1,7 @@
 /** Describes the base faults in words, for timelines and reports. */
 import type { Microseconds } from '@lisping/protocol';
 import type { DelayFault, DuplicationFault, LossFault } from '../kernel/link-faults.ts';
-import { isLinkKind } from './fault.ts';
-import type { BaseFault, BaseFaultKind, FaultRecord } from './fault.ts';
+import { isLinkKind, type BaseFault, type BaseFaultKind, type FaultRecord } from './fault.ts';
 
 /** The name under which a timeline shows the fault: a node, `network` or `all nodes`. */
 export function faultLocation(fault: FaultRecord): string {

@@ -12,8 +12,7 @@ import type { DiskAfterCrash, Process } from '../kernel/process.ts';
 import type { World } from '../kernel/world.ts';
 import { ActiveFaults } from './active.ts';
 import { CrashPoint } from './crash-point.ts';
-import { isBaseFault } from './fault.ts';
-import type { BaseFault, CrashAtWriteFault, FaultRecord } from './fault.ts';
+import { isBaseFault, type BaseFault, type CrashAtWriteFault, type FaultRecord } from './fault.ts';
 import { parseLink } from './target.ts';
 
 /** A protocol whose faults are the base faults plus any number of its own kinds. */

@@ -10,8 +10,7 @@
  * due soon, and one for each common timer duration. `take` returns the earliest event of the heap
  * and all lanes, so the lanes never affect the order.
  */
-import { assert } from '@lisping/core';
-import { mix32 } from '@lisping/core';
+import { assert, mix32 } from '@lisping/core';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
 import { unboxed } from './random.ts';

@@ -1,7 +1,16 @@
 import { nodeId, type NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
-import { EVENT, Network, Process, World, WorldMemory } from './index.ts';
-import type { Host, KeyReader, Protocol, StateMachine } from './index.ts';
+import {
+  EVENT,
+  Network,
+  Process,
+  World,
+  WorldMemory,
+  type Host,
+  type KeyReader,
+  type Protocol,
+  type StateMachine,
+} from './index.ts';
 
 interface EchoProtocol extends Protocol {
   readonly message: string;

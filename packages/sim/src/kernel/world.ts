@@ -6,15 +6,13 @@
 import { assert } from '@lisping/core';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/protocol';
 import { mixKey } from './random.ts';
-import { ANY_NODE, transferTime } from './network.ts';
-import type { Network } from './network.ts';
+import { ANY_NODE, transferTime, type Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';
 import type { OperationOf } from './operation.ts';
 import type { Process } from './process.ts';
 import type { KeyReader, MessageCodec, Protocol, StateMachine } from './machine.ts';
-import { EVENT, EventQueue } from './event-queue.ts';
-import type { QueuedEvent } from './event-queue.ts';
+import { EVENT, EventQueue, type QueuedEvent } from './event-queue.ts';
 import { Transfers } from './transfers.ts';
 import { TraceHash } from './trace-hash.ts';
 import { Dispatcher } from './dispatch.ts';

@@ -1,9 +1,7 @@
 /** Validates fault schedules against the nodes of a user's system. */
 import { nodeId, type NodeId } from '@lisping/protocol';
-import { isLinkKind } from '../faults/fault.ts';
-import type { BaseFault } from '../faults/fault.ts';
-import { BASE_RULES } from '../faults/parse.ts';
-import type { FaultSchema } from '../faults/parse.ts';
+import { isLinkKind, type BaseFault } from '../faults/fault.ts';
+import { BASE_RULES, type FaultSchema } from '../faults/parse.ts';
 import { checkFixedTarget, checkLink, suggest } from '../faults/target.ts';
 
 /** The schema of the faults that can be injected into a system with these nodes. */

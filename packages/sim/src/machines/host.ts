@@ -4,15 +4,12 @@
  */
 import { assert, requireInteger } from '@lisping/core';
 import type { EffectId, Microseconds, NodeId } from '@lisping/protocol';
-import { mixKey, textKey } from '../kernel/random.ts';
-import type { Draws } from '../kernel/random.ts';
-import type { DiskAfterCrash } from '../kernel/process.ts';
+import { mixKey, textKey, type Draws } from '../kernel/random.ts';
+import type { DiskAfterCrash, Host, Process } from '../kernel/process.ts';
 import { Operation } from '../kernel/operation.ts';
-import type { Host, Process } from '../kernel/process.ts';
 import type { StateMachine } from '../kernel/machine.ts';
 import type { World } from '../kernel/world.ts';
-import { triggeredCrashPoint } from '../faults/crash-point.ts';
-import type { CrashPoint } from '../faults/crash-point.ts';
+import { triggeredCrashPoint, type CrashPoint } from '../faults/crash-point.ts';
 import type { UserProtocol, UserEffect, UserRequest, Names } from './protocol.ts';
 import type { MachineFactory, Machine, MachineEffectResult, NodeContext } from './machine.ts';
 import { deepCopy, digestOf } from './plain-data.ts';

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { linearizable } from './linearizable.ts';
-import type { ClientOperation, SequentialModel } from './linearizable.ts';
+import { linearizable, type ClientOperation, type SequentialModel } from './linearizable.ts';
 
 const register: SequentialModel<number, number | 'read', number> = {
   initial: 0,

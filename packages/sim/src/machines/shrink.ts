@@ -2,10 +2,14 @@
  * Shrinks a failing fault schedule of a user's system to a minimal one that fails the same check.
  */
 import type { BaseFault } from '../faults/fault.ts';
-import { tryParseFault } from '../faults/parse.ts';
-import type { FaultSchema } from '../faults/parse.ts';
-import { removeFaults, derivedSeeds, simplifyFaults } from '../faults/shrink/list-passes.ts';
-import type { Candidate, Trials } from '../faults/shrink/list-passes.ts';
+import { tryParseFault, type FaultSchema } from '../faults/parse.ts';
+import {
+  derivedSeeds,
+  removeFaults,
+  simplifyFaults,
+  type Candidate,
+  type Trials,
+} from '../faults/shrink/list-passes.ts';
 import type { MachineOutcome } from './run.ts';
 
 type MachineCandidate = Candidate<BaseFault>;

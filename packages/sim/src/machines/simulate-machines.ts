@@ -7,23 +7,25 @@ import type { Microseconds } from '@lisping/protocol';
 import { parseSchedule } from '../faults/parse.ts';
 import { suggest } from '../faults/target.ts';
 import { withOtherDateAndLocale } from '../kernel/date-and-locale.ts';
-import { BASE_FAULT_KINDS } from '../faults/fault.ts';
-import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
+import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../faults/fault.ts';
 import { scheduleSeed } from '../kernel/random.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import { WorldMemory } from '../kernel/world.ts';
-import { UserKeys } from './protocol.ts';
-import type { UserProtocol, UserEffect } from './protocol.ts';
+import { UserKeys, type UserEffect, type UserProtocol } from './protocol.ts';
 import type { MachineFactory, MachineEffect, MachineOutput } from './machine.ts';
 import type { Latency } from './host.ts';
-import { formatReport } from './report.ts';
-import type { MachineFailure, MachinesResult } from './report.ts';
-import { MachineRun } from './run.ts';
-import type { Violation, Checks, MachineOutcome, RunConfig, View } from './run.ts';
+import { formatReport, type MachineFailure, type MachinesResult } from './report.ts';
+import {
+  MachineRun,
+  type Checks,
+  type MachineOutcome,
+  type RunConfig,
+  type View,
+  type Violation,
+} from './run.ts';
 import { shrinkSchedule } from './shrink.ts';
 import { MachineTimeline } from './timeline.ts';
-import { machineSwarm } from './swarm.ts';
-import type { MachineSwarmOptions } from './swarm.ts';
+import { machineSwarm, type MachineSwarmOptions } from './swarm.ts';
 import { faultSchemaFor } from './fault-schema.ts';
 
 /** For each node name, the factory of its machine. */

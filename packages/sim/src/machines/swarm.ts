@@ -3,10 +3,13 @@
  * cluster's swarm, aimed at the user's nodes and at the durations of the user's timers.
  */
 import type { Microseconds } from '@lisping/protocol';
-import { BASE_FAULT_KINDS, isLinkKind } from '../faults/fault.ts';
-import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
-import { BaseFaultDraws } from '../faults/generate/draws.ts';
-import type { Theme } from '../faults/generate/draws.ts';
+import {
+  BASE_FAULT_KINDS,
+  isLinkKind,
+  type BaseFault,
+  type BaseFaultKind,
+} from '../faults/fault.ts';
+import { BaseFaultDraws, type Theme } from '../faults/generate/draws.ts';
 import { BASE_MIX } from '../faults/generate/kinds.ts';
 import { drawFaults } from '../faults/generate/schedule.ts';
 import { Draws, mixKey } from '../kernel/random.ts';

@@ -1,7 +1,17 @@
 // Tests the oracle against hand-written answers, and against the engine, which shares no code with
 // it.
-import { bytesCodec, int, job, json, pipeline, sortableInt, sum, text } from '@lisping/core';
-import type { AnyJob, Emit } from '@lisping/core';
+import {
+  bytesCodec,
+  int,
+  job,
+  json,
+  pipeline,
+  sortableInt,
+  sum,
+  text,
+  type AnyJob,
+  type Emit,
+} from '@lisping/core';
 import { csv, lines } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

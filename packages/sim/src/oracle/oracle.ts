@@ -6,16 +6,19 @@
  * Like the simulated cluster, it combines once per map task, and passes a key's values to reduce in
  * map task order and then in emit order. So the outputs must be equal even if the job depends on it.
  */
-import { cloneValue, rejectArrayUse, rejectEnumeration, isLispingError } from '@lisping/core';
-import type { AnyJob } from '@lisping/core';
+import {
+  cloneValue,
+  isLispingError,
+  rejectArrayUse,
+  rejectEnumeration,
+  type AnyJob,
+} from '@lisping/core';
 import type { Expected, ExpectedFailure } from './expected.ts';
 import { messageOf } from '../workload/user-errors.ts';
 import { createContext } from './context.ts';
-import { encode, decode } from './encoding.ts';
-import type { Encoded } from './encoding.ts';
+import { decode, encode, type Encoded } from './encoding.ts';
 import { PartWriter } from './print.ts';
-import { mapperOf, readTasks } from './read.ts';
-import type { TaskInput } from './read.ts';
+import { mapperOf, readTasks, type TaskInput } from './read.ts';
 import type { OracleInput } from './input.ts';
 
 /** An intermediate key-value pair. */

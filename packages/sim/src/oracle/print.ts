@@ -1,6 +1,5 @@
 /** The oracle's own implementation of the text format of part files. */
-import type { AnyJob, PartFormatter } from '@lisping/core';
-import { isOutputFormat, json } from '@lisping/core';
+import { isOutputFormat, json, type AnyJob, type PartFormatter } from '@lisping/core';
 import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
 /** Collects the output of one task. A header precedes the first record, and a footer follows the last. */

@@ -6,8 +6,7 @@
  * - The parser is fed one line at a time, and not in the engine's chunks. If its records depend on
  *   where a chunk ends, the outputs differ.
  */
-import type { AnyJob, FormatContext, Split } from '@lisping/core';
-import { runParser, SOURCE_FILE } from '@lisping/core';
+import { runParser, SOURCE_FILE, type AnyJob, type FormatContext, type Split } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import { readsOnlySource, type InputBytes } from '../workload/job-workload.ts';
 

@@ -1,10 +1,8 @@
 /** The options of `simulate()` and their validation. */
-import { LispingError, requireInteger } from '@lisping/core';
-import type { AnyJob, Split } from '@lisping/core';
+import { LispingError, requireInteger, type AnyJob, type Split } from '@lisping/core';
 import type { Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from '../cluster/config.ts';
-import { replicasWithKnobs } from '../cluster/knobs.ts';
-import type { KnobGenerator, Knobs } from '../cluster/knobs.ts';
+import { replicasWithKnobs, type KnobGenerator, type Knobs } from '../cluster/knobs.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { FaultGenerator } from '../cluster/faults/generator.ts';
 import { parseFaults } from '../cluster/faults/parse.ts';

@@ -9,8 +9,12 @@ import { LispingError } from '@lisping/core';
 import type { JobCompleted, Microseconds } from '@lisping/protocol';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Memo } from '../workload/memo.ts';
-import { ScheduleTotals, scheduleStats } from './result.ts';
-import type { ScheduleStats, SimulationResult } from './result.ts';
+import {
+  scheduleStats,
+  ScheduleTotals,
+  type ScheduleStats,
+  type SimulationResult,
+} from './result.ts';
 
 /** What the loop needs to know about a schedule. It is plain data, so it can cross threads. */
 export interface ScheduleSummary extends ScheduleStats {

@@ -10,15 +10,21 @@ import {
   recoveryDelay,
   speculationDelay,
 } from '../cluster/deadline.ts';
-import { createCheckers } from '../checkers/index.ts';
-import type { CheckContext, Checks } from '../checkers/index.ts';
-import { MemoizingExecutor } from '../workload/memo.ts';
-import type { Memo } from '../workload/memo.ts';
-import { expectFailure, OUTPUT_CONFLICT, INPUT_MISSING } from '../oracle/expected.ts';
-import type { Expected } from '../oracle/expected.ts';
+import { createCheckers, type CheckContext, type Checks } from '../checkers/index.ts';
+import { MemoizingExecutor, type Memo } from '../workload/memo.ts';
+import {
+  expectFailure,
+  INPUT_MISSING,
+  OUTPUT_CONFLICT,
+  type Expected,
+} from '../oracle/expected.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
-import { timingWithKnobs, configWithKnobs, replicasWithKnobs } from '../cluster/knobs.ts';
-import type { Knobs } from '../cluster/knobs.ts';
+import {
+  configWithKnobs,
+  replicasWithKnobs,
+  timingWithKnobs,
+  type Knobs,
+} from '../cluster/knobs.ts';
 import { Schedule } from '../cluster/cluster.ts';
 import type { ClusterConfig } from '../cluster/config.ts';
 import type { SubmittedJob, WorkloadPort } from '../cluster/workload-port.ts';

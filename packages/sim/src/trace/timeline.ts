@@ -19,8 +19,7 @@ import { faultEndText, faultText } from '../cluster/faults/describe.ts';
 import { faultLocation } from '../faults/describe.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { Execution } from '../cluster/observer.ts';
-import { omittedLines } from '../kernel/timeline.ts';
-import type { TimelineLine } from '../kernel/timeline.ts';
+import { omittedLines, type TimelineLine } from '../kernel/timeline.ts';
 import type { Fate } from '../kernel/observer.ts';
 import type { Observer } from '../cluster/protocol.ts';
 

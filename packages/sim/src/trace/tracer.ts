@@ -9,15 +9,15 @@ import type { Fate } from '../kernel/observer.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { WorldView } from '../cluster/observer.ts';
 import {
-  effectSubject,
+  attemptNamer,
   describeEntry,
+  describeResult,
+  effectSubject,
   messageDetail,
   messageSubject,
-  attemptNamer,
   operationSubject,
-  describeResult,
+  type AttemptNamer,
 } from './describe.ts';
-import type { AttemptNamer } from './describe.ts';
 
 /**
  * One event of a schedule. `at` is the simulated time in microseconds. `node` is a node name such

@@ -16,16 +16,14 @@ import {
   segmentSource,
   SOURCE_FILE,
   withInput,
-} from '@lisping/core';
-import type {
-  InputBytes,
-  AnyJob,
-  ByteRange,
-  MapInput,
-  RecordRef,
-  Segment,
-  Split,
-  TaskConfig,
+  type AnyJob,
+  type ByteRange,
+  type InputBytes,
+  type MapInput,
+  type RecordRef,
+  type Segment,
+  type Split,
+  type TaskConfig,
 } from '@lisping/core';
 import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
 import { inputFormatOf } from '@lisping/formats';

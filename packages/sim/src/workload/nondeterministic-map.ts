@@ -3,8 +3,7 @@
  * values nor the amount of combining is guaranteed, so two attempts at a map may differ in both
  * without changing the job's result.
  */
-import { checksum } from '@lisping/core';
-import type { AnyJob, Segment } from '@lisping/core';
+import { checksum, type AnyJob, type Segment } from '@lisping/core';
 
 /** Removes the job's combiner. With a fold, each value is emitted as its own accumulator. */
 export function withoutCombiner(job: AnyJob): AnyJob {

@@ -3,8 +3,7 @@ import { job } from '@lisping/core';
 import { attemptName, type AttemptId } from '@lisping/protocol';
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { entriesOf, runSchedule } from '../support/run-schedule.ts';
-import type { History } from '../support/run-schedule.ts';
+import { entriesOf, runSchedule, type History } from '../support/run-schedule.ts';
 
 function slowJournal(at: number, by: number, until = 80_000_000): Fault {
   return { at, kind: 'journal-slow', target: 'primary', until, by };

@@ -1,8 +1,7 @@
 // Bugs in the simulator's model of transfers and of long or overlapping faults.
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { simulateModel } from '../support/model/simulate-model.ts';
-import type { ModelResult } from '../support/model/simulate-model.ts';
+import { simulateModel, type ModelResult } from '../support/model/simulate-model.ts';
 import { runSchedule } from '../support/run-schedule.ts';
 
 // The idle timeout once included the transfer time, so no segment over 100 MB ever arrived.

@@ -1,7 +1,6 @@
 // No control message exceeds 256 KB, however large the job or whatever its code does.
 // @module-tag long
-import { encodeUtf8, job } from '@lisping/core';
-import type { AnyJob } from '@lisping/core';
+import { encodeUtf8, job, type AnyJob } from '@lisping/core';
 import { encodedSize, type Message } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Observer } from '../../src/cluster/protocol.ts';

@@ -1,13 +1,11 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import { FAULT_KINDS, type Fault } from '../../src/cluster/faults/fault.ts';
 import type { FaultGenerator } from '../../src/cluster/faults/generator.ts';
-import { FAULT_KINDS } from '../../src/cluster/faults/fault.ts';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { ModelJob, ModelWorkload } from '../support/model/model.ts';
-import { simulateModel } from '../support/model/simulate-model.ts';
-import type { ModelOptions } from '../support/model/simulate-model.ts';
+import { simulateModel, type ModelOptions } from '../support/model/simulate-model.ts';
 
 const REPLICAS = 12;
 

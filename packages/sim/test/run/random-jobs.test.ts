@@ -5,8 +5,7 @@
 import { describe, expect } from 'vitest';
 import { fc, test } from '@fast-check/vitest';
 import { bytes, keyValue, lines } from '@lisping/formats';
-import { exactSum, job, max, min, sum } from '@lisping/core';
-import type { AnyJob } from '@lisping/core';
+import { exactSum, job, max, min, sum, type AnyJob } from '@lisping/core';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { simulate } from '../../src/run/simulate.ts';
 

@@ -1,6 +1,5 @@
 // How the simulator reports user code that throws, hangs or is nondeterministic.
-import { job, sum } from '@lisping/core';
-import type { AnyJob, Emit, MapContext } from '@lisping/core';
+import { job, sum, type AnyJob, type Emit, type MapContext } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
 import { simulate } from '../../src/run/simulate.ts';

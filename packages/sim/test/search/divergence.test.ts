@@ -8,11 +8,11 @@ import { expect, test } from 'vitest';
 import { buildMutant, bundleProgram, LEAKS, type Leak } from '@lisping/test-support/mutation';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import {
-  compareRuns,
   checkDeterminism,
+  compareRuns,
   describeDivergence,
+  type Divergence,
 } from '../../src/search/determinism/divergence.ts';
-import type { Divergence } from '../../src/search/determinism/divergence.ts';
 import type { Recording } from '../../src/search/determinism/recording.ts';
 
 const wordCount = job({

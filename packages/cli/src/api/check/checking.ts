@@ -5,8 +5,14 @@ import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { inputsOf, passesOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
-import type { TestOptions } from '../test-options.ts';
+import {
+  inputsOf,
+  passesOf,
+  randomSeed,
+  untilStopped,
+  withFileSystems,
+  type TestOptions,
+} from '../test-options.ts';
 
 export async function checkJob(
   given: Program | string | URL,

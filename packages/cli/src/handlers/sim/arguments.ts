@@ -1,7 +1,12 @@
 // Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
 import { LispingError, shellQuote } from '@lisping/core';
-import { assertTestFileIsNew, decodeReplayId, pathArgument } from '@lisping/testing';
-import type { SimProgram, SimSubject } from '@lisping/testing';
+import {
+  assertTestFileIsNew,
+  decodeReplayId,
+  pathArgument,
+  type SimProgram,
+  type SimSubject,
+} from '@lisping/testing';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { randomSeed } from '../../api/test-options.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';

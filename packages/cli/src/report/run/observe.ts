@@ -8,8 +8,13 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import { isSource, nameOf } from '@lisping/driver';
-import { encodeRealRun, renderReport } from '@lisping/report';
-import type { RealRun, Report, ReportedProblem } from '@lisping/report';
+import {
+  encodeRealRun,
+  renderReport,
+  type RealRun,
+  type Report,
+  type ReportedProblem,
+} from '@lisping/report';
 import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';

@@ -5,8 +5,14 @@ import type { Packing } from '../../codec/packed.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import { keyText } from '../position.ts';
 import { estimateBytes } from './clone-value.ts';
-import { foldError, KEY_BYTES, KEYS_MAX } from './fold-table-base.ts';
-import type { AnyFold, FoldTable, TaskState } from './fold-table-base.ts';
+import {
+  foldError,
+  KEY_BYTES,
+  KEYS_MAX,
+  type AnyFold,
+  type FoldTable,
+  type TaskState,
+} from './fold-table-base.ts';
 import { KeyTable } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';

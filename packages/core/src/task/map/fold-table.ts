@@ -7,8 +7,14 @@ import { keyText } from '../position.ts';
 import { BoundedTable } from './bounded-table.ts';
 import { estimateBytes, cloneValue } from './clone-value.ts';
 import { FoldGuard } from './fold-guard.ts';
-import { foldError, KEY_BYTES, KEYS_MAX } from './fold-table-base.ts';
-import type { AnyFold, FoldTable, TaskState } from './fold-table-base.ts';
+import {
+  foldError,
+  KEY_BYTES,
+  KEYS_MAX,
+  type AnyFold,
+  type FoldTable,
+  type TaskState,
+} from './fold-table-base.ts';
 import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';

@@ -4,8 +4,16 @@ import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { EmptyFile } from '@lisping/driver';
-import { committing, fileAt, inParallel, isS3, splitOrigin } from '@lisping/io';
-import type { FileRef, FileSystem, OutputCommitter } from '@lisping/io';
+import {
+  committing,
+  fileAt,
+  inParallel,
+  isS3,
+  splitOrigin,
+  type FileRef,
+  type FileSystem,
+  type OutputCommitter,
+} from '@lisping/io';
 import { createRecordCounter, type TextFormat } from './record-counter.ts';
 
 /** A part of the output in HDFS or S3. */

@@ -1,8 +1,16 @@
 // The commands of the transcript language. A command is a verb followed by words and `name=value`
 // options. Each handler's comment gives its syntax.
 import { assert, ERRORS, type ErrorCode } from '@lisping/core';
-import { attemptName, epoch, incarnation, jobId, timingForLease } from '../../../src/index.ts';
-import type { Client, Message, StoreOperation } from '../../../src/index.ts';
+import {
+  attemptName,
+  epoch,
+  incarnation,
+  jobId,
+  timingForLease,
+  type Client,
+  type Message,
+  type StoreOperation,
+} from '../../../src/index.ts';
 import { Replica } from '../../../src/replica/replica.ts';
 import { release, send } from './deliver.ts';
 import { describeEntry, describeMessage, describeReplica } from './describe.ts';
@@ -18,8 +26,7 @@ import {
 } from './names.ts';
 import type { Rule } from './network.ts';
 import type { TaskRule } from './tasks.ts';
-import { contains } from './world.ts';
-import type { World } from './world.ts';
+import { contains, type World } from './world.ts';
 
 export interface Arguments {
   readonly verb: string;

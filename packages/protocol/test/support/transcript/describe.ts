@@ -1,21 +1,21 @@
 // Formats messages, journal entries and effects for transcripts.
 import { unreachable } from '@lisping/core';
-import { attemptName, nodeId } from '../../../src/index.ts';
-import type {
-  AttemptId,
-  ClusterStatus,
-  Effect,
-  JournalEntry,
-  MapOutputLocation,
-  LocationPage,
-  Message,
-  Outcome,
-  ScoreboardEntry,
-  StoreOperation,
-  TaskCounters,
+import {
+  attemptName,
+  nodeId,
+  type AttemptId,
+  type ClusterStatus,
+  type Effect,
+  type JournalEntry,
+  type LocationPage,
+  type MapOutputLocation,
+  type Message,
+  type Outcome,
+  type ScoreboardEntry,
+  type StoreOperation,
+  type TaskCounters,
 } from '../../../src/index.ts';
-import type { Contents } from './contents.ts';
-import { letterOf } from './contents.ts';
+import { letterOf, type Contents } from './contents.ts';
 import { nodeName } from './names.ts';
 
 const list = (attempts: readonly AttemptId[]): string => attempts.map(attemptName).join(', ');

@@ -1,12 +1,12 @@
 // The replicas' local disks, which hold map outputs. A disk survives a crash unless it is wiped.
 import { assert } from '@lisping/core';
-import { attemptName } from '../../../src/index.ts';
-import type {
-  AttemptId,
-  FetchStatus,
-  LocalMapOutput,
-  MapOutputLocation,
-  NodeId,
+import {
+  attemptName,
+  type AttemptId,
+  type FetchStatus,
+  type LocalMapOutput,
+  type MapOutputLocation,
+  type NodeId,
 } from '../../../src/index.ts';
 
 interface Stored {

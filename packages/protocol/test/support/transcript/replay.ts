@@ -3,8 +3,7 @@ import { assert } from '@lisping/core';
 import { DEFAULT_TIMING } from '../../../src/index.ts';
 import { COMMANDS, parseArguments } from './commands.ts';
 import { perform } from './effects.ts';
-import { parseTranscript, printTranscript } from './transcript.ts';
-import type { Paragraph } from './transcript.ts';
+import { parseTranscript, printTranscript, type Paragraph } from './transcript.ts';
 import { World, formatLine } from './world.ts';
 
 export function replayTranscript(text: string): string {

@@ -1,12 +1,12 @@
 // An in-memory output store. It can be made full or slow, or can lose its responses.
 import { unreachable } from '@lisping/core';
-import { attemptName } from '../../../src/index.ts';
-import type {
-  JobId,
-  Microseconds,
-  PartIdentity,
-  StoreStatus,
-  StoreOperation,
+import {
+  attemptName,
+  type JobId,
+  type Microseconds,
+  type PartIdentity,
+  type StoreOperation,
+  type StoreStatus,
 } from '../../../src/index.ts';
 import type { Contents } from './contents.ts';
 

@@ -1,12 +1,12 @@
 // Performs a replica's task effects: running maps and reduces, fetching, and cleaning up.
 import { assert } from '@lisping/core';
-import { attemptName } from '../../../src/index.ts';
-import type {
-  AttemptId,
-  Effect,
-  EffectId,
-  MapOutputLocation,
-  EffectResult,
+import {
+  attemptName,
+  type AttemptId,
+  type Effect,
+  type EffectId,
+  type EffectResult,
+  type MapOutputLocation,
 } from '../../../src/index.ts';
 import { Replica } from '../../../src/replica/replica.ts';
 import { letterOf, segmentText } from './contents.ts';

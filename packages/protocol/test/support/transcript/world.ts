@@ -1,25 +1,22 @@
 // A minimal host for the real state machines: a clock, an event queue and constant delays. Nothing
 // is random, and the only faults are those that a transcript injects.
 import { assert } from '@lisping/core';
-import { createClient } from '../../../src/client/client.ts';
-import type { Client } from '../../../src/client/client.ts';
-import { incarnation } from '../../../src/index.ts';
-import type {
-  Effect,
-  EffectId,
-  Microseconds,
-  NodeId,
-  EffectResult,
-  Timing,
+import { createClient, type Client } from '../../../src/client/client.ts';
+import {
+  incarnation,
+  type Effect,
+  type EffectId,
+  type EffectResult,
+  type Microseconds,
+  type NodeId,
+  type Timing,
 } from '../../../src/index.ts';
-import { createPrimary } from '../../../src/primary/primary.ts';
-import type { Primary } from '../../../src/primary/primary.ts';
+import { createPrimary, type Primary } from '../../../src/primary/primary.ts';
 import { createReplica } from '../../../src/replica/replica.ts';
 import { Contents } from './contents.ts';
 import { Disks } from './disk.ts';
 import { Journal } from './journal.ts';
-import { createProcess } from './process.ts';
-import type { ScheduledEvent, Process } from './process.ts';
+import { createProcess, type Process, type ScheduledEvent } from './process.ts';
 import { CLIENT, PRIMARY, SUCCESSOR, formatTime, nodeName } from './names.ts';
 import { Network } from './network.ts';
 import { OutputStore } from './store.ts';

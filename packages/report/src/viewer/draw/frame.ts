@@ -1,11 +1,8 @@
 /** Draws the parts common to all diagrams: the axis, lanes, faults and markers. */
 import type { ReportedFault } from '../../format/report.ts';
-import { AXIS, GUTTER, ticks, xOf } from '../lanes.ts';
-import type { Lane, Layout, Span } from '../lanes.ts';
-import { nodeName } from '../model.ts';
-import type { Run } from '../model.ts';
-import { isWithin, statusAt } from '../spans.ts';
-import type { Spans, Interval } from '../spans.ts';
+import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
+import { nodeName, type Run } from '../model.ts';
+import { isWithin, statusAt, type Interval, type Spans } from '../spans.ts';
 import type { Palette } from '../palette.ts';
 import { formatTime } from '../describe.ts';
 

@@ -2,10 +2,8 @@
  * Draws the scoreboard over time. A band shows a replica's state according to each primary, and a
  * thin line below it shows whether the process was actually up.
  */
-import { extent, shownLanes, SMALL } from './frame.ts';
-import type { Scene } from './frame.ts';
-import { GUTTER } from '../lanes.ts';
-import type { Lane } from '../lanes.ts';
+import { extent, shownLanes, SMALL, type Scene } from './frame.ts';
+import { GUTTER, type Lane } from '../lanes.ts';
 
 const PROCESS_LINE_HEIGHT = 4;
 

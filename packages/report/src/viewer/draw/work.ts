@@ -1,9 +1,7 @@
 /** Draws attempts as bars in their replicas' slots, and messages as arrows between lanes. */
-import { drawOutages, shownLanes, SMALL } from './frame.ts';
-import type { Scene } from './frame.ts';
+import { drawOutages, shownLanes, SMALL, type Scene } from './frame.ts';
 import { GUTTER, xOf } from '../lanes.ts';
-import { barOf, outcomeOf, lowerBound, shapeOf, textOf } from '../model.ts';
-import type { Run } from '../model.ts';
+import { barOf, lowerBound, outcomeOf, shapeOf, textOf, type Run } from '../model.ts';
 
 /** The layers that the user can toggle. */
 export interface Layers {

@@ -29,8 +29,7 @@ import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';
-import { evidenceOfMessage, evidenceOfOperation } from '../support/evidence.ts';
-import type { Evidence } from '../support/evidence.ts';
+import { evidenceOfMessage, evidenceOfOperation, type Evidence } from '../support/evidence.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 const NOTHING: readonly JournalEntry[] = [];

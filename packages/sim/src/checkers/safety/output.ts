@@ -18,8 +18,7 @@ import {
 } from '../support/process-deaths.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { ExpectedFailure } from '../../oracle/expected.ts';
-import { isBefore } from '../support/committed-log.ts';
-import type { Committed, CommittedLog } from '../support/committed-log.ts';
+import { isBefore, type Committed, type CommittedLog } from '../support/committed-log.ts';
 
 export class OutputChecker extends BaseChecker {
   readonly name: string = 'output-equals-oracle';

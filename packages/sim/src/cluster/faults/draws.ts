@@ -1,13 +1,11 @@
 /** The random choices behind one cluster fault: its nodes, links, tasks and durations. */
 import type { Microseconds, Timing } from '@lisping/protocol';
-import { BaseFaultDraws } from '../../faults/generate/draws.ts';
-import type { NodeFaultKind, Theme } from '../../faults/generate/draws.ts';
+import { BaseFaultDraws, type NodeFaultKind, type Theme } from '../../faults/generate/draws.ts';
 import type { Draws } from '../../kernel/random.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../config.ts';
 import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';
-import { isAssignmentOf } from './injection-point.ts';
-import type { InjectionPoint } from './injection-point.ts';
+import { isAssignmentOf, type InjectionPoint } from './injection-point.ts';
 
 /** `FaultGeneratorOptions` with the defaults filled in. */
 export interface SwarmOptions {

@@ -7,8 +7,7 @@
  * one. Despite permanent crashes, healing restarts the client, one primary and one replica.
  */
 import type { Microseconds } from '@lisping/protocol';
-import { LINK_FAULT_KINDS } from '../../faults/fault.ts';
-import type { BaseFault, IntervalFault } from '../../faults/fault.ts';
+import { LINK_FAULT_KINDS, type BaseFault, type IntervalFault } from '../../faults/fault.ts';
 
 /** A second primary starts, whether or not the first one is still running. */
 interface SuccessorFault {

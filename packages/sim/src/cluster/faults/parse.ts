@@ -11,8 +11,11 @@ import {
   parseSchedule,
   tryParseFault,
   until,
+  type FaultSchema,
+  type Fields,
+  type Rule,
+  type RulesByKind,
 } from '../../faults/parse.ts';
-import type { FaultSchema, Fields, Rule, RulesByKind } from '../../faults/parse.ts';
 import { checkFixedTarget, checkLink } from '../../faults/target.ts';
 import { nodeOfName } from '../nodes.ts';
 import type { Fault, FaultKind } from './fault.ts';

@@ -18,17 +18,20 @@ import {
   type Plan,
 } from '@lisping/protocol';
 import { mixKey, textKey } from '../../kernel/random.ts';
-import type { ClusterProcess, MapReduce, Payload, Request } from '../protocol.ts';
+import {
+  ClusterOperation,
+  type ClusterProcess,
+  type MapReduce,
+  type Payload,
+  type Request,
+} from '../protocol.ts';
 import type { DiskAfterCrash, Host } from '../../kernel/process.ts';
-import { stepDuration } from '../context.ts';
-import type { HostContext } from '../context.ts';
+import { stepDuration, type HostContext } from '../context.ts';
 import type { Journal, PendingWrite } from './journal.ts';
 import type { AdoptedPrefix } from '../observer.ts';
 import type { StepDuration } from '../config.ts';
-import { ClusterOperation } from '../protocol.ts';
 import { requestStore, storeAnswered, storeTimedOut } from '../store/client.ts';
-import { triggeredCrashPoint } from '../../faults/crash-point.ts';
-import type { CrashPoint } from '../../faults/crash-point.ts';
+import { triggeredCrashPoint, type CrashPoint } from '../../faults/crash-point.ts';
 
 /** The combined effect of the journal faults on one primary. */
 export interface JournalFaults {

@@ -25,19 +25,22 @@ import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';
 import { ReplicaDisk, StoredMapOutput } from './disk.ts';
 import { mixKey } from '../../kernel/random.ts';
-import type { ClusterProcess, MapReduce, Payload, Request } from '../protocol.ts';
-import { taskDuration } from '../context.ts';
-import type { HostContext } from '../context.ts';
+import {
+  ClusterOperation,
+  type ClusterProcess,
+  type MapReduce,
+  type Payload,
+  type Request,
+} from '../protocol.ts';
+import { taskDuration, type HostContext } from '../context.ts';
 import type { TaskFault } from '../faults/fault.ts';
 import type { Execution, ReplicaView, WorkView } from '../observer.ts';
-import { ClusterOperation } from '../protocol.ts';
 import type { Host } from '../../kernel/process.ts';
 import { requestStore, storeAnswered, storeTimedOut } from '../store/client.ts';
 import { slowDiskDelay } from '../../faults/active.ts';
 import { faultedDuration, taskFaultError, ReplicaFaults } from './task-faults.ts';
 import { AttemptDir, isExecuting } from './attempt-dir.ts';
-import { triggeredCrashPoint } from '../../faults/crash-point.ts';
-import type { CrashPoint } from '../../faults/crash-point.ts';
+import { triggeredCrashPoint, type CrashPoint } from '../../faults/crash-point.ts';
 import { sizeOfPart } from '../task-result.ts';
 
 export interface ReplicaHostOptions {

@@ -8,10 +8,8 @@ import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';
 import { mixKey, textKey } from '../../kernel/random.ts';
 import type { HostContext } from '../context.ts';
-import { ClusterOperation } from '../protocol.ts';
-import type { ClusterProcess, Payload } from '../protocol.ts';
-import { sizeOfPart } from '../task-result.ts';
-import type { PartContent } from '../task-result.ts';
+import { ClusterOperation, type ClusterProcess, type Payload } from '../protocol.ts';
+import { sizeOfPart, type PartContent } from '../task-result.ts';
 
 export function requestStore(
   context: HostContext,

@@ -2,8 +2,7 @@
 import { assert } from '@lisping/core';
 import type { Effect, Microseconds, Store, StoreStatus } from '@lisping/protocol';
 import { mixKey } from '../../kernel/random.ts';
-import { stepDuration } from '../context.ts';
-import type { HostContext } from '../context.ts';
+import { stepDuration, type HostContext } from '../context.ts';
 import { sizeOfPart } from '../task-result.ts';
 import { dataTransferTime } from '../config.ts';
 import type { ClusterOperation, ClusterProcess, MapReduce } from '../protocol.ts';

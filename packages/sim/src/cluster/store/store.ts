@@ -13,8 +13,7 @@ import {
   type StoreStatus,
 } from '@lisping/protocol';
 import type { OutputView, StoredPart, StoreView } from '../observer.ts';
-import { sizeOfPart } from '../task-result.ts';
-import type { PartContent } from '../task-result.ts';
+import { sizeOfPart, type PartContent } from '../task-result.ts';
 
 type Files = Map<string, StoredPart>;
 

@@ -2,8 +2,7 @@
  * Generates a random fault schedule by swarm testing: each schedule enables only a random subset of
  * the fault kinds. See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
-import { mixKey } from '../../kernel/random.ts';
-import type { Draws } from '../../kernel/random.ts';
+import { mixKey, type Draws } from '../../kernel/random.ts';
 import type { FaultRecord } from '../fault.ts';
 import type { BaseFaultDraws } from './draws.ts';
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Fault } from '../../cluster/faults/fault.ts';
-import { advanceLaterFault, replaceLastFault } from './list-passes.ts';
-import type { Trials } from './list-passes.ts';
+import { advanceLaterFault, replaceLastFault, type Trials } from './list-passes.ts';
 
 // The cluster heals when the last fault ends, so a fault can be needed only for its end time.
 test('replaceLastFault extends another fault in place of one that only postpones healing', () => {

@@ -1,8 +1,7 @@
 /** Shrinking passes over a fault schedule: each tries to make it shorter or simpler. */
 import type { FaultRecord } from '../fault.ts';
 import { ddmin } from './ddmin.ts';
-import { simplerFaults } from './simpler-faults.ts';
-import type { Validator } from './simpler-faults.ts';
+import { simplerFaults, type Validator } from './simpler-faults.ts';
 
 /** The inputs that determine a run. */
 export interface Candidate<F> {

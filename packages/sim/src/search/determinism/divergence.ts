@@ -4,8 +4,12 @@
  */
 import { withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
 import type { SimulationOptions } from '../../run/options.ts';
-import { recordRun } from './recording.ts';
-import type { Recording, ScheduleToRecord, RecordedStep } from './recording.ts';
+import {
+  recordRun,
+  type RecordedStep,
+  type Recording,
+  type ScheduleToRecord,
+} from './recording.ts';
 
 /** The first difference between two runs of one schedule. */
 export interface Divergence {

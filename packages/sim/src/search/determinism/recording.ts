@@ -4,14 +4,12 @@
  */
 import type { Effect } from '@lisping/protocol';
 import type { Fault } from '../../cluster/faults/fault.ts';
-import { NO_KNOBS } from '../../cluster/knobs.ts';
-import type { Knobs } from '../../cluster/knobs.ts';
+import { NO_KNOBS, type Knobs } from '../../cluster/knobs.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 import { TraceHash } from '../../kernel/trace-hash.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import { Simulation } from '../../run/simulate.ts';
-import { tracer } from '../../trace/tracer.ts';
-import type { TraceEvent } from '../../trace/tracer.ts';
+import { tracer, type TraceEvent } from '../../trace/tracer.ts';
 
 /** An event and its result. */
 export interface RecordedStep {

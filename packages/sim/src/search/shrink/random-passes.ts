@@ -2,8 +2,7 @@
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { derivedSeeds } from '../../faults/shrink/list-passes.ts';
 import { Draws, mixKey } from '../../kernel/random.ts';
-import { withoutFault } from './shrink-case.ts';
-import type { ShrinkCase } from './shrink-case.ts';
+import { withoutFault, type ShrinkCase } from './shrink-case.ts';
 import type { ShrinkRunner } from './runner.ts';
 
 /** A schedule with at most this many faults is short enough to read. */

@@ -5,13 +5,11 @@
 import { isLispingError } from '@lisping/core';
 import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';
 import { splitsOf } from '../../workload/job-workload.ts';
-import { Simulation } from '../../run/simulate.ts';
-import type { CheckedSchedule } from '../../run/simulate.ts';
+import { Simulation, type CheckedSchedule } from '../../run/simulate.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import { InputPieces } from './input-pieces.ts';
 import type { ShrinkCase } from './shrink-case.ts';
-import { matchesFailure } from './failure-signature.ts';
-import type { FailureSignature } from './failure-signature.ts';
+import { matchesFailure, type FailureSignature } from './failure-signature.ts';
 import { validFault } from '../../cluster/faults/parse.ts';
 import type { Validator } from '../../faults/shrink/simpler-faults.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';

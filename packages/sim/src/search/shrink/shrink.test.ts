@@ -1,6 +1,5 @@
 // @module-tag long
-import { encodeUtf8, job, sum } from '@lisping/core';
-import type { AnyJob, MapContext } from '@lisping/core';
+import { encodeUtf8, job, sum, type AnyJob, type MapContext } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import type { SimulationOptions } from '../../run/options.ts';

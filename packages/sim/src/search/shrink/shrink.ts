@@ -5,20 +5,15 @@
 import type { LispingError, RecordRef } from '@lisping/core';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Check } from '../../checkers/index.ts';
-import type { CheckedSchedule } from '../../run/simulate.ts';
+import { Simulation, type CheckedSchedule } from '../../run/simulate.ts';
 import type { SimulationOptions } from '../../run/options.ts';
-import { Simulation } from '../../run/simulate.ts';
 import type { TimelineLine } from '../../kernel/timeline.ts';
 import { combinedHash } from '../../kernel/trace-hash.ts';
-import { withoutFault } from './shrink-case.ts';
-import type { ShrinkCase } from './shrink-case.ts';
-import { matchesFailure, failureSignature } from './failure-signature.ts';
-import type { FailureSignature } from './failure-signature.ts';
+import { withoutFault, type ShrinkCase } from './shrink-case.ts';
+import { failureSignature, matchesFailure, type FailureSignature } from './failure-signature.ts';
 import { removeKeyGroups, removeRecords, mergeSplits, keepOnlyRecord } from './input-passes.ts';
-import { ShrinkRunner } from './runner.ts';
-import type { ShrinkRunnerOptions } from './runner.ts';
-import { NO_KNOBS } from '../../cluster/knobs.ts';
-import type { Knobs } from '../../cluster/knobs.ts';
+import { ShrinkRunner, type ShrinkRunnerOptions } from './runner.ts';
+import { NO_KNOBS, type Knobs } from '../../cluster/knobs.ts';
 import { FEW_FAULTS, isolateFailure, tryRandomSubsets } from './random-passes.ts';
 import {
   removeFaults,

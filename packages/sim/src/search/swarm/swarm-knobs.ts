@@ -3,8 +3,7 @@
  * overlapping jobs, long transfers. Each knob has its own random key, so adding one leaves the
  * others unchanged.
  */
-import { NO_KNOBS } from '../../cluster/knobs.ts';
-import type { KnobContext, Knobs } from '../../cluster/knobs.ts';
+import { NO_KNOBS, type KnobContext, type Knobs } from '../../cluster/knobs.ts';
 import { Draws, mixKey } from '../../kernel/random.ts';
 
 /** The share of schedules that keep the default configuration, in thousandths. */

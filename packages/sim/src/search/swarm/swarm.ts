@@ -5,10 +5,8 @@
  */
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
-import { FaultDraws } from '../../cluster/faults/draws.ts';
-import type { SwarmOptions } from '../../cluster/faults/draws.ts';
-import { FAULT_KINDS } from '../../cluster/faults/fault.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
+import { FaultDraws, type SwarmOptions } from '../../cluster/faults/draws.ts';
+import { FAULT_KINDS, type Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { CLUSTER_MIX } from '../../cluster/faults/kinds.ts';
 import type { Theme } from '../../faults/generate/draws.ts';

@@ -12,29 +12,25 @@ import { taskFaultHint } from '../../../src/cluster/replica/task-faults.ts';
 import { faultsAtRate } from '../../../src/run/fail-rate.ts';
 import { recordInjectionPoints } from '../../../src/trace/injection-points.ts';
 import type { Fault } from '../../../src/cluster/faults/fault.ts';
-import { Schedule } from '../../../src/cluster/cluster.ts';
-import type { ScheduleOutcome } from '../../../src/cluster/cluster.ts';
+import { Schedule, type ScheduleOutcome } from '../../../src/cluster/cluster.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../../src/cluster/config.ts';
 import type { Observer } from '../../../src/cluster/protocol.ts';
 import { NO_KNOBS } from '../../../src/cluster/knobs.ts';
-import { summarizeOutput } from '../../../src/run/result.ts';
+import { summarizeOutput, type SimulationResult } from '../../../src/run/result.ts';
 import { runSchedules } from '../../../src/run/run-schedules.ts';
 import { Memo } from '../../../src/workload/memo.ts';
 import { MAKESPAN_SEED } from '../../../src/run/simulate.ts';
 import { scheduleSeed } from '../../../src/kernel/random.ts';
 import { eventLimit } from '../../../src/run/schedule-factory.ts';
 import type { Check } from '../../../src/checkers/index.ts';
-import type { SimulationResult } from '../../../src/run/result.ts';
 import { Timeline } from '../../../src/trace/timeline.ts';
 import type { TimelineLine } from '../../../src/kernel/timeline.ts';
 import { combinedHash } from '../../../src/kernel/trace-hash.ts';
 import { Arena } from '../../../src/cluster/arena.ts';
 import { createModelCheckers } from './checkers/index.ts';
 import { ModelWorkloadPort } from './workload-port.ts';
-import type { ModelWorkload } from './model.ts';
-import { jobSlotTime } from './model.ts';
-import { summarizeModel } from './summary.ts';
-import type { ModelSummary } from './summary.ts';
+import { jobSlotTime, type ModelWorkload } from './model.ts';
+import { summarizeModel, type ModelSummary } from './summary.ts';
 
 /** Options for {@link simulateModel}. */
 export interface ModelOptions {

@@ -2,8 +2,7 @@
  * Serves a workload model to the simulated hosts. Durations and sizes come from the model. Checksums
  * are derived from the job, task and partition, so all attempts of a task produce the same ones.
  */
-import { assert } from '@lisping/core';
-import type { LispingError } from '@lisping/core';
+import { assert, type LispingError } from '@lisping/core';
 import {
   jobHash,
   type AttemptId,
@@ -25,8 +24,14 @@ import type {
   SubmittedJob,
   WorkloadPort,
 } from '../../../src/cluster/workload-port.ts';
-import { taskDuration, jobSlotTime, partCount, jobSpec } from './model.ts';
-import type { ModelJob, ModelWorkload } from './model.ts';
+import {
+  jobSlotTime,
+  jobSpec,
+  partCount,
+  taskDuration,
+  type ModelJob,
+  type ModelWorkload,
+} from './model.ts';
 import type { MapResult, ReduceResult } from '../../../src/cluster/task-result.ts';
 
 const NO_BYTES = new Uint8Array(0);

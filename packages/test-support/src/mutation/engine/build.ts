@@ -6,8 +6,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as simulator from '@lisping/sim';
-import { build } from 'esbuild';
-import type { Plugin } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import type { Edit, Mutant } from './mutant.ts';
 
 const root = findWorkspaceRoot(fileURLToPath(new URL('.', import.meta.url)));

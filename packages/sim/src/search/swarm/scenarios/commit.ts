@@ -8,8 +8,8 @@ import {
   restartPrimary,
   slowJournal,
   twoStep,
+  type Scenario,
 } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
 
 /** Cancels the job while the store still holds its first requests, which then take effect late. */
 function cancelDuringSetup(draws: FaultDraws): readonly Fault[] {

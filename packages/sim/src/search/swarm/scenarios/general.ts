@@ -9,8 +9,8 @@ import {
   restartReplica,
   slowWrite,
   twoStep,
+  type Scenario,
 } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
 
 const isReplica = (name: string | null): name is string => name?.startsWith('replica-') === true;
 

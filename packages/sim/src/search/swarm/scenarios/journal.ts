@@ -8,8 +8,8 @@ import {
   restartReplica,
   slowJournal,
   startSuccessor,
+  type Scenario,
 } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
 
 export const JOURNAL_SCENARIOS: readonly Scenario[] = [
   {

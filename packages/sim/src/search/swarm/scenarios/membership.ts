@@ -1,7 +1,6 @@
 /** Scenarios for membership: registration, expiry, leases, and messages that outlive an incarnation. */
 import type { Fault } from '../../../cluster/faults/fault.ts';
-import { restartPrimary, slowJournal } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
+import { restartPrimary, slowJournal, type Scenario } from './scenario.ts';
 
 export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
   {

@@ -2,8 +2,14 @@
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
 import { taskKindOf } from '../../../cluster/faults/injection-point.ts';
-import { hasShuffle, restartPrimary, restartReplica, slowWrite, twoStep } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
+import {
+  hasShuffle,
+  restartPrimary,
+  restartReplica,
+  slowWrite,
+  twoStep,
+  type Scenario,
+} from './scenario.ts';
 
 /** Wipes a replica's disk during the shuffle. Half of the time, another replica is slow to reduce. */
 function loseOutputs(draws: FaultDraws): readonly Fault[] {

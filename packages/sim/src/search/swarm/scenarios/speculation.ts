@@ -2,8 +2,7 @@
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
 import type { InjectionPoint } from '../../../cluster/faults/injection-point.ts';
-import { slowJournal } from './scenario.ts';
-import type { Scenario } from './scenario.ts';
+import { slowJournal, type Scenario } from './scenario.ts';
 
 /** Slows a replica down from early in the job until after its normal end. */
 function straggler(

@@ -13,8 +13,13 @@ import {
 import { nodeName } from '../../../../src/cluster/nodes.ts';
 import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
 import type { CheckContext } from '../../../../src/checkers/checker.ts';
-import { attemptCode, statusCode } from './commit-table.ts';
-import type { Decision, CommitTable, DecisionListener } from './commit-table.ts';
+import {
+  attemptCode,
+  statusCode,
+  type CommitTable,
+  type Decision,
+  type DecisionListener,
+} from './commit-table.ts';
 
 export class ModelCommitOnceChecker extends BaseChecker implements DecisionListener {
   readonly name: string = 'nothing-committed-twice';

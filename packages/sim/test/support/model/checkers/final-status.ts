@@ -13,8 +13,13 @@ import type {
 import { CLIENT } from '../../../../src/cluster/nodes.ts';
 import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
 import type { CheckContext } from '../../../../src/checkers/checker.ts';
-import { STATUS_NAMES, statusCode } from './commit-table.ts';
-import type { Decision, CommitTable, DecisionListener } from './commit-table.ts';
+import {
+  STATUS_NAMES,
+  statusCode,
+  type CommitTable,
+  type Decision,
+  type DecisionListener,
+} from './commit-table.ts';
 
 export class ModelFinalStatusChecker extends BaseChecker implements DecisionListener {
   readonly name: string = 'final-status-once';

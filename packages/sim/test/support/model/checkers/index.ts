@@ -5,10 +5,9 @@
 import { jobId, type Timing } from '@lisping/protocol';
 import { recoveryDelay, maxLatency, speculationDelay } from '../../../../src/cluster/deadline.ts';
 import type { CheckContext, Checker } from '../../../../src/checkers/checker.ts';
-import { combineChecks } from '../../../../src/checkers/index.ts';
+import { combineChecks, type Checks } from '../../../../src/checkers/index.ts';
 import { FencingChecker } from '../../../../src/checkers/safety/fencing.ts';
 import { HandledChecker } from '../../../../src/checkers/safety/handled.ts';
-import type { Checks } from '../../../../src/checkers/index.ts';
 import { AttemptHistory } from '../../../../src/checkers/support/attempt-history.ts';
 import { LeaseChecker } from '../../../../src/checkers/safety/lease.ts';
 import { LeakChecker } from '../../../../src/checkers/liveness/leaks.ts';
