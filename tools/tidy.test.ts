@@ -23,6 +23,9 @@ const linesMax = 700;
 /** The packages that have no I/O, clock, randomness or promises. */
 const PURE = ['core', 'protocol'];
 
+/** The exhaustive search hashes the state of these packages by reflection, which cannot see a `#` field. */
+const REFLECTED = ['protocol', 'sim'];
+
 const isTest = (path: string): boolean => /\.test(-d)?\.ts$/.test(path);
 
 /** Lists the TypeScript files under `directory`, except tests, relative to the root. */
@@ -76,8 +79,9 @@ function forbiddenSyntax(text: string): string[] {
   return [...new Set(found)];
 }
 
-test('every source file starts with a comment and is not too long', () => {
+test('every source file starts with a comment, is not too long, and hides no state from the search', () => {
   expect(offenders(packages, layoutProblems)).toEqual([]);
+  expect(offenders(REFLECTED, (text) => text.match(/this\.#\w+/) ?? [])).toEqual([]);
 });
 
 test('the pure packages are synchronous and exact', () => {

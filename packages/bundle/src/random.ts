@@ -51,18 +51,18 @@ function wordsOf(seed: string, purpose: string): Words {
 
 /** The random draws of one run for one purpose, such as `'latency'`. */
 export class Draws {
-  private readonly first: number;
-  private readonly second: number;
+  readonly #first: number;
+  readonly #second: number;
 
   constructor(seed: string, purpose: string) {
     const [first, second] = wordsOf(seed, purpose);
-    this.first = first;
-    this.second = second;
+    this.#first = first;
+    this.#second = second;
   }
 
   /** 32 random bits, as an unsigned integer. */
   bits(key: number): number {
-    return mix32(mix32(key ^ this.first) ^ this.second) >>> 0;
+    return mix32(mix32(key ^ this.#first) ^ this.#second) >>> 0;
   }
 
   /** An integer from 0 to `limit` - 1, or 0 if `limit` is less than 1. */

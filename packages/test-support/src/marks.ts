@@ -78,25 +78,25 @@ interface TaskTrack {
 
 /** Observes one schedule and adds its hits to `counts`. */
 export class Marks implements Observer {
-  private readonly counts: MarkCounts;
-  private readonly tasks = { map: [] as TaskTrack[], reduce: [] as TaskTrack[] };
-  private world: WorldView | null = null;
+  readonly #counts: MarkCounts;
+  readonly #tasks = { map: [] as TaskTrack[], reduce: [] as TaskTrack[] };
+  #world: WorldView | null = null;
   /** By node: the entries that are not yet durable, and the durable ones not yet acted on. */
-  private readonly issued: number[] = [];
-  private readonly unanswered: number[] = [];
-  private isSubmitted = false;
-  private reduces = 0;
+  readonly #issued: number[] = [];
+  readonly #unanswered: number[] = [];
+  #isSubmitted = false;
+  #reduces = 0;
   /** By node: the last event that it handled. */
-  private readonly lastHandled: { readonly at: Microseconds; readonly what: string }[] = [];
+  readonly #lastHandled: { readonly at: Microseconds; readonly what: string }[] = [];
   /** The ordered pairs of events that a node handled at the same instant. */
-  private readonly orders = new Set<string>();
+  readonly #orders = new Set<string>();
 
   constructor(counts: MarkCounts) {
-    this.counts = counts;
+    this.#counts = counts;
   }
 
-  private task({ kind, task }: AttemptId): TaskTrack {
-    return (this.tasks[kind][task] ??= {
+  #task({ kind, task }: AttemptId): TaskTrack {
+    return (this.#tasks[kind][task] ??= {
       assigned: [],
       uploaded: [],
       revoked: [],
@@ -107,20 +107,20 @@ export class Marks implements Observer {
   }
 
   begin(world: WorldView): void {
-    this.world = world;
+    this.#world = world;
   }
 
-  private handled(now: Microseconds, node: NodeId, what: string): void {
-    const last = this.lastHandled[node];
-    this.lastHandled[node] = { at: now, what };
+  #handled(now: Microseconds, node: NodeId, what: string): void {
+    const last = this.#lastHandled[node];
+    this.#lastHandled[node] = { at: now, what };
     if (last?.at !== now || last.what === what) return;
-    this.orders.add(`${last.what}, ${what}`);
-    const isSeenBoth = this.orders.has(`${what}, ${last.what}`);
-    if (isSeenBoth) this.counts['simultaneous events handled in both orders']++;
+    this.#orders.add(`${last.what}, ${what}`);
+    const isSeenBoth = this.#orders.has(`${what}, ${last.what}`);
+    if (isSeenBoth) this.#counts['simultaneous events handled in both orders']++;
   }
 
   timerFired(now: Microseconds, node: NodeId, timer: number): void {
-    this.handled(now, node, `timer ${timer}`);
+    this.#handled(now, node, `timer ${timer}`);
   }
 
   // ------------------------------------------------------------------ messages
@@ -132,42 +132,43 @@ export class Marks implements Observer {
     message: Message,
     effects: readonly Effect[],
   ): void {
-    this.handled(now, node, message.kind);
-    if (message.kind === 'report') this.onReport(message.attempt, effects);
-    else if (message.kind === 'assign') this.onAssign(message.attempt, effects);
-    else if (message.kind === 'submit' && this.isSubmitted) {
-      this.counts['duplicate submit received']++;
+    this.#handled(now, node, message.kind);
+    if (message.kind === 'report') this.#onReport(message.attempt, effects);
+    else if (message.kind === 'assign') this.#onAssign(message.attempt, effects);
+    else if (message.kind === 'submit' && this.#isSubmitted) {
+      this.#counts['duplicate submit received']++;
     }
     for (const effect of effects) {
-      if (effect.kind === 'journal-write') this.issued[node] = effect.entries.length;
+      if (effect.kind === 'journal-write') this.#issued[node] = effect.entries.length;
       if (effect.kind !== 'send') continue;
       const response = effect.message;
       if (response.kind === 'epoch-notice' && effects.length === 1) {
-        this.counts['stale-epoch message rejected']++;
+        this.#counts['stale-epoch message rejected']++;
       } else if (response.kind === 'heartbeat-response' || response.kind === 'register-response') {
-        for (const attempt of response.attemptsToKill) this.task(attempt).revoked.push(attempt);
+        for (const attempt of response.attemptsToKill) this.#task(attempt).revoked.push(attempt);
       }
     }
   }
 
-  private onReport(attempt: AttemptId, effects: readonly Effect[]): void {
-    const { won } = this.task(attempt);
+  #onReport(attempt: AttemptId, effects: readonly Effect[]): void {
+    const { won } = this.#task(attempt);
     for (const effect of effects) {
       if (effect.kind !== 'send' || effect.message.kind !== 'report-ack') continue;
-      if (effect.message.verdict === 'rejected') this.counts['zombie commit rejected']++;
+      if (effect.message.verdict === 'rejected') this.#counts['zombie commit rejected']++;
       else if (won !== null && sameAttempt(won, attempt)) {
-        this.counts['duplicate completion ignored']++;
+        this.#counts['duplicate completion ignored']++;
       }
     }
   }
 
-  private onAssign(attempt: AttemptId, effects: readonly Effect[]): void {
-    const isKilled = includesAttempt(attempt, this.task(attempt).revoked);
-    if (isKilled && effects.length === 0) this.counts['kill reached a replica before the launch']++;
+  #onAssign(attempt: AttemptId, effects: readonly Effect[]): void {
+    const isKilled = includesAttempt(attempt, this.#task(attempt).revoked);
+    if (isKilled && effects.length === 0)
+      this.#counts['kill reached a replica before the launch']++;
   }
 
   sent(_now: Microseconds, _from: NodeId, _to: NodeId, message: Message): void {
-    if (message.kind === 'assign') this.task(message.attempt).assigned.push(message.attempt);
+    if (message.kind === 'assign') this.#task(message.attempt).assigned.push(message.attempt);
   }
 
   completed(
@@ -177,30 +178,30 @@ export class Marks implements Observer {
     result: EffectResult,
     effects: readonly Effect[],
   ): void {
-    this.handled(now, node, request.kind);
+    this.#handled(now, node, request.kind);
     if (request.kind === 'fetch' && result.kind === 'fetched') {
       result.statuses.forEach((status, i) => {
         const want = request.locations[i];
-        if (status === 'corrupt') this.counts['corrupt segment caught by its checksum']++;
+        if (status === 'corrupt') this.#counts['corrupt segment caught by its checksum']++;
         if (status === 'ok' && want !== undefined) {
-          this.task(want.attempt).fetchedBy.add(request.partition);
+          this.#task(want.attempt).fetchedBy.add(request.partition);
         }
       });
     }
     // The primary acts on an append only after the fencing check that follows it.
-    if (request.kind === 'journal-list') this.unanswered[node] = 0;
+    if (request.kind === 'journal-list') this.#unanswered[node] = 0;
     for (const effect of effects) {
-      if (effect.kind === 'journal-write') this.issued[node] = effect.entries.length;
+      if (effect.kind === 'journal-write') this.#issued[node] = effect.entries.length;
     }
   }
 
   executed(_now: Microseconds, _node: NodeId, { attempt }: { attempt: AttemptId }): void {
-    const { won, fetchedBy } = this.task(attempt);
+    const { won, fetchedBy } = this.#task(attempt);
     const isAgain = attempt.kind === 'map' && won !== null && !sameAttempt(won, attempt);
     if (!isAgain || fetchedBy.size === 0) return;
-    this.counts['map re-run after some reduce had fetched it']++;
-    if (fetchedBy.size === this.reduces)
-      this.counts['map re-run after all reduces had fetched it']++;
+    this.#counts['map re-run after some reduce had fetched it']++;
+    if (fetchedBy.size === this.#reduces)
+      this.#counts['map re-run after all reduces had fetched it']++;
   }
 
   // ------------------------------------------------------------------ journal and store
@@ -212,41 +213,41 @@ export class Marks implements Observer {
     _first: number,
     entries: readonly JournalEntry[],
   ): void {
-    this.issued[node] = Math.max(0, (this.issued[node] ?? 0) - entries.length);
-    this.unanswered[node] = entries.length;
-    for (const entry of entries) this.decided(node, entry);
+    this.#issued[node] = Math.max(0, (this.#issued[node] ?? 0) - entries.length);
+    this.#unanswered[node] = entries.length;
+    for (const entry of entries) this.#decided(node, entry);
   }
 
-  private decided(node: NodeId, entry: JournalEntry): void {
-    const { world } = this;
+  #decided(node: NodeId, entry: JournalEntry): void {
+    const world = this.#world;
     if (world === null) return;
     if (entry.kind === 'job-submitted') {
-      this.isSubmitted = true;
-      this.reduces = entry.plan.reduces;
+      this.#isSubmitted = true;
+      this.#reduces = entry.plan.reduces;
     } else if (entry.kind === 'map-committed' || entry.kind === 'part-committed')
-      this.onWon(entry.attempt);
+      this.#onWon(entry.attempt);
     else if (entry.kind === 'replica-lost') {
       const { up, paused } = world.process(entry.replica);
-      if (up && !paused) this.counts['live replica declared lost']++;
+      if (up && !paused) this.#counts['live replica declared lost']++;
     }
   }
 
   journalAdopted(_now: Microseconds, node: NodeId, { prefixes }: Adoption): void {
     const other = node === PRIMARY ? SUCCESSOR : PRIMARY;
-    if (prefixes.length > 0 && this.world?.process(other).up === true)
-      this.counts['successor active while the old primary still ran']++;
+    if (prefixes.length > 0 && this.#world?.process(other).up === true)
+      this.#counts['successor active while the old primary still ran']++;
   }
 
-  private onWon(attempt: AttemptId): void {
-    const track = this.task(attempt);
+  #onWon(attempt: AttemptId): void {
+    const track = this.#task(attempt);
     track.won = attempt;
     const { assigned, uploaded } = track;
     const [first] = assigned;
     if (first !== undefined && first.epoch === attempt.epoch && !sameAttempt(first, attempt)) {
-      this.counts['speculative attempt won']++;
+      this.#counts['speculative attempt won']++;
     }
     if (uploaded.some((other) => !sameAttempt(other, attempt))) {
-      this.counts['attempt lost after uploading its part']++;
+      this.#counts['attempt lost after uploading its part']++;
     }
   }
 
@@ -258,26 +259,26 @@ export class Marks implements Observer {
   ): void {
     if (answer !== 'ok') return;
     if (operation.kind === 'upload') {
-      const track = this.task(operation.attempt);
+      const track = this.#task(operation.attempt);
       const isLate = track.won !== null && !sameAttempt(track.won, operation.attempt);
-      if (isLate) this.counts['attempt lost after uploading its part']++;
+      if (isLate) this.#counts['attempt lost after uploading its part']++;
       track.uploaded.push(operation.attempt);
-    } else if (operation.kind === 'publish') this.task(operation.attempt).isPublished = true;
+    } else if (operation.kind === 'publish') this.#task(operation.attempt).isPublished = true;
   }
 
   // ------------------------------------------------------------------ faults and restarts
 
   processStopped(_now: Microseconds, node: NodeId, why: 'crashed' | 'exited'): void {
     if ((node !== PRIMARY && node !== SUCCESSOR) || why !== 'crashed') return;
-    if ((this.issued[node] ?? 0) > 0) this.counts['unsynced write lost']++;
-    if ((this.unanswered[node] ?? 0) > 0)
-      this.counts['primary crashed between journal and reply']++;
-    const isWaiting = this.tasks.reduce.some(
+    if ((this.#issued[node] ?? 0) > 0) this.#counts['unsynced write lost']++;
+    if ((this.#unanswered[node] ?? 0) > 0)
+      this.#counts['primary crashed between journal and reply']++;
+    const isWaiting = this.#tasks.reduce.some(
       ({ won, isPublished }) => won !== null && !isPublished,
     );
-    if (isWaiting) this.counts['primary crashed between commit and publish']++;
-    this.issued[node] = 0;
-    this.unanswered[node] = 0;
+    if (isWaiting) this.#counts['primary crashed between commit and publish']++;
+    this.#issued[node] = 0;
+    this.#unanswered[node] = 0;
   }
 
   processStarted(
@@ -287,9 +288,9 @@ export class Marks implements Observer {
     _effects: readonly Effect[],
   ): void {
     const index = replicaIndex(node);
-    if (index < 0 || incarnation === 1 || this.world === null) return;
-    const isEmpty = this.world.replica(index).held.length === 0;
-    this.counts[
+    if (index < 0 || incarnation === 1 || this.#world === null) return;
+    const isEmpty = this.#world.replica(index).held.length === 0;
+    this.#counts[
       isEmpty ? 'replica restarted with an empty disk' : 'replica restarted with its old disk'
     ]++;
   }
@@ -297,16 +298,16 @@ export class Marks implements Observer {
   faultApplied(_now: Microseconds, fault: Fault): void {
     if (fault.kind !== 'cut' || fault.target.includes('<->')) return;
     const [from, to] = fault.target.split('->');
-    if (to === 'primary') this.counts['one-way partition toward the primary']++;
-    if (from === 'primary') this.counts['one-way partition from the primary']++;
+    if (to === 'primary') this.#counts['one-way partition toward the primary']++;
+    if (from === 'primary') this.#counts['one-way partition from the primary']++;
   }
 
   jobCompleted(_now: Microseconds, node: NodeId): void {
-    const { world } = this;
+    const world = this.#world;
     if (world === null || node !== CLIENT) return;
     for (let i = 0; i < world.replicas; i++) {
       if (world.process(replicaNode(i)).up) continue;
-      this.counts['job finished with a node still down']++;
+      this.#counts['job finished with a node still down']++;
       return;
     }
   }

@@ -47,20 +47,20 @@ export function chromeEvents(passes: readonly (readonly TraceEvent[])[]): Chrome
 const BETWEEN_PASSES: Microseconds = 1_000_000;
 
 class ChromeWriter {
-  private readonly events: ChromeEvent[] = [];
-  private readonly processes = new Map<string, number>([['world', WORLD]]);
-  private readonly threads = new Set<string>();
-  private offset: Microseconds = 0;
-  private lastId = 0;
+  readonly #events: ChromeEvent[] = [];
+  readonly #processes = new Map<string, number>([['world', WORLD]]);
+  readonly #threads = new Set<string>();
+  #offset: Microseconds = 0;
+  #lastId = 0;
 
   pass(events: readonly TraceEvent[], offset: Microseconds): void {
-    this.offset = offset;
-    this.messages(events);
-    for (const event of events) this.step(event);
+    this.#offset = offset;
+    this.#messages(events);
+    for (const event of events) this.#step(event);
     const bars = taskBars(events);
-    for (const bar of bars) this.bar(bar);
-    this.counter(bars);
-    for (const span of faultSpans(events)) this.fault(span);
+    for (const bar of bars) this.#bar(bar);
+    this.#counter(bars);
+    for (const span of faultSpans(events)) this.#fault(span);
   }
 
   finished(): ChromeEvent[] {
@@ -68,21 +68,21 @@ class ChromeWriter {
     const add = (name: string, pid: number, tid: number, args: ChromeEvent['args']): void => {
       meta.push({ ph: 'M', name, pid, tid, ts: 0, ...(args === undefined ? {} : { args }) });
     };
-    for (const [name, pid] of this.processes) {
+    for (const [name, pid] of this.#processes) {
       add('process_name', pid, 0, { name });
       add('process_sort_index', pid, 0, { sort_index: sortIndex(name) });
     }
-    for (const thread of this.threads) {
+    for (const thread of this.#threads) {
       const [pid, tid] = thread.split(' ').map(Number);
       if (pid !== undefined && tid !== undefined) {
         add('thread_name', pid, tid, { name: threadName(tid) });
         add('thread_sort_index', pid, tid, { sort_index: tid });
       }
     }
-    return [...meta, ...this.events.sort((a, b) => a.ts - b.ts)];
+    return [...meta, ...this.#events.sort((a, b) => a.ts - b.ts)];
   }
 
-  private add(
+  #add(
     ph: ChromeEvent['ph'],
     name: string,
     node: string,
@@ -90,47 +90,48 @@ class ChromeWriter {
     at: Microseconds,
     more: Omit<ChromeEvent, 'ph' | 'name' | 'pid' | 'tid' | 'ts'>,
   ): void {
-    const pid = this.processes.get(node) ?? this.processes.size + 1;
-    this.processes.set(node, pid);
-    if (tid > 0) this.threads.add(`${pid} ${tid}`);
-    this.events.push({ ph, name, pid, tid, ts: at + this.offset, ...more });
+    const pid = this.#processes.get(node) ?? this.#processes.size + 1;
+    this.#processes.set(node, pid);
+    if (tid > 0) this.#threads.add(`${pid} ${tid}`);
+    this.#events.push({ ph, name, pid, tid, ts: at + this.#offset, ...more });
   }
 
-  private messages(events: readonly TraceEvent[]): void {
+  #messages(events: readonly TraceEvent[]): void {
     const ends = arrowEnds(events);
     events.forEach((event, index) => {
       if (event.event === 'sent') {
         const { at, node, message, subject, detail, fate, to } = event;
         const args = { to, subject, detail, fate };
-        this.add('X', message, node, MESSAGES, at, { dur: 1, cat: 'sent', args });
+        this.#add('X', message, node, MESSAGES, at, { dur: 1, cat: 'sent', args });
         const id = ends[index] ?? -1;
-        if (id >= 0) this.add('s', message, node, MESSAGES, at, { id: this.flow(id), cat: 'flow' });
+        if (id >= 0)
+          this.#add('s', message, node, MESSAGES, at, { id: this.#flow(id), cat: 'flow' });
         else {
           const name = `${message} ${fate === 'cut' ? 'blocked by a partition' : fate === 'lost' ? 'dropped' : 'never delivered'}`;
-          this.add('i', name, node, MESSAGES, at, { s: 't', cat: 'lost', args });
+          this.#add('i', name, node, MESSAGES, at, { s: 't', cat: 'lost', args });
         }
       } else if (event.event === 'delivered' || event.event === 'undelivered') {
         const { at, node, message, subject, detail, from } = event;
         const args = { from, subject, detail, handled: event.event === 'delivered' };
-        this.add('X', message, node, MESSAGES, at, { dur: 1, cat: event.event, args });
+        this.#add('X', message, node, MESSAGES, at, { dur: 1, cat: event.event, args });
         if ((ends[index] ?? -1) >= 0) {
-          const id = this.flow(index);
-          this.add('f', message, node, MESSAGES, at, { id, cat: 'flow', bp: 'e' });
+          const id = this.#flow(index);
+          this.#add('f', message, node, MESSAGES, at, { id, cat: 'flow', bp: 'e' });
         }
       }
     });
-    this.lastId += events.length;
+    this.#lastId += events.length;
   }
 
   /** Derives a flow id from the index of the receiving event. */
-  private flow(index: number): number {
-    return this.lastId + index + 1;
+  #flow(index: number): number {
+    return this.#lastId + index + 1;
   }
 
-  private step(event: TraceEvent): void {
+  #step(event: TraceEvent): void {
     const { at, node } = event;
     const instant = (name: string, args: ChromeEvent['args'] = {}): void =>
-      this.add('i', name, node, STEPS, at, { s: 't', cat: event.event, args });
+      this.#add('i', name, node, STEPS, at, { s: 't', cat: event.event, args });
     switch (event.event) {
       case 'sent':
       case 'delivered':
@@ -172,25 +173,25 @@ class ChromeWriter {
       case 'threw':
         return instant('threw', { error: event.error });
       case 'healed':
-        return this.add('i', 'all faults healed', node, 0, at, { s: 'g', cat: 'healed' });
+        return this.#add('i', 'all faults healed', node, 0, at, { s: 'g', cat: 'healed' });
       case 'end':
-        return this.add('i', `end: ${event.verdict}`, node, 0, at, { s: 'g', cat: 'end' });
+        return this.#add('i', `end: ${event.verdict}`, node, 0, at, { s: 'g', cat: 'end' });
     }
   }
 
-  private bar({ node, attempt, kind, slot, start, shuffled, end, outcome }: Bar): void {
+  #bar({ node, attempt, kind, slot, start, shuffled, end, outcome }: Bar): void {
     const tid = FIRST_SLOT + slot;
     const args = { outcome };
-    this.add('X', attempt, node, tid, start, { dur: end - start, cat: kind, args });
+    this.#add('X', attempt, node, tid, start, { dur: end - start, cat: kind, args });
     if (kind === 'map') return;
     const until = shuffled ?? end;
-    this.add('X', 'shuffle', node, tid, start, { dur: until - start, cat: 'shuffle' });
+    this.#add('X', 'shuffle', node, tid, start, { dur: until - start, cat: 'shuffle' });
     if (shuffled !== null) {
-      this.add('X', 'reduce', node, tid, shuffled, { dur: end - shuffled, cat: 'reduce' });
+      this.#add('X', 'reduce', node, tid, shuffled, { dur: end - shuffled, cat: 'reduce' });
     }
   }
 
-  private counter(bars: readonly Bar[]): void {
+  #counter(bars: readonly Bar[]): void {
     const changes: { at: Microseconds; what: 'map' | 'shuffle' | 'reduce'; by: number }[] = [];
     for (const { kind, start, shuffled, end } of bars) {
       const spans =
@@ -209,21 +210,21 @@ class ChromeWriter {
     changes.forEach(({ at, what, by }, index) => {
       running[what] += by;
       if (changes[index + 1]?.at === at) return;
-      this.add('C', 'running attempts', 'world', 0, at, { args: { ...running } });
+      this.#add('C', 'running attempts', 'world', 0, at, { args: { ...running } });
     });
   }
 
-  private fault({ fault, at, until }: FaultSpan): void {
+  #fault({ fault, at, until }: FaultSpan): void {
     const node = linkOf(fault) === null ? fault.target : 'world';
     const name = `${fault.kind} ${fault.target}`;
     const args = { detail: faultDetail(fault) };
     if (until === null) {
-      this.add('i', name, node, 0, at, { s: 'p', cat: 'fault', args });
+      this.#add('i', name, node, 0, at, { s: 'p', cat: 'fault', args });
       return;
     }
-    const id = `fault-${++this.lastId}`;
-    this.add('b', name, node, 0, at, { id, cat: 'fault', args });
-    this.add('e', name, node, 0, until, { id, cat: 'fault' });
+    const id = `fault-${++this.#lastId}`;
+    this.#add('b', name, node, 0, at, { id, cat: 'fault', args });
+    this.#add('e', name, node, 0, until, { id, cat: 'fault' });
   }
 }
 

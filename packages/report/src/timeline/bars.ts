@@ -47,42 +47,42 @@ interface OpenBar {
 }
 
 class BarReader {
-  private readonly open = new Map<string, Map<string, OpenBar>>();
-  private readonly closed: OpenBar[] = [];
+  readonly #open = new Map<string, Map<string, OpenBar>>();
+  readonly #closed: OpenBar[] = [];
   /** The last bar ownerOf directory was deleted. A report at the same instant overrides its outcome. */
-  private dropped: OpenBar | null = null;
-  private readonly committed = new Set<string>();
-  private readonly accepted = new Set<string>();
-  private now: Microseconds = 0;
+  #dropped: OpenBar | null = null;
+  readonly #committed = new Set<string>();
+  readonly #accepted = new Set<string>();
+  #now: Microseconds = 0;
 
   read(event: TraceEvent): void {
-    this.now = event.at;
+    this.#now = event.at;
     switch (event.event) {
       case 'delivered':
-        if (event.message === 'assign') this.begin(event.node, event.subject);
+        if (event.message === 'assign') this.#begin(event.node, event.subject);
         return;
       case 'began':
-        return this.work(event.node, event.subject, event.effect);
+        return this.#work(event.node, event.subject, event.effect);
       case 'sent':
         if (event.message === 'report')
-          this.report(event.node, event.subject, outcomeOf(event.detail));
+          this.#report(event.node, event.subject, outcomeOf(event.detail));
         if (event.message === 'report-ack' && event.detail === 'accepted') {
-          this.accepted.add(event.subject);
+          this.#accepted.add(event.subject);
         }
         return;
       case 'dropped':
         if (event.effect !== 'abandon') return;
-        this.dropped = this.close(event.node, event.subject, 'killed');
+        this.#dropped = this.#close(event.node, event.subject, 'killed');
         return;
       case 'stopped':
-        for (const attempt of this.open.get(event.node)?.keys() ?? []) {
-          this.close(event.node, attempt, 'lost');
+        for (const attempt of this.#open.get(event.node)?.keys() ?? []) {
+          this.#close(event.node, attempt, 'lost');
         }
         return;
       case 'journal':
         for (const entry of event.entries) {
           const [, attempt] = /^(?:map|part)-committed (.*)$/.exec(entry) ?? [];
-          if (attempt !== undefined) this.committed.add(attempt);
+          if (attempt !== undefined) this.#committed.add(attempt);
         }
         return;
       case 'completed':
@@ -106,24 +106,24 @@ class BarReader {
   }
 
   finished(): OpenBar[] {
-    for (const [node, attempts] of this.open) {
-      for (const attempt of attempts.keys()) this.close(node, attempt, 'running');
+    for (const [node, attempts] of this.#open) {
+      for (const attempt of attempts.keys()) this.#close(node, attempt, 'running');
     }
-    for (const bar of this.closed) {
+    for (const bar of this.#closed) {
       if (bar.outcome !== 'superseded') continue;
-      if (this.committed.has(bar.attempt)) bar.outcome = 'committed';
-      else if (this.accepted.has(bar.attempt)) bar.outcome = 'duplicate';
+      if (this.#committed.has(bar.attempt)) bar.outcome = 'committed';
+      else if (this.#accepted.has(bar.attempt)) bar.outcome = 'duplicate';
     }
-    return this.closed.sort((a, b) => a.start - b.start);
+    return this.#closed.sort((a, b) => a.start - b.start);
   }
 
-  private begin(node: string, attempt: string): void {
+  #begin(node: string, attempt: string): void {
     const kind = kindOf(attempt);
     if (kind === null) return;
-    const here = this.open.get(node) ?? new Map<string, OpenBar>();
-    this.open.set(node, here);
+    const here = this.#open.get(node) ?? new Map<string, OpenBar>();
+    this.#open.set(node, here);
     if (here.has(attempt)) return;
-    const { now } = this;
+    const now = this.#now;
     here.set(attempt, {
       node,
       attempt,
@@ -136,29 +136,29 @@ class BarReader {
     });
   }
 
-  private work(node: string, attempt: string, effect: string): void {
-    const bar = this.open.get(node)?.get(attempt);
+  #work(node: string, attempt: string, effect: string): void {
+    const bar = this.#open.get(node)?.get(attempt);
     if (bar === undefined) return;
-    if (effect === 'run-map') bar.start = this.now;
-    if (effect === 'run-reduce') bar.shuffled = this.now;
+    if (effect === 'run-map') bar.start = this.#now;
+    if (effect === 'run-reduce') bar.shuffled = this.#now;
     bar.worked = true;
   }
 
-  private report(node: string, attempt: string, outcome: Outcome): void {
-    const { dropped } = this;
-    if (dropped?.node === node && dropped.attempt === attempt && dropped.end === this.now) {
+  #report(node: string, attempt: string, outcome: Outcome): void {
+    const dropped = this.#dropped;
+    if (dropped?.node === node && dropped.attempt === attempt && dropped.end === this.#now) {
       dropped.outcome = outcome;
-    } else this.close(node, attempt, outcome);
+    } else this.#close(node, attempt, outcome);
   }
 
-  private close(node: string, attempt: string, outcome: Outcome): OpenBar | null {
-    const bar = this.open.get(node)?.get(attempt);
+  #close(node: string, attempt: string, outcome: Outcome): OpenBar | null {
+    const bar = this.#open.get(node)?.get(attempt);
     if (bar === undefined) return null;
-    this.open.get(node)?.delete(attempt);
+    this.#open.get(node)?.delete(attempt);
     if (!bar.worked) return null;
-    bar.end = this.now;
+    bar.end = this.#now;
     bar.outcome = outcome;
-    this.closed.push(bar);
+    this.#closed.push(bar);
     return bar;
   }
 }

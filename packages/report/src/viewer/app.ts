@@ -34,146 +34,147 @@ import {
 const CROWDED_SLOTS = 20;
 
 export class App {
-  private readonly report: Report;
-  private readonly runs: readonly Run[];
-  private view: View;
-  private shownRun: Run | null = null;
-  private diagram: Diagram | null = null;
-  private overview: Overview | null = null;
-  private states: NodeStates | null = null;
-  private matches: Uint32Array | null = null;
+  readonly #report: Report;
+  readonly #runs: readonly Run[];
+  #view: View;
+  #shownRun: Run | null = null;
+  #diagram: Diagram | null = null;
+  #overview: Overview | null = null;
+  #states: NodeStates | null = null;
+  #matches: Uint32Array | null = null;
   /** The records without and with the internal ones. */
-  private lists: readonly Listed[] = [];
-  private searched = '';
-  private isPaintScheduled = false;
+  #lists: readonly Listed[] = [];
+  #searched = '';
+  #isPaintScheduled = false;
 
-  private readonly tabs: HTMLElement;
-  private readonly banner = h('div', { class: 'banner' });
-  private readonly graph: PassGraph;
-  private readonly main = h('main', {});
-  private readonly side = h('aside', { 'aria-label': 'Selected event' });
-  private readonly details = h('div', { class: 'details' });
-  private readonly list: RecordList;
-  private readonly filters = h('span', { class: 'filters' });
-  private readonly internal = h('input', { type: 'checkbox', name: 'internal' });
-  private readonly internalCount = h('span', {});
-  private readonly input = h('input', {
+  readonly #tabs: HTMLElement;
+  readonly #banner = h('div', { class: 'banner' });
+  readonly #graph: PassGraph;
+  readonly #main = h('main', {});
+  readonly #side = h('aside', { 'aria-label': 'Selected event' });
+  readonly #details = h('div', { class: 'details' });
+  readonly #list: RecordList;
+  readonly #filters = h('span', { class: 'filters' });
+  readonly #internal = h('input', { type: 'checkbox', name: 'internal' });
+  readonly #internalCount = h('span', {});
+  readonly #input = h('input', {
     type: 'search',
     placeholder: 'Search: node, task, event, time',
     'aria-label': 'Search events',
   });
-  private readonly found = h('output', {});
-  private readonly help: HTMLDialogElement;
+  readonly #found = h('output', {});
+  readonly #help: HTMLDialogElement;
 
   constructor(report: Report, runs: readonly Run[]) {
-    this.report = report;
-    this.runs = runs;
+    this.#report = report;
+    this.#runs = runs;
     const index = firstRun(runs, report.verdict);
     const first = runs[index];
     if (first === undefined) throw new Error('a report has at least one run');
     const tabs = tabsOf(report);
     const view = { ...firstView(first), run: index, tab: tabs[0] ?? 'timeline' };
-    this.view = viewOfHash(location.hash, view, runs, tabs);
-    this.list = new RecordList((record) => this.select(record));
-    this.graph = new PassGraph(report.graph, runs, (run) =>
-      this.change({ run, tab: this.view.tab === 'problems' ? 'timeline' : this.view.tab }),
+    this.#view = viewOfHash(location.hash, view, runs, tabs);
+    this.#list = new RecordList((record) => this.#select(record));
+    this.#graph = new PassGraph(report.graph, runs, (run) =>
+      this.#change({ run, tab: this.#view.tab === 'problems' ? 'timeline' : this.#view.tab }),
     );
-    this.internal.addEventListener('change', () =>
-      this.change({ showsInternal: this.internal.checked }),
+    this.#internal.addEventListener('change', () =>
+      this.#change({ showsInternal: this.#internal.checked }),
     );
-    const keys = this.keys();
-    this.help = helpDialog(keys);
-    this.tabs = tabBar(report, tabs, (tab) => this.change({ tab }));
-    this.input.addEventListener('input', () => this.change({ query: this.input.value }));
+    const keys = this.#keys();
+    this.#help = helpDialog(keys);
+    this.#tabs = tabBar(report, tabs, (tab) => this.#change({ tab }));
+    this.#input.addEventListener('input', () => this.#change({ query: this.#input.value }));
     bindShortcuts(keys);
     addEventListener('hashchange', () => {
-      if (location.hash !== hashOf(this.view, this.run)) {
-        this.change(viewOfHash(location.hash, this.view, this.runs, tabs));
+      if (location.hash !== hashOf(this.#view, this.#run)) {
+        this.#change(viewOfHash(location.hash, this.#view, this.#runs, tabs));
       }
     });
     for (const media of ['(prefers-color-scheme: dark)', 'print']) {
-      matchMedia(media).addEventListener('change', () => this.paint());
+      matchMedia(media).addEventListener('change', () => this.#paint());
     }
   }
 
   /** Mounts the page. */
   start(): void {
-    const { report, help, tabs, input, found, side } = this;
-    const picker = runPicker(this.runs, (run) => this.change({ run }));
-    const toggle = this.isReal ? '' : h('label', {}, this.internal, this.internalCount);
-    const listBar = h('div', { class: 'listbar' }, this.filters, toggle);
-    side.append(this.details, listBar, this.list.element);
+    const picker = runPicker(this.#runs, (run) => this.#change({ run }));
+    const toggle = this.#isReal ? '' : h('label', {}, this.#internal, this.#internalCount);
+    const listBar = h('div', { class: 'listbar' }, this.#filters, toggle);
+    this.#side.append(this.#details, listBar, this.#list.element);
     document.body.append(
       header(
-        report,
-        () => help.showModal(),
-        () => this.cycleTheme(),
+        this.#report,
+        () => this.#help.showModal(),
+        () => this.#cycleTheme(),
       ),
       h(
         'nav',
         {},
-        tabs,
+        this.#tabs,
         ...(picker === null ? [] : [picker]),
-        h('label', { class: 'search' }, input, found),
+        h('label', { class: 'search' }, this.#input, this.#found),
       ),
-      this.banner,
-      this.graph.element,
-      this.main,
-      side,
-      help,
+      this.#banner,
+      this.#graph.element,
+      this.#main,
+      this.#side,
+      this.#help,
     );
-    input.value = this.view.query;
-    this.paint();
+    this.#input.value = this.#view.query;
+    this.#paint();
   }
 
   /** A real run has no messages, faults or checks, so the controls for them are left out. */
-  private get isReal(): boolean {
-    return this.runs[0]?.role === 'real';
+  get #isReal(): boolean {
+    return this.#runs[0]?.role === 'real';
   }
 
-  private get run(): Run {
-    const run = this.runs[this.view.run] ?? this.runs[0];
+  get #run(): Run {
+    const run = this.#runs[this.#view.run] ?? this.#runs[0];
     if (run === undefined) throw new Error('a report has at least one run');
     return run;
   }
 
-  private get listed(): Listed {
-    return this.lists[Number(this.view.showsInternal)]!;
+  get #listed(): Listed {
+    return this.#lists[Number(this.#view.showsInternal)]!;
   }
 
   /** Updates the view, and schedules one repaint for the next frame. */
-  private change(change: Partial<View>): void {
-    const before = this.run;
-    this.view = { ...this.view, ...change };
-    if (this.run !== before && change.from === undefined) {
-      const { run, tab, query, showsInternal } = this.view;
-      this.view = { ...firstView(this.run), run, tab, query, showsInternal };
+  #change(change: Partial<View>): void {
+    const before = this.#run;
+    this.#view = { ...this.#view, ...change };
+    if (this.#run !== before && change.from === undefined) {
+      const { run, tab, query, showsInternal } = this.#view;
+      this.#view = { ...firstView(this.#run), run, tab, query, showsInternal };
     }
-    if (this.isPaintScheduled) return;
-    this.isPaintScheduled = true;
+    if (this.#isPaintScheduled) return;
+    this.#isPaintScheduled = true;
     requestAnimationFrame(() => {
-      this.isPaintScheduled = false;
-      this.paint();
+      this.#isPaintScheduled = false;
+      this.#paint();
     });
   }
 
   /** Selects a record and its node (or `node`), and scrolls it into view. */
-  private select(record: number, node?: number): void {
-    const { run, view } = this;
+  #select(record: number, node?: number): void {
+    const run = this.#run;
+    const view = this.#view;
     const at = run.at[record] ?? 0;
     const length = view.to - view.from;
     const isShown = at >= view.from + length * 0.02 && at <= view.to - length * 0.02;
     const span = isShown ? {} : spanWithin(run, at - length / 2, at + length / 2);
     const own = run.node[record] ?? 0;
-    this.change({ record, node: node ?? (own > 0 ? own : view.node), ...span });
+    this.#change({ record, node: node ?? (own > 0 ? own : view.node), ...span });
   }
 
-  private paint(): void {
-    const { view, run } = this;
-    if (this.shownRun !== run) this.build();
-    this.searchFor(view.query);
+  #paint(): void {
+    const view = this.#view;
+    const run = this.#run;
+    if (this.#shownRun !== run) this.#build();
+    this.#searchFor(view.query);
     document.documentElement.dataset['tab'] = view.tab;
-    for (const tab of this.tabs.children) {
+    for (const tab of this.#tabs.children) {
       const isShown = tab instanceof HTMLElement && tab.dataset['tab'] === view.tab;
       tab.setAttribute('aria-selected', String(isShown));
     }
@@ -181,43 +182,47 @@ export class App {
       if (select instanceof HTMLSelectElement) select.value = String(view.run);
     }
     // These two tabs describe the whole report, not the selected run.
-    updateHeader(this.report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
-    this.paintMain();
-    this.graph.show(view.tab === 'problems' ? -1 : run.pass);
-    this.paintSidePanel();
-    this.paintPrintout();
-    const hash = hashOf(this.view, run);
+    updateHeader(this.#report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
+    this.#paintMain();
+    this.#graph.show(view.tab === 'problems' ? -1 : run.pass);
+    this.#paintSidePanel();
+    this.#paintPrintout();
+    const hash = hashOf(this.#view, run);
     if (location.hash !== hash) history.replaceState(null, '', hash);
   }
 
   /** Creates the components for the selected run. */
-  private build(): void {
-    const { run, report } = this;
-    this.shownRun = run;
-    this.searched = '';
-    this.matches = null;
-    this.lists = [listedRecords(run, false), listedRecords(run, true)];
-    this.states = new NodeStates(run, report.lease);
-    const onSpan = (from: number, to: number): void => this.change(spanWithin(run, from, to));
+  #build(): void {
+    const run = this.#run;
+    this.#shownRun = run;
+    this.#searched = '';
+    this.#matches = null;
+    this.#lists = [listedRecords(run, false), listedRecords(run, true)];
+    this.#states = new NodeStates(run, this.#report.lease);
+    const onSpan = (from: number, to: number): void => this.#change(spanWithin(run, from, to));
     const label = `${run.title}: ${plural(run.count, 'event')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
-    this.diagram = new Diagram(run, label, {
-      onSelect: (record, node) => this.select(record, node === 0 ? undefined : node),
+    this.#diagram = new Diagram(run, label, {
+      onSelect: (record, node) => this.#select(record, node === 0 ? undefined : node),
       onSpan,
     });
-    this.overview = new Overview(run, onSpan);
-    this.banner.replaceChildren(
-      ...failureBanner(report, run, () => this.change({ tab: 'problems' })),
+    this.#overview = new Overview(run, onSpan);
+    this.#banner.replaceChildren(
+      ...failureBanner(this.#report, run, () => this.#change({ tab: 'problems' })),
     );
-    this.main.replaceChildren();
+    this.#main.replaceChildren();
   }
 
-  private paintMain(): void {
-    const { view, main, diagram, overview, matches } = this;
+  #paintMain(): void {
+    const view = this.#view;
+    const main = this.#main;
+    const diagram = this.#diagram;
+    const overview = this.#overview;
+    const matches = this.#matches;
     const isDiagram = view.tab === 'timeline' || view.tab === 'scoreboard';
     const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
     if (main.dataset['shown'] !== key || main.childElementCount === 0) {
       main.dataset['shown'] = key;
-      main.replaceChildren(...this.mainContent());
+      main.replaceChildren(...this.#mainContent());
     }
     if (!isDiagram || diagram === null || overview === null) return;
     for (const box of main.querySelectorAll('input')) {
@@ -231,36 +236,39 @@ export class App {
     overview.show({ from, to, record, matches, palette });
   }
 
-  private mainContent(): HTMLElement[] {
-    const { view, report, diagram, overview } = this;
+  #mainContent(): HTMLElement[] {
+    const view = this.#view;
+    const report = this.#report;
+    const diagram = this.#diagram;
+    const overview = this.#overview;
     const events = {
       onTime: (at: number, name: string): void => {
-        const { run } = this;
+        const run = this.#run;
         const record = Math.min(
           run.count - 1,
           lowerBound(run.count, (i) => run.at[i] ?? 0, at),
         );
         const node = run.nodes.indexOf(name);
         const span = spanWithin(run, at - 1_500_000, at + 1_500_000);
-        this.change({ tab: 'timeline', ...span });
-        this.select(record, node > 0 ? node : undefined);
+        this.#change({ tab: 'timeline', ...span });
+        this.#select(record, node > 0 ? node : undefined);
       },
     };
     if (view.tab === 'problems') {
       const onTime = (at: number, name: string): void => {
-        this.change({ run: firstRun(this.runs, report.verdict) });
+        this.#change({ run: firstRun(this.#runs, report.verdict) });
         events.onTime(at, name);
       };
       return [problemsView(report, { onTime })];
     }
-    if (view.tab === 'counters') return [countersView(this.runs)];
-    if (view.tab === 'summary') return [summaryView(report, this.run, events)];
-    if (view.tab === 'compare') return [compareView(this.runs, readPalette())];
+    if (view.tab === 'counters') return [countersView(this.#runs)];
+    if (view.tab === 'summary') return [summaryView(report, this.#run, events)];
+    if (view.tab === 'compare') return [compareView(this.#runs, readPalette())];
     if (diagram === null || overview === null) return [];
-    return [overview.element, diagram.element, this.toolBar(view.tab)];
+    return [overview.element, diagram.element, this.#toolBar(view.tab)];
   }
 
-  private toolBar(tab: Tab): HTMLElement {
+  #toolBar(tab: Tab): HTMLElement {
     const box = (
       name: string,
       label: string,
@@ -272,108 +280,111 @@ export class App {
     };
     const layer = (name: keyof Layers): HTMLElement =>
       box(name, name, (checked) =>
-        this.change({ layers: { ...this.view.layers, [name]: checked } }),
+        this.#change({ layers: { ...this.#view.layers, [name]: checked } }),
       );
     const layers =
-      tab === 'timeline' && !this.isReal
+      tab === 'timeline' && !this.#isReal
         ? (['tasks', 'messages', 'heartbeats', 'fetches'] as const).map(layer)
         : [];
     return h(
       'div',
       { class: 'toolbar' },
-      legend(tab === 'timeline' ? 'work' : 'scoreboard', this.run),
+      legend(tab === 'timeline' ? 'work' : 'scoreboard', this.#run),
       h(
         'div',
         { class: 'controls' },
         ...layers,
-        this.isReal && this.run.nodes.length * this.run.slots < CROWDED_SLOTS
+        this.#isReal && this.#run.nodes.length * this.#run.slots < CROWDED_SLOTS
           ? ''
-          : box('tall', 'tall lanes', (isTall) => this.change({ isTall })),
-        button('−', 'Zoom out (−)', () => this.zoom(2)),
-        button('+', 'Zoom in (+)', () => this.zoom(0.5)),
-        button('Fit', 'Show the whole run (0)', () => this.zoom(Infinity)),
+          : box('tall', 'tall lanes', (isTall) => this.#change({ isTall })),
+        button('−', 'Zoom out (−)', () => this.#zoom(2)),
+        button('+', 'Zoom in (+)', () => this.#zoom(0.5)),
+        button('Fit', 'Show the whole run (0)', () => this.#zoom(Infinity)),
       ),
     );
   }
 
-  private paintSidePanel(): void {
-    const { view, run, states } = this;
+  #paintSidePanel(): void {
+    const view = this.#view;
+    const run = this.#run;
+    const states = this.#states;
     const isShown = view.tab === 'timeline' || view.tab === 'scoreboard';
-    this.side.hidden = !isShown;
+    this.#side.hidden = !isShown;
     if (!isShown || states === null) return;
     const { record, node } = view;
-    this.details.replaceChildren(
-      recordPanel(run, record, { onRecord: (other) => this.select(other) }),
-      ...(this.isReal
+    this.#details.replaceChildren(
+      recordPanel(run, record, { onRecord: (other) => this.#select(other) }),
+      ...(this.#isReal
         ? realPanels(run, node, record)
         : [nodePanel(run, node, record, states.after(node, record))]),
     );
-    const list = view.list === 'matches' && this.matches === null ? 'all' : view.list;
+    const list = view.list === 'matches' && this.#matches === null ? 'all' : view.list;
     const pick = (name: View['list'], label: string): HTMLElement => {
-      const element = button(label, '', () => this.change({ list: name }));
+      const element = button(label, '', () => this.#change({ list: name }));
       element.setAttribute('aria-pressed', String(list === name));
       return element;
     };
     const found =
-      this.matches === null
+      this.#matches === null
         ? []
-        : [pick('matches', plural(this.matches.length, 'match', 'matches'))];
-    this.filters.replaceChildren(
+        : [pick('matches', plural(this.#matches.length, 'match', 'matches'))];
+    this.#filters.replaceChildren(
       pick('all', 'All nodes'),
       pick('node', `${run.nodes[node] ?? ''} only`),
       ...found,
     );
     // A search finds internal events too.
     const recordsOf = ({ all, ofNode }: Listed): Uint32Array =>
-      ({ all, node: ofNode[node], matches: this.matches })[list] ?? all;
-    const [few = 0, every = 0] = this.lists.map((each) => recordsOf(each).length);
+      ({ all, node: ofNode[node], matches: this.#matches })[list] ?? all;
+    const [few = 0, every = 0] = this.#lists.map((each) => recordsOf(each).length);
     const count = plural(every - few, 'internal event');
-    this.internal.checked = view.showsInternal;
-    this.internalCount.textContent = `show ${count}`;
-    this.internal.parentElement?.toggleAttribute('hidden', list === 'matches');
-    this.list.show(run, recordsOf(this.listed), record);
+    this.#internal.checked = view.showsInternal;
+    this.#internalCount.textContent = `show ${count}`;
+    this.#internal.parentElement?.toggleAttribute('hidden', list === 'matches');
+    this.#list.show(run, recordsOf(this.#listed), record);
   }
 
-  private searchFor(query: string): void {
-    if (query === this.searched) return;
-    this.searched = query;
-    if (this.input.value !== query) this.input.value = query;
-    const { matches, record } = search(this.run, query);
-    this.matches = matches;
-    this.found.textContent = matches === null ? '' : `${matches.length} found`;
-    this.view = { ...this.view, list: matches === null ? 'all' : 'matches' };
-    if (record !== null) this.select(record);
+  #searchFor(query: string): void {
+    if (query === this.#searched) return;
+    this.#searched = query;
+    if (this.#input.value !== query) this.#input.value = query;
+    const { matches, record } = search(this.#run, query);
+    this.#matches = matches;
+    this.#found.textContent = matches === null ? '' : `${matches.length} found`;
+    this.#view = { ...this.#view, list: matches === null ? 'all' : 'matches' };
+    if (record !== null) this.#select(record);
   }
 
   /** A printout has no tabs, so it shows the problems and the summary below the diagram. */
-  private paintPrintout(): void {
+  #paintPrintout(): void {
     document.querySelector('.print-only')?.remove();
-    const isDiagram = this.view.tab === 'timeline' || this.view.tab === 'scoreboard';
+    const isDiagram = this.#view.tab === 'timeline' || this.#view.tab === 'scoreboard';
     if (!isDiagram || !matchMedia('print').matches) return;
     const events = { onTime: () => {} };
-    const views = [problemsView(this.report, events)];
-    if (!this.isReal) views.push(summaryView(this.report, this.run, events));
+    const views = [problemsView(this.#report, events)];
+    if (!this.#isReal) views.push(summaryView(this.#report, this.#run, events));
     document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
-  private zoom(factor: number): void {
-    const { run, view } = this;
+  #zoom(factor: number): void {
+    const run = this.#run;
+    const view = this.#view;
     const at = run.at[view.record] ?? 0;
     const middle = at >= view.from && at <= view.to ? at : (view.from + view.to) / 2;
-    if (factor === Infinity) return this.change(spanWithin(run, 0, run.end * 1.02));
-    this.change(
+    if (factor === Infinity) return this.#change(spanWithin(run, 0, run.end * 1.02));
+    this.#change(
       spanWithin(run, middle - (middle - view.from) * factor, middle + (view.to - middle) * factor),
     );
   }
 
-  private step(by: 1 | -1, { shiftKey }: KeyboardEvent): void {
-    for (let left = shiftKey ? 10 : 1; left > 0; left--) this.stepIn(this.listed.all, by);
+  #step(by: 1 | -1, { shiftKey }: KeyboardEvent): void {
+    for (let left = shiftKey ? 10 : 1; left > 0; left--) this.#stepIn(this.#listed.all, by);
   }
 
   /** Selects the next or previous record of `list`, relative to the selection. */
-  private stepIn(list: Uint32Array | null | undefined, by: 1 | -1, node?: number): void {
+  #stepIn(list: Uint32Array | null | undefined, by: 1 | -1, node?: number): void {
     if (list === null || list === undefined || list.length === 0) return;
-    const { record } = this.view;
+    const { record } = this.#view;
     const after = lowerBound(
       list.length,
       (index) => list[index] ?? 0,
@@ -381,88 +392,89 @@ export class App {
     );
     const index = by > 0 ? after : after - 1;
     const next = list[index];
-    if (next !== undefined) this.select(next, node);
+    if (next !== undefined) this.#select(next, node);
   }
 
-  private stepFault(by: 1 | -1): void {
-    const { run } = this;
+  #stepFault(by: 1 | -1): void {
+    const run = this.#run;
     const isFault = run.shapes.map(([event]) => event === 'fault');
     const records = run.shape.reduce<number[]>((found, shape, record) => {
       if (isFault[shape] === true) found.push(record);
       return found;
     }, []);
-    this.stepIn(Uint32Array.from(records), by);
+    this.#stepIn(Uint32Array.from(records), by);
   }
 
-  private stepNode(by: 1 | -1): void {
-    const { run, view } = this;
-    this.change({ node: Math.max(1, Math.min(run.nodes.length - 1, view.node + by)) });
+  #stepNode(by: 1 | -1): void {
+    const run = this.#run;
+    const view = this.#view;
+    this.#change({ node: Math.max(1, Math.min(run.nodes.length - 1, view.node + by)) });
   }
 
-  private cycleTheme(): void {
+  #cycleTheme(): void {
     nextTheme();
-    this.paint();
+    this.#paint();
   }
 
-  private selectFailure(): void {
-    const { record, node } = firstView(this.run);
-    this.change({ tab: 'timeline' });
-    this.select(record, node);
+  #selectFailure(): void {
+    const { record, node } = firstView(this.#run);
+    this.#change({ tab: 'timeline' });
+    this.#select(record, node);
   }
 
-  private keys(): Shortcut[] {
+  #keys(): Shortcut[] {
     const key = (keys: string, shown: string, about: string, run: Shortcut['run']): Shortcut => ({
       keys: keys.split(' ').map((name) => (name === 'Space' ? ' ' : name)),
       shown,
       about,
       run,
     });
-    const node = (): Uint32Array | undefined => this.listed.ofNode[this.view.node];
+    const node = (): Uint32Array | undefined => this.#listed.ofNode[this.#view.node];
     const faultKeys = [
-      key('f', 'f', 'next fault', () => this.stepFault(1)),
-      key('F', 'F', 'previous fault', () => this.stepFault(-1)),
+      key('f', 'f', 'next fault', () => this.#stepFault(1)),
+      key('F', 'F', 'previous fault', () => this.#stepFault(-1)),
     ];
     return [
-      key('ArrowRight', '→', 'next event (Shift: ten)', (event) => this.step(1, event)),
-      key('ArrowLeft', '←', 'previous event (Shift: ten)', (event) => this.step(-1, event)),
-      key('j', 'j', 'next event on this node', () => this.stepIn(node(), 1, this.view.node)),
-      key('k', 'k', 'previous event on this node', () => this.stepIn(node(), -1, this.view.node)),
-      key('ArrowDown', '↓', 'next node', () => this.stepNode(1)),
-      key('ArrowUp', '↑', 'previous node', () => this.stepNode(-1)),
+      key('ArrowRight', '→', 'next event (Shift: ten)', (event) => this.#step(1, event)),
+      key('ArrowLeft', '←', 'previous event (Shift: ten)', (event) => this.#step(-1, event)),
+      key('j', 'j', 'next event on this node', () => this.#stepIn(node(), 1, this.#view.node)),
+      key('k', 'k', 'previous event on this node', () => this.#stepIn(node(), -1, this.#view.node)),
+      key('ArrowDown', '↓', 'next node', () => this.#stepNode(1)),
+      key('ArrowUp', '↑', 'previous node', () => this.#stepNode(-1)),
       key(
         'Enter',
         'Enter',
-        this.isReal ? 'leave the search at the next match' : 'follow the message',
-        () => this.follow(),
+        this.#isReal ? 'leave the search at the next match' : 'follow the message',
+        () => this.#follow(),
       ),
-      key('/', '/', 'search', () => this.input.select()),
-      key('n', 'n', 'next match', () => this.stepIn(this.matches, 1)),
-      key('N p', 'N p', 'previous match', () => this.stepIn(this.matches, -1)),
-      ...(this.isReal ? [] : faultKeys),
-      key('b', 'b', 'go to the failure', () => this.selectFailure()),
-      key('Home', 'Home', 'first event', () => this.select(0)),
-      key('End', 'End', 'last event', () => this.select(this.run.count - 1)),
-      key('+ =', '+', 'zoom in', () => this.zoom(0.5)),
-      key('-', '−', 'zoom out', () => this.zoom(2)),
-      key('0', '0', 'whole run', () => this.zoom(Infinity)),
-      key('1 2 3 4 5 6', '1–6', 'switch tabs', ({ key: name }) => this.toTab(Number(name) - 1)),
-      key('t', 't', 'theme', () => this.cycleTheme()),
-      key('?', '?', 'this help', () => this.help.showModal()),
-      key('Escape', 'Esc', 'leave the search', () => this.input.blur()),
+      key('/', '/', 'search', () => this.#input.select()),
+      key('n', 'n', 'next match', () => this.#stepIn(this.#matches, 1)),
+      key('N p', 'N p', 'previous match', () => this.#stepIn(this.#matches, -1)),
+      ...(this.#isReal ? [] : faultKeys),
+      key('b', 'b', 'go to the failure', () => this.#selectFailure()),
+      key('Home', 'Home', 'first event', () => this.#select(0)),
+      key('End', 'End', 'last event', () => this.#select(this.#run.count - 1)),
+      key('+ =', '+', 'zoom in', () => this.#zoom(0.5)),
+      key('-', '−', 'zoom out', () => this.#zoom(2)),
+      key('0', '0', 'whole run', () => this.#zoom(Infinity)),
+      key('1 2 3 4 5 6', '1–6', 'switch tabs', ({ key: name }) => this.#toTab(Number(name) - 1)),
+      key('t', 't', 'theme', () => this.#cycleTheme()),
+      key('?', '?', 'this help', () => this.#help.showModal()),
+      key('Escape', 'Esc', 'leave the search', () => this.#input.blur()),
     ];
   }
 
-  private follow(): void {
-    if (document.activeElement === this.input) {
-      this.input.blur();
-      return this.stepIn(this.matches, 1);
+  #follow(): void {
+    if (document.activeElement === this.#input) {
+      this.#input.blur();
+      return this.#stepIn(this.#matches, 1);
     }
-    const other = this.run.link[this.view.record] ?? -1;
-    if (other >= 0) this.select(other);
+    const other = this.#run.link[this.#view.record] ?? -1;
+    if (other >= 0) this.#select(other);
   }
 
-  private toTab(index: number): void {
-    const tab = this.tabs.children[index];
+  #toTab(index: number): void {
+    const tab = this.#tabs.children[index];
     if (tab instanceof HTMLElement) tab.click();
   }
 }

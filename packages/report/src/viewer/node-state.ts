@@ -70,49 +70,50 @@ function initialState(): NodeState {
 
 /** Caches the fold, so that stepping forward on one node is incremental. */
 export class NodeStates {
-  private readonly run: Run;
-  private readonly lease: number;
-  private node = -1;
-  private index = 0;
-  private state: NodeState = initialState();
+  readonly #run: Run;
+  readonly #lease: number;
+  #node = -1;
+  #index = 0;
+  #state: NodeState = initialState();
 
   constructor(run: Run, lease: number) {
-    this.run = run;
-    this.lease = lease;
+    this.#run = run;
+    this.#lease = lease;
   }
 
   /** Returns the state of `node` after `record`. The next call may mutate the result. */
   after(node: number, record: number): NodeState {
     // Store operations are traced at the node that issues them.
-    const isStore = nodeName(this.run, node) === 'store';
-    const list = isStore ? null : (this.run.ofNode[node] ?? new Uint32Array());
+    const isStore = nodeName(this.#run, node) === 'store';
+    const list = isStore ? null : (this.#run.ofNode[node] ?? new Uint32Array());
     const last =
-      this.index === 0 ? -1 : list === null ? this.index - 1 : (list[this.index - 1] ?? -1);
-    if (node !== this.node || last > record) {
-      this.node = node;
-      this.index = 0;
-      this.state = initialState();
+      this.#index === 0 ? -1 : list === null ? this.#index - 1 : (list[this.#index - 1] ?? -1);
+    if (node !== this.#node || last > record) {
+      this.#node = node;
+      this.#index = 0;
+      this.#state = initialState();
     }
-    const length = list === null ? this.run.count : list.length;
-    while (this.index < length) {
-      const next = list === null ? this.index : (list[this.index] ?? 0);
+    const length = list === null ? this.#run.count : list.length;
+    while (this.#index < length) {
+      const next = list === null ? this.#index : (list[this.#index] ?? 0);
       if (next > record) break;
-      if (!isStore || nodeName(this.run, this.run.node[next]) === 'store') this.apply(next);
-      if (isStore) this.applyToStore(next);
-      this.index++;
+      if (!isStore || nodeName(this.#run, this.#run.node[next]) === 'store') this.#apply(next);
+      if (isStore) this.#applyToStore(next);
+      this.#index++;
     }
-    return this.state;
+    return this.#state;
   }
 
-  private apply(record: number): void {
-    const { run, state } = this;
+  #apply(record: number): void {
+    const run = this.#run;
+    const state = this.#state;
     const [event, what, fate] = shapeOf(run, record);
     const subject = textOf(run, run.subject[record]);
     const detail = textOf(run, run.detail[record]);
     const at = run.at[record] ?? 0;
     switch (event) {
       case 'started':
-        this.start(detail);
+        this.#start(detail);
         return;
       case 'stopped':
         state.up = false;
@@ -128,13 +129,13 @@ export class NodeStates {
         return;
       case 'sent':
         if (what === 'heartbeat') state.heartbeats.set(subject, at);
-        if (what === 'report') this.doing(subject, `finished (${detail}), awaiting ack`, at);
+        if (what === 'report') this.#doing(subject, `finished (${detail}), awaiting ack`, at);
         return;
       case 'delivered':
-        this.receive(what, subject, detail, at);
+        this.#receive(what, subject, detail, at);
         return;
       case 'began':
-        this.begin(what, subject, at);
+        this.#begin(what, subject, at);
         return;
       case 'completed':
         if (detail === 'mapped') state.held.add(subject);
@@ -147,7 +148,7 @@ export class NodeStates {
         state.epoch = Number(detail);
         return;
       case 'journal':
-        for (const entry of detail.split(', ')) this.journal(entry);
+        for (const entry of detail.split(', ')) this.#journal(entry);
         return;
       case 'scoreboard': {
         const [running = 0, held = 0] = detail.split(' ').map(Number);
@@ -164,26 +165,26 @@ export class NodeStates {
   }
 
   /** A new incarnation loses its memory but keeps its disk. */
-  private start(incarnation: string): void {
-    const { held } = this.state;
-    this.state = initialState();
-    for (const attempt of held) this.state.held.add(attempt);
-    this.state.up = true;
-    this.state.incarnation = Number(incarnation.split(' ')[1] ?? 0);
+  #start(incarnation: string): void {
+    const { held } = this.#state;
+    this.#state = initialState();
+    for (const attempt of held) this.#state.held.add(attempt);
+    this.#state.up = true;
+    this.#state.incarnation = Number(incarnation.split(' ')[1] ?? 0);
   }
 
-  private receive(what: string, subject: string, detail: string, at: number): void {
-    const { state } = this;
+  #receive(what: string, subject: string, detail: string, at: number): void {
+    const state = this.#state;
     switch (what) {
       case 'assign':
-        return this.doing(subject, subject.startsWith('reduce') ? 'shuffling' : 'assigned', at);
+        return this.#doing(subject, subject.startsWith('reduce') ? 'shuffling' : 'assigned', at);
       case 'register-response':
         if (detail === 'registered') state.member = true;
         return;
       case 'heartbeat-response': {
         const sent = state.heartbeats.get(subject);
         if (sent === undefined) return;
-        state.leaseUntil = Math.max(state.leaseUntil ?? 0, sent + this.lease);
+        state.leaseUntil = Math.max(state.leaseUntil ?? 0, sent + this.#lease);
         // Bound the memory. Responses to old heartbeats no longer matter.
         if (state.heartbeats.size > 64) state.heartbeats.clear();
         return;
@@ -202,27 +203,27 @@ export class NodeStates {
     }
   }
 
-  private begin(what: string, subject: string, at: number): void {
-    if (what === 'run-map') this.doing(subject, 'mapping', at);
-    else if (what === 'run-reduce') this.doing(subject, 'reducing', at);
-    else if (what === 'fetch') this.doing(subject, 'shuffling', at);
+  #begin(what: string, subject: string, at: number): void {
+    if (what === 'run-map') this.#doing(subject, 'mapping', at);
+    else if (what === 'run-reduce') this.#doing(subject, 'reducing', at);
+    else if (what === 'fetch') this.#doing(subject, 'shuffling', at);
     else if (
       what === 'store' &&
       /^(map|reduce)-/.test(subject) &&
-      this.state.running.has(subject)
+      this.#state.running.has(subject)
     ) {
-      this.doing(subject, 'uploading', at);
+      this.#doing(subject, 'uploading', at);
     }
   }
 
-  private doing(attempt: string, doing: string, at: number): void {
-    const known = this.state.running.get(attempt);
-    if (known === undefined) this.state.running.set(attempt, { attempt, doing, since: at });
+  #doing(attempt: string, doing: string, at: number): void {
+    const known = this.#state.running.get(attempt);
+    if (known === undefined) this.#state.running.set(attempt, { attempt, doing, since: at });
     else known.doing = doing;
   }
 
-  private journal(entry: string): void {
-    const { state } = this;
+  #journal(entry: string): void {
+    const state = this.#state;
     const [kind] = entry.split(' ', 1);
     const subject = entry.slice(entry.indexOf(' ') + 1);
     const task = subject.replace(/\/[\d.]+/, '');
@@ -232,8 +233,9 @@ export class NodeStates {
     if (kind === 'job-outcome' || kind === 'job-ended') state.outcome = subject;
   }
 
-  private applyToStore(record: number): void {
-    const { run, state } = this;
+  #applyToStore(record: number): void {
+    const run = this.#run;
+    const state = this.#state;
     const [event, operation] = shapeOf(run, record);
     if (event !== 'store' || textOf(run, run.detail[record]) !== 'ok') return;
     const subject = textOf(run, run.subject[record]);

@@ -17,16 +17,16 @@ interface Strip {
 
 export class Overview {
   readonly element: HTMLCanvasElement = h('canvas', { class: 'overview', 'aria-hidden': 'true' });
-  private readonly run: Run;
-  private readonly counts: readonly [Float64Array, Float64Array, Float64Array];
-  private shown: Strip | null = null;
+  readonly #run: Run;
+  readonly #counts: readonly [Float64Array, Float64Array, Float64Array];
+  #shown: Strip | null = null;
 
   constructor(run: Run, onSpan: (from: number, to: number) => void) {
-    this.run = run;
-    this.counts = countsOf(run);
-    new ResizeObserver(() => this.paint()).observe(this.element);
+    this.#run = run;
+    this.#counts = countsOf(run);
+    new ResizeObserver(() => this.#paint()).observe(this.element);
     const move = (event: PointerEvent): void => {
-      const { shown } = this;
+      const shown = this.#shown;
       if (event.buttons !== 1 || shown === null) return;
       const width = this.element.clientWidth - GUTTER;
       const at = ((event.offsetX - GUTTER) / width) * run.end;
@@ -41,12 +41,14 @@ export class Overview {
   }
 
   show(strip: Strip): void {
-    this.shown = strip;
-    this.paint();
+    this.#shown = strip;
+    this.#paint();
   }
 
-  private paint(): void {
-    const { element, run, shown } = this;
+  #paint(): void {
+    const { element } = this;
+    const run = this.#run;
+    const shown = this.#shown;
     const context = element.getContext('2d');
     if (context === null || shown === null || element.clientWidth === 0) return;
     const { palette } = shown;
@@ -58,12 +60,12 @@ export class Overview {
     context.fillStyle = palette.background;
     context.fillRect(0, 0, width, HEIGHT);
     const x = (at: number): number => GUTTER + (at / Math.max(1, run.end)) * (width - GUTTER);
-    this.areas(context, width, palette);
+    this.#areas(context, width, palette);
     context.fillStyle = palette.fault;
     for (const { at, until } of run.faults) {
       context.fillRect(x(at), HEIGHT - 5, Math.max(2, x(until ?? at) - x(at)), 4);
     }
-    if (shown.matches !== null) this.marks(context, shown.matches, x, palette.match);
+    if (shown.matches !== null) this.#marks(context, shown.matches, x, palette.match);
     for (const { at, isViolation } of run.timeline)
       if (isViolation) context.fillRect(x(at) - 1, 0, 2, HEIGHT);
     context.fillStyle = palette.accent;
@@ -83,8 +85,8 @@ export class Overview {
     if (run.faults.length > 0) context.fillText('faults', 12, HEIGHT - 3);
   }
 
-  private areas(context: CanvasRenderingContext2D, width: number, palette: Palette): void {
-    const [maps, shuffles, reduces] = this.counts;
+  #areas(context: CanvasRenderingContext2D, width: number, palette: Palette): void {
+    const [maps, shuffles, reduces] = this.#counts;
     const total = (bin: number): number =>
       (maps[bin] ?? 0) + (shuffles[bin] ?? 0) + (reduces[bin] ?? 0);
     let most = 1;
@@ -107,7 +109,7 @@ export class Overview {
     }
   }
 
-  private marks(
+  #marks(
     context: CanvasRenderingContext2D,
     matches: Uint32Array,
     x: (at: number) => number,
@@ -116,7 +118,7 @@ export class Overview {
     context.fillStyle = color;
     let last = -1;
     for (const record of matches) {
-      const at = Math.round(x(this.run.at[record] ?? 0));
+      const at = Math.round(x(this.#run.at[record] ?? 0));
       if (at !== last) context.fillRect(at, HEIGHT - 9, 1, 4);
       last = at;
     }

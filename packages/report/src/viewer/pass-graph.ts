@@ -21,7 +21,7 @@ interface Box {
 
 export class PassGraph {
   readonly element: HTMLElement = h('section', { class: 'passes', 'aria-label': 'Passes' });
-  private readonly buttons = new Map<number, HTMLElement>();
+  readonly #buttons = new Map<number, HTMLElement>();
 
   constructor(nodes: readonly GraphNode[], runs: readonly Run[], onRun: (run: number) => void) {
     if (nodes.length === 0) return;
@@ -46,7 +46,7 @@ export class PassGraph {
         height,
       }))
         element.style.setProperty(name, `${value}px`);
-      if (pass !== null) this.buttons.set(pass, element);
+      if (pass !== null) this.#buttons.set(pass, element);
       sheet.append(element);
     });
     this.element.append(sheet);
@@ -54,7 +54,7 @@ export class PassGraph {
 
   /** Marks a pass, and scrolls it into view. */
   show(selected: number): void {
-    for (const [pass, element] of this.buttons) {
+    for (const [pass, element] of this.#buttons) {
       if (pass === selected && element.ariaPressed !== 'true')
         element.scrollIntoView({ block: 'nearest', inline: 'nearest' });
       element.ariaPressed = String(pass === selected);

@@ -37,29 +37,29 @@ export function search(run: Run, query: string): Found {
 
 /** A search term, matched once against each interned string instead of once per record. */
 class SearchTerm {
-  private readonly run: Run;
-  private readonly strings: Uint8Array;
-  private readonly nodes: Uint8Array;
-  private readonly shapes: Uint8Array;
+  readonly #run: Run;
+  readonly #strings: Uint8Array;
+  readonly #nodes: Uint8Array;
+  readonly #shapes: Uint8Array;
 
   constructor(run: Run, word: string) {
-    this.run = run;
+    this.#run = run;
     const match = matcher(word);
     const flags = (texts: readonly string[]): Uint8Array =>
       Uint8Array.from(texts, (text) => Number(match(text.toLowerCase())));
-    this.strings = flags(run.strings);
-    this.nodes = flags(run.nodes);
-    this.shapes = flags(run.shapes.map((shape) => shape.join(' ')));
+    this.#strings = flags(run.strings);
+    this.#nodes = flags(run.nodes);
+    this.#shapes = flags(run.shapes.map((shape) => shape.join(' ')));
   }
 
   isIn(record: number): boolean {
-    const { run } = this;
+    const run = this.#run;
     return (
-      this.nodes[run.node[record] ?? 0] === 1 ||
-      this.nodes[run.peer[record] ?? 0] === 1 ||
-      this.shapes[run.shape[record] ?? 0] === 1 ||
-      this.strings[run.subject[record] ?? 0] === 1 ||
-      this.strings[run.detail[record] ?? 0] === 1
+      this.#nodes[run.node[record] ?? 0] === 1 ||
+      this.#nodes[run.peer[record] ?? 0] === 1 ||
+      this.#shapes[run.shape[record] ?? 0] === 1 ||
+      this.#strings[run.subject[record] ?? 0] === 1 ||
+      this.#strings[run.detail[record] ?? 0] === 1
     );
   }
 }

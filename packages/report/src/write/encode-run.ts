@@ -137,19 +137,19 @@ function fieldsOf(event: TraceEvent): Fields {
 export class Names {
   readonly strings: string[] = [''];
   readonly shapes: Shape[] = [];
-  private readonly nodeNumbers: ReadonlyMap<string, number>;
-  private readonly stringNumbers = new Map<string, number>([['', 0]]);
-  private readonly shapeNumbers = new Map<string, number>();
+  readonly #nodeNumbers: ReadonlyMap<string, number>;
+  readonly #stringNumbers = new Map<string, number>([['', 0]]);
+  readonly #shapeNumbers = new Map<string, number>();
 
   readonly nodes: readonly string[];
 
   constructor(nodes: readonly string[]) {
     this.nodes = nodes;
-    this.nodeNumbers = new Map(nodes.map((name, index) => [name, index]));
+    this.#nodeNumbers = new Map(nodes.map((name, index) => [name, index]));
   }
 
   node(name: string): number {
-    return this.nodeNumbers.get(name) ?? 0;
+    return this.#nodeNumbers.get(name) ?? 0;
   }
 
   /** Returns the nodes at one end of a link. An empty list means every node. */
@@ -159,17 +159,17 @@ export class Names {
   }
 
   string(text: string): number {
-    const known = this.stringNumbers.get(text);
+    const known = this.#stringNumbers.get(text);
     if (known !== undefined) return known;
-    this.stringNumbers.set(text, this.strings.length);
+    this.#stringNumbers.set(text, this.strings.length);
     return this.strings.push(text) - 1;
   }
 
   shape(shape: Shape): number {
     const key = shape.join(' ');
-    const known = this.shapeNumbers.get(key);
+    const known = this.#shapeNumbers.get(key);
     if (known !== undefined) return known;
-    this.shapeNumbers.set(key, this.shapes.length);
+    this.#shapeNumbers.set(key, this.shapes.length);
     return this.shapes.push(shape) - 1;
   }
 }

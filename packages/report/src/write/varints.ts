@@ -2,27 +2,27 @@
 
 /** A growable buffer of integers from 0 to 2^53 - 1. */
 export class Varints {
-  private bytes = Buffer.alloc(64 * 1024);
-  private length = 0;
+  #bytes = Buffer.alloc(64 * 1024);
+  #length = 0;
 
   add(...values: readonly number[]): void {
-    if (this.length + values.length * BYTES_MAX > this.bytes.length) {
-      this.bytes = Buffer.concat([this.bytes], this.bytes.length * 2);
+    if (this.#length + values.length * BYTES_MAX > this.#bytes.length) {
+      this.#bytes = Buffer.concat([this.#bytes], this.#bytes.length * 2);
     }
-    for (const value of values) this.one(value);
+    for (const value of values) this.#one(value);
   }
 
-  private one(value: number): void {
+  #one(value: number): void {
     let rest = value;
     while (rest >= 0x80) {
-      this.bytes[this.length++] = (rest % 0x80) | 0x80;
+      this.#bytes[this.#length++] = (rest % 0x80) | 0x80;
       rest = Math.floor(rest / 0x80);
     }
-    this.bytes[this.length++] = rest;
+    this.#bytes[this.#length++] = rest;
   }
 
   base64(): string {
-    return this.bytes.toString('base64', 0, this.length);
+    return this.#bytes.toString('base64', 0, this.#length);
   }
 }
 

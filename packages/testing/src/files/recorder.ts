@@ -7,17 +7,18 @@ import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
 
 export class Recorder {
-  private readonly trace: TraceFile | null;
-  private readonly report: RunCollector | null;
+  readonly #trace: TraceFile | null;
+  readonly #report: RunCollector | null;
 
   /** Opens the trace immediately, so that an unwritable path fails before the simulation starts. */
   constructor(request: SimRequest) {
-    this.trace = request.trace === undefined ? null : createTraceFile(request.trace);
-    this.report = request.withRecording ? new RunCollector(request) : null;
+    this.#trace = request.trace === undefined ? null : createTraceFile(request.trace);
+    this.#report = request.withRecording ? new RunCollector(request) : null;
   }
 
   readonly traceOf: TraceOfPass = (pass) => {
-    const { trace, report } = this;
+    const trace = this.#trace;
+    const report = this.#report;
     if (trace === null && report === null) return null;
     if (pass > 0) trace?.nextPass();
     report?.nextPass();
@@ -28,15 +29,16 @@ export class Recorder {
   };
 
   finishTrace(): void {
-    this.trace?.finish();
+    this.#trace?.finish();
   }
 
   addMinimal(options: SimulationOptions, shrunk: ShrinkResult, replay: string): void {
-    this.report?.addMinimal(options, shrunk, replay);
+    this.#report?.addMinimal(options, shrunk, replay);
   }
 
   withRecording(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): SimReply {
-    const { report } = this;
-    return report === null ? reply : { ...reply, recording: report.finish(reply, run, outlines) };
+    return this.#report === null
+      ? reply
+      : { ...reply, recording: this.#report.finish(reply, run, outlines) };
   }
 }

@@ -21,21 +21,21 @@ export const SLOTS = 2;
 const ID_CHARACTERS_MAX = 2000;
 
 export class RunCollector {
-  private readonly passes: TraceEvent[][] = [];
-  private readonly request: SimRequest;
-  private minimal: Omit<ReportRun, 'pass'> | null = null;
+  readonly #passes: TraceEvent[][] = [];
+  readonly #request: SimRequest;
+  #minimal: Omit<ReportRun, 'pass'> | null = null;
 
   constructor(request: SimRequest) {
-    this.request = request;
+    this.#request = request;
   }
 
   /** Starts collecting the events of the next pipeline pass. */
   nextPass(): void {
-    this.passes.push([]);
+    this.#passes.push([]);
   }
 
   write(event: TraceEvent): void {
-    this.passes.at(-1)?.push(event);
+    this.#passes.at(-1)?.push(event);
   }
 
   /** Reruns the shrunk schedule to record its trace. `options` are those of the original run. */
@@ -56,10 +56,10 @@ export class RunCollector {
       makespan: 0,
       trace: (event) => events.push(event),
     });
-    this.minimal = {
+    this.#minimal = {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
-      command: this.command(replay),
+      command: this.#command(replay),
       facts: factsOf({ seed, replicas }, [events]),
       slots: options.slots,
       events,
@@ -69,7 +69,6 @@ export class RunCollector {
   }
 
   finish(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): Recording {
-    const { request } = this;
     const { results, passOptions } = run;
     // Of a loop, the page shows only the last round.
     const isLast = (step: number): boolean =>
@@ -77,44 +76,44 @@ export class RunCollector {
     const runs = results
       .map((result, pass): ReportRun => ({
         role: 'original',
-        title: this.titleOf(reply, pass),
+        title: this.#titleOf(reply, pass),
         pass: reply.passes[pass]!.index,
         command: null,
         facts: null,
         slots: SLOTS,
-        events: this.passes[pass] ?? [],
+        events: this.#passes[pass] ?? [],
         timeline: result.resolved.timeline,
         ...totalsOf(result),
       }))
       .filter((_, step) => isLast(step));
-    if (this.minimal !== null) runs.push({ ...this.minimal, pass: runs.at(-1)!.pass });
+    if (this.#minimal !== null) runs.push({ ...this.#minimal, pass: runs.at(-1)!.pass });
     // An embedded input is shrunk, so its line numbers are not those of the user's file.
-    const isEmbedded = embedsInput(request.subject);
+    const isEmbedded = embedsInput(this.#request.subject);
     const hasProblem = reply.verdict !== 'passed' || reply.warnings.length > 0;
     return {
       replayCommands: {
-        original: this.command(reply.replay),
-        minimal: this.command(reply.shrunk?.replay ?? reply.replay),
+        original: this.#command(reply.replay),
+        minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
-      facts: [...factsOf(reply.title, this.passes), ...scheduleFact(request, reply)],
+      facts: [...factsOf(reply.title, this.#passes), ...scheduleFact(this.#request, reply)],
       runs: runs.map(encodeRun),
       outlines,
       steps: reply.passes.map((pass, step) => ({
         ...pass,
         counters: totalsOf(results[step]!).counters,
-        wallMilliseconds: (this.passes[step]?.at(-1)?.at ?? 0) / 1000,
+        wallMilliseconds: (this.#passes[step]?.at(-1)?.at ?? 0) / 1000,
       })),
       inputs: hasProblem && !isEmbedded ? passOptions.flatMap(({ inputs }) => inputs) : [],
     };
   }
 
-  private command(id: string): string {
-    return replayCommand(printableReplayId(id, ID_CHARACTERS_MAX), this.request);
+  #command(id: string): string {
+    return replayCommand(printableReplayId(id, ID_CHARACTERS_MAX), this.#request);
   }
 
-  private titleOf(reply: SimReply, step: number): string {
+  #titleOf(reply: SimReply, step: number): string {
     if (reply.title.passes.length > 1) return `Pass ${describeStep(reply, step)}`;
-    return this.minimal === null ? 'Schedule' : 'Original schedule';
+    return this.#minimal === null ? 'Schedule' : 'Original schedule';
   }
 }
 

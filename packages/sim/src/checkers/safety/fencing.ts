@@ -32,13 +32,13 @@ export class FencingChecker extends BaseChecker {
   readonly name: string = 'stale-messages-have-no-effect';
   readonly title: string = 'Stale messages and revoked attempts have no effect';
   readonly failureTitle: string = 'A stale message or revoked attempt had an effect';
-  readonly #shared: SharedState;
+  private readonly shared: SharedState;
   /** By node. */
-  readonly #shadows: Shadow[] = [];
+  private readonly shadows: Shadow[] = [];
 
   constructor(context: CheckContext, history: AttemptHistory) {
     super(context);
-    this.#shared = { job: context.job, history, violation: this.violation, lostAt: [] };
+    this.shared = { job: context.job, history, violation: this.violation, lostAt: [] };
   }
 
   processStarted(
@@ -47,7 +47,7 @@ export class FencingChecker extends BaseChecker {
     incarnation: number,
     effects: readonly Effect[],
   ): void {
-    const shadow = (this.#shadows[node] = this.#createShadow(node, incarnation));
+    const shadow = (this.shadows[node] = this.createShadow(node, incarnation));
     if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
   }
 
@@ -58,11 +58,11 @@ export class FencingChecker extends BaseChecker {
     message: Message,
     effects: readonly Effect[],
   ): void {
-    this.#shadowOf(node).delivered(now, from, message, effects);
+    this.shadowOf(node).delivered(now, from, message, effects);
   }
 
   timerFired(now: Microseconds, node: NodeId, _timer: number, effects: readonly Effect[]): void {
-    const shadow = this.#shadowOf(node);
+    const shadow = this.shadowOf(node);
     if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
   }
 
@@ -73,7 +73,7 @@ export class FencingChecker extends BaseChecker {
     result: EffectResult,
     effects: readonly Effect[],
   ): void {
-    const shadow = this.#shadowOf(node);
+    const shadow = this.shadowOf(node);
     if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
     else shadow.completed(now, request, result, effects);
   }
@@ -87,10 +87,10 @@ export class FencingChecker extends BaseChecker {
     entries: readonly JournalEntry[],
   ): void {
     for (const entry of entries) {
-      if (entry.kind === 'replica-lost') this.#shared.lostAt[entry.replica] = now;
+      if (entry.kind === 'replica-lost') this.shared.lostAt[entry.replica] = now;
       if (entry.kind !== 'part-committed' && entry.kind !== 'map-committed') continue;
       if (entry.attempt.job !== this.context.job) continue;
-      const page = this.#shared.history.recordOf(entry.attempt);
+      const page = this.shared.history.recordOf(entry.attempt);
       const reportedAt = page.reportedAt[epoch];
       const revokedAt = page.revokedAt[epoch] ?? Number.POSITIVE_INFINITY;
       if (reportedAt !== undefined && reportedAt <= revokedAt) continue;
@@ -103,13 +103,13 @@ export class FencingChecker extends BaseChecker {
     }
   }
 
-  #shadowOf(node: NodeId): Shadow {
-    return (this.#shadows[node] ??= this.#createShadow(node, 0));
+  private shadowOf(node: NodeId): Shadow {
+    return (this.shadows[node] ??= this.createShadow(node, 0));
   }
 
-  #createShadow(node: NodeId, incarnation: number): Shadow {
-    if (isPrimary(node)) return new PrimaryShadow(this.#shared, node);
-    if (node === CLIENT) return new FollowerShadow(this.#shared, node);
-    return new ReplicaShadow(this.#shared, node, incarnation);
+  private createShadow(node: NodeId, incarnation: number): Shadow {
+    if (isPrimary(node)) return new PrimaryShadow(this.shared, node);
+    if (node === CLIENT) return new FollowerShadow(this.shared, node);
+    return new ReplicaShadow(this.shared, node, incarnation);
   }
 }

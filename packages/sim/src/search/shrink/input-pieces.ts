@@ -21,23 +21,23 @@ export interface Piece {
 export class InputPieces {
   /** In the order of the files and their bytes. */
   readonly all: readonly Piece[];
-  readonly #inputs: readonly InputBytes[];
+  private readonly inputs: readonly InputBytes[];
   /** The offsets at which each file can be cut, or null if it must stay whole. */
-  readonly #cuts: readonly (readonly number[] | null)[];
+  private readonly cuts: readonly (readonly number[] | null)[];
 
   constructor(job: AnyJob, inputs: readonly InputBytes[]) {
-    this.#inputs = inputs;
-    this.#cuts = inputs.map((input) => findCuts(job, input));
+    this.inputs = inputs;
+    this.cuts = inputs.map((input) => findCuts(job, input));
     this.all = inputs.flatMap(({ bytes }, file) =>
-      rangesBetween(this.#cuts[file] ?? [0], bytes.length).map((range) => ({ file, ...range })),
+      rangesBetween(this.cuts[file] ?? [0], bytes.length).map((range) => ({ file, ...range })),
     );
   }
 
   /** Returns the pieces that hold the records at these offsets of each file. */
   holding(offsets: (file: number) => ReadonlySet<number>): Piece[] {
-    const ofFiles = this.#inputs.map((_, file) => offsets(file));
+    const ofFiles = this.inputs.map((_, file) => offsets(file));
     return this.all.filter(({ file, start }) =>
-      this.#cuts[file] === null ? ofFiles[file]!.size > 0 : ofFiles[file]!.has(start),
+      this.cuts[file] === null ? ofFiles[file]!.size > 0 : ofFiles[file]!.has(start),
     );
   }
 
@@ -46,7 +46,7 @@ export class InputPieces {
    * drops the files without a piece, but keeps one for each input of the job.
    */
   assemble(pieces: readonly Piece[]): readonly InputBytes[] {
-    const inputs = this.#inputs;
+    const inputs = this.inputs;
     const ofFiles = inputs.map((): Piece[] => []);
     for (const piece of pieces) ofFiles[piece.file]!.push(piece);
     const covered = new Set(pieces.map(({ file }) => inputs[file]!.input));
@@ -54,7 +54,7 @@ export class InputPieces {
       const own = ofFiles[file]!;
       if (own.length === 0 && covered.has(input.input)) return [];
       covered.add(input.input);
-      const cuts = this.#cuts[file];
+      const cuts = this.cuts[file];
       return [cuts ? cutTo(input, cuts[0] ?? input.bytes.length, own) : input];
     });
     const isSame =

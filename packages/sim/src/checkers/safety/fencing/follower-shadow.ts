@@ -5,28 +5,28 @@ import { NodeShadow } from './node-shadow.ts';
 /** The client needs no more than this. `ReplicaShadow` adds the rules for a replica. */
 export class FollowerShadow extends NodeShadow {
   /** The highest epoch seen. */
-  #epoch = 0;
+  private epoch = 0;
 
   delivered(now: Microseconds, from: NodeId, message: Message, effects: readonly Effect[]): void {
-    if (message.epoch < this.#epoch) return this.onStale(now, from, message, effects);
-    const isNewer = message.epoch > this.#epoch;
-    this.#epoch = message.epoch;
+    if (message.epoch < this.epoch) return this.onStale(now, from, message, effects);
+    const isNewer = message.epoch > this.epoch;
+    this.epoch = message.epoch;
     this.onCurrent?.(now, from, message, effects, isNewer);
     this.onEffects(now, effects);
   }
 
   onEffects(now: Microseconds, effects: readonly Effect[]): void {
     for (const effect of effects) {
-      if (effect.kind === 'send' && effect.message.epoch !== this.#epoch) {
+      if (effect.kind === 'send' && effect.message.epoch !== this.epoch) {
         const sent = `${this.name} sent ${effect.message.kind} for epoch ${effect.message.epoch}`;
-        this.report(now, `${sent}, but the latest it has seen is ${this.#epoch}`);
+        this.report(now, `${sent}, but the latest it has seen is ${this.epoch}`);
       } else this.onEffect?.(now, effect);
     }
   }
 
   /** A stale primary that assigns work must get an epoch notice. */
   protected needsEpochNotice({ kind, epoch }: Message): boolean {
-    return kind === 'assign' && epoch < this.#epoch;
+    return kind === 'assign' && epoch < this.epoch;
   }
 
   /** Checks a message that is not from an older epoch. */

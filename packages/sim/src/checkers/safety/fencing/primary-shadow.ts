@@ -25,15 +25,15 @@ function isFromReplica({ kind }: Message): boolean {
 
 export class PrimaryShadow extends NodeShadow {
   /** The primary's own epoch, 0 until its journal is open. */
-  #epoch = 0;
+  private epoch = 0;
   /** The epoch whose first checkpoint awaits the fencing check. */
-  #adopting = 0;
+  private adopting = 0;
   /** By node: the replica's incarnation. */
-  readonly #incarnations: number[] = [];
+  private readonly incarnations: number[] = [];
   /** By node: the highest heartbeat number accepted. */
-  readonly #heartbeats: number[] = [];
+  private readonly heartbeats: number[] = [];
   /** By node: the latest snapshot whose first page has arrived. */
-  readonly #snapshots: number[] = [];
+  private readonly snapshots: number[] = [];
 
   completed(
     now: Microseconds,
@@ -41,19 +41,19 @@ export class PrimaryShadow extends NodeShadow {
     result: EffectResult,
     effects: readonly Effect[],
   ): void {
-    this.#noteRevocations(now, effects);
+    this.noteRevocations(now, effects);
     if (request.kind === 'journal-checkpoint') {
       const ok = result.kind === 'journal-written' && result.ok;
-      if (this.#epoch === 0 && ok) this.#adopting = request.epoch;
-    } else if (request.kind === 'journal-list' && this.#adopting > 0) {
+      if (this.epoch === 0 && ok) this.adopting = request.epoch;
+    } else if (request.kind === 'journal-list' && this.adopting > 0) {
       const isOver = effects.some((effect) => effect.kind === 'step-down');
-      this.#epoch = isOver ? 0 : this.#adopting;
-      this.#adopting = 0;
+      this.epoch = isOver ? 0 : this.adopting;
+      this.adopting = 0;
     }
   }
 
   delivered(now: Microseconds, from: NodeId, message: Message, effects: readonly Effect[]): void {
-    const epoch = this.#epoch;
+    const epoch = this.epoch;
     if (epoch === 0)
       return this.expectNoEffects(now, message, effects, 'before its journal was open');
     if (message.epoch > epoch) {
@@ -64,19 +64,19 @@ export class PrimaryShadow extends NodeShadow {
       return this.expectNoEffects(now, message, effects, 'that named no newer epoch');
     }
     if (isFromReplica(message)) {
-      const known = this.#incarnations[from] ?? 0;
+      const known = this.incarnations[from] ?? 0;
       if (message.epoch < epoch || message.incarnation < known) {
         return this.onStale(now, from, message, effects);
       }
       if (message.kind === 'heartbeat' && message.incarnation === known) {
-        this.#onHeartbeatReceived(now, from, message.number, effects);
+        this.onHeartbeatReceived(now, from, message.number, effects);
       }
-      if (message.kind === 'register') this.#onJoined(now, from, message, effects);
+      if (message.kind === 'register') this.onJoined(now, from, message, effects);
       if (message.kind === 'report' && message.incarnation === known) {
-        this.#noteReport(now, epoch, message.attempt);
+        this.noteReport(now, epoch, message.attempt);
       }
     }
-    this.#noteRevocations(now, effects);
+    this.noteRevocations(now, effects);
   }
 
   protected needsEpochNotice(stale: Message): boolean {
@@ -84,26 +84,26 @@ export class PrimaryShadow extends NodeShadow {
   }
 
   /** Once a snapshot has begun, the primary must ignore the pages of older ones. */
-  #onJoined(
+  private onJoined(
     now: Microseconds,
     from: NodeId,
     { incarnation, snapshot, page }: RegisterRequest,
     effects: readonly Effect[],
   ): void {
-    if (incarnation > (this.#incarnations[from] ?? 0)) {
-      this.#heartbeats[from] = 0;
-      this.#snapshots[from] = 0;
+    if (incarnation > (this.incarnations[from] ?? 0)) {
+      this.heartbeats[from] = 0;
+      this.snapshots[from] = 0;
     }
-    this.#incarnations[from] = incarnation;
-    const newest = this.#snapshots[from] ?? 0;
-    if (snapshot > newest && page === 0) this.#snapshots[from] = snapshot;
+    this.incarnations[from] = incarnation;
+    const newest = this.snapshots[from] ?? 0;
+    if (snapshot > newest && page === 0) this.snapshots[from] = snapshot;
     if (snapshot >= newest || !wasAccepted(effects)) return;
     const accepted = `${this.name} accepted page ${page + 1} of snapshot ${snapshot}`;
     this.report(now, `${accepted} from ${nodeName(from)} after snapshot ${newest} began`);
   }
 
   /** The primary must not respond to a reordered or duplicate heartbeat. */
-  #onHeartbeatReceived(
+  private onHeartbeatReceived(
     now: Microseconds,
     from: NodeId,
     number: number,
@@ -111,9 +111,9 @@ export class PrimaryShadow extends NodeShadow {
   ): void {
     const answer = heartbeatResponseIn(effects);
     if (answer === undefined) return;
-    const before = this.#heartbeats[from] ?? 0;
+    const before = this.heartbeats[from] ?? 0;
     // An unregistered replica is asked to resync on every heartbeat, duplicates included.
-    if (number > before) this.#heartbeats[from] = answer.resync ? before : number;
+    if (number > before) this.heartbeats[from] = answer.resync ? before : number;
     else
       this.report(
         now,
@@ -121,25 +121,24 @@ export class PrimaryShadow extends NodeShadow {
       );
   }
 
-  #noteReport(now: Microseconds, epoch: number, attempt: AttemptId): void {
+  private noteReport(now: Microseconds, epoch: number, attempt: AttemptId): void {
     if (attempt.job !== this.shared.job) return;
     this.shared.history.recordOf(attempt).reportedAt[epoch] ??= now;
   }
 
-  #noteRevocations(now: Microseconds, effects: readonly Effect[]): void {
+  private noteRevocations(now: Microseconds, effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.kind !== 'send') continue;
       const { message } = effect;
       if (message.kind === 'heartbeat-response' || message.kind === 'register-response') {
-        for (const attempt of message.attemptsToKill)
-          this.#noteRevoked(now, message.epoch, attempt);
+        for (const attempt of message.attemptsToKill) this.noteRevoked(now, message.epoch, attempt);
       } else if (message.kind === 'report-ack' && message.verdict === 'rejected') {
-        this.#noteRevoked(now, message.epoch, message.attempt);
+        this.noteRevoked(now, message.epoch, message.attempt);
       }
     }
   }
 
-  #noteRevoked(now: Microseconds, epoch: number, attempt: AttemptId): void {
+  private noteRevoked(now: Microseconds, epoch: number, attempt: AttemptId): void {
     if (attempt.job !== this.shared.job) return;
     this.shared.history.recordOf(attempt).revokedAt[epoch] ??= now;
   }

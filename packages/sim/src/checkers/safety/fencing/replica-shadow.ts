@@ -19,23 +19,23 @@ import type { SharedState } from './node-shadow.ts';
 const HEARTBEATS_REMEMBERED = 16;
 
 export class ReplicaShadow extends FollowerShadow {
-  readonly #incarnation: number;
+  private readonly incarnation: number;
   /** The registration page that awaits a response. */
-  #pendingPage: RegisterRequest | null = null;
+  private pendingPage: RegisterRequest | null = null;
   /** The highest heartbeat number that got a response. */
-  #answered = 0;
+  private answered = 0;
   /** The highest heartbeat number sent. */
-  #lastHeartbeat = 0;
+  private lastHeartbeat = 0;
   /** When the replica began to register again after being declared lost. */
-  #reregisteredAt: Microseconds = 0;
+  private reregisteredAt: Microseconds = 0;
   /** The response number that its last heartbeat acknowledged. */
-  #acknowledged = 0;
+  private acknowledged = 0;
   /** The attempts that it was told to kill. */
-  readonly #revoked: AttemptId[] = [];
+  private readonly revoked: AttemptId[] = [];
 
   constructor(shared: SharedState, node: NodeId, incarnation: number) {
     super(shared, node);
-    this.#incarnation = incarnation;
+    this.incarnation = incarnation;
   }
 
   protected override onCurrent(
@@ -45,35 +45,35 @@ export class ReplicaShadow extends FollowerShadow {
     effects: readonly Effect[],
     isNewer: boolean,
   ): void {
-    if (isNewer) this.#checkRegistration(now, from, effects);
+    if (isNewer) this.checkRegistration(now, from, effects);
     if (message.kind === 'epoch-notice') {
       if (!isNewer) this.expectNoEffects(now, message, effects, 'that named no newer epoch');
-    } else if (message.incarnation !== this.#incarnation) {
+    } else if (message.incarnation !== this.incarnation) {
       if (!isNewer) this.onStale(now, from, message, effects);
     } else if (message.kind === 'register-response') {
-      if (!this.#onPage(message) && !isNewer) {
+      if (!this.onPage(message) && !isNewer) {
         this.expectNoEffects(now, message, effects, 'for a different snapshot or page');
       }
     } else if (message.kind === 'heartbeat-response') {
-      this.#onHeartbeatResponse(message);
+      this.onHeartbeatResponse(message);
     } else if (message.kind === 'assign' && effects.length > 0) {
-      this.#onAssignmentAccepted(now, message.attempt);
+      this.onAssignmentAccepted(now, message.attempt);
     }
   }
 
   protected override onEffect(now: Microseconds, effect: Effect): void {
     const { kind } = effect;
-    if (kind === 'send') this.#onSend(now, effect.message);
+    if (kind === 'send') this.onSend(now, effect.message);
     else if (kind === 'run-map' || kind === 'run-reduce' || kind === 'fetch') {
-      this.#onWork(now, effect.attempt);
-      if (kind !== 'fetch') this.#onStart(now, effect.attempt);
+      this.onWork(now, effect.attempt);
+      if (kind !== 'fetch') this.onStart(now, effect.attempt);
     } else if (kind === 'store' && effect.operation.kind === 'upload') {
-      this.#onWork(now, effect.operation.attempt);
+      this.onWork(now, effect.operation.attempt);
     }
   }
 
   /** A replica that sees a newer epoch registers with that primary and stops using the old one. */
-  #checkRegistration(now: Microseconds, primary: NodeId, effects: readonly Effect[]): void {
+  private checkRegistration(now: Microseconds, primary: NodeId, effects: readonly Effect[]): void {
     const detail = `${this.name} saw a new epoch from ${nodeName(primary)}`;
     let hasJoined = false;
     for (const effect of effects) {
@@ -86,10 +86,9 @@ export class ReplicaShadow extends FollowerShadow {
   }
 
   /** A replica that was lost and has registered again must ignore assignments from before. */
-  #onAssignmentAccepted(now: Microseconds, attempt: AttemptId): void {
+  private onAssignmentAccepted(now: Microseconds, attempt: AttemptId): void {
     const lostAt = this.shared.lostAt[this.node];
-    if (lostAt === undefined || this.#pendingPage !== null || this.#reregisteredAt <= lostAt)
-      return;
+    if (lostAt === undefined || this.pendingPage !== null || this.reregisteredAt <= lostAt) return;
     const assignment = this.shared.history
       .assignments(attempt.kind, attempt.task)
       .find((other) => other.to === this.node && sameAttempt(other.attempt, attempt));
@@ -99,23 +98,23 @@ export class ReplicaShadow extends FollowerShadow {
   }
 
   /** Returns true if the response is for the page that the replica sent last. */
-  #onPage({ snapshot, page, registered, attemptsToKill }: RegisterResponse): boolean {
-    const pendingPage = this.#pendingPage;
+  private onPage({ snapshot, page, registered, attemptsToKill }: RegisterResponse): boolean {
+    const pendingPage = this.pendingPage;
     if (pendingPage === null || pendingPage.snapshot !== snapshot || pendingPage.page !== page)
       return false;
-    this.#revoked.push(...attemptsToKill);
-    if (page + 1 === pendingPage.pages && registered) this.#pendingPage = null;
+    this.revoked.push(...attemptsToKill);
+    if (page + 1 === pendingPage.pages && registered) this.pendingPage = null;
     return true;
   }
 
-  #onHeartbeatResponse({ number, resync, attemptsToKill }: HeartbeatResponse): void {
-    if (this.#pendingPage !== null || number <= this.#answered) return;
-    if (number <= this.#lastHeartbeat - HEARTBEATS_REMEMBERED) return;
-    this.#answered = number;
-    if (!resync) this.#revoked.push(...attemptsToKill);
+  private onHeartbeatResponse({ number, resync, attemptsToKill }: HeartbeatResponse): void {
+    if (this.pendingPage !== null || number <= this.answered) return;
+    if (number <= this.lastHeartbeat - HEARTBEATS_REMEMBERED) return;
+    this.answered = number;
+    if (!resync) this.revoked.push(...attemptsToKill);
   }
 
-  #onStart(now: Microseconds, attempt: AttemptId): void {
+  private onStart(now: Microseconds, attempt: AttemptId): void {
     if (attempt.job !== this.shared.job) return;
     const record = this.shared.history.recordOf(attempt);
     if (record.hasStarted) {
@@ -124,40 +123,40 @@ export class ReplicaShadow extends FollowerShadow {
     record.hasStarted = true;
   }
 
-  #onSend(now: Microseconds, message: Message): void {
+  private onSend(now: Microseconds, message: Message): void {
     const { kind, incarnation } = message;
-    if (incarnation !== this.#incarnation) {
+    if (incarnation !== this.incarnation) {
       return this.report(
         now,
         `${this.name} sent ${kind} with the wrong incarnation (${incarnation})`,
       );
     }
     if (kind === 'register') {
-      const isNew = this.#pendingPage?.snapshot !== message.snapshot;
-      if (isNew && this.shared.lostAt[this.node] !== undefined) this.#reregisteredAt = now;
-      this.#pendingPage = message;
+      const isNew = this.pendingPage?.snapshot !== message.snapshot;
+      if (isNew && this.shared.lostAt[this.node] !== undefined) this.reregisteredAt = now;
+      this.pendingPage = message;
     }
-    if (kind === 'heartbeat') this.#onHeartbeat(now, message);
+    if (kind === 'heartbeat') this.onHeartbeat(now, message);
     else if (kind === 'report' && message.outcome.kind !== 'aborted') {
-      this.#onWork(now, message.attempt);
+      this.onWork(now, message.attempt);
     }
   }
 
   /** A reordered response must not lower the response number that heartbeats acknowledge. */
-  #onHeartbeat(
+  private onHeartbeat(
     now: Microseconds,
     { number, lastAcked }: Extract<Message, { kind: 'heartbeat' }>,
   ): void {
-    this.#lastHeartbeat = number;
-    if (lastAcked < this.#acknowledged) {
-      const order = `heartbeat response ${lastAcked} after ${this.#acknowledged}`;
+    this.lastHeartbeat = number;
+    if (lastAcked < this.acknowledged) {
+      const order = `heartbeat response ${lastAcked} after ${this.acknowledged}`;
       this.report(now, `${this.name} acknowledged ${order}`);
     }
-    this.#acknowledged = lastAcked;
+    this.acknowledged = lastAcked;
   }
 
-  #onWork(now: Microseconds, attempt: AttemptId): void {
-    for (const other of this.#revoked) {
+  private onWork(now: Microseconds, attempt: AttemptId): void {
+    for (const other of this.revoked) {
       if (!sameAttempt(other, attempt)) continue;
       const name = attemptName(attempt);
       return this.report(now, `${this.name} kept working on ${name} after it was revoked`);
