@@ -46,6 +46,20 @@ function test(subject: Subject): Finding {
   };
 }
 
+/** Gives `job` the `map` of another instance. A task then sets up both, since it still uses the rest of `job`. */
+function withMapOf({ map, mapSetup }: AnyJob, job: AnyJob): AnyJob {
+  const setUpBoth: AnyJob['mapSetup'] = (context) => {
+    job.mapSetup?.(context);
+    mapSetup?.(context);
+  };
+  return { ...job, map, mapSetup: mapSetup && setUpBoth };
+}
+
+/** Gives `job` the reduce phase of another instance. */
+function withReduceOf({ reduce, reduceSetup }: AnyJob, job: AnyJob): AnyJob {
+  return { ...job, reduce, reduceSetup };
+}
+
 function betweenCalls(subject: Subject): Counterexample | null {
   const suspects = dependOnPredecessors(subject);
   const keysMax = reduceKeepsState(subject) ? FRESH_KEYS : FRESH_CALLS;
@@ -53,15 +67,19 @@ function betweenCalls(subject: Subject): Counterexample | null {
   const onRecord = (record: InputRecord): void => void (isSuspect = suspects.has(record));
   const adapt = (job: AnyJob, input?: number): AnyJob => {
     let [current, calls] = [job, 0];
-    const fresh = (isDue: boolean): AnyJob =>
-      calls++ < FRESH_CALLS || isDue
-        ? (current = withInput(subject.instantiate(), input))
-        : current;
-    return {
-      ...job,
-      map: (...args) => fresh(isSuspect).map(...args),
-      reduce: job.reduce && ((...args) => fresh(calls < keysMax).reduce?.(...args)),
+    const fresh = (isDue: boolean, setUp: (instance: AnyJob) => void): AnyJob => {
+      if (calls++ >= FRESH_CALLS && !isDue) return current;
+      current = withInput(subject.instantiate(), input);
+      setUp(current);
+      return current;
     };
+    const map: AnyJob['map'] = (record, emit, context) =>
+      fresh(isSuspect, ({ mapSetup }) => mapSetup?.(context)).map(record, emit, context);
+    const reduce: AnyJob['reduce'] = (key, values, emit, context) => {
+      const instance = fresh(calls < keysMax, ({ reduceSetup }) => reduceSetup?.(context));
+      return instance.reduce?.(key, values, emit, context);
+    };
+    return { ...job, map, reduce: job.reduce && reduce };
   };
   return findCounterexample(subject, (records) =>
     differing(
@@ -74,9 +92,13 @@ function betweenCalls(subject: Subject): Counterexample | null {
 
 function reduceKeepsState(subject: Subject): boolean {
   if (subject.reduces === 0) return false;
-  const { reduce } = subject.instantiate();
+  const shared = subject.instantiate();
   const run = (): Outcome =>
-    subject.run({ splits: [subject.records], reduces: 1, adapt: (job) => ({ ...job, reduce }) });
+    subject.run({
+      splits: [subject.records],
+      reduces: 1,
+      adapt: (job) => withReduceOf(shared, job),
+    });
   return differing(RUNS, run(), run()) !== null;
 }
 
@@ -86,10 +108,8 @@ function betweenPhases(subject: Subject): Counterexample | null {
   return findCounterexample(subject, (records) => {
     const [mapper, shared] = [subject.instantiate(), subject.instantiate()];
     // In both runs all map tasks share their variables, so that only `reduce` makes a difference.
-    const adapt = (job: AnyJob, input?: number): AnyJob => ({
-      ...withInput(mapper, input),
-      reduce: job.reduce,
-    });
+    const adapt = (job: AnyJob, input?: number): AnyJob =>
+      withReduceOf(job, withInput(mapper, input));
     return differing(
       ['with fresh variables for reduce()', 'with the variables of map()'],
       subject.run({ splits: [records], reduces: 1, adapt }),
@@ -108,10 +128,8 @@ function betweenMapTasks(subject: Subject): Counterexample | null {
     findCounterexample(subject, (records) => {
       const splits = arrange(records);
       const mapper = subject.instantiate();
-      const adapt = (job: AnyJob, input?: number): AnyJob => ({
-        ...job,
-        map: withInput(mapper, input).map,
-      });
+      const adapt = (job: AnyJob, input?: number): AnyJob =>
+        withMapOf(withInput(mapper, input), job);
       const [fresh, shared] = [subject.run({ splits }), subject.run({ splits, adapt })];
       // State that only rejects input, such as a repeated id, changes no output.
       if (fresh.error !== null || shared.error !== null) return null;
