@@ -1,3 +1,4 @@
+// The error for a job file without a program.
 import { LispingError } from './lisping-error.ts';
 
 /** The error for a file or function that should provide a program, but does not. */

@@ -93,7 +93,7 @@ export interface InputFormat<R> extends TextInput<R> {
 }
 
 /** What a text format may tell its host. The members are independent of each other. */
-export interface TextInput<R> {
+interface TextInput<R> {
   /** The character encoding that the format reads, unless that is UTF-8. */
   readonly encoding?: string;
   /**
@@ -127,7 +127,7 @@ export interface TableInput {
 }
 
 /** What pipelines and the driver need of `csv()`. */
-export interface CsvInput {
+interface CsvInput {
   readonly delimiter: string;
   /** The first record of each file names the columns. */
   readonly hasHeader: boolean;

@@ -46,7 +46,7 @@ interface UnaryNode<Kind extends string> extends BaseNode<Kind> {
 
 // The nodes that the API creates.
 
-export interface ReadNode extends BaseNode<'read'> {
+interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
@@ -54,19 +54,19 @@ export interface ReadNode extends BaseNode<'read'> {
   readonly columns: readonly string[] | null;
 }
 
-export interface RowsNode extends BaseNode<'rows'> {
+interface RowsNode extends BaseNode<'rows'> {
   readonly rows: readonly unknown[];
 }
 
-export interface MapNode extends UnaryNode<'map'> {
+interface MapNode extends UnaryNode<'map'> {
   readonly f: RowFunction;
 }
 
-export interface FlatMapNode extends UnaryNode<'flatMap'> {
+interface FlatMapNode extends UnaryNode<'flatMap'> {
   readonly f: RowFunction;
 }
 
-export interface FilterNode extends UnaryNode<'filter'> {
+interface FilterNode extends UnaryNode<'filter'> {
   readonly f: RowFunction;
 }
 
@@ -74,13 +74,13 @@ export interface SelectNode extends UnaryNode<'select'> {
   readonly columns: readonly string[];
 }
 
-export interface UnionNode extends BaseNode<'union'> {
+interface UnionNode extends BaseNode<'union'> {
   readonly parents: readonly Node[];
 }
 
-export type DistinctNode = UnaryNode<'distinct'>;
+type DistinctNode = UnaryNode<'distinct'>;
 
-export interface AggregateNode extends UnaryNode<'aggregate'> {
+interface AggregateNode extends UnaryNode<'aggregate'> {
   /** Null aggregates all rows into one, even if there are none. */
   readonly key: GroupKey | null;
   /** The calls of `sortBy` on the groups, which have no effect here. */
@@ -105,18 +105,18 @@ export interface Join {
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
 }
 
-export interface JoinNode extends BaseNode<'join'>, Join {
+interface JoinNode extends BaseNode<'join'>, Join {
   /** The user has asked for a broadcast. */
   readonly hasBroadcastHint: boolean;
 }
 
 /** The rules replace it, since it has an effect only if its order is used. */
-export interface SortNode extends UnaryNode<'sort'> {
+interface SortNode extends UnaryNode<'sort'> {
   readonly order: Order;
 }
 
 /** The rules replace it. Its parent is a `sort` or another `limit`. */
-export interface LimitNode extends UnaryNode<'limit'> {
+interface LimitNode extends UnaryNode<'limit'> {
   readonly n: number;
 }
 
@@ -146,20 +146,20 @@ export interface WriteNode extends UnaryNode<'write'> {
 export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {}
 
 /** The first `n` rows, in order and in one part. */
-export interface TopNode extends UnaryNode<'top'> {
+interface TopNode extends UnaryNode<'top'> {
   readonly order: Order;
   readonly n: number;
 }
 
 /** Orders the rows within and across parts. */
-export interface TotalSortNode extends UnaryNode<'totalSort'> {
+interface TotalSortNode extends UnaryNode<'totalSort'> {
   readonly order: Order;
 }
 
 // The nodes that the planner creates.
 
 /** The sort keys from which a total sort chooses the range of each part. */
-export interface SampleNode extends UnaryNode<'sample'> {
+interface SampleNode extends UnaryNode<'sample'> {
   readonly order: Order;
 }
 

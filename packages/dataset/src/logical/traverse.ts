@@ -3,7 +3,7 @@ import { assert } from '@lisping/core';
 import type { Node, Plan, WriteNode } from './nodes.ts';
 
 /** Returns a node like this one, in which `replace` has replaced each parent. */
-export function mapParents(node: Node, replace: (parent: Node) => Node): Node {
+function mapParents(node: Node, replace: (parent: Node) => Node): Node {
   if ('parent' in node) return { ...node, parent: replace(node.parent) };
   switch (node.kind) {
     case 'read':

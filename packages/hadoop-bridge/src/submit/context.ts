@@ -1,3 +1,4 @@
+// The connections and settings that the steps of one submission share.
 import type { Program } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import type { FileSystems } from '@lisping/io';

@@ -1,3 +1,4 @@
+// Finds the files of a job in its output, after the commit.
 import { compareStrings, LispingError } from '@lisping/core';
 import { fileAt, inParallel, type FileSystem } from '@lisping/io';
 import type { FoundParts, StoredPart } from './parts.ts';
