@@ -11,6 +11,7 @@ import {
   type SortColumn,
 } from '../logical/expressions.ts';
 import type { Join } from '../logical/nodes.ts';
+import type { Groups, Sorted } from './types.ts';
 
 /** The arguments of each method, for hints. */
 const EXAMPLES: Readonly<Record<string, string>> = {
@@ -37,7 +38,10 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   limit: '10',
   iterate: '(current) => step(current), { times: 10 }',
   write: "jsonLines(), { partitionBy: ['day'] }",
-};
+} satisfies Record<
+  keyof Sorted<unknown> | keyof Groups<unknown, unknown> | 'read' | 'fromRows' | 'outputs',
+  string
+>;
 
 /** @throws `LISPING_E_JOB_SHAPE` unless `isValid`. */
 export function expectArgument(

@@ -2,23 +2,35 @@
 import type { Aggregation, JoinKey, Order } from './expressions.ts';
 import type { BroadcastJoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
 
-const STEPS: Readonly<Record<StepNode['kind'], true>> = {
-  map: true,
-  flatMap: true,
-  filter: true,
-  select: true,
-  broadcastJoin: true,
+interface StepProperties {
+  /** Sorted rows are still sorted after it. No join promises that, however it runs. */
+  readonly keepsOrder: boolean;
+}
+
+const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
+  map: { keepsOrder: true },
+  flatMap: { keepsOrder: true },
+  filter: { keepsOrder: true },
+  select: { keepsOrder: true },
+  broadcastJoin: { keepsOrder: false },
 };
 
-const SHUFFLES: Readonly<Record<ShuffleNode['kind'], true>> = {
-  aggregate: true,
-  distinct: true,
-  flatMapGroups: true,
-  join: true,
-  top: true,
-  totalSort: true,
-  sample: true,
-  byteOrder: true,
+interface ShuffleProperties {
+  /** Its result has a group for each of the user's keys. */
+  readonly groupsByKey: boolean;
+  /** It needs a single reduce task, whatever its arguments. */
+  readonly hasOneReduce: boolean;
+}
+
+const SHUFFLES: Readonly<Record<ShuffleNode['kind'], ShuffleProperties>> = {
+  aggregate: { groupsByKey: true, hasOneReduce: false },
+  distinct: { groupsByKey: true, hasOneReduce: false },
+  flatMapGroups: { groupsByKey: true, hasOneReduce: false },
+  join: { groupsByKey: false, hasOneReduce: false },
+  top: { groupsByKey: false, hasOneReduce: true },
+  totalSort: { groupsByKey: false, hasOneReduce: false },
+  sample: { groupsByKey: false, hasOneReduce: true },
+  byteOrder: { groupsByKey: false, hasOneReduce: false },
 };
 
 export function isStep(node: Node): node is StepNode {
@@ -34,9 +46,8 @@ export function streamedParent(step: StepNode): Node {
   return step.kind === 'broadcastJoin' ? step.left : step.parent;
 }
 
-/** Whether sorted rows are still sorted after the node. No join promises that, however it runs. */
 export function keepsOrder(node: Node): node is Exclude<StepNode, BroadcastJoinNode> {
-  return isStep(node) && node.kind !== 'broadcastJoin';
+  return isStep(node) && STEPS[node.kind].keepsOrder;
 }
 
 /** Returns the nearest node, at or above this one, that decides the order of its rows. */
@@ -52,12 +63,11 @@ export function isGlobalAggregate(node: Node): boolean {
 /** Whether a shuffle must have a single reduce task. */
 export function hasOneReduce(node: ShuffleNode): boolean {
   if (node.kind === 'byteOrder') return node.isInOnePart;
-  return node.kind === 'top' || node.kind === 'sample' || isGlobalAggregate(node);
+  return SHUFFLES[node.kind].hasOneReduce || isGlobalAggregate(node);
 }
 
-/** Whether the result of a shuffle has a group for each of the user's keys. */
 export function groupsByKey({ kind }: ShuffleNode): boolean {
-  return kind === 'aggregate' || kind === 'distinct' || kind === 'flatMapGroups';
+  return SHUFFLES[kind].groupsByKey;
 }
 
 /** Whether a task calls a function of the user's for this node. */

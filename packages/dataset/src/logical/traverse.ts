@@ -4,12 +4,26 @@ import type { Node, Plan, WriteNode } from './nodes.ts';
 
 /** Returns a node like this one, in which `replace` has replaced each parent. */
 function mapParents(node: Node, replace: (parent: Node) => Node): Node {
-  if ('parent' in node) return { ...node, parent: replace(node.parent) };
   switch (node.kind) {
     case 'read':
     case 'rows':
     case 'variable':
       return node;
+    case 'map':
+    case 'flatMap':
+    case 'filter':
+    case 'select':
+    case 'distinct':
+    case 'aggregate':
+    case 'flatMapGroups':
+    case 'sort':
+    case 'limit':
+    case 'write':
+    case 'top':
+    case 'totalSort':
+    case 'sample':
+    case 'byteOrder':
+      return { ...node, parent: replace(node.parent) };
     case 'union':
       return { ...node, parents: node.parents.map(replace) };
     case 'join':

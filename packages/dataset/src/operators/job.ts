@@ -74,7 +74,7 @@ interface Phases extends Pick<
 
 /**
  * An aggregate of no rows still gives a row, but Hadoop does not run a reducer without input. So this
- * source emits one pair.
+ * source emits the empty key without a value, which the fold skips.
  */
 const SEED: Mapper = {
   input: null,
@@ -137,7 +137,8 @@ class JobBuilder {
 
   #withShuffle({ shuffle: node, inputs, steps, sample }: ShufflePass): Phases {
     const shuffle = createShuffle(node, this.#createOperator);
-    let partOf = hashPartOf;
+    assert(shuffle.openMap.length === inputs.length, 'a shuffle has a map side for each parent');
+    let partOf = hashPartOf; // a map task of a total sort replaces it with its own ranges
     const mappers = shuffle.openMap.flatMap((openMap, parent) =>
       (inputs[parent] ?? []).map((branch) =>
         this.#mapper(branch, (emit, context) => {

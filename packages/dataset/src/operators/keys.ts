@@ -32,7 +32,7 @@ export function getterOf(operator: Operator, selector: Selector): Getter {
       message,
       Array.isArray(row)
         ? `The rows of a join are pairs. Say which side you mean, as in \`([left, right]) => left.${name}\`, or first pick columns with map().`
-        : 'Correct the name, or pass a function such as `(row) => row.name ?? null`.',
+        : 'Correct the name. If some rows lack the column, add it first, as in `map((row) => ({ name: null, ...row }))`.',
     );
   };
   const createGetter = specialize(name, (column: string, otherwise: Getter): Getter => (row) => {

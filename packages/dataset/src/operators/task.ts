@@ -23,7 +23,10 @@ export type Reduce = (key: string, values: Iterable<never>) => void;
 
 /**
  * An operator that is one map and one reduce. Keys are text, and so are values without a `fold`. The
- * first reduce task gets the key ''.
+ * key '' goes to the first reduce task.
+ *
+ * Its rows must not depend on the splits or on the order in which values arrive, and `lisping check` does
+ * not test that. So it either folds its values, sorts them, or has only equal values for a key.
  */
 export interface Shuffle {
   /** For each parent: opens the map side in a task, and returns the function that takes its rows. */

@@ -1,7 +1,6 @@
 // Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its map and
 // its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
 import { assert } from '@lisping/core';
-import type { MethodCall } from '../logical/call.ts';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
   ByteOrderNode,
@@ -37,8 +36,8 @@ class Planner {
   readonly #variables: LoopVariables;
   readonly #stored = new Map<Node, Pass>();
   readonly #storedInOnePart = new Map<Node, Pass>();
-  /** The sources and the calls of steps for which a branch already has the counters. */
-  readonly #counted = new Set<SourceNode | MethodCall>();
+  /** The sources and the steps for which a branch already has the counters. */
+  readonly #counted: (SourceNode | StepNode)[] = [];
   /** The loops whose bodies are being planned, outermost first. */
   readonly #openLoops: { readonly variable: VariableNode; readonly body: (Pass | Loop)[] }[] = [];
 
@@ -104,7 +103,7 @@ class Planner {
   #fuse(node: StepNode): FusedStep {
     return {
       node,
-      isRepeated: this.#markCounted(node.call),
+      isRepeated: this.#markCounted(node),
       side: node.kind === 'broadcastJoin' ? this.#storeInOnePart(node.other) : null,
     };
   }
@@ -170,11 +169,16 @@ class Planner {
   }
 
   /** Returns whether an earlier branch already has the counters. */
-  #markCounted(counting: SourceNode | MethodCall): boolean {
-    const isKnown = this.#counted.has(counting);
-    this.#counted.add(counting);
+  #markCounted(node: SourceNode | StepNode): boolean {
+    const isKnown = this.#counted.some((counted) => countsAlike(counted, node));
+    if (!isKnown) this.#counted.push(node);
     return isKnown;
   }
+}
+
+/** A rule may copy a step. The copy has the same call, and the same function, which does the counting. */
+function countsAlike(a: Node, b: Node): boolean {
+  return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
 }
 
 function mapOnlyPass(branches: readonly Branch[]): MapOnlyPass {
