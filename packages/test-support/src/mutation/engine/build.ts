@@ -2,6 +2,7 @@
  * Bundles a mutated copy of the simulator and of the packages it imports. The edits are applied in
  * memory at bundle time, so the working tree stays untouched and shipped code has no test switches.
  */
+import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -13,8 +14,6 @@ const root = findWorkspaceRoot(fileURLToPath(new URL('.', import.meta.url)));
 const packagesDirectory = join(root, 'packages');
 // Inside node_modules, so that third-party imports resolve and vitest does not transform the bundles.
 const cacheDirectory = join(root, 'node_modules/.cache/lisping-mutants');
-
-let bundleCount = 0;
 
 /**
  * Builds and imports a mutated copy of `@lisping/sim`.
@@ -46,7 +45,8 @@ export async function bundleProgram(
   { edits }: Pick<Mutant, 'edits'>,
   program: string,
 ): Promise<string> {
-  const outfile = join(cacheDirectory, `${process.pid}-${++bundleCount}.mjs`);
+  // `import()` caches by name, and one process may load this module more than once.
+  const outfile = join(cacheDirectory, `${randomUUID()}.mjs`);
   await build({
     stdin: { contents: program, resolveDir: packagesDirectory },
     outfile,
