@@ -71,6 +71,7 @@ test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { path?:
   ['a column of the path before that of the file', table, 'id,day\n1,\n', DATED, { path: 'day=2026-03-02/f' }],
   ['every digit of a decimal', jsonLines({ schema: { a: ['decimal(20,19)'] } }), '{"a":[1.0000000000000000001,"2"]}\n', [{ a: [decimal('1.0000000000000000001'), decimal(2)] }]],
   ['an object as a map', jsonLines({ schema: { a: mapOf('int', { b: 'int?' }) } }), '{"a":{"7":{"c":1}}}\n', [{ a: [[7, { b: null }]] }]],
+  ['every key of an object as a map, in order', jsonLines({ schema: { a: [mapOf('string', 'string')] } }), '{"a":[{"b":"n1", "2" :"\\":", "b":""}]}\n', [{ a: [[['b', 'n1'], ['2', '":'], ['b', '']]] }]],
   ['a quoted null', csv({ schema: { a: 'string?', b: 'string?', c: 'int?' }, header: false, trim: true }), ' "" , ,""\n', [{ a: '', b: null, c: null }]],
   ['a column called __proto__', jsonLines({ schema: { ['__proto__']: 'int' } }), '{"__proto__":1}\n', [{ ['__proto__']: 1 }]],
 ])('reads %s', (_, format, text, rows, { path, warnings = [] } = {}) => {

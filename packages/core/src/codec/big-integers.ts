@@ -38,11 +38,6 @@ export function replaceBigIntegers(
   });
 }
 
-/** Turns each number in `json`, which must be valid JSON, into a string of its digits. */
-export function quoteNumbers(json: string): string {
-  return json.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
-}
-
 /** A fast filter: false means that only a number with a big integer part can overflow in `json`. */
 export function mayHaveBigExponent(json: string): boolean {
   return BIG_EXPONENT.test(json);

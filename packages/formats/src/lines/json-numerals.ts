@@ -1,6 +1,4 @@
-// Keeps the digits of the numbers in JSON, which `JSON.parse` rounds to doubles.
-import { quoteNumbers } from '@lisping/core';
-import { isRow } from '../types/convert.ts';
+// Keeps what `JSON.parse` loses: the digits of numbers, and the order and the repetitions of names.
 
 /** A number as it is written. */
 export class Numeral {
@@ -16,17 +14,38 @@ export class Numeral {
   }
 }
 
-/** Replaces each number in `value`, which was parsed from `json`, with a `Numeral`. */
-export function withNumerals(value: unknown, json: string): unknown {
-  return merge(value, JSON.parse(quoteNumbers(json)));
+/** A string with the colon that makes it a name, or a number. */
+const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
+
+type Member = readonly [name: string, value: unknown];
+const writtenMembers = new WeakMap<object, readonly Member[]>();
+
+/** Parses valid JSON. Each number becomes a `Numeral`, and `membersOf` gives each object as it was written. */
+export function parseExactly(json: string): unknown {
+  let names = 0;
+  // `{"a": 1, "a": "x"}` becomes `{"0:a": "n1", "1:a": "sx"}`, which `JSON.parse` keeps whole.
+  const tagged = json.replace(TOKEN, (token, text?: string, colon?: string) => {
+    if (text === undefined) return `"n${token}"`;
+    return colon === undefined ? `"s${text.slice(1)}` : `"${names++}:${text.slice(1)}:`;
+  });
+  return untag(JSON.parse(tagged));
 }
 
-/** `quoted` has the same shape as `value`, and is changed in place. */
-function merge(value: unknown, quoted: unknown): unknown {
-  if (typeof value === 'number') return new Numeral(String(quoted));
-  if (Array.isArray(value) && Array.isArray(quoted))
-    return value.map((item, at) => merge(item, quoted[at]));
-  if (isRow(value) && isRow(quoted))
-    for (const name in quoted) quoted[name] = merge(value[name], quoted[name]);
-  return quoted;
+function untag(value: unknown): unknown {
+  if (typeof value === 'string')
+    return value.startsWith('n') ? new Numeral(value.slice(1)) : value.slice(1);
+  if (Array.isArray(value)) return value.map(untag);
+  if (typeof value !== 'object' || value === null) return value;
+  const members = Object.entries(value).map(([name, each]): Member => [
+    name.slice(name.indexOf(':') + 1),
+    untag(each),
+  ]);
+  const object = Object.fromEntries(members);
+  writtenMembers.set(object, members);
+  return object;
+}
+
+/** Returns the members of an object from `parseExactly` in their written order, with repeated names. */
+export function membersOf(object: object): readonly Member[] {
+  return writtenMembers.get(object) ?? Object.entries(object);
 }

@@ -24,10 +24,10 @@ import {
 import type { Column } from '../schema/schema.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
 import { createValuesOf, type Encoder, type OutputColumns } from '../schema/write-row.ts';
-import { leavesOf, type ScalarType } from '../types/column-type.ts';
+import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { numericValueOf } from '../types/numbers.ts';
-import { Numeral, withNumerals } from './json-numerals.ts';
+import { membersOf, Numeral, parseExactly } from './json-numerals.ts';
 
 /** The name of a property, which is text whatever the type of a map's keys. */
 class PropertyName extends Numeral {}
@@ -41,7 +41,7 @@ const FROM_JSON: Conversion = {
   absent: () => null,
   // Spark and DuckDB write a map as an object.
   pairsOf: (_, object) =>
-    Object.entries(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
+    membersOf(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
 };
 
 function fromJson(type: ScalarType, value: unknown): unknown {
@@ -57,6 +57,13 @@ function fromJson(type: ScalarType, value: unknown): unknown {
 function isFraction({ text }: Numeral): boolean {
   const exact = parseDecimal(text);
   return exact === undefined || digitsOf(exact).after > 0;
+}
+
+/** `JSON.parse` would round a decimal, and reorder or drop the keys of a map. */
+function needsExactParse(field: Field): boolean {
+  const { type } = field;
+  if (type.kind === 'scalar') return type.json === 'decimal';
+  return type.kind === 'map' || childrenOf(field).some(needsExactParse);
 }
 
 /** Matches every fraction that a double would round to an integer, and few others. */
@@ -91,9 +98,9 @@ export function createJsonRowReader(
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const converters = columns.map((column) => createConverter(column, FROM_JSON));
-  const hasDecimals = columns.flatMap(leavesOf).some(({ type }) => type.json === 'decimal');
-  const needsNumerals = (text: string): boolean =>
-    hasDecimals || mayHaveBigInteger(text) || NEARLY_INTEGER.test(text);
+  const hasExactColumn = columns.some(needsExactParse);
+  const isLossy = (text: string): boolean =>
+    hasExactColumn || mayHaveBigInteger(text) || NEARLY_INTEGER.test(text);
   let firstNames: string[] | undefined;
   const valueOf = (object: Record<string, unknown>, column: Column, at: number): unknown => {
     if (Object.hasOwn(object, column.name) && !overridden.includes(column.name))
@@ -103,7 +110,7 @@ export function createJsonRowReader(
   };
   return {
     read(parsed, text, offset) {
-      const object = needsNumerals(text) ? withNumerals(parsed, text) : parsed;
+      const object = isLossy(text) ? parseExactly(text) : parsed;
       if (!isRow(object)) {
         const message = `Expected a JSON object in ${input} at byte ${offset}`;
         return onMalformed({

@@ -12,7 +12,7 @@ import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';
 import { jsonLines } from '../lines/json-lines.ts';
-import { withNumerals } from '../lines/json-numerals.ts';
+import { parseExactly } from '../lines/json-numerals.ts';
 import { lines } from '../lines/lines.ts';
 import { parquetColumns } from '../parquet/describe.ts';
 import { parquet } from '../parquet/parquet.ts';
@@ -164,7 +164,8 @@ function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] 
 /** Returns undefined if the line is not JSON. */
 function parseLine(text: string): unknown {
   try {
-    return withNumerals(JSON.parse(text), text);
+    JSON.parse(text); // `parseExactly` needs valid JSON
+    return parseExactly(text);
   } catch {
     return undefined;
   }
