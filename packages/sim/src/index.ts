@@ -12,7 +12,7 @@ export type { SimulationResult, TaskTotals } from './run/result.ts';
 export type { RunAhead, SchedulePool, ScheduleSummary } from './run/run-schedules.ts';
 export { runAhead, simulate } from './run/simulate.ts';
 export { SIMULATION_LIMITS } from './run/thread-limits.ts';
-export { type InputBytes, splitsOf } from './workload/job-workload.ts';
+export { splitsOf } from './workload/job-workload.ts';
 export { type ReferenceWorkload, referenceWorkload } from './workload/reference/workload.ts';
 
 // Faults and knobs.

@@ -5,14 +5,13 @@
  * Latencies and task durations have no jitter, so events that would be close together coincide and
  * the search can try both orders. Tasks are short relative to leases, which keeps runs to few events.
  */
-import { job, sum, type AnyJob } from '@lisping/core';
+import { job, sum, type AnyJob, type InputBytes } from '@lisping/core';
 import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
 import {
   FAULT_KINDS,
   NO_KNOBS,
   type ClusterConfig,
   type FaultKind,
-  type InputBytes,
   type Knobs,
   type SimulationOptions,
 } from '@lisping/sim';

@@ -1,7 +1,7 @@
 // The simulator as an engine. It runs the schedules of each pass that the driver plans, and sums the
 // results.
 import { propertyWarnings, type PropertyResult } from '@lisping/check';
-import { BLOCK_BYTES_DEFAULT, type AnyJob } from '@lisping/core';
+import { BLOCK_BYTES_DEFAULT, type AnyJob, type InputBytes } from '@lisping/core';
 import {
   isSource,
   LocalCopies,
@@ -13,13 +13,7 @@ import {
   type RunSummary,
 } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
-import {
-  simulate,
-  type Check,
-  type InputBytes,
-  type SimulationOptions,
-  type SimulationResult,
-} from '@lisping/sim';
+import { simulate, type Check, type SimulationOptions, type SimulationResult } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { SIDE_FILE_PREFIX } from './inputs.ts';
 import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';

@@ -7,6 +7,7 @@ import {
   LispingError,
   NO_FACTS,
   withInput,
+  type InputBytes,
   type PassOutline,
 } from '@lisping/core';
 import {
@@ -17,7 +18,7 @@ import {
 } from '@lisping/driver';
 import { decompressAll } from '@lisping/formats/decompress';
 import { readAll, withReadErrors, type FileRef, type FileSystems } from '@lisping/io';
-import type { InputBytes, SimulationOptions } from '@lisping/sim';
+import type { SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';
 import type { SimRequest } from './messages.ts';

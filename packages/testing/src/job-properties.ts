@@ -12,9 +12,9 @@ import {
   type Sample,
   type SampleOptions,
 } from '@lisping/check';
+import { type InputBytes } from '@lisping/core';
 import {
   type Check,
-  type InputBytes,
   InputPieces,
   type SimulationOptions,
   type SimulationResult,

@@ -2,15 +2,8 @@
 import type { PropertyResult } from '@lisping/check';
 import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
 import type { RunningCopy } from '@lisping/bundle';
-import type {
-  Fault,
-  InputBytes,
-  Knobs,
-  SimulationResult,
-  TimelineLine,
-  TaskProgress,
-} from '@lisping/sim';
-import type { ErrorReport, PassOutline, Warning } from '@lisping/core';
+import type { ErrorReport, InputBytes, PassOutline, Warning } from '@lisping/core';
+import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
 import type { EncodedRun } from '@lisping/report';
 import type { SimSubject } from './subject.ts';
 

@@ -1,9 +1,14 @@
 // Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
 // property, it builds the schedule that runs the counterexample.
 import type { Counterexample } from '@lisping/check';
-import { BLOCK_BYTES_DEFAULT, isLispingError, recordText, type AnyJob } from '@lisping/core';
 import {
+  BLOCK_BYTES_DEFAULT,
+  isLispingError,
+  recordText,
+  type AnyJob,
   type InputBytes,
+} from '@lisping/core';
+import {
   NO_KNOBS,
   readRecords,
   shrink,

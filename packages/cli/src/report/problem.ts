@@ -1,7 +1,6 @@
 // Lays out a failure or a warning for the HTML report, from the data that the terminal prints.
-import { formatCount, type Warning } from '@lisping/core';
+import { formatCount, type InputBytes, type Warning } from '@lisping/core';
 import type { LabeledText, ReportedProblem } from '@lisping/report';
-import type { InputBytes } from '@lisping/sim';
 import {
   describeAmount,
   fit,

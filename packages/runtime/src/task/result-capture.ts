@@ -49,8 +49,8 @@ export function resultsPath(directory: string, task: number): string {
   return join(directory, `results-${task}`);
 }
 
-/** Rows that only go to the caller of `run()` need not fit a file format, as JSON would refuse NaN and bytes. */
-export function withUnprintedRows(job: AnyJob): AnyJob {
+/** Prints rows in their internal encoding. They go only to the caller of `run()`, and JSON would refuse NaN and bytes. */
+export function withEncodedOutput(job: AnyJob): AnyJob {
   const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
   if (!job.facts.hasRows || !isPlainOutput) return job;
   const format = (row: unknown): string => `${encodeRow(row)}\n`;
@@ -68,7 +68,7 @@ function serializeResult([key, value]: Result): Buffer {
 
 function deserializeResult(body: Buffer): Result {
   const stored: unknown = deserialize(body);
-  const [key, value] = (typeof stored === 'string' ? decodeRow(stored) : stored) as Result; // see above
+  const [key, value] = (typeof stored === 'string' ? decodeRow(stored) : stored) as Result; // written by `serializeResult`
   return [key, value];
 }
 

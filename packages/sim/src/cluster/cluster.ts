@@ -42,7 +42,7 @@ import {
 } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
 import { ROUND_TRIP } from './codec.ts';
-import { Draws, mixKey } from '../kernel/random.ts';
+import { Draws, mixKey } from '@lisping/bundle/random';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';

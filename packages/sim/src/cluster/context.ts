@@ -8,7 +8,7 @@ import type {
   Timing,
 } from '@lisping/protocol';
 import { attemptKey, taskKey } from './keys.ts';
-import { mixKey, type Draws } from '../kernel/random.ts';
+import { mixKey, type Draws } from '@lisping/bundle/random';
 import type { StepDuration, ClusterConfig } from './config.ts';
 import type { ClusterProcess, ClusterWorld } from './protocol.ts';
 import type { WorkloadPort } from './workload-port.ts';

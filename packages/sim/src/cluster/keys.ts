@@ -16,7 +16,7 @@ import {
   type MessageKind,
   type NodeId,
 } from '@lisping/protocol';
-import { mixKey } from '../kernel/random.ts';
+import { mixKey } from '@lisping/bundle/random';
 
 let lastJob: JobId | null = null;
 let lastJobHash = 0;

@@ -13,7 +13,7 @@
 import { assert, mix32 } from '@lisping/core';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
-import { unboxed } from './random.ts';
+import { unboxed } from '@lisping/bundle/random';
 import { FifoLane } from './fifo-lane.ts';
 
 /**

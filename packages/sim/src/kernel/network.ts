@@ -5,7 +5,7 @@
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
  */
 import type { Microseconds } from '@lisping/protocol';
-import { Draws, mixKey, textKey } from './random.ts';
+import { Draws, mixKey, textKey } from '@lisping/bundle/random';
 import type { LinkFault } from './link-faults.ts';
 import type { Protocol } from './machine.ts';
 import type { QueuedEvent } from './event-queue.ts';

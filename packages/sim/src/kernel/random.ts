@@ -1,7 +1,5 @@
-/** The simulator's keyed randomness (ADR 3): the seed of each schedule, and the draws from it. */
+/** The seed of each schedule, from which all of its keyed draws follow (ADR 3). */
 import { createHash } from 'node:crypto';
-
-export { Draws, mixKey, textKey, unboxed } from '@lisping/bundle/random';
 
 /** The seed of the schedule with this index. Schedule 0 uses `seed` itself. */
 export function scheduleSeed(seed: string, schedule: number): string {

@@ -5,7 +5,7 @@
  */
 import { assert } from '@lisping/core';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/protocol';
-import { mixKey } from './random.ts';
+import { mixKey } from '@lisping/bundle/random';
 import { ANY_NODE, transferTime, type Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';

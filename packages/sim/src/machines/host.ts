@@ -4,7 +4,7 @@
  */
 import { assert, requireInteger } from '@lisping/core';
 import type { EffectId, Microseconds, NodeId } from '@lisping/protocol';
-import { mixKey, textKey, type Draws } from '../kernel/random.ts';
+import { mixKey, textKey, type Draws } from '@lisping/bundle/random';
 import type { DiskAfterCrash, Host, Process } from '../kernel/process.ts';
 import { Operation } from '../kernel/operation.ts';
 import type { StateMachine } from '../kernel/machine.ts';

@@ -3,7 +3,7 @@
  * from sharing an object, as serialization would. The digests feed keyed draws and the trace hash.
  */
 import { LispingError } from '@lisping/core';
-import { mixKey, textKey } from '../kernel/random.ts';
+import { mixKey, textKey } from '@lisping/bundle/random';
 
 /** @throws LISPING_E_USAGE if the value is not plain data. */
 export function deepCopy<T>(value: T): T {

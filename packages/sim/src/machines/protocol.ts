@@ -4,7 +4,7 @@
  */
 import { assert } from '@lisping/core';
 import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/protocol';
-import { mixKey } from '../kernel/random.ts';
+import { mixKey } from '@lisping/bundle/random';
 import type { KeyReader, Protocol } from '../kernel/machine.ts';
 import type { MachineEffectResult, MachineEffect } from './machine.ts';
 import { deepCopy, digestOf } from './plain-data.ts';

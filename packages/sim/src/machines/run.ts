@@ -4,7 +4,7 @@
  */
 import { assert } from '@lisping/core';
 import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
-import { Draws } from '../kernel/random.ts';
+import { Draws } from '@lisping/bundle/random';
 import { FaultInjector, type FaultTargets } from '../faults/injector.ts';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { ActiveFaults } from '../faults/active.ts';

@@ -12,7 +12,7 @@ import {
 import { BaseFaultDraws, type Theme } from '../faults/generate/draws.ts';
 import { BASE_MIX } from '../faults/generate/kinds.ts';
 import { drawFaults } from '../faults/generate/schedule.ts';
-import { Draws, mixKey } from '../kernel/random.ts';
+import { Draws, mixKey } from '@lisping/bundle/random';
 
 export interface MachineSwarmOptions {
   readonly nodes: readonly string[];

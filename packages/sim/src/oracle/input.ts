@@ -1,6 +1,5 @@
 /** The job and the input that the oracle evaluates. */
-import type { AnyJob, Split } from '@lisping/core';
-import type { InputBytes } from '../workload/job-workload.ts';
+import type { AnyJob, InputBytes, Split } from '@lisping/core';
 
 export interface OracleInput {
   readonly job: AnyJob;

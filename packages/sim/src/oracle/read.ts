@@ -6,9 +6,16 @@
  * - The parser is fed one line at a time, and not in the engine's chunks. If its records depend on
  *   where a chunk ends, the outputs differ.
  */
-import { runParser, SOURCE_FILE, type AnyJob, type FormatContext, type Split } from '@lisping/core';
+import {
+  runParser,
+  SOURCE_FILE,
+  type AnyJob,
+  type FormatContext,
+  type InputBytes,
+  type Split,
+} from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
-import { readsOnlySource, type InputBytes } from '../workload/job-workload.ts';
+import { readsOnlySource } from '../workload/job-workload.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;

@@ -1,5 +1,11 @@
 /** The options of `simulate()` and their validation. */
-import { LispingError, requireInteger, type AnyJob, type Split } from '@lisping/core';
+import {
+  LispingError,
+  requireInteger,
+  type AnyJob,
+  type InputBytes,
+  type Split,
+} from '@lisping/core';
 import type { Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from '../cluster/config.ts';
 import { replicasWithKnobs, type KnobGenerator, type Knobs } from '../cluster/knobs.ts';
@@ -9,7 +15,6 @@ import { parseFaults } from '../cluster/faults/parse.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { TaskProgress } from '../trace/progress.ts';
 import type { TraceEvent } from '../trace/tracer.ts';
-import type { InputBytes } from '../workload/job-workload.ts';
 
 /**
  * Describes a simulation: the job, its input, the cluster and the faults to inject. Equal options

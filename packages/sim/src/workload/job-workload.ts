@@ -30,8 +30,6 @@ import { inputFormatOf } from '@lisping/formats';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 
-export type { InputBytes };
-
 export interface JobWorkloadOptions {
   readonly job: AnyJob;
   readonly inputs: readonly InputBytes[];

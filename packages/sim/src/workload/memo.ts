@@ -20,7 +20,7 @@ import {
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
-import { Draws } from '../kernel/random.ts';
+import { Draws } from '@lisping/bundle/random';
 import type {
   Executed,
   ClusterSnapshot,

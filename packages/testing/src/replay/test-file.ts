@@ -2,9 +2,8 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { isUrl, LispingError } from '@lisping/core';
+import { isUrl, LispingError, type InputBytes } from '@lisping/core';
 import { withFileErrors } from '@lisping/io';
-import type { InputBytes } from '@lisping/sim';
 
 /** A test of a job. Paths are relative to the current directory. */
 export interface JobTest {

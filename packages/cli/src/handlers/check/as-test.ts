@@ -1,8 +1,7 @@
 // Describes a check as a test, for `lisping check --as-test`.
 import { existsSync } from 'node:fs';
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import { isLispingError, splitPathList } from '@lisping/core';
-import type { InputBytes } from '@lisping/sim';
+import { isLispingError, splitPathList, type InputBytes } from '@lisping/core';
 import type { JobTest } from '@lisping/testing';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { inputsOf, type InMemoryFile } from '../../api/test-options.ts';

@@ -17,7 +17,7 @@ import {
   type NodeId,
   type Plan,
 } from '@lisping/protocol';
-import { mixKey, textKey } from '../../kernel/random.ts';
+import { mixKey, textKey } from '@lisping/bundle/random';
 import {
   ClusterOperation,
   type ClusterProcess,

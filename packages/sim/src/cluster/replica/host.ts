@@ -24,7 +24,7 @@ import { PRIMARY, SUCCESSOR } from '../nodes.ts';
 import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';
 import { ReplicaDisk, StoredMapOutput } from './disk.ts';
-import { mixKey } from '../../kernel/random.ts';
+import { mixKey } from '@lisping/bundle/random';
 import {
   ClusterOperation,
   type ClusterProcess,

@@ -6,7 +6,7 @@ import type { Microseconds, Store, StoreOperation } from '@lisping/protocol';
 import { dataTransferTime } from '../config.ts';
 import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';
-import { mixKey, textKey } from '../../kernel/random.ts';
+import { mixKey, textKey } from '@lisping/bundle/random';
 import type { HostContext } from '../context.ts';
 import { ClusterOperation, type ClusterProcess, type Payload } from '../protocol.ts';
 import { sizeOfPart, type PartContent } from '../task-result.ts';

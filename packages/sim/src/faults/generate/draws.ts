@@ -4,7 +4,7 @@
  * draws of any other fault. A protocol subclasses this to supply its nodes and timers.
  */
 import type { Microseconds } from '@lisping/protocol';
-import { mixKey, type Draws } from '../../kernel/random.ts';
+import { mixKey, type Draws } from '@lisping/bundle/random';
 
 /** Correlates the faults of one schedule. */
 export interface Theme {

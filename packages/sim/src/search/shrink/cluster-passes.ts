@@ -1,7 +1,7 @@
 /** Shrinking passes over the cluster configuration: fewer knobs, replicas and tasks. */
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { NO_KNOBS, withoutOneKnob } from '../../cluster/knobs.ts';
-import type { InputBytes } from '../../workload/job-workload.ts';
+import type { InputBytes } from '@lisping/core';
 import type { ShrinkCase } from './shrink-case.ts';
 import type { ShrinkRunner } from './runner.ts';
 import { derivedSeeds } from '../../faults/shrink/list-passes.ts';

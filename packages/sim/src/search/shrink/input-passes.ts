@@ -1,6 +1,5 @@
 /** Shrinking passes over the input: they remove records and merge splits. */
-import type { RecordRef } from '@lisping/core';
-import type { InputBytes } from '../../workload/job-workload.ts';
+import type { InputBytes, RecordRef } from '@lisping/core';
 import type { KeyGroup } from '../../oracle/oracle.ts';
 import { ddmin } from '../../faults/shrink/ddmin.ts';
 import type { Piece } from './input-pieces.ts';

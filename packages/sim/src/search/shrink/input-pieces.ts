@@ -4,10 +4,9 @@
  * Any other file, such as one in Parquet, is a single piece.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isLispingError, withInput, type AnyJob } from '@lisping/core';
+import { isLispingError, withInput, type AnyJob, type InputBytes } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import { readRecords } from '../../oracle/read.ts';
-import type { InputBytes } from '../../workload/job-workload.ts';
 
 /** A range of bytes. `start` is the offset of its first record, or 0 for a whole file. */
 export interface Piece {

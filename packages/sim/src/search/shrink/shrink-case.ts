@@ -1,7 +1,7 @@
 /** The test case that the shrinker reduces. */
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Knobs } from '../../cluster/knobs.ts';
-import type { InputBytes } from '../../workload/job-workload.ts';
+import type { InputBytes } from '@lisping/core';
 
 /** A schedule with its cluster size and input: everything that the shrinker can change. */
 export interface ShrinkCase {

@@ -4,7 +4,7 @@
  * others unchanged.
  */
 import { NO_KNOBS, type KnobContext, type Knobs } from '../../cluster/knobs.ts';
-import { Draws, mixKey } from '../../kernel/random.ts';
+import { Draws, mixKey } from '@lisping/bundle/random';
 
 /** The share of schedules that keep the default configuration, in thousandths. */
 const ALL_DEFAULTS = 500;

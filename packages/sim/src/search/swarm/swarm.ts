@@ -11,7 +11,7 @@ import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { CLUSTER_MIX } from '../../cluster/faults/kinds.ts';
 import type { Theme } from '../../faults/generate/draws.ts';
 import { drawFaults } from '../../faults/generate/schedule.ts';
-import { Draws } from '../../kernel/random.ts';
+import { Draws } from '@lisping/bundle/random';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 

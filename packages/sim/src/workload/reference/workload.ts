@@ -1,6 +1,5 @@
 /** The reference workload: a word count over 200 KB of prose in 200 splits, with 16 reduces. */
-import { job, sum, type AnyJob } from '@lisping/core';
-import type { InputBytes } from '../job-workload.ts';
+import { job, sum, type AnyJob, type InputBytes } from '@lisping/core';
 import { referenceText } from './text.ts';
 
 /** A job with its input and sizes, to be spread into the options of `simulate()`. */

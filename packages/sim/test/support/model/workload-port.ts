@@ -16,7 +16,7 @@ import {
   type TaskError,
 } from '@lisping/protocol';
 import type { RemainingWork } from '../../../src/cluster/deadline.ts';
-import { mixKey } from '../../../src/kernel/random.ts';
+import { mixKey } from '@lisping/bundle/random';
 import { planOf } from '../../../src/workload/job-workload.ts';
 import type {
   Executed,
