@@ -1,5 +1,6 @@
 // A program is a graph of passes. Each pass is one job, which may read inputs of the run and the
 // output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
+import type { FunctionAnalyzer } from '../codec/projection.ts';
 import { codecName } from '../codec/wire.ts';
 import { assert } from '../errors/assert.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
@@ -67,6 +68,8 @@ export interface ProgramHost {
   readonly readLines: (path: string) => Iterable<string>;
   /** The budget of a task whose engine sets none. */
   readonly memoryBytes: number;
+  /** Present where a run is planned, unless the optimizer is off. Tasks have none. */
+  readonly analyzer?: FunctionAnalyzer | undefined;
 }
 
 /** Returns whether `value` is a job, a pipeline, a dataset or the output of one. */
