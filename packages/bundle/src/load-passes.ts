@@ -1,8 +1,6 @@
 // Turns the default export of a job file into passes. It gives a dataset program what it cannot get
-// by itself: the parameters, and the output of the passes that it broadcasts.
+// by itself: the parameters, the analysis of its functions, and files.
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { closeSync, openSync, readSync } from 'node:fs';
-import { StringDecoder } from 'node:string_decoder';
 import { getHeapStatistics } from 'node:v8';
 import {
   asJob,
@@ -13,10 +11,13 @@ import {
   type AnyJob,
   type Context,
   type LispingError,
+  type ProgramHost,
 } from '@lisping/core';
 import { watchCallbacks } from './pending-work.ts';
+import { createSpillFile, readLines } from './task-files.ts';
 
-const CHUNK_BYTES = 64 * 1024;
+/** Where the optimizer gets its knowledge of the user's functions. Without either source, it is off. */
+export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled'>;
 
 /**
  * Returns the passes of a job, a pipeline, a dataset or a function that returns one of these, and null
@@ -25,6 +26,7 @@ const CHUNK_BYTES = 64 * 1024;
 export function loadPasses(
   exported: unknown,
   parameters: Readonly<Record<string, string>> = {},
+  optimizer: Optimizer = {},
 ): readonly AnyJob[] | null {
   const parametersRead: string[] = [];
   let task: Context | undefined;
@@ -40,14 +42,21 @@ export function loadPasses(
       : exported;
   if (!isProgram(program)) return null;
   const passes = passesOf(program, {
+    ...optimizer,
     parametersRead,
     onTask: (context) => void (task = context),
     readLines,
+    createSpillFile,
     get memoryBytes() {
-      return getHeapStatistics().heap_size_limit / 3;
+      return dataBytesOf(getHeapStatistics().heap_size_limit);
     },
   });
   return passes.map(withSynchronousSetup);
+}
+
+/** Returns the budget for the data of a task whose engine limits only its heap. */
+export function dataBytesOf(heapBytes: number): number {
+  return heapBytes / 3;
 }
 
 /**
@@ -84,23 +93,4 @@ function withSynchronousSetup(job: AnyJob): AnyJob {
     mapSetup: checked('mapSetup', mapSetup),
     reduceSetup: checked('reduceSetup', reduceSetup),
   });
-}
-
-function* readLines(path: string): Generator<string> {
-  const [fd, buffer, decoder] = [
-    openSync(path, 'r'),
-    Buffer.allocUnsafe(CHUNK_BYTES),
-    new StringDecoder(),
-  ];
-  try {
-    let rest = '';
-    for (let length; (length = readSync(fd, buffer)) > 0;) {
-      const lines = decoder.write(buffer.subarray(0, length)).split('\n');
-      lines[0] = rest + lines[0]!;
-      rest = lines.pop()!;
-      yield* lines;
-    }
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -48,6 +48,8 @@ export interface CheckSettings {
   readonly sample?: 'all' | undefined;
   readonly reduces?: number | null | undefined;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** [default: true] */
+  readonly optimize?: boolean | undefined;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** The warnings from before the check, such as those about the job file. */

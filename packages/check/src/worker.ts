@@ -11,6 +11,7 @@ import { sharedStateWarnings } from './shared-state.ts';
 await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
   const loaded = await loadJob(request.job, request.running, {
     parameters: request.parameters ?? {},
+    optimize: request.optimize,
     host: { environment: jobEnvironment(request.env, process.env), patch: interceptSideEffects },
   });
   const { jobs, locator, watchers } = loaded;

@@ -5,7 +5,10 @@ import {
   assert,
   createWarning,
   graph,
+  type AdaptiveJoin,
   type AnyJob,
+  type InputAlternative,
+  type JoinRef,
   type OperatorRef,
   type Origin,
   type PassDefinition,
@@ -16,15 +19,20 @@ import {
   type ProgramHost,
   type Warning,
 } from '@lisping/core';
-import { describeNode } from './logical/describe.ts';
+import { analysisOf } from './analysis.ts';
+import { describeNode, nameOfJoin } from './logical/describe.ts';
 import { findIgnoredSorts } from './logical/ignored-sorts.ts';
 import { assertNoVariableEscapes } from './logical/loop-variables.ts';
 import type { Node, Plan } from './logical/nodes.ts';
-import { callsUserCode } from './logical/properties.ts';
+import { callsUserCode, isOneToOne } from './logical/properties.ts';
 import { createJob, type JobOptions } from './operators/job.ts';
 import { partitionColumnsOf } from './operators/output.ts';
+import { isSymmetric } from './planner/adaptive-join.ts';
 import {
+  auxiliaryPassesOf,
   branchesOf,
+  isDefault,
+  visibleSteps,
   listLoops,
   listPasses,
   sidesOf,
@@ -45,9 +53,17 @@ export function compile(
   declaredInputs: readonly string[],
 ): Pipeline {
   assertNoVariableEscapes(plan);
-  const { parametersRead } = host;
-  const program = { name: 'dataset', warnings: warningsOf(plan), parametersRead, declaredInputs };
-  return new Linker(planPasses(applyRules(plan)), host, program).link({ isAudited: false });
+  const analysis = analysisOf(plan, host);
+  const block = planPasses(applyRules(plan, { projectionOf: analysis?.projectionOf }));
+  const program: ProgramFacts = {
+    name: 'dataset',
+    warnings: warningsOf(plan),
+    parametersRead: host.parametersRead,
+    declaredInputs,
+    analysis: analysis?.toText() ?? null,
+    joins: joinsOf(listPasses(block)),
+  };
+  return new Linker(block, host, program).link({ isAudited: false });
 }
 
 function warningsOf(plan: Plan): Warning[] {
@@ -57,15 +73,34 @@ function warningsOf(plan: Plan): Warning[] {
   return [{ ...createWarning('LISPING_W_SORT_IGNORED', first), count: messages.length }];
 }
 
+/** Lists each join once, with the first pass in which it runs by default. */
+function joinsOf(passes: readonly Pass[]): JoinRef[] {
+  const joins = new Map<Node['call'], JoinRef>();
+  for (const [index, pass] of passes.entries()) {
+    const inMap = branchesOf(pass).filter(isDefault).flatMap(({ steps }) => steps.map(({ node }) => node));
+    const inReduce = pass.kind === 'shuffle' ? [pass.shuffle, ...pass.steps.map(({ node }) => node)] : [];
+    for (const node of [...inMap, ...inReduce]) {
+      if ((node.kind !== 'join' && node.kind !== 'broadcastJoin') || joins.has(node.call)) continue;
+      const strategy = node.kind === 'join' ? node.strategy : 'broadcast';
+      joins.set(node.call, { name: nameOfJoin(node), pass: index, strategy });
+    }
+  }
+  return [...joins.values()];
+}
+
 /** Replaces the references between passes by their indexes. */
 class Linker {
   readonly #passes: readonly Pass[];
   readonly #loops: readonly Loop[];
+  /** The pass of the join to which each auxiliary pass belongs. */
+  readonly #owners: ReadonlyMap<Pass, Pass>;
   readonly #host: ProgramHost;
   readonly #program: ProgramFacts;
 
   constructor(block: Block, host: ProgramHost, program: ProgramFacts) {
-    this.#passes = listPasses(block);
+    const main = listPasses(block);
+    this.#owners = new Map(main.flatMap((pass) => auxiliaryPassesOf(pass).map((each) => [each, pass])));
+    this.#passes = [...main, ...this.#owners.keys()];
     this.#loops = listLoops(block);
     this.#host = host;
     this.#program = program;
@@ -73,8 +108,19 @@ class Linker {
 
   link({ isAudited }: Pick<JobOptions, 'isAudited'>): Pipeline {
     const sideFileOf = (side: Pass): string => this.#sideFileOf(side);
-    const options = { host: this.#host, sideFileOf, isAudited };
+    const measured = this.#findMeasured();
+    const isMeasured = (pass: Pass): boolean => measured.has(this.#indexOf(this.#owners.get(pass) ?? pass));
+    const options = { host: this.#host, sideFileOf, isMeasured, isAudited };
     return graph(this.#passes.map((pass) => this.#define(pass, options)));
+  }
+
+  /** Returns the passes whose output a trial would only copy. */
+  #findMeasured(): ReadonlySet<number | undefined> {
+    const copied = [...this.#owners.keys()]
+      .flatMap((pass) => (pass.kind === 'shuffle' ? branchesOf(pass) : []))
+      .filter(({ steps }) => visibleSteps(steps).length === 0)
+      .map(({ source }) => this.#originOf(source));
+    return new Set(copied.flatMap((origin) => (origin.pass === undefined ? [] : [origin.pass, origin.carried])));
   }
 
   #audited(pass: Pass): AnyJob {
@@ -86,6 +132,7 @@ class Linker {
   #define(pass: Pass, options: JobOptions): PassDefinition {
     const { job, mappers } = createJob(pass, options);
     const branches = branchesOf(pass);
+    const owner = this.#owners.get(pass);
     const sides = sidesOf(pass).map(
       (side) => [this.#sideFileOf(side), this.#indexOf(side)] as const,
     );
@@ -95,6 +142,9 @@ class Linker {
         mapper,
         origin: this.#originOf(branches[at]?.source),
       })),
+      alternatives: branches.map((branch) => this.#describeAlternative(branch)),
+      join: this.#describeJoin(pass),
+      auxiliaryOf: owner && this.#indexOf(owner),
       sideFiles: Object.fromEntries(sides),
       directory: pass.output?.directory ?? null,
       partitionBy: pass.output ? partitionColumnsOf(pass.output) : undefined,
@@ -122,6 +172,28 @@ class Linker {
     }
   }
 
+  #describeAlternative({ steps, choices }: Branch): InputAlternative {
+    const passOf = (join: Node): number =>
+      this.#passes.findIndex((pass) => pass.kind === 'shuffle' && pass.shuffle === join);
+    const nodes = visibleSteps(steps).map(({ node }) => node);
+    const effect = nodes.every(isOneToOne) ? 'one-to-one' : 'any';
+    return {
+      choices: choices.map(({ join, small }) => ({ join: passOf(join), small })),
+      steps: nodes.length === 0 ? 'none' : effect,
+    };
+  }
+
+  #describeJoin(pass: Pass): AdaptiveJoin | undefined {
+    if (pass.kind === 'map-only' || pass.auxiliary === null) return undefined;
+    assert(pass.shuffle.kind === 'join', 'only a join has auxiliary passes');
+    const { trial, standIn } = pass.auxiliary;
+    return {
+      trial: this.#indexOf(trial),
+      standIn: standIn && this.#indexOf(standIn),
+      isSymmetric: isSymmetric(pass.shuffle),
+    };
+  }
+
   #describeLoop({ node, body, next, changes }: Loop): PassLoop {
     return {
       first: Math.min(...listPasses(body).map((pass) => this.#indexOf(pass))),
@@ -136,24 +208,26 @@ class Linker {
     const ofStep = ({ node, side }: FusedStep): OperatorRef => this.#describe(node, side);
     const ofBranch = ({ source, steps }: Branch): OperatorRef[] => [
       ...(source.kind === 'input' ? [this.#describe(source.node, null)] : []),
-      ...steps.map(ofStep),
+      ...visibleSteps(steps).map(ofStep),
     ];
     return {
-      inputs: branchesOf(pass).map(ofBranch),
+      inputs: branchesOf(pass).map((branch) => (isDefault(branch) ? ofBranch(branch) : [])),
       reduce:
         pass.kind === 'shuffle'
-          ? [this.#describe(pass.shuffle, pass.sample), ...pass.steps.map(ofStep)]
+          ? [this.#describe(pass.shuffle, pass.sample), ...visibleSteps(pass.steps).map(ofStep)]
           : [],
       format: pass.output && (pass.output.format.builtIn ?? 'custom'),
     };
   }
 
   #describe(node: Node, side: Pass | null): OperatorRef {
+    const cause = node.kind === 'read' ? node.needsAllColumns : undefined;
     return {
       text: describeNode(node),
       site: node.call.site,
       callsUserCode: callsUserCode(node),
       side: side ? this.#indexOf(side) : undefined,
+      needsAllColumns: cause && { text: cause.kind === 'write' ? 'the output' : describeNode(cause), site: cause.call.site },
     };
   }
 

@@ -1,14 +1,16 @@
 // The interface between the driver, which plans every pass, and the engines, which run its tasks:
 // local threads, a live cluster, Hadoop and the simulator.
 import type { JobEnvironment } from '@lisping/bundle/environment';
-import type { Counters, PassOutline, PassRef, Split, Warning } from '@lisping/core';
+import type { Counters, InputOutline, PassOutline, PassRef, Split, Warning } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 
 /** Everything that determines the output of one pass, apart from its code. It is plain data. */
-export interface PassPlan extends Omit<PassOutline, 'reduces' | 'sideFiles'> {
+export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'sideFiles'> {
+  /** An input that is not active belongs to another way to run a join, and has no files. */
+  readonly inputs: readonly (InputOutline & { readonly isActive: boolean })[];
   /** The number of passes that have run before it. A loop runs the job `index` more than once. */
   readonly step: number;
-  /** The name of the pass in errors and progress. Absent if the program has no other pass. */
+  /** The name of the pass in errors and progress, or that of its join. Absent if the program has no other pass. */
   readonly pass?: PassRef | undefined;
   /** The files of all inputs. An input that reads a `source` has one, which is empty. */
   readonly files: readonly (FileRef & { readonly input: number })[];
@@ -68,6 +70,8 @@ export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
 export interface Engine {
   /** The number of tasks that run at once, if small tasks are cheap and the input is close by. */
   readonly parallelism?: number | undefined;
+  /** The memory that each task has for data. Without it, the driver chooses no broadcast. */
+  readonly taskMemoryBytes?: number | undefined;
   /**
    * Runs the tasks of a pass. The driver calls it for one pass at a time, and not again after a
    * failure. A part that it returns can be an input file or a side file of a later plan.

@@ -14,6 +14,7 @@ export { type InputArgument, inputArguments } from './input-request.ts';
 export { validateInputs } from './bind-inputs.ts';
 export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
 export { LocalCopies } from './local-copies.ts';
+export type { JoinSummary } from './join-chooser.ts';
 export { stepsMax } from './pass-cursor.ts';
 export { isSource, outputParts, reducesOf } from './plan.ts';
 export {

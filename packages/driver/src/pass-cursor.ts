@@ -1,10 +1,14 @@
-// How far a run has come: the next pass, the rounds of its loops, and the output that is still needed.
+// How far a run has come: the next pass, the rounds of its loops, the choices for its joins, and the
+// output that is still needed.
 import {
   LispingError,
   partName,
   passName,
   plural,
+  TABLE_BYTES,
   withSite,
+  type InputOutline,
+  type JoinSide,
   type PassLoop,
   type PassOutline,
   type PassRef,
@@ -13,19 +17,40 @@ import type { FileRef } from '@lisping/io';
 import type { PassResult } from './engine.ts';
 
 /** The output of an intermediate pass. */
-interface Stored extends Pick<PassResult, 'discard'> {
+export interface Stored extends Pick<PassResult, 'discard'> {
+  /** The number of passes that had run before it. */
+  readonly step: number;
   readonly files: readonly FileRef[];
   readonly records: number;
+  /** The memory that the rows would take in the table of a broadcast, if the pass has measured it. */
+  readonly tableBytes: number | undefined;
+}
+
+/** Returns the number of records that a pass has written. */
+export function recordsOut({ counters }: PassResult, hasReduces: boolean): number {
+  return counters[`lisping.${hasReduces ? 'reduce' : 'map'}_output_records`] ?? 0;
+}
+
+/** Describes the output of an intermediate pass that has run after `step` others. */
+export function storedOutput(outline: PassOutline, step: number, result: PassResult): Stored {
+  const { parts, counters, isPartial = false, discard } = result;
+  // Every engine shows the same path, and splits the parts alike whatever its block size.
+  const files = (parts ?? []).map(({ file: { location, size, version } }, task) => {
+    return { path: `${passName(step)}/${partName(task)}`, location, size, version };
+  });
+  const records = recordsOut(result, outline.hasReduce);
+  const measured = files.every(({ size }) => size === 0) ? 0 : counters[TABLE_BYTES];
+  return { step, files, records, tableBytes: isPartial ? undefined : measured, ...(discard && { discard }) };
 }
 
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
 /** Returns the most passes that a run can take. */
 export function stepsMax(passes: readonly PassOutline[]): number {
-  return passes.reduce(
-    (sum, _, at) => sum + loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, 1),
-    0,
-  );
+  return passes.reduce((sum, { join }, at) => {
+    const stepsPerRound = join === undefined ? 1 : 3; // with a trial for each side
+    return sum + loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, stepsPerRound);
+  }, 0);
 }
 
 function loopsAround(passes: readonly PassOutline[], at: number): PassLoop[] {
@@ -44,6 +69,10 @@ export class PassCursor {
   readonly #latest = new Map<number, Stored>();
   readonly #carried = new Map<number, Stored>();
   readonly #stored = new Set<Stored>();
+  /** The passes that have stored nothing when they were last due. */
+  readonly #skipped = new Set<number>();
+  /** The side that tasks load, for each join. */
+  readonly #choices = new Map<number, JoinSide | null>();
 
   constructor(passes: readonly PassOutline[]) {
     this.#passes = passes;
@@ -66,40 +95,43 @@ export class PassCursor {
   }
 
   /** Undefined for a pass that was skipped. */
-  filesOf(origin: PassOrigin): readonly FileRef[] | undefined {
-    return this.#outputOf(origin)?.files;
+  outputOf({ pass, carried = -1 }: PassOrigin): Stored | undefined {
+    return this.#carried.get(carried) ?? this.#latest.get(pass);
   }
 
-  recordsOf(origin: PassOrigin): number {
-    return this.#outputOf(origin)?.records ?? 0;
+  /** Notes the side that tasks load for the join of the current pass. */
+  choose(small: JoinSide | null): void {
+    this.#choices.set(this.#index, small);
   }
 
-  skip(): void {
-    this.#index++;
+  /** Whether an input belongs to the choices so far. */
+  isActive({ origin, alternative }: InputOutline): boolean {
+    if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
+    return (alternative?.choices ?? []).every(({ join, small }) => this.#choices.get(join) === small);
+  }
+
+  /** Sets or removes the output of a pass. */
+  store(pass: number, output: Stored | undefined): void {
+    if (output === undefined) {
+      this.#latest.delete(pass);
+    } else {
+      this.#latest.set(pass, output);
+      this.#stored.add(output);
+    }
   }
 
   /**
    * Moves on after the current pass, and deletes the output that no later pass reads.
    *
+   * @param output - That of an intermediate pass that has run.
    * @param roundsMax - Ends each loop after this many rounds, without an error.
    * @throws `LISPING_E_ITERATIONS` if a loop has not converged in its last round.
    */
-  async advance(
-    { parts, discard }: PassResult,
-    records: number,
-    roundsMax: number = Infinity,
-  ): Promise<void> {
-    const { index, directory, loops = [] } = this.outline;
-    if (directory === null) {
-      // Every engine shows the same path, and splits the parts alike whatever its block size.
-      const files = parts!.map(({ file: { location, size, version } }, task) => {
-        return { path: `${passName(this.step)}/${partName(task)}`, location, size, version };
-      });
-      const stored = { files, records, ...(discard && { discard }) };
-      this.#latest.set(index, stored);
-      this.#stored.add(stored);
-    }
-    this.step++;
+  async advance(output: Stored | undefined, roundsMax: number = Infinity): Promise<void> {
+    const { index, loops = [] } = this.outline;
+    this.store(index, output);
+    if (output === undefined) this.#skipped.add(index);
+    else this.#skipped.delete(index);
     this.#runs.set(index, (this.#runs.get(index) ?? 0) + 1);
     this.#index = loops.find((loop) => this.#repeats(loop, roundsMax))?.first ?? this.#index + 1;
 
@@ -121,10 +153,6 @@ export class PassCursor {
       this.#stored.delete(stored);
       await stored.discard?.();
     }
-  }
-
-  #outputOf({ pass, carried = -1 }: PassOrigin): Stored | undefined {
-    return this.#carried.get(carried) ?? this.#latest.get(pass);
   }
 
   /** Ends a round, and returns whether another follows. */

@@ -1,5 +1,6 @@
 // Plans a pass: its input files, its splits and its number of reduce tasks.
 import {
+  ANALYSIS_PARAMETER,
   assert,
   BLOCK_BYTES_DEFAULT,
   compressionOf,
@@ -7,6 +8,7 @@ import {
   LispingError,
   isUrl,
   planSplits,
+  sideFileOfPart,
   SOURCE_FILE,
   type ByteRange,
   type InputOutline,
@@ -50,7 +52,15 @@ export function reducesOf(
   wanted: number | undefined,
   sized = 1,
 ): number[] {
-  return passes.map(({ name, reduces, hasReduce, facts: { independentOfSplits } }) => {
+  return passes.map((pass) => reducesOfPass(pass, passes, wanted, sized));
+}
+
+function reducesOfPass(
+  { name, reduces, hasReduce, facts: { independentOfSplits } }: PassOutline,
+  passes: readonly PassOutline[],
+  wanted: number | undefined,
+  sized: number,
+): number {
     if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
     if (independentOfSplits && wanted === 0)
       throw new LispingError(
@@ -63,10 +73,9 @@ export function reducesOf(
     const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
     const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
     throw new LispingError('LISPING_E_USAGE', message, { hint });
-  });
 }
 
-function bytesOf(files: Iterable<FileRef>): number {
+export function bytesOf(files: Iterable<FileRef>): number {
   return [...files].reduce((sum, { size }) => sum + size, 0);
 }
 
@@ -88,25 +97,31 @@ function assertFewEnoughSplits(files: readonly FileRef[], splitBytes: number | n
   throw new LispingError('LISPING_E_USAGE', message, { hint: 'Raise it, or remove it.' });
 }
 
-/** `parallelism` is that of the engine. */
+/** Returns the files of one input of a pass. */
+export function filesOf(input: InputOutline, cursor: PassCursor, inputs: ResolvedInputs): readonly FileRef[] {
+  const { origin } = input;
+  if (!cursor.isActive(input)) return [];
+  if (origin === null) return [SOURCE];
+  if (origin.input !== undefined) return inputs.files.get(origin.input) ?? [];
+  const output = cursor.outputOf(origin);
+  assert(output !== undefined, 'the origin of an active input has run');
+  return output.files;
+}
+
+/** `outline` is the cursor's pass, or one of its auxiliary passes. `parallelism` is that of the engine. */
 export async function planPass(
   program: Program,
+  outline: PassOutline,
   cursor: PassCursor,
   request: PlanRequest,
   parallelism = 1,
 ): Promise<PassPlan> {
-  const { outline, step, pass } = cursor;
-  const { inputs, parameters, environment } = request;
+  const { step, pass } = cursor;
+  const { inputs, environment } = request;
   const { index, directory } = outline;
   const { independentOfSplits } = outline.facts;
-  const filesOf = ({ origin }: InputOutline): readonly FileRef[] => {
-    if (origin === null) return [SOURCE];
-    return origin.input === undefined
-      ? cursor.filesOf(origin)!
-      : (inputs.files.get(origin.input) ?? []);
-  };
   const files = outline.inputs.flatMap((each, input) =>
-    filesOf(each).map((file) => ({ ...file, input })),
+    filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
 
   // Splits that change no record can be sized for the engine, unless each becomes a file of the output.
@@ -148,15 +163,17 @@ export async function planPass(
 
   const sideFiles = { ...inputs.sideFiles };
   for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {
-    const parts = cursor.filesOf({ pass: earlier });
-    assert(parts === undefined || parts.length === 1, 'a side file is the only part of its pass');
-    if (parts !== undefined) sideFiles[sideName] = parts[0]!;
+    for (const [part, file] of cursor.outputOf({ pass: earlier })?.files.entries() ?? [])
+      sideFiles[sideFileOfPart(sideName, part)] = file;
   }
   const sized =
     directory === null ? Math.max(tasks, Math.ceil(bytes / PART_BYTES)) : outputParts(request);
-  const reduces = reducesOf(program.passes, request.reduces, sized)[index]!;
+  const reduces = reducesOfPass(outline, program.passes, request.reduces, sized);
+  const analysis = outline.program?.analysis;
+  const parameters = { ...request.parameters, ...(analysis && { [ANALYSIS_PARAMETER]: analysis }) };
   return {
     ...outline,
+    inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),
     step,
     pass,
     files,

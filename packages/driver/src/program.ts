@@ -3,7 +3,7 @@ import {
   assert,
   isLispingError,
   isOutputFormat,
-  outlineOf,
+  outlinesOf,
   runParser,
   withInput,
   type AnyJob,
@@ -58,7 +58,7 @@ export interface SplitRequest {
 /** Describes jobs that are loaded on this thread. */
 export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read'>): Program {
   return {
-    passes: jobs.map(outlineOf),
+    passes: outlinesOf(jobs),
     planSplits({ pass, file, splitBytes }) {
       const { input } = withInput(jobs[pass]!, file.input);
       return runReading(

@@ -6,6 +6,7 @@ import {
   emptyOutputWarning,
   isLispingError,
   passWarnings,
+  QUOTA_PARAMETER,
   rejectWarnings,
   sumCounters,
   unusedWarnings,
@@ -17,8 +18,9 @@ import {
 import { emptyFileOf, type EmptyFile } from './empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
+import { JoinChooser, quotaOf, type JoinSummary } from './join-chooser.ts';
 import { outputParts, planPass, type PlanRequest } from './plan.ts';
-import { PassCursor } from './pass-cursor.ts';
+import { PassCursor, recordsOut, storedOutput } from './pass-cursor.ts';
 import type { Header, Program } from './program.ts';
 
 export interface RunRequest extends PlanRequest {
@@ -37,6 +39,11 @@ export interface PassSummary extends PassRef {
   readonly counters: Counters;
   /** How long it took, including the planning. */
   readonly wallMilliseconds: number;
+  /**
+   * Present if it has only tried to collect one dataset of a join for a broadcast. The counters of an
+   * abandoned trial are empty, since its rows are read again.
+   */
+  readonly trial?: 'collected' | 'abandoned';
 }
 
 /** What the results of `run()` and `submit()` have in common. */
@@ -49,6 +56,8 @@ export interface RunSummary {
   readonly inputRecords: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
   readonly passes: readonly PassSummary[];
+  /** How each join of a dataset has run. */
+  readonly joins: readonly JoinSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
   /** Problems that may have made the output wrong, one per code and pass. */
@@ -63,7 +72,7 @@ export interface PassOutput extends Pick<PassPlan, 'step' | 'writesArchives'> {
   readonly emptyFile: EmptyFile | null;
 }
 
-interface FinishedPass {
+interface FinishedPass extends Pick<PassSummary, 'trial'> {
   readonly plan: PassPlan;
   readonly result: PassResult;
   readonly wallMilliseconds: number;
@@ -87,48 +96,113 @@ export async function runPasses(
   engine: Engine,
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
   if (request.strict) rejectWarnings(warningsBeforeRun(program, request));
-  const finished: FinishedPass[] = [];
-  const outputs: PassOutput[] = [];
-  for (const cursor = new PassCursor(program.passes); !cursor.isAtEnd;) {
-    const { outline, pass, step } = cursor;
-    const { name, directory, writesArchives, facts } = outline;
-    if (facts.isSample && outputParts(request) === 1) {
-      cursor.skip();
-      continue;
-    }
-    const began = performance.now();
-    const run = async (): Promise<FinishedPass> => {
-      const plan = await planPass(program, cursor, request, engine.parallelism);
-      const headers = await sampleHeaders(program, plan);
-      const result = await engine.runPass(plan, (progress) =>
-        request.onProgress?.({ job: name, ...(pass && { pass }), ...progress }),
-      );
-      const received = plan.inputs.reduce(
-        (sum, { origin }) => sum + (origin?.pass === undefined ? 0 : cursor.recordsOf(origin)),
-        0,
-      );
-      return {
-        plan,
-        result,
-        received,
-        headers,
-        wallMilliseconds: Math.round(performance.now() - began),
-      };
-    };
-    const { result } = (finished[step] = await run().catch((error: unknown) => {
-      throw isLispingError(error) ? error.with({ pass }) : error;
-    }));
-    if (result.parts === null)
-      return { summary: summarize(program, request, finished), outputs: null };
-    if (directory !== null) {
-      const emptyFile = emptyFileOf(outline, directory);
-      outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
-    }
-    await cursor.advance(result, recordsOut(finished[step]), request.roundsMax);
+  const run = new Run(program, request, engine);
+  const isComplete = await run.runAll();
+  const summary = summarize(program, request, run);
+  if (isComplete && request.strict) rejectWarnings(summary.warnings);
+  return { summary, outputs: isComplete ? run.outputs : null };
+}
+
+class Run {
+  /** The passes that have run, by their steps. */
+  readonly finished: FinishedPass[] = [];
+  readonly outputs: PassOutput[] = [];
+  /** The joins whose strategy the driver has chosen. */
+  readonly joins: JoinSummary[] = [];
+  readonly #program: Program;
+  readonly #request: RunRequest;
+  readonly #engine: Engine;
+  readonly #cursor: PassCursor;
+  readonly #chooser: JoinChooser;
+
+  constructor(program: Program, request: RunRequest, engine: Engine) {
+    this.#program = program;
+    this.#request = request;
+    this.#engine = engine;
+    this.#cursor = new PassCursor(program.passes);
+    const isOptimized = typeof program.passes[0]?.program?.analysis === 'string';
+    this.#chooser = new JoinChooser(this.#cursor, request, isOptimized ? engine.taskMemoryBytes : undefined);
   }
-  const summary = summarize(program, request, finished);
-  if (request.strict) rejectWarnings(summary.warnings);
-  return { summary, outputs };
+
+  /** Returns false if the engine has ended the run early. */
+  async runAll(): Promise<boolean> {
+    const cursor = this.#cursor;
+    while (!cursor.isAtEnd) {
+      if (!(await this.#chooseJoin())) return false;
+      const outline = this.#passToRun();
+      if (outline === undefined) {
+        await cursor.advance(undefined, this.#request.roundsMax);
+        continue;
+      }
+      const { step } = cursor;
+      const { directory, writesArchives } = outline;
+      const result = await this.#runPass(outline);
+      if (result.parts === null) return false;
+      if (directory !== null) {
+        const emptyFile = emptyFileOf(outline, directory);
+        this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
+      }
+      const stored = directory === null ? storedOutput(outline, step, result) : undefined;
+      await cursor.advance(stored, this.#request.roundsMax);
+    }
+    return true;
+  }
+
+  /** Decides the join of the cursor's pass, if it has one. Returns false if the engine has ended the run. */
+  async #chooseJoin(): Promise<boolean> {
+    const { join } = this.#cursor.outline;
+    if (join === undefined) return true;
+    const firstStep = this.finished.length;
+    const chosen = await this.#chooser.choose(join, (trial, limitBytes) => this.#runPass(trial, limitBytes));
+    if (chosen === null) return false;
+    this.joins.push(chosen);
+    const table = this.#cursor.outputOf({ pass: join.trial.index });
+    for (const pass of this.finished.splice(firstStep))
+      this.finished.push(table?.step === pass.plan.step ? { ...pass, trial: 'collected' } : abandoned(pass));
+    return true;
+  }
+
+  /** Returns the cursor's pass, or the one that runs in its place, unless the run needs neither. */
+  #passToRun(): PassOutline | undefined {
+    const { outline } = this.#cursor;
+    if (outline.facts.isSample && outputParts(this.#request) === 1) return undefined;
+    const hasInput = outline.inputs.some((input) => this.#cursor.isActive(input));
+    return hasInput ? outline : (outline.join?.standIn ?? undefined);
+  }
+
+  /** `limitBytes` is given for a trial. */
+  async #runPass(outline: PassOutline, limitBytes?: number): Promise<PassResult> {
+    const [program, cursor, request] = [this.#program, this.#cursor, this.#request];
+    const { pass } = cursor;
+    const began = performance.now();
+    try {
+      const planned = await planPass(program, outline, cursor, request, this.#engine.parallelism);
+      const plan = limitBytes === undefined ? planned : withQuota(planned, limitBytes);
+      const headers = await sampleHeaders(program, plan);
+      const result = await this.#engine.runPass(plan, (progress) =>
+        request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
+      );
+      const received = plan.inputs
+        .map(({ origin, isActive }) => (isActive && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined))
+        .reduce((sum, output) => sum + (output?.records ?? 0), 0);
+      const wallMilliseconds = Math.round(performance.now() - began);
+      this.finished.push({ plan, result, received, headers, wallMilliseconds });
+      cursor.step++;
+      return result;
+    } catch (error) {
+      throw isLispingError(error) ? error.with({ pass }) : error;
+    }
+  }
+}
+
+function withQuota(plan: PassPlan, limitBytes: number): PassPlan {
+  const quota = String(quotaOf(limitBytes, plan.splits.length));
+  return { ...plan, parameters: { ...plan.parameters, [QUOTA_PARAMETER]: quota } };
+}
+
+/** A later pass reads the same rows again, and has their counters and warnings. */
+function abandoned(trial: FinishedPass): FinishedPass {
+  return { ...trial, trial: 'abandoned', result: { ...trial.result, counters: {} }, received: 0, headers: [] };
 }
 
 /** Returns the name under which a run is reported. */
@@ -144,7 +218,7 @@ function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] 
 function summarize(
   program: Program,
   request: RunRequest,
-  finished: readonly FinishedPass[],
+  { finished, joins }: Pick<Run, 'finished' | 'joins'>,
 ): RunSummary {
   const warnings = warningsBeforeRun(program, request);
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
@@ -160,7 +234,7 @@ function summarize(
   const isFlagUnused =
     request.reduces !== undefined &&
     program.passes.every(({ reduces, facts }) => reduces !== null && !facts.independentOfSplits);
-  const passes = finished.map(({ plan, result, headers, wallMilliseconds }) => {
+  const passes = finished.map(({ plan, result, headers, wallMilliseconds, trial }): PassSummary => {
     const { counters, warnings: ofTasks } = passWarnings(sumCounters([result.counters]));
     // In a pipeline, the flag is meant for the other jobs, if there are any.
     if (isFlagUnused && plan.hasReduce && plan.reduces !== request.reduces) {
@@ -174,7 +248,7 @@ function summarize(
       result.counters,
     );
     addWarnings(plan, [...compared, ...(result.warnings ?? [])]);
-    return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds };
+    return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds, ...(trial && { trial }) };
   });
   // Only a complete run shows that a parameter or side file is unused.
   if (finished.every(({ result }) => result.parts !== null && result.isPartial !== true)) {
@@ -188,7 +262,7 @@ function summarize(
       ),
       ...unusedWarnings('file', request.inputs.sideFiles, totals),
     );
-    const empty = finished.filter((each) => recordsOut(each) === 0);
+    const empty = finished.filter((each) => recordsOut(each.result, each.plan.reduces > 0) === 0);
     const isEmpty = finished.every((each) => each.plan.directory === null || empty.includes(each));
     if (isEmpty && empty[0]!.plan.facts.hasRows) {
       const hint = 'Check the --input paths, and the rows into and out of each pass.';
@@ -198,19 +272,19 @@ function summarize(
   }
   const inputRecords = ({ plan, result, received }: FinishedPass): number => {
     const isRepeated =
-      plan.facts.isSample || plan.inputs.every(({ origin }) => origin?.pass !== undefined);
+      plan.facts.isSample || plan.inputs.every(({ origin, isActive }) => !isActive || origin?.pass !== undefined);
     return isRepeated ? 0 : (result.counters['lisping.map_input_records'] ?? 0) - received;
   };
+  const forced = (program.passes[0]?.program?.joins ?? []).flatMap(({ strategy, ...join }) =>
+    strategy === 'auto' ? [] : [{ ...join, strategy }],
+  );
   return {
     job: nameOf(program.passes),
     inputFiles: [...request.inputs.files.values()].flat().length,
     inputRecords: finished.reduce((sum, each) => sum + inputRecords(each), 0),
     passes,
+    joins: [...forced, ...joins].sort((a, b) => a.pass - b.pass),
     counters: sumCounters(passes.map(({ counters }) => counters)),
     warnings,
   };
-}
-
-function recordsOut({ plan, result }: FinishedPass): number {
-  return result.counters[`lisping.${plan.reduces === 0 ? 'map' : 'reduce'}_output_records`] ?? 0;
 }

@@ -6,7 +6,7 @@
 export * from './ids.ts';
 export * from './config.ts';
 export * from './plan.ts';
-export { checkJobLimits, MAX_SLOTS, shortenError } from './limits.ts';
+export { checkJobLimits, MAX_SLOTS, TASK_MEMORY_BYTES, shortenError } from './limits.ts';
 export * from './messages.ts';
 export * from './cluster-status.ts';
 export * from './digest.ts';

@@ -7,6 +7,11 @@ import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
 
 /** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
 export const MAX_SLOTS = 256;
+/**
+ * The budget for a task's buffers. It is the same on every replica, because it determines the runs of
+ * a map's output, and two attempts with different output count as a nondeterministic job.
+ */
+export const TASK_MEMORY_BYTES = 256 * 2 ** 20;
 /** A map's report has a checksum and a length per reduce. */
 const MAX_REDUCES = 5_000;
 const MAX_PARAMETER_BYTES = 100_000;

@@ -14,6 +14,7 @@ import {
 } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 import { simulate, type Check, type SimulationOptions, type SimulationResult } from '@lisping/sim';
+import { TASK_MEMORY_BYTES } from '@lisping/protocol';
 import { contentHash } from './files/content-hash.ts';
 import { SIDE_FILE_PREFIX } from './inputs.ts';
 import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
@@ -137,6 +138,7 @@ export async function simulatePasses(
     const trace = traceOf(pass) ?? null;
     const options = {
       ...shared,
+      parameters: plan.parameters,
       faults: faultsOf(pass),
       knobs: knobsOf(pass),
       job,
@@ -188,7 +190,7 @@ export async function simulatePasses(
   const outcome = await runPasses(
     program,
     { environment, strict, warnings, inputs, reduces, splitBytes, parameters },
-    { runPass },
+    { runPass, taskMemoryBytes: TASK_MEMORY_BYTES },
   );
   return {
     ...outcome,

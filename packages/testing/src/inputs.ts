@@ -1,7 +1,7 @@
 // Reads the input and the side files of a simulation. A replay id is untrusted, so the files that it
 // names must be local, and must have the recorded content.
 import { readFileSync } from 'node:fs';
-import {
+import { isSideFileOfPass, type InputAlternative, 
   compressionOf,
   isUrl,
   LispingError,
@@ -45,10 +45,10 @@ export interface LoadedInputs {
  * `inputName` and `SIDE_FILE_PREFIX` name.
  */
 export function alone(pass: PassOutline): PassOutline {
-  const inputs = pass.inputs.map(({ origin, splitting }, index) => ({
-    splitting,
-    origin: origin && { input: inputName(pass.inputs.length > 1 ? index : undefined) },
-  }));
+  const inputs = pass.inputs.map(({ origin, alternative, splitting }, index) => {
+    const input = inputName(pass.inputs.length > 1 ? index : undefined);
+    return { splitting, origin: origin === null && !isOptional(alternative) ? null : { input } };
+  });
   // Its splits are then in the order in which the shrinker plans them.
   const unlinked = {
     sideFiles: {},
@@ -58,6 +58,11 @@ export function alone(pass: PassOutline): PassOutline {
     program: undefined,
   };
   return { ...pass, ...unlinked, inputs, facts: NO_FACTS };
+}
+
+/** Whether a run reads an input only with some strategy of a join. Even a `source` then needs an empty file. */
+function isOptional(alternative: InputAlternative | undefined): boolean {
+  return alternative !== undefined && alternative.choices.length > 0;
 }
 
 /** `index` is undefined for the only input of a pass. */
@@ -92,7 +97,13 @@ export async function loadInputs(
     command: 'sim',
     inputs: request.inputs.filter((input) => !isSideFile(input)),
   };
-  const resolved = await resolveInputs(recorded === undefined ? passes : [], given, fileSystems);
+  // A pass that runs alone may have inputs for other strategies of its joins, which get no files.
+  const withGivenInputs = (pass: PassOutline): PassOutline => {
+    const names = given.inputs.map((input) => typeof input === 'object' && 'name' in input && input.name);
+    if (request.pass === undefined || !names.some(Boolean)) return pass;
+    return { ...pass, inputs: pass.inputs.filter(({ origin }) => names.includes(origin?.input ?? '')) };
+  };
+  const resolved = await resolveInputs(recorded === undefined ? passes.map(withGivenInputs) : [], given, fileSystems);
   const inputs = recorded?.map(recordedInput) ?? [];
   for (const [name, files] of resolved.files) {
     for (const file of files) {
@@ -211,15 +222,14 @@ export function inputsAlone(
   { job, files = {} }: Pick<SimulationOptions, 'job' | 'files'>,
   inputs: readonly InputBytes[],
 ): SimInput[] {
-  // A pass that was skipped has no file.
-  const names = Object.keys(job.links?.sideFiles ?? {}).filter((name) => name in files);
+  const names = Object.keys(files).filter((name) => isSideFileOfPass(job, name));
   const sideFiles = names.map((name) => ({
     path: name,
     name: SIDE_FILE_PREFIX + name,
     bytes: readFileSync(files[name]!),
   }));
   const read = inputs
-    .filter(({ input }) => withInput(job, input).source === null)
+    .filter(({ input = 0 }) => withInput(job, input).source === null || isOptional(job.links?.alternatives?.[input]))
     .map(({ input, ...file }) => ({ ...file, name: inputName(input) }));
   return [...read, ...sideFiles].map((file) => ({ ...file, isEmbedded: true }));
 }

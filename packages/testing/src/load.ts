@@ -5,7 +5,7 @@ import { jobEnvironment } from '@lisping/bundle/environment';
 import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
 import type { SourceLocator } from '@lisping/bundle/load';
 import { sharedStateWarnings } from '@lisping/check';
-import { LispingError, type AnyJob } from '@lisping/core';
+import { LispingError, outlineOf, type AnyJob } from '@lisping/core';
 import { programOf as outline, type Program } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
 import { referenceWorkload } from '@lisping/sim';
@@ -77,7 +77,7 @@ export async function withInputs(
   if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
   const whole = outline(loaded.jobs, fileSystems);
   const program =
-    request.pass === undefined ? whole : { ...whole, passes: whole.passes.map(alone) };
+    request.pass === undefined ? whole : { ...whole, passes: loaded.jobs.map(outlineOf).map(alone) };
   const reference = loaded.isBuiltIn === true ? referenceWorkload() : undefined;
   const defaults =
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
@@ -121,6 +121,7 @@ const WITHOUT_FILE = {
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running, {
     parameters: request.parameters ?? {},
+    optimize: request.optimize,
     host: {
       environment: jobEnvironment(request.env, process.env),
       unexported: recordedVariables(replayOf(request.subject)),

@@ -24,6 +24,8 @@ export interface SimRequest {
   /** `null` uses the default split size. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
+  /** [default: true] */
+  readonly optimize?: boolean | undefined;
   /** The path of each side file as the user gave it, by name. */
   readonly files?: Readonly<Record<string, string>>;
   /** The environment variables that the user passed. The caller sets the process's time zone. */

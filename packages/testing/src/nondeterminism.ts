@@ -52,7 +52,8 @@ async function findFailedProperty(
   const { jobs, locator } = await loadAnew();
   const tested = new Set<number>();
   for (const [step, options] of passOptions.entries()) {
-    const { index: pass, name, round } = summary.passes[step]!;
+    const { index, name, round } = summary.passes[step]!;
+    const pass = jobs.length > 1 ? (options.job.links?.index ?? index) : index; // it may be auxiliary
     // A rerun would only time out again. Of a loop, one round is a sample.
     if (isStuck(results[step]) || (tested.has(pass) && sample !== 'all')) continue;
     onRerun(step, passOptions.length);
@@ -69,7 +70,7 @@ async function findFailedProperty(
       return {
         ...asFailure(
           propertyError(failed).with(
-            jobs.length > 1 ? { pass: { index: pass, name, ...(round && { round }) } } : {},
+            jobs.length > 1 ? { pass: { index, name, ...(round && { round }) } } : {},
           ),
           [],
         ),

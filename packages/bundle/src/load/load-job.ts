@@ -1,6 +1,7 @@
 // Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import type { AnyJob } from '@lisping/core';
+import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import { withOwnInputs } from '../load-passes.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, jobsOf, loadError, unwrapTranspiled } from './evaluate.ts';
@@ -27,11 +28,11 @@ export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warning
 export function loadJob(
   path: string,
   running: RunningCopy,
-  options: LoadOptions,
+  options: Omit<LoadOptions, 'loadAnalyzer'> & PlanningOptions,
 ): Promise<LoadedJob> {
   return withJobDirectory(async (directory) => {
     const module = await compileJobModule(path, running, directory());
-    const factory = loadProgram(module, options);
+    const { optimizer, ...factory } = loadProgram(module, { ...options, loadAnalyzer: (exported) => loadAnalyzer(exported, options) });
     const { file, hash, warnings } = module;
     const loaded = { ...factory, hash, warnings, jobs: await factory.instantiate() };
     const url = await writeSynchronousModule(module, directory());
@@ -43,7 +44,7 @@ export function loadJob(
     const instances = (): readonly AnyJob[] => {
       try {
         return withOwnInputs(() =>
-          jobsOf(unwrapTranspiled(evaluate()), context, options.parameters),
+          jobsOf(unwrapTranspiled(evaluate()), context, options.parameters, optimizer()),
         );
       } catch (error) {
         throw loadError(error, context);

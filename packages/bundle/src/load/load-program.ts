@@ -1,8 +1,8 @@
 // The one way to load a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
-import type { AnyJob } from '@lisping/core';
+import type { AnyJob, FunctionAnalyzer } from '@lisping/core';
 import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
-import { withOwnInputs } from '../load-passes.ts';
+import { withOwnInputs, type Optimizer } from '../load-passes.ts';
 import { findPortableSourceLocation } from '../source-map.ts';
 import {
   evaluateJobFile,
@@ -28,17 +28,20 @@ export interface LoadOptions {
   readonly parameters: JobParameters;
   /** Null leaves the calling thread as it is, for a tool that loads several jobs of its own. */
   readonly host: HostOptions | null;
+  /** Given where a run is planned. It gets the job file's default export. */
+  readonly loadAnalyzer?: (exported: unknown) => Promise<FunctionAnalyzer | undefined>;
 }
 
 /** Creates the jobs of a run, and explains their errors. */
 export interface JobFactory {
   /**
-   * Returns the passes. For a job file, their module state is fresh.
+   * Returns the passes. For a job file, their module state is fresh. All instances of a dataset program
+   * share one analysis: that of the first instance, unless a task gives the one of its plan.
    *
    * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_JOB_SHAPE`, or an error from
    * `job()`, with the source location if it is known.
    */
-  readonly instantiate: () => Promise<readonly AnyJob[]>;
+  readonly instantiate: (analysis?: string) => Promise<readonly AnyJob[]>;
   readonly locator: SourceLocator;
   readonly watchers: Watchers;
 }
@@ -49,8 +52,8 @@ type Evaluate = () => Promise<unknown>;
 /** Makes this thread or process the host of a compiled job file. Call it once. */
 export function loadProgram(
   module: JobModule | PortableModule,
-  { parameters, host }: LoadOptions,
-): JobFactory {
+  { parameters, host, loadAnalyzer }: LoadOptions,
+): JobFactory & { readonly optimizer: () => Optimizer } {
   const { file, url } = module;
   const isPortable = 'api' in module;
   const watchers = host === null ? NO_WATCHERS : prepareHost(isPortable ? null : file, host);
@@ -60,17 +63,23 @@ export function loadProgram(
   const options = { file, locator, watchers, running: isPortable ? undefined : module.running };
   let imported: Evaluate | undefined;
   let removeNewGlobals: (() => void) | undefined;
+  let optimizer: Optimizer = { isRebundled: isPortable };
   return {
     locator,
     watchers,
-    async instantiate() {
+    optimizer: () => optimizer,
+    async instantiate(analysis = optimizer.analysis) {
       imported ??= isPortable ? portableEvaluator(module) : await importEvaluator(module, options);
       const evaluate = imported;
       removeNewGlobals ??= trackGlobals();
       removeNewGlobals();
-      return withOwnInputs(async () =>
-        jobsOf(await evaluateJobFile(evaluate, options), options, parameters),
-      );
+      return withOwnInputs(async () => {
+        const exported = await evaluateJobFile(evaluate, options);
+        const analyzer = analysis === undefined ? await loadAnalyzer?.(exported) : undefined;
+        const jobs = jobsOf(exported, options, parameters, { ...optimizer, analysis, analyzer });
+        optimizer = { analyzer, ...optimizer, analysis: jobs[0]?.links?.program?.analysis ?? undefined };
+        return jobs;
+      });
     },
   };
 }

@@ -1,6 +1,5 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
-import { loadPasses } from '@lisping/bundle/load-passes';
 import { LispingError, notAJobError, type AnyJob } from '@lisping/core';
 import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
@@ -39,6 +38,8 @@ export interface TestOptions<Progress> {
   readonly reduces?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
+  readonly optimize?: boolean | undefined;
   /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**
@@ -136,14 +137,4 @@ export async function untilStopped<Progress, Result>(
     watch.close();
     if (!(started instanceof Promise)) await started?.stop();
   }
-}
-
-/** Returns the passes of a program that has passed validation. */
-export function passesOf(
-  program: Program,
-  { parameters }: Pick<TestOptions<unknown>, 'parameters'>,
-): readonly AnyJob[] {
-  const passes = loadPasses(program, parameters);
-  if (passes !== null) return passes;
-  throw notAJobError('The function did not return a dataset');
 }

@@ -29,13 +29,14 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     reduces: jobFlags.reduces,
     param: jobFlags.param,
     env: jobFlags.env,
+    'no-optimize': jobFlags['no-optimize'],
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
     const { input = [], namenode: nameNode, recursive, reduces } = flags;
-    const { parameters, env } = toTaskOptions(flags);
-    return await explainJob(args.job, { input, nameNode, recursive, reduces, parameters, env }, io);
+    const { parameters, env, optimize } = toTaskOptions(flags);
+    return await explainJob(args.job, { input, nameNode, recursive, reduces, parameters, env, optimize }, io);
   }
 }

@@ -11,6 +11,7 @@ export const checkFlags = {
   param: jobFlags.param,
   file: jobFlags.file,
   env: jobFlags.env,
+  'no-optimize': jobFlags['no-optimize'],
   sample: sampleFlag(),
   strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
   seed: Flags.string({

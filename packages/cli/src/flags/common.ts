@@ -73,6 +73,9 @@ export const jobFlags = {
     ...REPEATABLE,
     summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
   }),
+  'no-optimize': Flags.boolean({
+    summary: 'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
+  }),
   strict: Flags.boolean({ summary: 'Fail, and write no output, if there are warnings' }),
 };
 
@@ -155,13 +158,15 @@ ${HDFS_HELP}
 Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 130 interrupted.`;
 }
 
-/** Converts `--param`, `--file` and `--env` to the options of the public functions. */
+/** Converts `--param`, `--file`, `--env` and `--no-optimize` to the options of the public functions. */
 export function toTaskOptions(flags: {
   readonly param?: readonly NameValue[] | undefined;
   readonly file?: readonly NameValue[] | undefined;
   readonly env?: readonly NameValue[] | undefined;
-}): Record<'parameters' | 'files' | 'env', Record<string, string>> {
+  readonly 'no-optimize'?: boolean | undefined;
+}): Record<'parameters' | 'files' | 'env', Record<string, string>> & { readonly optimize?: false } {
   return {
+    ...(flags['no-optimize'] === true && { optimize: false }),
     parameters: toRecord('param', flags.param),
     files: toRecord('file', flags.file),
     env: toRecord('env', flags.env),

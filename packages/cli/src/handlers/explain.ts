@@ -24,6 +24,7 @@ interface ExplainOptions {
   readonly reduces: number | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
+  readonly optimize: boolean | undefined;
 }
 
 export async function explainJob(

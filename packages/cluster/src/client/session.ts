@@ -14,7 +14,7 @@ import {
   sumCounters,
   type ErrorCode,
 } from '@lisping/core';
-import { checkJobLimits, type JobId } from '@lisping/protocol';
+import { TASK_MEMORY_BYTES,  checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
   isSource,
@@ -112,6 +112,7 @@ class Session implements ClusterSession {
     const { code } = await bundle;
     return (inputs, passes) => ({
       parallelism: PARALLELISM,
+      taskMemoryBytes: TASK_MEMORY_BYTES,
       runPass: async (plan, onProgress) => {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);

@@ -14,7 +14,7 @@ import {
   totalLength,
 } from '@lisping/core';
 import { writeError } from '@lisping/io';
-import {
+import { TASK_MEMORY_BYTES, 
   attemptName,
   taskErrorSchema,
   type AttemptId,
@@ -63,11 +63,6 @@ export interface AttemptHost extends SegmentSources {
  * mode, it starts after two failures. Such an attempt also gets a new process.
  */
 const FIRST_TRACED_ATTEMPT = 2;
-/**
- * The budget for a task's buffers. It is the same on every replica, because it determines the runs of
- * a map's output, and two attempts with different output count as a nondeterministic job.
- */
-const MEMORY_BYTES = 256 * 2 ** 20;
 
 /** Each method resolves to the effect's result, or to null if the workspace has been removed. */
 export class Attempt {
@@ -253,7 +248,7 @@ export class Attempt {
         sideFiles.map((file, at) => [file.path, sideFilePath(directory, file, at)]),
       ),
       capturesResults,
-      memoryBytes: MEMORY_BYTES,
+      memoryBytes: TASK_MEMORY_BYTES,
       directory: scratch,
       displayPath: scratch,
     };

@@ -60,8 +60,8 @@ async function runAttempt(
   const reportProgress = (): void => {
     send({ kind: 'progress', bytes: Math.max(bytes, bytesMapped(order, host.where())) });
   };
-  const instantiate = async (): Promise<readonly AnyJob[]> => {
-    const jobs = await factory.instantiate();
+  const instantiate = async (analysis?: string): Promise<readonly AnyJob[]> => {
+    const jobs = await factory.instantiate(analysis);
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
     const input = request.kind === 'map' ? request.file.input : 0;

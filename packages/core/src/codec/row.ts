@@ -8,6 +8,7 @@ import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import type { BuiltInCodec } from './codec.ts';
 import { classOf, DEPTH_MAX, isPlainArray, isPlainObject } from './json-check.ts';
+import { projectionAt, WHOLE, type Projection } from './projection.ts';
 import { stringCodec } from './string-codec.ts';
 
 const TILDE = 0x7e;
@@ -26,6 +27,42 @@ export function encodeRow(row: unknown): string {
 export function decodeRow(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
   return text.includes('"~') ? untagged(parsed) : parsed;
+}
+
+/**
+ * Returns the part of a row that `projection` keeps, as `decodeRow` would return it after `encodeRow`.
+ *
+ * @throws `LISPING_E_VALUE` if that part is not a valid row.
+ */
+export function copyRow(row: unknown, projection: Projection, depth = 0): unknown {
+  if (row === null || (typeof row !== 'object' && isRowLike(row))) return row;
+  if (typeof row !== 'object' || depth === DEPTH_MAX) throw invalidRowError(row, depth);
+  if (isRowArray(row))
+    return row.map((item, at) => copyRow(item, projectionAt(projection, at), depth + 1));
+  if (Object.getPrototypeOf(row) !== Object.prototype) {
+    if (isDecimal(row)) return decimal(row.toString());
+    if (isDate(row)) return dateAt(row.getTime());
+    if (row instanceof Uint8Array) return new Uint8Array(row);
+    if (!isPlainObject(row)) throw invalidRowError(row, depth);
+  }
+  const copy: Record<string, unknown> = {};
+  for (const name in row) {
+    const inner = projection === WHOLE ? WHOLE : projection.get(name);
+    if (inner !== undefined) setProperty(copy, name, copyRow(row[name as never], inner, depth + 1));
+  }
+  return copy;
+}
+
+/** Creates or replaces a property of a row. Assigning to `__proto__` would not. */
+export function setProperty(row: Record<string, unknown>, name: string, value: unknown): void {
+  if (name !== '__proto__') row[name] = value;
+  else
+    Object.defineProperty(row, name, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
 }
 
 /** The codec for rows. Their encoded bytes have no useful order. */

@@ -124,6 +124,8 @@ export interface TableInput {
    * columns are unknown. A job reads `column=value` directories only if it is not null.
    */
   readonly select: ((columns: readonly string[]) => InputFormat<unknown>) | null;
+  /** The columns of the schema, if a `select` of any of them gives the same number of records. */
+  readonly prunable?: readonly string[] | undefined;
 }
 
 /** What pipelines and the driver need of `csv()`. */

@@ -1,5 +1,6 @@
 // The rules that every host applies to the side files of `--file NAME=PATH`.
 import { LispingError } from '../errors/lisping-error.ts';
+import type { AnyJob } from '../job/any-job.ts';
 
 /** On Hadoop, a name becomes part of a file name, a URI and a comma-separated list. */
 const NAME = /^[A-Za-z0-9][\w.-]{0,99}$/;
@@ -25,4 +26,15 @@ export function sideFileError(name: string, path: string, problem: string): Lisp
  */
 export function sideFileSuffix(path: string): string {
   return /(\.\w{1,16}){1,3}$/.exec(path)?.[0] ?? '';
+}
+
+/** Names the side file with one part of the output of an earlier pass. The first has the `name` of that output. */
+export function sideFileOfPart(name: string, part: number): string {
+  return part === 0 ? name : `${name}.${part}`;
+}
+
+/** Whether a side file is a part of the output of a pass that `job` reads, and not one of the user's. */
+export function isSideFileOfPass({ links }: Pick<AnyJob, 'links'>, name: string): boolean {
+  const ofPasses = links?.sideFiles ?? {};
+  return Object.hasOwn(ofPasses, name) || Object.hasOwn(ofPasses, name.replace(/\.\d+$/, ''));
 }

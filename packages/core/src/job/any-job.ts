@@ -4,6 +4,7 @@ import type { Packing } from '../codec/packed.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
+import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import type { Context, MapContext } from './context.ts';
 import type {
   CleanupFunction,
@@ -66,11 +67,16 @@ export interface OperatorRef {
   readonly callsUserCode: boolean;
   /** The pass whose output it loads into memory. */
   readonly side?: number | undefined;
+  /** For a `read` whose unused columns could be skipped: the call that needs all columns, if there is one. */
+  readonly needsAllColumns?: Pick<OperatorRef, 'text' | 'site'> | undefined;
 }
 
 /** The operators that a pass was compiled from. */
 export interface PassOperators {
-  /** Those in the map tasks of each input. An input that only seeds the reduce has no entry. */
+  /**
+   * Those in the map tasks of each input. An input that only seeds the reduce has no entry, and one that
+   * is read only after a broadcast has no operators.
+   */
   readonly inputs: readonly (readonly OperatorRef[])[];
   /** Those in the reduce tasks, starting with the shuffle. Empty if the pass is map-only. */
   readonly reduce: readonly OperatorRef[];
@@ -116,6 +122,24 @@ export interface ProgramFacts {
   readonly parametersRead: readonly string[];
   /** The names of all inputs that its job file has declared, including unused ones. */
   readonly declaredInputs: readonly string[];
+  /**
+   * What the optimizer has found out about its functions, or null if the optimizer is off. Tasks get it as
+   * `ANALYSIS_PARAMETER`, so that all of them drop the same columns.
+   */
+  readonly analysis: string | null;
+  readonly joins: readonly JoinRef[];
+}
+
+export const ANALYSIS_PARAMETER = 'lisping.analysis';
+
+/** A join of a program. */
+export interface JoinRef {
+  /** For people, such as `join on id`. */
+  readonly name: string;
+  /** The first pass in which it runs, unless the driver chooses otherwise. */
+  readonly pass: number;
+  /** `auto` leaves the choice to the driver. */
+  readonly strategy: 'auto' | 'broadcast' | 'shuffle';
 }
 
 export interface PartitionColumn {
@@ -129,7 +153,13 @@ export interface PassLinks {
   readonly index: number;
   /** One for each input. */
   readonly origins: readonly Origin[];
-  /** The passes whose output is a side file, by the file's name. Each must have one reduce task. */
+  /** One for each input. Absent if all inputs are always read. */
+  readonly alternatives?: readonly InputAlternative[] | undefined;
+  /** Present if the shuffle is a join that the driver may replace by a broadcast. */
+  readonly join?: AdaptiveJoin | undefined;
+  /** For the trial or the stand-in of a join: the pass of that join. Such passes come after all others. */
+  readonly auxiliaryOf?: number | undefined;
+  /** The passes whose output is a side file, by the file's name. See `sideFileOfPart`. */
   readonly sideFiles: Readonly<Record<string, number>>;
   /** Where the parts go within the run's output: '' is the top. Null for an intermediate pass. */
   readonly directory: string | null;

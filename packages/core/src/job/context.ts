@@ -55,6 +55,14 @@ export interface Context {
   readonly memoryBytes?: number | undefined;
   /** @internal Counts a warning, if the host reports them. */
   readonly warn?: ((code: WarningCode, message: string) => void) | undefined;
+  /** @internal Adds to a built-in counter, if the host reports them. */
+  readonly count?: ((name: string, n: number) => void) | undefined;
+  /** @internal Whether there is a side file with this name. */
+  readonly hasFile?: ((name: string) => boolean) | undefined;
+  /** @internal The directory for the task's temporary files, if the host has one. */
+  readonly scratchDirectory?: string | undefined;
+  /** @internal In a map task: allows the host to skip the rest of the split. */
+  readonly skipRest?: (() => void) | undefined;
 }
 
 /** The last argument of `map`. */

@@ -3,6 +3,7 @@
 import type { FunctionAnalyzer } from '../codec/projection.ts';
 import { codecName } from '../codec/wire.ts';
 import { assert } from '../errors/assert.ts';
+import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
 import type { Context } from './context.ts';
 import { isOutputFormat } from './output-format.ts';
@@ -35,10 +36,10 @@ export function graph(passes: readonly PassDefinition[]): Pipeline {
   const jobs = passes.map(({ job, inputs, sideFiles = {}, directory = null, ...rest }, index) => {
     const origins = inputs.map(({ origin }) => origin);
     const read = [...origins.flatMap((origin) => origin.pass ?? []), ...Object.values(sideFiles)];
-    assert(
-      read.every((pass) => pass < index && (passes[pass]!.directory ?? null) === null),
-      'a pass reads only earlier, intermediate passes',
-    );
+    const isStored = (pass: number): boolean =>
+      (passes[pass]?.directory ?? null) === null &&
+      (pass < index || passes[pass]?.auxiliaryOf !== undefined);
+    assert(read.every(isStored), 'a pass reads only earlier, intermediate passes');
     const mappers = inputs.map(({ mapper = job }) => mapperOf(mapper));
     const links = { ...rest, index, origins, sideFiles, directory };
     return asJob({ ...job, ...mappers[0], links, ...(inputs.length > 1 && { mappers }) });
@@ -70,6 +71,20 @@ export interface ProgramHost {
   readonly memoryBytes: number;
   /** Present where a run is planned, unless the optimizer is off. Tasks have none. */
   readonly analyzer?: FunctionAnalyzer | undefined;
+  /** For a task: the `analysis` of the program as it was planned. */
+  readonly analysis?: string | undefined;
+  /** The job file was bundled again after it was analyzed, which has changed the text of its functions. */
+  readonly isRebundled?: boolean | undefined;
+  /** Creates an empty file, for the rows that a task cannot hold in memory. */
+  readonly createSpillFile: (context: Context) => SpillFile;
+}
+
+/** A temporary file of lines. It is gone when its task ends. */
+export interface SpillFile {
+  append(line: string): void;
+  /** Yields all lines so far. */
+  lines(): Iterable<string>;
+  delete(): void;
 }
 
 /** Returns whether `value` is a job, a pipeline, a dataset or the output of one. */
@@ -101,8 +116,11 @@ export function withInput(job: AnyJob, input = 0): AnyJob {
 
 /** What the driver needs to know about a pass, as plain data. */
 export interface PassOutline
-  extends Omit<PassLinks, 'origins'>, Pick<AnyJob, 'name' | 'reduces' | 'facts'> {
+  extends
+    Omit<PassLinks, 'origins' | 'alternatives' | 'join'>,
+    Pick<AnyJob, 'name' | 'reduces' | 'facts'> {
   readonly inputs: readonly InputOutline[];
+  readonly join?: AdaptiveJoin<PassOutline> | undefined;
   readonly hasCombine: boolean;
   /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
   readonly shuffle: {
@@ -128,6 +146,7 @@ export type FileFormatOutline =
 export interface InputOutline {
   /** Null reads the mapper's `source`. */
   readonly origin: Origin | null;
+  readonly alternative?: InputAlternative | undefined;
   /** `format` and `scan` stand for the input format's `planSplits` and `csv.scanSplits`. */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** Directories called `column=value` are read too. */
@@ -142,17 +161,37 @@ export interface InputOutline {
 
 const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
 
-/** `index` is the position of the job among those that run. */
+/** Describes the passes of a program. The auxiliary passes of a join are members of that join's pass. */
+export function outlinesOf(jobs: readonly AnyJob[]): PassOutline[] {
+  const outlines = jobs.map(outlineOf);
+  const outlineAt = (index: number): PassOutline => {
+    const outline = outlines[index];
+    assert(outline !== undefined, 'a join refers to passes of its program');
+    return outline;
+  };
+  const withJoin = (outline: PassOutline): PassOutline => {
+    const join = jobs[outline.index]?.links?.join;
+    if (join === undefined) return outline;
+    const standIn = join.standIn === null ? null : outlineAt(join.standIn);
+    return { ...outline, join: { ...join, trial: outlineAt(join.trial), standIn } };
+  };
+  return outlines.filter(({ auxiliaryOf }) => auxiliaryOf === undefined).map(withJoin);
+}
+
+/** Describes a pass by itself. `index` is the position of the job among those that run. */
 export function outlineOf(job: AnyJob, index: number): PassOutline {
-  const { name, reduces, facts, output, links: { origins, ...links } = ONLY_PASS } = job;
+  const { name, reduces, facts, output } = job;
+  const { origins, alternatives, join: _, ...links } = job.links ?? ONLY_PASS;
   const inputs = origins.map((origin, at): InputOutline => {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
-    if (source !== null) return { origin: null, splitting: 'none' };
+    const alternative = alternatives?.[at];
+    if (source !== null) return { origin: null, alternative, splitting: 'none' };
     const whole = input?.csv?.scanSplits ? 'scan' : 'none';
     const hasPartitions = facts.readsPartitions || Boolean(input?.table?.select);
     return {
       origin,
+      alternative,
       splitting: input?.splittable === false ? whole : splitting,
       hasPartitions,
       acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do

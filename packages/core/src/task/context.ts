@@ -2,6 +2,7 @@
 import { describeValue } from '../errors/describe.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { surplusContextError } from '../errors/surplus-arguments.ts';
+import { isSideFileOfPass } from '../input/side-files.ts';
 import type { Context, InputPosition, MapContext } from '../job/context.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { CounterSet } from './counters.ts';
@@ -40,7 +41,10 @@ function commonContext(
   return {
     task,
     memoryBytes: config.memoryBytes,
+    scratchDirectory: config.scratchDirectory,
     warn: (code, message) => counters.warn(code, () => ({ message })),
+    count: (name, n) => counters.add(name, n),
+    hasFile: (name) => Object.hasOwn(files, name),
     counter(name, n = 1, surplus?: unknown) {
       rejectSurplus('counter(name, n)', surplus);
       if (counters.isClosed) throw failures.lateCall(kind, 'context.counter');
@@ -92,10 +96,7 @@ export function readParameter(
 
 /** Leaves out the side files that are the output of earlier passes. */
 function givenFiles({ job, files = {} }: TaskConfig): Record<string, string> {
-  const ofPasses = job.links?.sideFiles ?? {};
-  return Object.fromEntries(
-    Object.entries(files).filter(([name]) => !Object.hasOwn(ofPasses, name)),
-  );
+  return Object.fromEntries(Object.entries(files).filter(([name]) => !isSideFileOfPass(job, name)));
 }
 
 /** Creates the context of a map task. `position` returns the location of the current record. */
@@ -104,9 +105,11 @@ export function createMapContext(
   counters: CounterSet,
   failures: FailureTracker,
   position: () => InputPosition,
+  skipRest?: () => void,
 ): MapContext {
   return {
     ...commonContext('map', config, counters, failures),
+    skipRest,
     get attempt() {
       return attemptOf(config);
     },

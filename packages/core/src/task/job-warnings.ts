@@ -6,6 +6,8 @@ import {
   type Warning,
   type WarningKind,
 } from '../errors/warnings.ts';
+import { QUOTA_PARAMETER, STOPPED_TASKS, TABLE_BYTES } from '../job/adaptive-join.ts';
+import { ANALYSIS_PARAMETER } from '../job/any-job.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
@@ -32,8 +34,14 @@ export const READS_FILE_NAME = 'lisping.reads_file_name';
 /** The mask of this many names fits the name of a Hadoop counter. */
 const MAX_TRACKED = 128;
 
+/** The driver passes these to tasks, beside the user's parameters. */
+const OWN_PARAMETERS: ReadonlySet<string> = new Set([ANALYSIS_PARAMETER, QUOTA_PARAMETER]);
+/** Only the driver reads these counters. */
+const OWN_COUNTERS: ReadonlySet<string> = new Set([READS_FILE_NAME, TABLE_BYTES, STOPPED_TASKS]);
+
 function trackedNames(given: Named): string[] {
-  return Object.keys(given).sort(compareStrings).slice(0, MAX_TRACKED);
+  const names = Object.keys(given).filter((name) => !OWN_PARAMETERS.has(name));
+  return names.sort(compareStrings).slice(0, MAX_TRACKED);
 }
 
 /** Returns a function that records in `counters` that a task has read one of the `given` names. */
@@ -86,7 +94,7 @@ export function passWarnings(totals: Counters): { counters: Counters; warnings: 
   const split = splitWarnings(totals);
   const counters = Object.entries(split.counters).filter(
     ([name]) =>
-      name !== READS_FILE_NAME &&
+      !OWN_COUNTERS.has(name) &&
       !Object.values(TRACKED).some(({ prefix }) => name.startsWith(prefix)),
   );
   // Each task repeats such a warning, and the number of tasks means nothing to the user.

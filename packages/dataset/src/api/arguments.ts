@@ -10,7 +10,7 @@ import {
   type Selector,
   type SortColumn,
 } from '../logical/expressions.ts';
-import type { Join } from '../logical/nodes.ts';
+import type { Join, JoinNode } from '../logical/nodes.ts';
 import type { Groups, Sorted } from './types.ts';
 
 /** The arguments of each method, for hints. */
@@ -121,15 +121,17 @@ function asJoinKey(call: MethodCall, key: unknown): JoinKey {
   return Array.isArray(key) ? key.map((each) => asSelector(call, each)) : asSelector(call, key);
 }
 
-export function asBroadcastHint(call: MethodCall, type: Join['type'], options: unknown): boolean {
+export function asJoinStrategy(call: MethodCall, type: Join['type'], options: unknown): JoinNode['strategy'] {
   const namesType = typeof options === 'string' || 'how' in Object(options);
   const expected = 'no type of join, since leftJoin() and others are methods';
   expectArgument(call, !namesType, expected, options);
   const names = type === 'full' ? [] : ['broadcast'];
   assertKnownOptions(call.method, options, { code: 'LISPING_E_JOB_SHAPE', names });
-  const broadcast: unknown = Reflect.get(Object(options), 'broadcast') ?? false;
+  const broadcast: unknown = Reflect.get(Object(options), 'broadcast') ?? null;
+  // A task of a broadcast cannot know which of the rows that it has loaded match no row at all.
+  if (broadcast === null) return type === 'full' ? 'shuffle' : 'auto';
   expectArgument(call, typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
-  return broadcast;
+  return broadcast ? 'broadcast' : 'shuffle';
 }
 
 export function asPartitionColumns(call: MethodCall, given: unknown = []): string[] {

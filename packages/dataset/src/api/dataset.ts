@@ -19,12 +19,12 @@ import type { GroupKey, Order } from '../logical/expressions.ts';
 import type { Join, Node, Plan, VariableNode } from '../logical/nodes.ts';
 import { asAggregations } from './aggregators.ts';
 import {
-  asBroadcastHint,
   asColumns,
   asCount,
   asFunction,
   asGroupKey,
   asJoinKeys,
+  asJoinStrategy,
   asOrder,
   asPartitionColumns,
   expectArgument,
@@ -219,7 +219,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       left: this.#node,
       other: Dataset.#nodeOf(call, small),
       keys: null,
-      hasBroadcastHint: false,
+      strategy: 'broadcast',
     });
   }
 
@@ -292,7 +292,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       left: this.#node,
       other: Dataset.#nodeOf(call, other),
       keys: asJoinKeys(call, key, otherKey),
-      hasBroadcastHint: asBroadcastHint(call, type, options),
+      strategy: asJoinStrategy(call, type, options),
     });
   }
 }

@@ -34,7 +34,10 @@ export interface Output {
 
 /** The options of a join. */
 export interface JoinOptions {
-  /** Every task loads `other` into memory, and the join needs no shuffle. [default: false] */
+  /**
+   * With `true`, every task loads `other` into memory, and the join needs no shuffle. With `false`, both
+   * datasets are shuffled. [default: a dataset is broadcast if it turns out to fit in memory]
+   */
   broadcast?: boolean;
 }
 

@@ -8,10 +8,16 @@ export function describeNode(node: Node): string {
   return `${node.call.method} ${describeArguments(node)}`.trimEnd();
 }
 
+/** Like `describeNode`, but does not say how the join runs. */
+export function nameOfJoin(join: Join): string {
+  return `${join.call.method} ${describeJoin(join, { isBroadcast: false })}`.trimEnd();
+}
+
 function describeArguments(node: Node): string {
   switch (node.kind) {
     case 'read':
-      return node.columns === null ? node.name : `${node.name} (${node.columns.join(', ')})`;
+      if (node.columns === null) return node.name;
+      return `${node.name} (${node.columns.join(', ') || 'no columns'})`;
     case 'select':
       return node.columns.join(', ');
     case 'aggregate':
@@ -22,7 +28,9 @@ function describeArguments(node: Node): string {
       return describeGroupKey(node.key) + sorted;
     }
     case 'join':
-      return describeJoin(node, { isBroadcast: node.hasBroadcastHint });
+      return describeJoin(node, { isBroadcast: node.strategy === 'broadcast' });
+    case 'trial':
+      return describeJoin(node, { isBroadcast: false });
     case 'broadcastJoin':
       return describeJoin(node, { isBroadcast: true });
     case 'sort':
@@ -37,6 +45,7 @@ function describeArguments(node: Node): string {
     case 'map':
     case 'flatMap':
     case 'filter':
+    case 'copy':
     case 'union':
     case 'distinct':
     case 'loop':

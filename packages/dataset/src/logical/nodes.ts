@@ -1,6 +1,6 @@
 // The logical plan: a graph with one node for each operator. A node is immutable data that refers to the
 // nodes whose rows it takes. A dataset that is used twice is one node, so the identity of nodes matters.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import type { InputFormat, JoinSide, OutputFormat, Projection } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import type { Aggregation, GroupKey, JoinKey, Order, RowFunction } from './expressions.ts';
 
@@ -22,7 +22,13 @@ export type Node =
 export type SourceNode = ReadNode | RowsNode;
 
 /** An operator that takes one row at a time, and so can run in any task. */
-export type StepNode = MapNode | FlatMapNode | FilterNode | SelectNode | BroadcastJoinNode;
+export type StepNode =
+  | MapNode
+  | FlatMapNode
+  | FilterNode
+  | SelectNode
+  | BroadcastJoinNode
+  | CopyNode;
 
 /** An operator that brings rows together, and so needs a map and a reduce. */
 export type ShuffleNode =
@@ -33,11 +39,14 @@ export type ShuffleNode =
   | TopNode
   | TotalSortNode
   | SampleNode
+  | TrialNode
   | ByteOrderNode;
 
 interface BaseNode<Kind extends string> {
   readonly kind: Kind;
   readonly call: MethodCall;
+  /** The part of its rows that the program can observe. `pruneColumns` sets it. [default: all] */
+  readonly projection?: Projection;
 }
 
 interface UnaryNode<Kind extends string> extends BaseNode<Kind> {
@@ -46,12 +55,14 @@ interface UnaryNode<Kind extends string> extends BaseNode<Kind> {
 
 // The nodes that the API creates.
 
-interface ReadNode extends BaseNode<'read'> {
+export interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
   /** The columns that `format` has been narrowed to, or null. */
   readonly columns: readonly string[] | null;
+  /** The operator that needs whole rows, if that has kept `pruneColumns` from narrowing the format. */
+  readonly needsAllColumns?: Node | undefined;
 }
 
 interface RowsNode extends BaseNode<'rows'> {
@@ -95,7 +106,7 @@ export interface FlatMapGroupsNode extends UnaryNode<'flatMapGroups'> {
   readonly f: (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
 }
 
-/** What the two ways to run a join have in common. */
+/** What the ways to run a join have in common. */
 export interface Join {
   readonly call: MethodCall;
   readonly type: 'inner' | 'left' | 'full' | 'semi' | 'anti';
@@ -103,11 +114,13 @@ export interface Join {
   readonly other: Node;
   /** Null matches every row with every other. */
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
+  /** The part of each side's rows that the join and its users can observe. [default: all] */
+  readonly projections?: Readonly<Record<JoinSide, Projection>>;
 }
 
-interface JoinNode extends BaseNode<'join'>, Join {
-  /** The user has asked for a broadcast. */
-  readonly hasBroadcastHint: boolean;
+export interface JoinNode extends BaseNode<'join'>, Join {
+  /** With `auto`, the driver chooses at run time. */
+  readonly strategy: 'auto' | 'broadcast' | 'shuffle';
 }
 
 /** The rules replace it, since it has an effect only if its order is used. */
@@ -142,8 +155,11 @@ export interface WriteNode extends UnaryNode<'write'> {
 
 // The nodes that rules create.
 
-/** Every task loads all rows of `other`. */
-export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {}
+/** Every task loads all rows of one side. A semi join keeps the rows of the side that it does not load. */
+export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {
+  /** The side that the driver has found to be small. Without it, the user has chosen `other`. */
+  readonly measured?: JoinSide;
+}
 
 /** The first `n` rows, in order and in one part. */
 interface TopNode extends UnaryNode<'top'> {
@@ -161,6 +177,14 @@ interface TotalSortNode extends UnaryNode<'totalSort'> {
 /** The sort keys from which a total sort chooses the range of each part. */
 interface SampleNode extends UnaryNode<'sample'> {
   readonly order: Order;
+}
+
+/** Collects the rows of one side of a join in one part, unless they exceed a quota. */
+export interface TrialNode extends BaseNode<'trial'>, Join {}
+
+/** Copies the `projection` of each row, which then has exactly the form that it would have after a shuffle. */
+export interface CopyNode extends UnaryNode<'copy'> {
+  readonly projection: Projection;
 }
 
 /** Gives rows an order that does not depend on how earlier passes were divided. */

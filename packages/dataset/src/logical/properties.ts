@@ -1,18 +1,21 @@
 // What rules and the planner need to know about each kind of node.
 import type { Aggregation, JoinKey, Order } from './expressions.ts';
-import type { BroadcastJoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
+import type { BroadcastJoinNode, Join, JoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
 
 interface StepProperties {
   /** Sorted rows are still sorted after it. No join promises that, however it runs. */
   readonly keepsOrder: boolean;
+  /** It gives exactly one row for each that it takes. */
+  readonly isOneToOne: boolean;
 }
 
 const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
-  map: { keepsOrder: true },
-  flatMap: { keepsOrder: true },
-  filter: { keepsOrder: true },
-  select: { keepsOrder: true },
-  broadcastJoin: { keepsOrder: false },
+  map: { keepsOrder: true, isOneToOne: true },
+  flatMap: { keepsOrder: true, isOneToOne: false },
+  filter: { keepsOrder: true, isOneToOne: false },
+  select: { keepsOrder: true, isOneToOne: true },
+  copy: { keepsOrder: true, isOneToOne: true },
+  broadcastJoin: { keepsOrder: false, isOneToOne: false },
 };
 
 interface ShuffleProperties {
@@ -30,6 +33,7 @@ const SHUFFLES: Readonly<Record<ShuffleNode['kind'], ShuffleProperties>> = {
   top: { groupsByKey: false, hasOneReduce: true },
   totalSort: { groupsByKey: false, hasOneReduce: false },
   sample: { groupsByKey: false, hasOneReduce: true },
+  trial: { groupsByKey: false, hasOneReduce: true },
   byteOrder: { groupsByKey: false, hasOneReduce: false },
 };
 
@@ -48,6 +52,20 @@ export function streamedParent(step: StepNode): Node {
 
 export function keepsOrder(node: Node): node is Exclude<StepNode, BroadcastJoinNode> {
   return isStep(node) && STEPS[node.kind].keepsOrder;
+}
+
+export function isOneToOne({ kind }: StepNode): boolean {
+  return STEPS[kind].isOneToOne;
+}
+
+/** Whether the driver chooses how a node runs. The order of its rows then depends on the host. */
+export function isAdaptiveJoin(node: Node): node is JoinNode {
+  return node.kind === 'join' && node.strategy === 'auto';
+}
+
+/** Whether the rows of a join are those of its left side, and not pairs. */
+export function usesOnlyKeys({ type }: Join): boolean {
+  return type === 'semi' || type === 'anti';
 }
 
 /** Returns the nearest node, at or above this one, that decides the order of its rows. */
@@ -84,6 +102,7 @@ export function callsUserCode(node: Node): boolean {
       );
     case 'join':
     case 'broadcastJoin':
+    case 'trial':
       return node.keys !== null && hasFunction([node.keys.left, node.keys.other]);
     case 'sort':
     case 'top':
@@ -93,6 +112,7 @@ export function callsUserCode(node: Node): boolean {
     case 'read':
     case 'rows':
     case 'select':
+    case 'copy':
     case 'union':
     case 'distinct':
     case 'limit':

@@ -22,12 +22,14 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'top':
     case 'totalSort':
     case 'sample':
+    case 'copy':
     case 'byteOrder':
       return { ...node, parent: replace(node.parent) };
     case 'union':
       return { ...node, parents: node.parents.map(replace) };
     case 'join':
     case 'broadcastJoin':
+    case 'trial':
       return { ...node, left: replace(node.left), other: replace(node.other) };
     case 'loop':
       return {

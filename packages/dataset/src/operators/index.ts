@@ -4,11 +4,12 @@ import type { ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { flatMapGroups } from './flat-map-groups.ts';
 import { aggregate, distinct, top } from './folds.ts';
 import { createGrouping, ONE_GROUP } from './grouping.ts';
-import { broadcastJoin, shuffleJoin } from './joins.ts';
+import { broadcastJoin, trial } from './joins/broadcast.ts';
+import { shuffleJoin } from './joins/shuffle.ts';
 import { createSortKey } from './keys.ts';
 import type { CreateOperator } from './operator.ts';
 import { sampleKeys, sortRows } from './sort.ts';
-import { filter, flatMap, map, select } from './steps.ts';
+import { copy, filter, flatMap, map, select } from './steps.ts';
 import type { Shuffle, Step } from './task.ts';
 
 export function createStep(node: StepNode, createOperator: CreateOperator): Step {
@@ -22,6 +23,8 @@ export function createStep(node: StepNode, createOperator: CreateOperator): Step
       return filter(operator, node.f);
     case 'select':
       return select(operator, node.columns);
+    case 'copy':
+      return copy(node.projection);
     case 'broadcastJoin':
       return broadcastJoin(operator, node);
   }
@@ -43,6 +46,8 @@ export function createShuffle(node: ShuffleNode, createOperator: CreateOperator)
     }
     case 'join':
       return shuffleJoin(operator, node);
+    case 'trial':
+      return trial(operator, node);
     case 'top':
       return top(operator, sortKey(node.order), node.n);
     case 'totalSort':

@@ -6,8 +6,11 @@ import {
   decodeRow,
   encodeRow,
   packedCodec,
+  QUOTA_PARAMETER,
   shorten,
+  sideFileOfPart,
   stringCodec,
+  TABLE_BYTES,
   text,
   type AnyJob,
   type Codec,
@@ -31,6 +34,7 @@ import {
   type Source,
 } from '../planner/pass.ts';
 import { createShuffle, createStep } from './index.ts';
+import { tableBytesOf } from './joins/broadcast.ts';
 import { hashOf } from './keys.ts';
 import { Operator, type CreateOperator, type Push } from './operator.ts';
 import { createOutput, ENCODED_ROWS } from './output.ts';
@@ -43,6 +47,8 @@ export interface JobOptions {
   readonly host: ProgramHost;
   /** Returns the name of the side file with the output of an earlier pass. */
   readonly sideFileOf: (pass: Pass) => string;
+  /** Whether a join may load the output of a pass as it is. That pass then measures its rows. */
+  readonly isMeasured: (pass: Pass) => boolean;
   /** As in `Operator`. */
   readonly isAudited: boolean;
 }
@@ -124,7 +130,7 @@ class JobBuilder {
 
   #mapOnly({ branches }: MapOnlyPass): Phases {
     return {
-      mappers: branches.map((branch) => this.#mapper(branch, (emit) => this.#openWriter(emit))),
+      mappers: branches.map((branch) => this.#mapper(branch, (emit, context) => this.#openWriter(emit, context))),
       combine: { kind: 'none' },
       value: text(),
       sortValues: false,
@@ -143,12 +149,14 @@ class JobBuilder {
       (inputs[parent] ?? []).map((branch) =>
         this.#mapper(branch, (emit, context) => {
           if (sample !== null) partOf = createRangePartitioner(() => this.#read(sample, context));
-          return openMap(emit);
+          return openMap(emit, this.#task(node.call, context));
         }),
       ),
     );
     const reducer = new RunningTask((emit: Emit, context: Context): Reduce => {
-      const push = this.#openSteps(steps, this.#openWriter(emit), context);
+      const push: Push = shuffle.givesEncodedRows
+        ? (line) => emit(String(line), undefined)
+        : this.#openSteps(steps, this.#openWriter(emit, context), context);
       return shuffle.openReduce(push, this.#task(node.call, context));
     });
     return {
@@ -197,15 +205,23 @@ class JobBuilder {
     fileOf?: () => string,
   ): Push {
     this.#options.host.onTask?.(context);
-    return steps.reduceRight((push, { node, isRepeated, side }) => {
-      const task = this.#task(node.call, context, { isRepeated, side, fileOf });
+    // Whether a row has a file must not depend on how the driver has chosen to join it.
+    const isAfterJoin = (at: number): boolean =>
+      steps.slice(0, at).some(({ node }) => node.kind === 'broadcastJoin' && node.measured !== undefined);
+    return steps.reduceRight((push, { node, isRepeated, side }, at) => {
+      const task = this.#task(node.call, context, { isRepeated, side, fileOf: isAfterJoin(at) ? undefined : fileOf });
       return createStep(node, this.#createOperator)(push, task);
     }, last);
   }
 
-  #openWriter(emit: Emit): Push {
-    if (this.#pass.output === null) return (row) => emit(encodeRow(row), undefined);
-    return (row) => emit(row as string, undefined); // the output format takes any row as its key
+  #openWriter(emit: Emit, context: Context): Push {
+    // The output format takes any row as its key.
+    if (this.#pass.output !== null) return (row) => emit(row as string, undefined);
+    if (!this.#options.isMeasured(this.#pass)) return (row) => emit(encodeRow(row), undefined);
+    return (row) => {
+      emit(encodeRow(row), undefined);
+      context.count?.(TABLE_BYTES, tableBytesOf(row));
+    };
   }
 
   #task(
@@ -226,13 +242,19 @@ class JobBuilder {
       memoryBytes: context.memoryBytes ?? this.#options.host.memoryBytes,
       warn: context.warn,
       sideRows: () => (side ? this.#read(side, context) : []),
+      createSpillFile: () => this.#options.host.createSpillFile(context),
+      quotaBytes: Number(context.parameter(QUOTA_PARAMETER, 'Infinity')),
+      count: context.count ?? (() => {}),
+      skipRest: context.skipRest ?? (() => {}),
     };
   }
 
   /** Yields the encoded rows of an earlier pass. */
-  #read(pass: Pass, context: Context): Iterable<string> {
+  *#read(pass: Pass, context: Context): Generator<string> {
     const { host, sideFileOf } = this.#options;
-    return host.readLines(context.file(sideFileOf(pass)));
+    const nameOfPart = (part: number): string => sideFileOfPart(sideFileOf(pass), part);
+    for (let part = 0; part === 0 || context.hasFile?.(nameOfPart(part)) === true; part++)
+      yield* host.readLines(context.file(nameOfPart(part)));
   }
 }
 

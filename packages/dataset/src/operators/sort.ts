@@ -26,8 +26,8 @@ export function sampleKeys(operator: Operator, keyOf: SortKeyOf): Shuffle {
   const smallest = top(operator, byHash, SAMPLE_KEYS);
   return {
     ...smallest,
-    openMap: smallest.openMap.map((open) => (emit) => {
-      const push = open(emit);
+    openMap: smallest.openMap.map((open) => (emit, task) => {
+      const push = open(emit, task);
       return (row) => push(sortable(keyOf(row), row));
     }),
   };

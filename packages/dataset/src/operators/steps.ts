@@ -1,4 +1,5 @@
 // The operators that look at one row at a time.
+import { copyRow, type Projection } from '@lisping/core';
 import { createToObject, specialize } from '@lisping/formats';
 import type { RowFunction } from '../logical/expressions.ts';
 import { getterOf } from './keys.ts';
@@ -29,4 +30,8 @@ export function select(operator: Operator, columns: readonly string[]): Step {
   const getters = columns.map((column) => getterOf(operator, column));
   const toRow = createToObject(columns);
   return (push) => (row) => push(toRow(getters.map((get) => get(row))));
+}
+
+export function copy(projection: Projection): Step {
+  return (push) => (row) => push(copyRow(row, projection));
 }

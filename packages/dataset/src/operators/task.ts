@@ -1,5 +1,5 @@
 // The interface between operators and the tasks in which they run.
-import type { AnyCombine, Context } from '@lisping/core';
+import type { AnyCombine, Context, SpillFile } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 
@@ -11,6 +11,13 @@ export interface Task {
   readonly warn: Context['warn'];
   /** Yields the encoded rows that a broadcast join loads. */
   readonly sideRows: () => Iterable<string>;
+  readonly createSpillFile: () => SpillFile;
+  /** In a trial: the memory that the rows of this task may take in a table. */
+  readonly quotaBytes: number;
+  /** Adds to a built-in counter. */
+  readonly count: (name: string, n: number) => void;
+  /** Lets a map task end before its split does. The operator may still get some rows. */
+  readonly skipRest: () => void;
 }
 
 /** Opens a step in a task. It returns the function that takes the task's rows, and gives its own to `push`. */
@@ -30,10 +37,12 @@ export type Reduce = (key: string, values: Iterable<never>) => void;
  */
 export interface Shuffle {
   /** For each parent: opens the map side in a task, and returns the function that takes its rows. */
-  readonly openMap: readonly ((emit: Emit) => Push)[];
+  readonly openMap: readonly ((emit: Emit, task: Task) => Push)[];
   /** Combines the values of a key. */
   readonly fold?: Omit<AnyCombine & { readonly kind: 'fold' }, 'kind'>;
   readonly sortsValues?: true;
+  /** Its reduce side passes on rows that are still encoded, so no step may follow it. */
+  readonly givesEncodedRows?: true;
   /** Opens the reduce side in a task. */
   readonly openReduce: (push: Push, task: Task) => Reduce;
   /** Returns a key as the user knows it. */

@@ -1,6 +1,8 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
 // is only data.
+import type { JoinSide } from '@lisping/core';
 import type {
+  JoinNode,
   LoopNode,
   Node,
   ShuffleNode,
@@ -34,12 +36,22 @@ export interface ShufflePass extends BasePass {
   readonly steps: readonly FusedStep[];
   /** For a total sort: the pass with the keys from which it takes the ranges of its parts. */
   readonly sample: Pass | null;
+  /** For a join that the driver may replace by a broadcast. These passes are in no block. */
+  readonly auxiliary: AuxiliaryPasses | null;
+}
+
+/** As in `AdaptiveJoin`. */
+export interface AuxiliaryPasses {
+  readonly trial: ShufflePass;
+  readonly standIn: MapOnlyPass | null;
 }
 
 /** The work of the map tasks of one input. */
 export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
+  /** It runs only if the driver has made these choices. */
+  readonly choices: readonly { readonly join: JoinNode; readonly small: JoinSide | null }[];
 }
 
 /** `isRepeated` is as in `FusedStep`. */
@@ -66,6 +78,52 @@ export interface Loop {
   readonly changes: Pass | null;
 }
 
+export function mapOnlyPass(branches: readonly Branch[]): MapOnlyPass {
+  return { kind: 'map-only', branches, output: null };
+}
+
+export function shufflePass(shuffle: ShuffleNode, inputs: ShufflePass['inputs']): ShufflePass {
+  const absent = { sample: null, auxiliary: null, output: null };
+  return { kind: 'shuffle', shuffle, inputs, steps: [], ...absent };
+}
+
+export function branchFrom(source: Source): Branch {
+  return { source, steps: [], choices: [] };
+}
+
+export function branchReading(pass: Pass): Branch {
+  return branchFrom({ kind: 'pass', pass });
+}
+
+export function withSteps(branch: Branch, steps: readonly FusedStep[]): Branch {
+  return { ...branch, steps: [...branch.steps, ...steps] };
+}
+
+/** Returns a branch that computes the same rows again, without counters and warnings. */
+export function repeated({ source, steps, choices }: Branch): Branch {
+  return {
+    source: source.kind === 'input' ? { ...source, isRepeated: true } : source,
+    steps: steps.map((step) => ({ ...step, isRepeated: true })),
+    choices,
+  };
+}
+
+/** Whether a branch runs if the driver broadcasts nothing. Users see only these. */
+export function isDefault({ choices }: Branch): boolean {
+  return choices.every(({ small }) => small === null);
+}
+
+/** Leaves out the copies, which the user has not written. */
+export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
+  return steps.filter(({ node }) => node.kind !== 'copy');
+}
+
+export function auxiliaryPassesOf(pass: Pass): Pass[] {
+  if (pass.kind === 'map-only' || pass.auxiliary === null) return [];
+  const { trial, standIn } = pass.auxiliary;
+  return standIn === null ? [trial] : [trial, standIn];
+}
+
 /** Lists the passes of a block in order, with those of its loops. */
 export function listPasses(block: Block): Pass[] {
   return block.flatMap((each) => (each.kind === 'loop' ? listPasses(each.body) : [each]));
@@ -85,7 +143,7 @@ export function mainNodeOf(pass: Pass): Node | undefined {
   if (pass.kind === 'shuffle') return pass.shuffle;
   const [branch] = pass.branches;
   const source = branch?.source.kind === 'input' ? branch.source.node : undefined;
-  return branch?.steps.at(-1)?.node ?? source;
+  return visibleSteps(branch?.steps ?? []).at(-1)?.node ?? source;
 }
 
 /** Returns the passes whose output the tasks of a pass read whole. */

@@ -1,9 +1,10 @@
 // Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its map and
 // its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
-import { assert } from '@lisping/core';
+import { assert, WHOLE } from '@lisping/core';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
   ByteOrderNode,
+  JoinNode,
   LoopNode,
   Node,
   Plan,
@@ -13,9 +14,11 @@ import type {
   VariableNode,
   WriteNode,
 } from '../logical/nodes.ts';
-import { isGlobalAggregate, isShuffle, isStep, streamedParent } from '../logical/properties.ts';
+import { isAdaptiveJoin, isGlobalAggregate, isShuffle, isStep, streamedParent } from '../logical/properties.ts';
 import { countUses, parentsOf } from '../logical/traverse.ts';
-import type { Block, Branch, FusedStep, Loop, MapOnlyPass, Pass, ShufflePass } from './pass.ts';
+import { planAlternatives } from './adaptive-join.ts';
+import { pruning, readyToSkipEncoding } from './copies.ts';
+import { branchFrom, branchReading, mapOnlyPass, repeated, shufflePass, withSteps, type Block, type Branch, type FusedStep, type Loop, type Pass, type ShufflePass } from './pass.ts';
 
 /** Takes a plan to which the rules have been applied. */
 export function planPasses(plan: Plan): Block {
@@ -36,6 +39,8 @@ class Planner {
   readonly #variables: LoopVariables;
   readonly #stored = new Map<Node, Pass>();
   readonly #storedInOnePart = new Map<Node, Pass>();
+  /** The branches with the rows of each join that its user computes itself after a broadcast. */
+  readonly #fused = new Map<Node, readonly Branch[]>();
   /** The sources and the steps for which a branch already has the counters. */
   readonly #counted: (SourceNode | StepNode)[] = [];
   /** The loops whose bodies are being planned, outermost first. */
@@ -53,11 +58,11 @@ class Planner {
   /** Returns a new pass that gives the rows of a node in the same order on every engine. */
   #passInFixedOrder(node: Node): Pass {
     const chain = this.#reduceChainOf(node);
-    if (chain !== null && this.#isUsedOnce(node)) return this.#shufflePass(chain);
+    if (chain !== null && this.#isUsedOnce(node) && !isAdaptiveJoin(chain.shuffle))
+      return this.#shufflePass(chain);
     const branches = this.#branches(node);
     if (branches.every(({ source }) => source.kind === 'input')) return mapOnlyPass(branches);
-    const shuffle = inByteOrder('write', node, { isInOnePart: false });
-    return { kind: 'shuffle', shuffle, inputs: [branches], steps: [], sample: null, output: null };
+    return shufflePass(inByteOrder('write', node, { isInOnePart: false }), [branches]);
   }
 
   /** Returns null unless a node is a shuffle, or a step that can run in the reduce of one. */
@@ -71,27 +76,59 @@ class Planner {
   }
 
   #shufflePass({ shuffle, steps }: ReduceChain): ShufflePass {
-    const inputs = parentsOf(shuffle).map((parent) => this.#branchesFor(shuffle, parent));
+    const inputs = parentsOf(shuffle).map((parent, at) =>
+      this.#branchesFor(shuffle, parent).map((branch) => withSteps(branch, pruningFor(shuffle, at))),
+    );
     const sample =
       shuffle.kind === 'totalSort' ? this.#store({ ...shuffle, kind: 'sample' }) : null;
     const fused = steps.map((step) => this.#fuse(step));
-    return { kind: 'shuffle', shuffle, inputs, steps: fused, sample, output: null };
+    return { ...shufflePass(shuffle, inputs), steps: fused, sample };
+  }
+
+  /**
+   * Returns a pass that stores the rows of `node`, which are those of a join after some steps, and the
+   * branches that give these rows if the driver skips that pass.
+   */
+  #adaptivePass(node: Node, join: JoinNode, steps: readonly StepNode[], { hasStandIn }: { readonly hasStandIn: boolean }): { pass: ShufflePass; broadcast: Branch[] } {
+    const left = this.#branchesFor(join, join.left);
+    const other = this.#branchesFor(join, join.other);
+    const { trial, shuffled, broadcast: joined } = planAlternatives(join, { left, other });
+    const fused = steps.map((step) => this.#fuse(step));
+    const broadcast = joined.map((branch) => withSteps(branch, fused));
+    const standIn = hasStandIn ? mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node)))) : null;
+    const pass = { ...shufflePass(join, shuffled), steps: [...fused, ...pruning(node)], auxiliary: { trial, standIn } };
+    return { pass, broadcast };
+  }
+
+  /** Returns the branches for a join whose rows are stored only if it is a shuffle. */
+  #branchesOfAdaptive(node: Node, join: JoinNode, steps: readonly StepNode[]): Branch[] {
+    const known = this.#fused.get(node);
+    if (known !== undefined) return known.map(repeated);
+    const { pass, broadcast } = this.#adaptivePass(node, join, steps, { hasStandIn: false });
+    this.#blockOf(node).push(pass);
+    const branches = [
+      branchReading(pass),
+      ...broadcast.map((branch) => readyToSkipEncoding(branch, node, node.projection ?? WHOLE)),
+    ];
+    this.#fused.set(node, branches);
+    return branches;
   }
 
   /** Returns what map tasks must do to get the rows of a node. */
   #branches(node: Node): Branch[] {
-    if (node.kind === 'loop' || this.#reduceChainOf(node) !== null)
-      return [branchReading(this.#store(node))];
+    const chain = this.#reduceChainOf(node);
+    if (chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node))
+      return this.#branchesOfAdaptive(node, chain.shuffle, chain.steps);
+    if (node.kind === 'loop' || chain !== null) return [branchReading(this.#store(node))];
     if (node.kind === 'read' || node.kind === 'rows')
-      return [{ source: { kind: 'input', node, isRepeated: this.#markCounted(node) }, steps: [] }];
-    if (node.kind === 'variable')
-      return [{ source: { kind: 'variable', variable: node }, steps: [] }];
+      return [branchFrom({ kind: 'input', node, isRepeated: this.#markCounted(node) })];
+    if (node.kind === 'variable') return [branchFrom({ kind: 'variable', variable: node })];
     if (node.kind === 'union')
       return node.parents.flatMap((parent) => this.#branchesFor(node, parent));
     assert(isStep(node), 'the rules have replaced every other node');
     const branches = this.#branchesFor(node, streamedParent(node));
     const step = this.#fuse(node);
-    return branches.map(({ source, steps }) => ({ source, steps: [...steps, step] }));
+    return branches.map((branch) => withSteps(branch, [step]));
   }
 
   /** Rows that a loop does not change are computed once, and stored before the loop. */
@@ -117,10 +154,19 @@ class Planner {
 
   #planStorage(node: Node): Pass {
     if (node.kind === 'loop') return this.#planLoop(node).next;
-    const chain = this.#reduceChainOf(node);
-    const pass = chain === null ? mapOnlyPass(this.#branches(node)) : this.#shufflePass(chain);
+    const pass = this.#storingPass(node);
     this.#blockOf(node).push(pass);
     return pass;
+  }
+
+  #storingPass(node: Node): Pass {
+    const chain = this.#reduceChainOf(node);
+    if (chain === null)
+      return mapOnlyPass(this.#branches(node).map((branch) => withSteps(branch, pruning(node))));
+    if (isAdaptiveJoin(chain.shuffle))
+      return this.#adaptivePass(node, chain.shuffle, chain.steps, { hasStandIn: true }).pass;
+    const pass = this.#shufflePass(chain);
+    return { ...pass, steps: [...pass.steps, ...pruning(node)] };
   }
 
   /** Returns a pass that has the rows of a node in one part, in a fixed order. */
@@ -181,12 +227,12 @@ function countsAlike(a: Node, b: Node): boolean {
   return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
 }
 
-function mapOnlyPass(branches: readonly Branch[]): MapOnlyPass {
-  return { kind: 'map-only', branches, output: null };
-}
-
-function branchReading(pass: Pass): Branch {
-  return { source: { kind: 'pass', pass }, steps: [] };
+/** Returns the steps that drop what a shuffle does not need of the rows of its parent number `at`. */
+function pruningFor(shuffle: ShuffleNode, at: number): FusedStep[] {
+  if (shuffle.kind === 'byteOrder') return pruning(shuffle.parent);
+  if (shuffle.kind !== 'join') return []; // the others encode whole rows, or none
+  const side = at === 0 ? 'left' : 'other';
+  return pruning(shuffle[side], shuffle.projections?.[side] ?? WHOLE);
 }
 
 /** `purpose` is shown in place of a method. */

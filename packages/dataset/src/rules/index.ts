@@ -2,14 +2,16 @@
 // OptimizationRules. A rule never changes the rows of an output.
 import type { Plan } from '../logical/nodes.ts';
 import { broadcastJoins } from './broadcast-joins.ts';
+import type { RuleContext } from './context.ts';
 import { limitToTop } from './limit-to-top.ts';
+import { pruneColumns } from './prune-columns.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
 import { removeEmptyLoops } from './remove-empty-loops.ts';
 import { removeUnusedSorts } from './remove-unused-sorts.ts';
 import { skipSortAfterTop } from './skip-sort-after-top.ts';
 import { sortOutputs } from './sort-outputs.ts';
 
-type Rule = (plan: Plan) => Plan;
+type Rule = (plan: Plan, context: RuleContext) => Plan;
 
 /** Each runs once, in this order. */
 const RULES: readonly Rule[] = [
@@ -21,8 +23,10 @@ const RULES: readonly Rule[] = [
   sortOutputs,
   removeUnusedSorts,
   skipSortAfterTop,
+  // It comes last, since an unused sort would need whole rows.
+  pruneColumns,
 ];
 
-export function applyRules(plan: Plan): Plan {
-  return RULES.reduce((rewritten, rule) => rule(rewritten), plan);
+export function applyRules(plan: Plan, context: RuleContext): Plan {
+  return RULES.reduce((rewritten, rule) => rule(rewritten, context), plan);
 }

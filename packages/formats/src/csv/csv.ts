@@ -88,6 +88,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
         delimiter: checked.delimiter,
         openOutput: () => openCsvOutput(options, written),
       }),
+      options,
     );
   }
   const output: OutputFormat = {

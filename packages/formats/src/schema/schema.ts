@@ -1,5 +1,6 @@
 // Schemas: the names and types of a table's columns, for any format.
 import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
+import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
   childrenOf,
@@ -79,8 +80,9 @@ export function tableOf(
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
   writer: (output: OutputColumns) => OutputFormat,
+  options: MalformedOption,
 ): InputFormat<unknown> & OutputFormat {
-  return { ...inputOf(format, columns, reader), ...outputOf(format, columns, writer) };
+  return { ...inputOf(format, columns, reader, options), ...outputOf(format, columns, writer) };
 }
 
 /** The input half of `tableOf`. */
@@ -88,6 +90,7 @@ export function inputOf(
   format: string,
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
+  options: MalformedOption,
 ): InputFormat<unknown> {
   const find = (name: string): Column => {
     const column = columns.find((each) => each.name === name);
@@ -100,7 +103,9 @@ export function inputOf(
     ...reader(columns),
     table: {
       forDataset: (input) => input,
-      select: (names) => inputOf(format, names.map(find), reader),
+      select: (names) => inputOf(format, names.map(find), reader, options),
+      // A bad value in any column that is read removes its record.
+      prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     },
   };
 }

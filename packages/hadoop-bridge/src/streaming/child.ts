@@ -9,6 +9,7 @@ import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
 import { loadPasses } from '@lisping/bundle/load-passes';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
+  ANALYSIS_PARAMETER,
   CounterSet,
   isLispingError,
   isOutputFormat,
@@ -156,7 +157,8 @@ function run(
 }
 
 function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
-  const job = loadPasses(exported, parameters)?.[pass];
+  const optimizer = { analysis: parameters[ANALYSIS_PARAMETER], isRebundled: true };
+  const job = loadPasses(exported, parameters, optimizer)?.[pass];
   if (job !== undefined) return job;
   throw notAJobError('The default export of the job file is not a job');
 }

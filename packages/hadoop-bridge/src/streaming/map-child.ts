@@ -73,6 +73,7 @@ export function runMapChild(child: MapChild): ChildResult {
 
 /** Standard input as a split, which counts the Hadoop records that it receives. */
 interface CountingInput extends MapInput {
+  readonly mustBeDrained: true;
   recordsRead(): number;
 }
 
@@ -124,6 +125,7 @@ function numberedLines({
       };
     },
     next: () => input.next(),
+    mustBeDrained: true,
     recordsRead: () => countedByFormat ?? lines,
   };
 }
@@ -148,6 +150,7 @@ function wholeFile({
       return whole;
     },
     next: () => input.next(),
+    mustBeDrained: true,
     recordsRead: () => whole?.pieces() ?? 0,
   };
 }

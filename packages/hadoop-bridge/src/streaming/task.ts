@@ -53,6 +53,7 @@ export function runTask(options: Task): ChildResult {
     files: Object.fromEntries(
       Object.entries(settings.files ?? {}).map(([name, link]) => [name, resolve(link)]),
     ),
+    scratchDirectory: process.cwd(),
     ...NATIVE_TEXT,
     onStatus: options.onStatus,
     onLate: options.onLate,

@@ -15,6 +15,7 @@ import {
   type FileSystems,
 } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
+import { dataBytesOf } from '@lisping/bundle/load-passes';
 import {
   emptyFileOf,
   isSource,
@@ -34,7 +35,7 @@ import {
   type HdfsSettings,
 } from '../streaming/plan.ts';
 import { buildProgram } from '../streaming/program.ts';
-import { inputModeOf } from '../streaming/wire-format.ts';
+import { inputModeOf, type InputMode } from '../streaming/wire-format.ts';
 import { diagnoseFailure } from './diagnose/diagnose.ts';
 import { readHeaders } from './headers.ts';
 import type { Properties } from './http/job-xml.ts';
@@ -93,12 +94,17 @@ export class HadoopEngine implements Engine {
   readonly outputs: WrittenOutput[] = [];
   /** The directory `work` may exist. */
   usesWork = false;
+  /** YARN has accepted a pass that writes to the output. */
+  hasAcceptedOutput = false;
+  readonly taskMemoryBytes: number;
   /** The latest pass. */
   running: RunningPass | null = null;
   readonly #options: EngineOptions;
 
   constructor(options: EngineOptions) {
     this.#options = options;
+    const { map, reduce } = options.memory.nodeHeapMb;
+    this.taskMemoryBytes = dataBytesOf(Math.min(map, reduce) * 2 ** 20);
   }
 
   async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
@@ -115,6 +121,7 @@ export class HadoopEngine implements Engine {
       onTrackingUrl,
       onAccepted: (application) => {
         this.applications.push(application);
+        this.hasAcceptedOutput ||= directory !== null;
         onAccepted(application);
       },
       onProgress,
@@ -194,8 +201,8 @@ export class HadoopEngine implements Engine {
       reduces,
       pass: index,
       compress: directory === null ? undefined : this.#options.compress,
-      input: manifest === null ? inputModeOf(plan, hasCompressed(plan)) : 'manifest',
-      headers: manifest === null ? await readHeaders(program, index, files, read) : {},
+      input: manifest === null ? modeOf(plan) : 'manifest',
+      headers: manifest === null ? await readHeaders(program, plan, files, read) : {},
       aliases: Object.fromEntries(
         (manifest === null ? plan.files : []).flatMap(({ path, basePath, input: number }, at) =>
           path === files[at]!.path && basePath === undefined && number === 0
@@ -239,12 +246,13 @@ export class HadoopEngine implements Engine {
   async #inputOf(plan: PassPlan): Promise<StreamingInput> {
     const { launcher, hdfs, patterns } = this.#options;
     const { step, splits, splitBytes } = plan;
-    const mode = inputModeOf(plan, hasCompressed(plan));
+    const mode = modeOf(plan);
     const files = plan.files.map((file) => ({
       ...file,
       path: isS3(file.location) ? file.location : splitOrigin(file.location)[1],
     }));
-    const paths = plan.inputs.flatMap(({ origin }, number) => {
+    const paths = plan.inputs.flatMap(({ origin, isActive }, number) => {
+      if (!isActive) return [];
       if (origin?.input !== undefined) return patterns.get(origin.input)!;
       const part = files.find(({ input }) => input === number);
       return origin === null || part === undefined ? [] : [escapeName(parentOf(part.path))];
@@ -292,6 +300,7 @@ export class HadoopEngine implements Engine {
   }
 }
 
-function hasCompressed({ files }: PassPlan): boolean {
-  return files.some(({ path }) => compressionOf(path) !== null);
+function modeOf({ inputs, files }: PassPlan): InputMode {
+  const hasCompressed = files.some(({ path }) => compressionOf(path) !== null);
+  return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) }, hasCompressed);
 }

@@ -1,6 +1,6 @@
 // Reads the headers of input files before a pass is submitted. A Streaming mapper sees only its own
 // split, so the headers travel with the job's settings.
-import { compressionOf, HEADER_BYTES_MAX, headerOf, type InputFile } from '@lisping/core';
+import { compressionOf, HEADER_BYTES_MAX, headerOf, type InputFile, type PassOutline } from '@lisping/core';
 import type { Program } from '@lisping/driver';
 import { inParallel } from '@lisping/io';
 
@@ -13,13 +13,13 @@ const CONCURRENCY = 8;
  * @param read - Yields the first `length` bytes of a file.
  */
 export async function readHeaders(
-  program: Pick<Program, 'passes' | 'headerLength'>,
-  pass: number,
+  program: Pick<Program, 'headerLength'>,
+  { index: pass, inputs }: Pick<PassOutline, 'index' | 'inputs'>,
   files: readonly InputFile[],
   read: (path: string, length: number) => AsyncIterable<Uint8Array>,
 ): Promise<Record<string, string>> {
   const needsHeader = ({ input = 0 }: InputFile): boolean => {
-    const { splitting, hasHeader = false } = program.passes[pass]!.inputs[input]!;
+    const { splitting, hasHeader = false } = inputs[input]!;
     return hasHeader && (splitting === 'bytes' || splitting === 'format');
   };
   const plain = files.filter(

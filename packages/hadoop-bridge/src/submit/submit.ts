@@ -313,7 +313,7 @@ class Submitter {
       const parts = await findParts(fileSystems, CLUSTER + output.directory, outputs, compress);
       return { summary, ...(await output.commit(parts)) };
     } catch (error) {
-      if (!this.#mayRun() && !this.#hasSucceeded) await output.abort(progressOf(engine, program));
+      if (!this.#mayRun() && !this.#hasSucceeded) await output.abort(progressOf(engine));
       throw error;
     } finally {
       if (engine.usesWork && !this.#mayRun()) await removeQuietly(hdfs, output.work);
@@ -321,9 +321,9 @@ class Submitter {
   }
 }
 
-function progressOf({ outputs, applications }: HadoopEngine, { passes }: Program): JobProgress {
+function progressOf({ outputs, hasAcceptedOutput }: HadoopEngine): JobProgress {
   if (outputs.length > 0) return 'succeeded';
-  return applications.length === passes.length ? 'accepted' : 'not accepted';
+  return hasAcceptedOutput ? 'accepted' : 'not accepted';
 }
 
 /** Returns the absolute paths and patterns of each input in HDFS. */

@@ -25,6 +25,8 @@ export interface RunOptions extends OverwriteOptions {
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
+  readonly optimize?: boolean | undefined;
   /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**

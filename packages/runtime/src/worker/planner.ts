@@ -11,6 +11,8 @@ import { startThread, type TaskWorker } from './pool.ts';
 
 export interface PlannerOptions {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** [default: true] */
+  readonly optimize?: boolean | undefined;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Receives what the job file prints. */
@@ -33,7 +35,7 @@ export class Planner {
 
   /** Call it once. Throws the errors of `compileJobModule` and `JobFactory.instantiate`. */
   load(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
-    const { parameters = {}, env, jobOutput } = options;
+    const { parameters = {}, optimize, env, jobOutput } = options;
     let connected: FileSystem | undefined;
     const files = new FileSystems(async () => {
       assert(connected !== undefined, 'only a connected program reads files');
@@ -42,7 +44,7 @@ export class Planner {
     return withJobDirectory(async (directory) => {
       const environment = jobEnvironment(env, process.env);
       const compiling = compileJobModule(path, running, directory());
-      const worker = startThread(compiling, files, jobOutput, { environment, parameters });
+      const worker = startThread(compiling, files, jobOutput, { environment, parameters, optimize });
       this.#worker = worker;
       const queued = this.#queue(worker);
       const [module, passes] = await Promise.all([

@@ -137,9 +137,9 @@ export function startThread(
 }
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
-export function inCallingThread(jobs: readonly AnyJob[], files: FileSystems): TaskWorker {
+export function inCallingThread(jobs: Promise<readonly AnyJob[]>, files: FileSystems): TaskWorker {
   const factory = {
-    instantiate: async () => jobs,
+    instantiate: () => jobs,
     locator: { find: () => undefined },
     watchers: NO_WATCHERS,
   };

@@ -4,6 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
 import type { JobEnvironment } from '@lisping/bundle/environment';
 import { loadProgram } from '@lisping/bundle/load';
+import { loadAnalyzer } from '@lisping/bundle/load-analyzer';
 import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
@@ -17,6 +18,7 @@ import { workerMain } from './worker-main.ts';
 export interface JobSettings {
   readonly environment: JobEnvironment;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly optimize: boolean | undefined;
 }
 
 export interface WorkerData extends JobSettings {
@@ -43,7 +45,7 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   let next = await receive(data);
   assert(next.module !== undefined, 'the first request names the job');
   const { environment, parameters } = data;
-  const factory = loadProgram(next.module, { parameters, host: { environment } });
+  const factory = loadProgram(next.module, { parameters, host: { environment }, loadAnalyzer: (exported) => loadAnalyzer(exported, data) });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
   context.onExit((code) => {

@@ -30,6 +30,7 @@ export function createContext(
       draw ??= createRandom([job.links?.index || '', job.name, kind, String(task)].join('\0'));
       return draw();
     },
+    hasFile: (name) => Object.hasOwn(files, name),
     file(name) {
       const path = Object.hasOwn(files, name) ? files[name] : undefined;
       if (path === undefined) throw new TypeError(`Missing side file "${name}"`);

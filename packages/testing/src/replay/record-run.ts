@@ -34,6 +34,7 @@ export function recordOf(
     reduces: request.reduces,
     splitBytes: request.splitBytes,
     parameters: { ...request.parameters },
+    ...(request.optimize === false && { optimize: false }),
     ...(Object.keys(loaded.sideFiles).length > 0 && {
       files: Object.fromEntries(
         Object.entries(loaded.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),

@@ -44,6 +44,7 @@ export function regressionTest(
     options: {
       pass: pass ?? request.pass,
       parameters: request.parameters,
+      optimize: request.optimize === false ? false : undefined,
       reduces: isOwnReduces ? undefined : reduces,
       splitBytes: loaded.splitBytes ?? undefined,
       replicas: request.replicas,

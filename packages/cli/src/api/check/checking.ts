@@ -1,4 +1,5 @@
 // Implements `check()`, and through it `lisping check`.
+import { loadOptimizedPasses } from '@lisping/bundle/load-analyzer';
 import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/check';
 import { rejectWarnings } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
@@ -7,7 +8,6 @@ import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
 import {
   inputsOf,
-  passesOf,
   randomSeed,
   untilStopped,
   withFileSystems,
@@ -20,12 +20,13 @@ export async function checkJob(
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateCheck(job, options);
-  const { recursive, reduces, parameters, files, env, sample, seed = randomSeed() } = options;
+  const { recursive, reduces, parameters, optimize, files, env, sample, seed = randomSeed() } = options;
   const settings = {
     inputs: inputsOf(options.input),
     recursive,
     reduces,
     parameters,
+    optimize,
     files,
     env,
     sample,
@@ -36,7 +37,7 @@ export async function checkJob(
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
-        ? checkJobs(passesOf(job, options), settings, { progress, fileSystems })
+        ? loadOptimizedPasses(job, options).then((jobs) => checkJobs(jobs, settings, { progress, fileSystems }))
         : checkInWorker(
             { ...settings, job, running: RUNNING_COPY },
             {

@@ -2,6 +2,7 @@
 // `lisping sim` and `lisping replay`.
 import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
+import { loadOptimizedPasses } from '@lisping/bundle/load-analyzer';
 import type { AnyJob, Warning } from '@lisping/core';
 import { commitOutputs } from '@lisping/driver';
 import {
@@ -23,7 +24,7 @@ import {
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
-import { inputsOf, passesOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
@@ -63,7 +64,7 @@ export async function simulateJob(
   let subject: SimSubject | JobObjects;
   if (isBuiltIn(given)) subject = { kind: 'built-in' };
   else if (typeof job === 'string') subject = { kind: 'job', path: job };
-  else subject = { kind: 'objects', jobs: passesOf(job, options) };
+  else subject = { kind: 'objects', jobs: await loadOptimizedPasses(job, options) };
   const reply = await simulateSubject(subject, { ...options, onProgress });
   const wallMilliseconds = Math.round(performance.now() - began);
   return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
@@ -151,6 +152,7 @@ function requestOf(
     reduces: options.reduces ?? null,
     splitBytes: options.splitBytes ?? null,
     parameters: options.parameters ?? {},
+    optimize: options.optimize,
     files: options.files ?? {},
     env: options.env ?? {},
     strict: options.strict ?? false,

@@ -86,7 +86,7 @@ export function replayCall(
   const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = replayCommandLine(id, file, flags);
-  const { generator, replicas, parameters, seed, memo, sample, pass } = record;
+  const { generator, replicas, parameters, optimize, seed, memo, sample, pass } = record;
   const recordedFiles = Object.entries(record.files ?? {}).map(
     ([name, { path }]) => [name, path] as const,
   );
@@ -101,6 +101,7 @@ export function replayCall(
       reduces: record.reduces ?? undefined,
       splitBytes: record.splitBytes ?? undefined,
       parameters,
+      optimize,
       files: { ...Object.fromEntries(recordedFiles), ...files },
       env: { ...record.env, ...env },
       seed,
@@ -156,7 +157,7 @@ function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   if (flags.faults !== 'none') add('faults', flags.faults);
   if (flags.schedules > 1) add('schedules', flags.schedules);
   add('sample', flags.sample);
-  for (const flag of ['no-memo', 'check-determinism'] as const)
+  for (const flag of ['no-optimize', 'no-memo', 'check-determinism'] as const)
     if (flags[flag]) words.push(`--${flag}`);
   add('seed', flags.seed);
   return words.map(shellQuote).join(' ');

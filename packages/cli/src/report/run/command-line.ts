@@ -32,6 +32,7 @@ export function commandOf(jobFile: string, options: RunOptions): string {
     ...Object.entries(options.files ?? {}).flatMap(([name, path]) =>
       flag('file', `${name}=${withoutCredentials(path)}`),
     ),
+    ...flag('no-optimize', options.optimize === false),
     ...flag('strict', options.strict),
     ...flag('workers', options.workers),
     ...flag('max-memory', options.maxMemory),

@@ -3,6 +3,7 @@
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { recordText } from '../../errors/describe.ts';
 import type { FormatContext, OnRecord } from '../../input/format.ts';
+import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet, type Counters } from '../counters.ts';
@@ -38,6 +39,8 @@ export interface MapTask {
   start(): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
+  /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
+  readonly skipsRest: () => boolean;
   /** Returns the current or most recent record. */
   where(): RecordRef;
   /** Calls the job's `mapCleanup`, and completes the output. */
@@ -77,10 +80,13 @@ export function beginMapTask(
   const position: Position = { input: file, offset: 0, text: currentText };
   const failures = new FailureTracker(position, config.onLate);
   let readsFileName = false;
-  const context = createMapContext(config, counters, failures, () => {
+  let skipsRest = false;
+  const inputPosition = (): InputPosition => {
     readsFileName = true;
     return { file, offset: position.offset };
-  });
+  };
+  const skipRest = (): void => void (skipsRest = true);
+  const context = createMapContext(config, counters, failures, inputPosition, skipRest);
   const collector = createCollector(config, { counters, position, failures, context });
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
@@ -114,7 +120,9 @@ export function beginMapTask(
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
+    skipsRest: () => skipsRest,
     record(record, offset) {
+      if (skipsRest) return;
       inputRecords++;
       current = record;
       position.offset = offset;

@@ -1,8 +1,6 @@
 // Finds the keys of a join that have different types, which TypeScript cannot see in a file without a
 // schema. Each task looks at all of its keys, but only a few examples need to meet in one place.
-import { isDecimal } from '@lisping/core';
-
-export type Side = 'left' | 'other';
+import { isDecimal, type JoinSide } from '@lisping/core';
 
 /** What one side has had at one position in its keys. Each map gives the first key that showed it. */
 class Position {
@@ -49,7 +47,7 @@ export class JoinKeyTypes {
   }
 
   /** Returns whether the key shows something new. Adding only such keys gives the same mismatches. */
-  add(side: Side, key: unknown): boolean {
+  add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
   }
 

@@ -1,0 +1,53 @@
+// The local files of lines that the operators of a dataset read and write within a task.
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import type { Context, SpillFile } from '@lisping/core';
+import { withWriteErrors } from '@lisping/io/errors';
+
+const CHUNK_BYTES = 64 * 1024;
+
+export function* readLines(path: string): Generator<string> {
+  const fd = openSync(path, 'r');
+  try {
+    yield* linesOf(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** The file has no name once it is open, so a task that is killed leaves nothing behind. */
+export function createSpillFile({ scratchDirectory = tmpdir() }: Context): SpillFile {
+  const path = join(scratchDirectory, `lisping-spill-${randomUUID()}`);
+  const fd = withWriteErrors(path, () => openSync(path, 'wx+', 0o600));
+  unlinkSync(path);
+  let pending = '';
+  const flush = (): void => {
+    withWriteErrors(path, () => writeFileSync(fd, pending));
+    pending = '';
+  };
+  return {
+    append(line) {
+      pending += `${line}\n`;
+      if (pending.length >= CHUNK_BYTES) flush();
+    },
+    lines() {
+      flush();
+      return linesOf(fd);
+    },
+    delete: () => closeSync(fd),
+  };
+}
+
+function* linesOf(fd: number): Generator<string> {
+  const [buffer, decoder] = [Buffer.allocUnsafe(CHUNK_BYTES), new StringDecoder()];
+  let rest = '';
+  for (let position = 0, length; (length = readSync(fd, buffer, { position })) > 0; position += length) {
+    const [first, ...others] = decoder.write(buffer.subarray(0, length)).split('\n');
+    const lines = [rest + first, ...others];
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
+}

@@ -1,0 +1,39 @@
+// The alternatives of a join, among which the driver chooses at run time (ADR 66). The graph of passes
+// is static and holds them all. Each input of a pass says which choices it belongs to.
+
+/** `left` is the dataset whose method was called, and `other` is its argument. */
+export type JoinSide = 'left' | 'other';
+
+/** A choice of the driver, for the join in the pass `join`: the side that tasks load, or null for neither. */
+export interface JoinChoice {
+  readonly join: number;
+  readonly small: JoinSide | null;
+}
+
+/** What the driver needs to know about an input of a pass in order to choose. */
+export interface InputAlternative {
+  /** The input is read only if the driver has made all of these choices. */
+  readonly choices: readonly JoinChoice[];
+  /** What its map tasks do to the rows: nothing, replace each by one other, or anything. */
+  readonly steps: 'none' | 'one-to-one' | 'any';
+}
+
+/** The auxiliary passes of a join. `Pass` is an index in a graph, or an outline. */
+export interface AdaptiveJoin<Pass = number> {
+  /** Collects one side in one part, unless it is too large. */
+  readonly trial: Pass;
+  /**
+   * Runs in place of the join's pass after a side has fit, if the result must be stored. Without it, the
+   * tasks that read the result compute it themselves.
+   */
+  readonly standIn: Pass | null;
+  /** A small left side replaces the shuffle. Otherwise its keys only filter the rows of the other side. */
+  readonly isSymmetric: boolean;
+}
+
+/** A parameter of a trial: a task stops before its rows exceed this many bytes in memory. */
+export const QUOTA_PARAMETER = 'lisping.quota';
+/** Counts the bytes that the rows of a pass would take in the table of a broadcast. */
+export const TABLE_BYTES = 'lisping.table_bytes';
+/** Counts the tasks of a trial that have stopped at their quota. */
+export const STOPPED_TASKS = 'lisping.stopped_tasks';

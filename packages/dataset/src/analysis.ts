@@ -1,0 +1,123 @@
+// Gives every task the analysis of the user's functions that the client has made (ADR 65). Tasks have no
+// analyzer, and all of them must drop the same columns. So the client records the analyzer's answers, and
+// each task replays them, once it has confirmed that it has loaded the same program.
+import {
+  LispingError,
+  WHOLE,
+  type FunctionAnalyzer,
+  type ProgramHost,
+  type Projection,
+} from '@lisping/core';
+import type { Node, Plan } from './logical/nodes.ts';
+import { nodesOf } from './logical/traverse.ts';
+import { hashOf } from './operators/keys.ts';
+
+export interface Analysis {
+  readonly projectionOf: FunctionAnalyzer['projectionOf'];
+  /** Returns the answers so far, as `ProgramFacts.analysis`. */
+  readonly toText: () => string;
+}
+
+/** A projection as JSON. */
+type Entries = readonly (readonly [string, Entries])[] | typeof WHOLE;
+
+interface Recording {
+  /** A hash of the plan, apart from its functions. */
+  readonly shape: number;
+  /** A hash of the text of those functions. */
+  readonly text: number;
+  /** For each function, the columns of any schema that its text contains. */
+  readonly columns: readonly (readonly string[])[];
+  readonly answers: readonly Entries[];
+}
+
+/**
+ * Returns null if the optimizer is off.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` in a task whose program differs from the one that was analyzed.
+ */
+export function analysisOf(plan: Plan, host: ProgramHost): Analysis | null {
+  if (host.analysis !== undefined) return replay(plan, host.analysis, host);
+  return host.analyzer === undefined ? null : record(plan, host.analyzer);
+}
+
+function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
+  const { shape, functions, columns } = outlinePlan(plan);
+  const answers: Entries[] = [];
+  const recording: Recording = {
+    shape,
+    text: hashOf(functions.join()),
+    columns: functions.map((text) => columns.filter((name) => text.includes(name))),
+    answers,
+  };
+  return {
+    projectionOf(f, result) {
+      const answer = analyzer.projectionOf(f, result);
+      answers.push(toEntries(answer));
+      return answer;
+    },
+    toText: () => JSON.stringify(recording),
+  };
+}
+
+function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost): Analysis {
+  const recording = JSON.parse(text) as Recording; // written by `record`
+  const { shape, functions, columns } = outlinePlan(plan);
+  // A bundler renames variables and folds expressions, but it does not rename a property.
+  const readsNoOtherColumn = (source: string, at: number): boolean =>
+    propertiesIn(source).every((name) => !columns.includes(name) || recording.columns[at]?.includes(name));
+  const hasSameFunctions = isRebundled
+    ? functions.every(readsNoOtherColumn)
+    : hashOf(functions.join()) === recording.text;
+  if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
+  const answers = recording.answers.values();
+  return { projectionOf: () => toProjection(answers.next().value ?? WHOLE), toText: () => text };
+}
+
+/** Separates the text of a plan's functions from the rest of it. `columns` are those of its schemas. */
+function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: string[] } {
+  const nodes = nodesOf(plan);
+  const numbers = new Map<unknown, number>(nodes.map((node, at) => [node, at]));
+  const functions: string[] = [];
+  const replace = (name: string, value: unknown): unknown => {
+    if (name === 'site' && typeof value === 'string') return null; // a stack trace differs between hosts
+    if (typeof value !== 'function') return numbers.get(value) ?? value;
+    return functions.push(Function.prototype.toString.call(value));
+  };
+  const shape = JSON.stringify(nodes.map(argumentsOf), replace);
+  return { shape: hashOf(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
+}
+
+/** Returns a copy of a node, without its rows or its format. */
+function argumentsOf(node: Node): object {
+  return { ...node, rows: null, format: schemaOf(node) };
+}
+
+function schemaOf(node: Node): readonly string[] {
+  return node.kind === 'read' ? (node.format.table?.prunable ?? []) : [];
+}
+
+/** Returns the names after a dot, and those that the parameters of an arrow function destructure. */
+function propertiesIn(source: string): string[] {
+  const [parameters = ''] = /^\([^()]*\)(?=\s*=>)/.exec(source) ?? [];
+  const patterns = parameters.match(/\{[^{}]*\}/g)?.join('') ?? '';
+  return [
+    ...(source.match(/(?<=(?<!\.)\.)[\w$]+/g) ?? []),
+    ...(patterns.match(/(?<=[{,]\s*)[\w$]+/g) ?? []),
+  ];
+}
+
+function otherProgramError(): LispingError {
+  const message = 'The job file describes other datasets in this task than when the run was planned';
+  const hint =
+    'Its operators and functions must not depend on the clock, on random numbers or on the machine. Pass such a choice with `--param NAME=VALUE`.';
+  return new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
+}
+
+function toEntries(projection: Projection): Entries {
+  return projection && [...projection].map(([name, inner]) => [name, toEntries(inner)]);
+}
+
+function toProjection(entries: Entries): Projection {
+  return entries && new Map(entries.map(([name, inner]) => [name, toProjection(inner)]));
+}

@@ -1,0 +1,162 @@
+// Finds the part of each node's rows that a program can observe, from its outputs back to its inputs.
+import {
+  NOTHING,
+  projectionAt,
+  projectionOnto,
+  unionOf,
+  WHOLE,
+  type FunctionAnalyzer,
+  type Projection,
+} from '@lisping/core';
+import type { Aggregation, JoinKey } from './expressions.ts';
+import type { BroadcastJoinNode, JoinNode, Node, Plan } from './nodes.ts';
+import { isAdaptiveJoin, isStep, streamedParent, usesOnlyKeys } from './properties.ts';
+import { nodesOf, parentsOf } from './traverse.ts';
+
+/** The indexes that lead to a row within the pairs of joins. */
+type Path = readonly number[];
+
+export class Projections {
+  readonly #projectionOf: FunctionAnalyzer['projectionOf'];
+  readonly #orderedByWrite: ReadonlySet<Node>;
+  readonly #ofRows = new Map<Node, Projection>();
+  readonly #ofParents = new Map<Node, readonly Projection[]>();
+
+  constructor(plan: Plan, projectionOf: FunctionAnalyzer['projectionOf']) {
+    this.#projectionOf = projectionOf;
+    this.#orderedByWrite = new Set(plan.flatMap(({ parent }) => nodesInOrderOf(parent)));
+    for (const node of nodesOf(plan).toReversed()) {
+      const needed = this.#neededOfParents(node, this.of(node));
+      this.#ofParents.set(node, needed);
+      for (const [at, parent] of parentsOf(node).entries())
+        this.#ofRows.set(parent, unionOf(this.of(parent), needed[at] ?? WHOLE));
+    }
+  }
+
+  /** Returns what all users of a node together observe of its rows. */
+  of(node: Node): Projection {
+    const projection = this.#ofRows.get(node);
+    return projection === undefined ? NOTHING : projection;
+  }
+
+  /** Returns what one node observes of the rows of its parent number `at`. */
+  ofParent(node: Node, at: number): Projection {
+    return this.#ofParents.get(node)?.[at] ?? WHOLE;
+  }
+
+  /** Returns the operator because of which the rows of a node are needed whole. */
+  findCauseOfWhole(node: Node, path: Path = []): Node | undefined {
+    for (const user of this.#ofParents.keys()) {
+      const at = parentsOf(user).findIndex(
+        (parent, each) => parent === node && isWholeAt(this.ofParent(user, each), path),
+      );
+      if (at < 0) continue;
+      if (isWholeAt(this.#neededOfParents(user, NOTHING)[at] ?? WHOLE, path)) return user;
+      return this.findCauseOfWhole(user, pathInResult(user, at, path)) ?? user;
+    }
+    return undefined;
+  }
+
+  /** Returns what a node observes of each parent's rows, if `result` is observed of its own. */
+  #neededOfParents(node: Node, result: Projection): Projection[] {
+    switch (node.kind) {
+      case 'read':
+      case 'rows':
+      case 'variable':
+        return [];
+      case 'map':
+        return [this.#projectionOf(node.f, result)];
+      case 'flatMap':
+        return [this.#projectionOf(node.f, WHOLE)];
+      case 'filter':
+        return [unionOf(result, this.#projectionOf(node.f, NOTHING))];
+      case 'select':
+        return [new Map(node.columns.map((name) => [name, projectionAt(result, name)]))];
+      case 'union':
+        return node.parents.map(() => result);
+      case 'aggregate': {
+        const ofColumns = Object.values(node.columns).map((each) => this.#ofAggregation(each, node.parent));
+        return [ofColumns.reduce(unionOf, this.#ofKey(node.key?.by ?? [], node.parent))];
+      }
+      case 'join':
+      case 'broadcastJoin':
+        return this.#ofSides(node, result);
+      case 'loop':
+        // Only the number of changes matters.
+        return node.changes === null ? [WHOLE, WHOLE] : [WHOLE, WHOLE, NOTHING];
+      // These write whole rows, compare them, or break ties by their bytes.
+      case 'write':
+      case 'distinct':
+      case 'flatMapGroups':
+      case 'sort':
+      case 'limit':
+      case 'top':
+      case 'totalSort':
+      case 'sample':
+      case 'trial':
+      case 'copy':
+      case 'byteOrder':
+        return parentsOf(node).map(() => WHOLE);
+    }
+  }
+
+  #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
+    const leftKey = this.#ofKey(join.keys?.left ?? [], join.left);
+    const otherKey = this.#ofKey(join.keys?.other ?? [], join.other);
+    // A join sorts the rows that it does not stream by their bytes, and that order may show in an output.
+    const isOrdered = this.#orderedByWrite.has(join) && !isAdaptiveJoin(join);
+    const sortsLeft = isOrdered && join.kind === 'join';
+    if (usesOnlyKeys(join)) return [sortsLeft ? WHOLE : unionOf(result, leftKey), otherKey];
+    return [
+      sortsLeft ? WHOLE : unionOf(projectionAt(result, 0), leftKey),
+      isOrdered ? WHOLE : unionOf(projectionAt(result, 1), otherKey),
+    ];
+  }
+
+  #ofAggregation(aggregation: Aggregation, parent: Node): Projection {
+    switch (aggregation.kind) {
+      case 'count':
+        return aggregation.where ? this.#projectionOf(aggregation.where, NOTHING) : NOTHING;
+      case 'sum':
+      case 'mean':
+      case 'min':
+      case 'max':
+        return this.#ofKey(aggregation.value, parent);
+      case 'first':
+      case 'fold':
+        return WHOLE;
+    }
+  }
+
+  /** Returns what some selectors observe of the rows of `parent`. */
+  #ofKey(key: JoinKey, parent: Node): Projection {
+    const projections = [key].flat().map((selector) => {
+      if (typeof selector === 'function') return this.#projectionOf(selector, WHOLE);
+      // The error about a misspelled column lists those of the row, which should be all of them.
+      return lacksColumn(parent, selector) ? WHOLE : projectionOnto(selector);
+    });
+    return projections.reduce(unionOf, NOTHING);
+  }
+}
+
+/** Returns a node, and those above it whose rows reach it without a shuffle in between. */
+function nodesInOrderOf(node: Node): Node[] {
+  if (node.kind === 'union') return [node, ...node.parents.flatMap(nodesInOrderOf)];
+  return isStep(node) ? [node, ...nodesInOrderOf(streamedParent(node))] : [node];
+}
+
+function lacksColumn(node: Node, column: string): boolean {
+  if (node.kind === 'filter') return lacksColumn(node.parent, column);
+  return node.kind === 'read' && node.format.table?.prunable?.includes(column) === false;
+}
+
+function isWholeAt(projection: Projection, path: Path): boolean {
+  return path.reduce(projectionAt, projection) === WHOLE;
+}
+
+/** Follows a row of the parent number `at` into the rows of a node. After a `map`, it can be anywhere in them. */
+function pathInResult(node: Node, at: number, path: Path): Path {
+  if (node.kind === 'map') return [];
+  const makesPairs = (node.kind === 'join' || node.kind === 'broadcastJoin') && !usesOnlyKeys(node);
+  return makesPairs ? [at, ...path] : path;
+}

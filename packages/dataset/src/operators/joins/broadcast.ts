@@ -1,0 +1,128 @@
+// The broadcast join of Blanas et al., "A Comparison of Join Algorithms for Log Processing in
+// MapReduce" (SIGMOD 2010), and the trial that finds out whether a side is small enough for it.
+import {
+  decodeRow,
+  encodeRow,
+  estimateBytes,
+  formatCount,
+  STOPPED_TASKS,
+  TABLE_BYTES,
+  type JoinSide,
+} from '@lisping/core';
+import type { BroadcastJoinNode, Join, Node } from '../../logical/nodes.ts';
+import { isStep, streamedParent, usesOnlyKeys } from '../../logical/properties.ts';
+import { canonicalScalar } from '../keys.ts';
+import type { Operator, Push } from '../operator.ts';
+import type { Emit, Shuffle, Step, Task } from '../task.ts';
+import type { JoinKeyTypes } from './key-types.ts';
+import { encodeJoinKey, keyGetter, keyTypesOf, match, oppositeOf, warnOfMismatch } from './matching.ts';
+
+type LookupKey = string | number | null;
+type Table = Map<LookupKey, unknown[]>;
+
+const ENTRY_BYTES = 100; // estimated overhead per key of a table
+/** The matches of every key in a table that holds no rows. */
+const PRESENT = [null];
+
+/** Estimates the memory that a row takes in a table. */
+export function tableBytesOf(row: unknown, key: LookupKey = null): number {
+  return ENTRY_BYTES + estimateBytes(key) + estimateBytes(row);
+}
+
+/** A number needs no encoding in a table, and other numeric types must find their equal. */
+function lookupKey(operator: Operator, key: unknown): LookupKey {
+  const value = canonicalScalar(key);
+  return typeof value === 'number' && !Number.isNaN(value) ? value : encodeJoinKey(operator, key);
+}
+
+export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step {
+  const streamed = oppositeOf(join.measured ?? 'other');
+  const keyOf = keyGetter(operator, join, streamed);
+  const isSwapped = streamed === 'other' && join.type === 'inner';
+  return (push, task) => {
+    const types = keyTypesOf(join);
+    const table = loadTable(operator, join, types, task);
+    return (row) => {
+      const key = keyOf(row);
+      const encoded = lookupKey(operator, key);
+      if (encoded !== null && types.add(streamed, key)) warnOfMismatch(operator, types, task);
+      const matches = table.get(encoded) ?? null;
+      if (!isSwapped) match(join, row, matches, push);
+      else if (matches !== null) for (const left of matches) push([left, row]);
+    };
+  };
+}
+
+/** Returns the rows of the loaded side by their keys, and adds those keys to `types`. */
+function loadTable(operator: Operator, join: BroadcastJoinNode, types: JoinKeyTypes, { sideRows, memoryBytes }: Task): Table {
+  const side = join.measured ?? 'other';
+  const keyOf = keyGetter(operator, join, side);
+  const holdsRows = !usesOnlyKeys(join);
+  const table: Table = new Map();
+  let count = 0;
+  let bytes = 0;
+  for (const text of sideRows()) {
+    const row = decodeRow(text);
+    const key = keyOf(row);
+    const encoded = lookupKey(operator, key);
+    const matches = table.get(encoded);
+    count++;
+    if (encoded === null || (matches !== undefined && !holdsRows)) continue;
+    types.add(side, key);
+    if (matches === undefined) table.set(encoded, holdsRows ? [row] : PRESENT);
+    else matches.push(row);
+    if (join.measured !== undefined) continue;
+    bytes += matches === undefined ? tableBytesOf(holdsRows ? row : null, encoded) : estimateBytes(row);
+    if (bytes > memoryBytes) throw tooLargeError(operator, join, count, memoryBytes);
+  }
+  return table;
+}
+
+function tooLargeError(operator: Operator, { keys, other }: Join, rows: number, memoryBytes: number): Error {
+  const problem = `the first ${formatCount(rows)} rows exceed the task's ${formatCount(memoryBytes / 2 ** 20)} MiB`;
+  const message = `${operator.name}() cannot broadcast ${describeOrigin(other)}: ${problem}`;
+  const remedy =
+    keys === null ? 'Swap the two datasets' : 'Remove `broadcast: true`, swap the two datasets';
+  const hint = `${remedy}, raise --max-memory or lower --workers.`;
+  return operator.error('LISPING_E_JOIN_MEMORY', message, hint);
+}
+
+function describeOrigin(node: Node): string {
+  if (isStep(node)) return describeOrigin(streamedParent(node));
+  return node.kind === 'read' ? `the input "${node.name}"` : `the result of ${node.call.method}()`;
+}
+
+/**
+ * Collects the rows of either side in one part, in no particular order. A task that reaches its quota drops
+ * the rest of its rows, and the driver then abandons the trial.
+ */
+export function trial(operator: Operator, join: Join): Shuffle {
+  return {
+    openMap: [collectSide(operator, join, 'left'), collectSide(operator, join, 'other')],
+    givesEncodedRows: true,
+    openReduce: (push) => (_, rows: Iterable<string>) => {
+      for (const row of rows) push(row);
+    },
+    showKey: () => 'null',
+  };
+}
+
+function collectSide(operator: Operator, join: Join, side: JoinSide): (emit: Emit, task: Task) => Push {
+  const keyOf = keyGetter(operator, join, side);
+  const holdsRows = !usesOnlyKeys(join) && (side === 'other' || join.type === 'inner');
+  return (emit, { quotaBytes, count, skipRest }) => {
+    let total = 0;
+    return (row) => {
+      if (total > quotaBytes) return;
+      const bytes = tableBytesOf(holdsRows ? row : null, lookupKey(operator, keyOf(row)));
+      total += bytes;
+      if (total > quotaBytes) {
+        count(STOPPED_TASKS, 1);
+        skipRest();
+      } else {
+        count(TABLE_BYTES, bytes);
+        emit('', encodeRow(row));
+      }
+    };
+  };
+}

@@ -1,0 +1,68 @@
+// What all the ways to run a join share: how rows give keys, and what a row gives with its matches.
+import { describeValue, type JoinSide } from '@lisping/core';
+import type { JoinKey, Selector } from '../../logical/expressions.ts';
+import type { Join } from '../../logical/nodes.ts';
+import { encodeKey, getterOf, type Getter } from '../keys.ts';
+import type { Operator, Push } from '../operator.ts';
+import type { Task } from '../task.ts';
+import { JoinKeyTypes } from './key-types.ts';
+
+/** The keys of a cross join, which are all equal. */
+const NO_KEYS = { left: [], other: [] } as const;
+
+export function oppositeOf(side: JoinSide): JoinSide {
+  return side === 'left' ? 'other' : 'left';
+}
+
+function isList(key: JoinKey): key is readonly Selector[] {
+  return Array.isArray(key);
+}
+
+export function keyGetter(operator: Operator, join: Join, side: JoinSide): Getter {
+  const keys = join.keys ?? NO_KEYS;
+  const [selector, opposite] = [keys[side], keys[oppositeOf(side)]];
+  if (isList(selector)) {
+    const getters = selector.map((each) => getterOf(operator, each));
+    return (row) => getters.map((get) => get(row));
+  }
+  const get = getterOf(operator, selector);
+  if (typeof selector !== 'string' || !isList(opposite)) return get;
+  return (row) => {
+    const value = get(row);
+    if (value === null || Array.isArray(value)) return value;
+    throw operator.error(
+      'LISPING_E_KEY',
+      `${operator.name}() compares a list of columns with the column "${selector}", whose type must then be an array, but it holds ${describeValue(value)}`,
+      'Pass a list of columns for both datasets, or a single column for both.',
+    );
+  };
+}
+
+/** Returns null for a key that is or contains null. */
+export function encodeJoinKey(operator: Operator, key: unknown): string | null {
+  const encoded = encodeKey(operator, key);
+  return hasNull(key) ? null : encoded;
+}
+
+function hasNull(key: unknown): boolean {
+  return key === null || (Array.isArray(key) && key.some(hasNull));
+}
+
+/** Passes on what a row of the left side gives with its matches, which are null if it has none. */
+export function match({ type }: Join, row: unknown, matches: Iterable<unknown> | null, push: Push): void {
+  if (type === 'semi' || type === 'anti') {
+    if ((matches !== null) === (type === 'semi')) push(row);
+  } else if (matches !== null) for (const other of matches) push([row, other]);
+  else if (type !== 'inner') push([row, null]);
+}
+
+export function keyTypesOf({ keys }: Join): JoinKeyTypes {
+  return new JoinKeyTypes(keys !== null && (isList(keys.left) || isList(keys.other)));
+}
+
+export function warnOfMismatch(operator: Operator, types: JoinKeyTypes, task: Task): void {
+  const mismatch = types.describeMismatch();
+  if (mismatch === undefined) return;
+  const message = `${operator.name}() compares ${mismatch}`;
+  task.warn?.('LISPING_W_JOIN_KEY_TYPES', message);
+}

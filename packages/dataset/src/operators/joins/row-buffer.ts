@@ -1,0 +1,45 @@
+// Holds the rows of one key for a shuffle join, however many there are.
+import { decodeRow, estimateBytes, type SpillFile } from '@lisping/core';
+import type { Task } from '../task.ts';
+
+/** The rest of a task's memory is for its other buffers, and for garbage. */
+const MEMORY_SHARE = 1 / 4;
+
+/** A list of rows that can be iterated many times. Those that do not fit in memory are in a spill file. */
+export class RowBuffer implements Iterable<unknown> {
+  readonly #task: Task;
+  readonly #held: unknown[] = [];
+  #heldBytes = 0;
+  #spilled: SpillFile | null = null;
+
+  constructor(task: Task) {
+    this.#task = task;
+  }
+
+  get isEmpty(): boolean {
+    return this.#held.length === 0;
+  }
+
+  add(encoded: string): void {
+    if (this.#heldBytes > this.#task.memoryBytes * MEMORY_SHARE) {
+      (this.#spilled ??= this.#task.createSpillFile()).append(encoded);
+      return;
+    }
+    const row = decodeRow(encoded);
+    // Most keys have a single row, which is not worth measuring.
+    if (this.#held.push(row) > 1) this.#heldBytes += estimateBytes(row);
+  }
+
+  [Symbol.iterator](): Iterator<unknown> {
+    return this.#spilled === null ? this.#held.values() : this.#withSpilled(this.#spilled);
+  }
+
+  close(): void {
+    this.#spilled?.delete();
+  }
+
+  *#withSpilled(spilled: SpillFile): Generator<unknown> {
+    yield* this.#held;
+    for (const line of spilled.lines()) yield decodeRow(line);
+  }
+}

@@ -1,0 +1,35 @@
+// read  →  read, of only the columns that the program can observe
+//
+// It also notes the observed part of every node's rows, so that passes shuffle and store only that (ADR 65).
+import { WHOLE } from '@lisping/core';
+import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
+import { Projections } from '../logical/projections.ts';
+import { transformUp } from '../logical/traverse.ts';
+import type { RuleContext } from './context.ts';
+
+export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
+  if (projectionOf === undefined) return plan;
+  const observed = new Projections(plan, projectionOf);
+  return transformUp(plan, (node, original): Node => {
+    // A loop refers to its variable, which must stay the same object.
+    if (node.kind === 'variable') return node;
+    const projection = observed.of(original);
+    if (node.kind === 'read') return { ...narrow(node, observed), projection };
+    if (node.kind !== 'join' && node.kind !== 'broadcastJoin') return { ...node, projection };
+    const [left, other] = [observed.ofParent(original, 0), observed.ofParent(original, 1)];
+    return { ...node, projection, projections: { left, other } };
+  });
+}
+
+/** All users of a `read` get the same columns, because only one of them reports its warnings. */
+function narrow(read: ReadNode, observed: Projections): ReadNode {
+  const { prunable, select } = read.format.table ?? {};
+  if (prunable === undefined || !select) return read;
+  const projection = observed.of(read);
+  if (projection === WHOLE) {
+    const isSelected = read.columns !== null;
+    return isSelected ? read : { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
+  }
+  const columns = prunable.filter((name) => projection.has(name));
+  return columns.length === prunable.length ? read : { ...read, format: select(columns), columns };
+}
