@@ -22,7 +22,7 @@ export default defineConfig({
   resolve: {
     alias: [
       { find: /^@lisping\/([\w-]+)$/, replacement: source('$1/src/index') },
-      { find: /^@lisping\/bundle\/load$/, replacement: source('bundle/src/load/index') },
+      { find: /^@lisping\/bundle\/(load|analysis)$/, replacement: source('bundle/src/$1/index') },
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
       { find: /^@lisping\/protocol\/limits$/, replacement: source('protocol/src/limits') },

@@ -1,0 +1,80 @@
+// Finds the parts of an argument that a function can observe, as in Hueske et al., "Opening the Black
+// Boxes in Data Flow Optimization" (VLDB 2012). Demands flow backward, from the result to the parameters.
+//
+// The analysis ignores the order of statements: a variable's demand is the union over all of its reads,
+// and applies to every value that is assigned to it. A value that is stored anywhere else, such as in a
+// property or an outer variable, is needed whole. So mutation and aliases cannot hide a read.
+import { WHOLE, type Projection } from '@lisping/core';
+import type { Function as FunctionNode, Identifier } from 'estree';
+import { isOpaque } from './bindings.ts';
+import { combine, isTooLarge, tested, UNUSED, type Demand } from './demand.ts';
+import type { Script, SourceFunction } from './script.ts';
+import { visitFunction, type Demands, type Subject } from './visitor.ts';
+
+/** Returns the function that a call by this name always reaches, if it is known. */
+export type CalleeResolver = (name: Identifier, script: Script) => SourceFunction | undefined;
+
+/** The number of syntax nodes to visit, over all rounds. */
+const STEPS_MAX = 100_000;
+
+/** Returns what `f` can observe of its first argument, if its caller observes `result`. */
+export function projectionOfArgument(
+  f: SourceFunction,
+  result: Projection,
+  resolveCallee: CalleeResolver,
+): Projection {
+  const solver = new Solver(resolveCallee);
+  if (!solver.call(f, result) || !solver.solve()) return WHOLE;
+  return tested(solver.demandOnArgument(f.node, 0));
+}
+
+/** Visits a function and its callees until no demand grows. All calls of a function share its demands. */
+class Solver implements Demands {
+  readonly resolveCallee: CalleeResolver;
+  readonly #demands = new Map<Subject, Demand>();
+  readonly #functions = new Map<FunctionNode, SourceFunction>();
+  #hasGrown = false;
+  #steps = 0;
+
+  constructor(resolveCallee: CalleeResolver) {
+    this.resolveCallee = resolveCallee;
+  }
+
+  /** Returns false if the demands do not converge in time. */
+  solve(): boolean {
+    do {
+      this.#hasGrown = false;
+      // The iteration includes the callees that are added on the way.
+      for (const f of this.#functions.values()) {
+        this.#steps += visitFunction(f, this);
+        if (this.#steps > STEPS_MAX) return false;
+      }
+    } while (this.#hasGrown);
+    return true;
+  }
+
+  call(callee: SourceFunction, result: Demand): boolean {
+    if (!this.#functions.has(callee.node) && isOpaque(callee)) return false;
+    this.#functions.set(callee.node, callee);
+    this.add(callee.node, result);
+    return true;
+  }
+
+  add(subject: Subject, demand: Demand): void {
+    const known = this.demandOn(subject);
+    const combined = isTooLarge(demand) ? WHOLE : combine(known, demand);
+    if (combined === known) return;
+    this.#demands.set(subject, combined);
+    this.#hasGrown = true;
+  }
+
+  demandOn(subject: Subject): Demand {
+    return this.#demands.get(subject);
+  }
+
+  demandOnArgument({ params }: FunctionNode, position: number): Demand {
+    const parameter = params[position];
+    if (parameter !== undefined) return this.demandOn(parameter);
+    return params.at(-1)?.type === 'RestElement' ? WHOLE : UNUSED;
+  }
+}

@@ -1,0 +1,91 @@
+// Asks V8 where a function was declared. Each question has its own session, which stays within this
+// thread, opens no port, and replies synchronously.
+import type { Debugger, Session } from 'node:inspector';
+
+/** A scope that a function has captured. Its description starts with "Module", "Closure", "Global" or the like. */
+interface CapturedScope {
+  readonly description: string;
+  readonly object: Readonly<Record<string, unknown>>;
+}
+
+export interface InspectedFunction {
+  readonly location: Debugger.Location;
+  /** From the innermost to the global scope. */
+  readonly scopes: readonly CapturedScope[];
+}
+
+export type InspectedScript = Debugger.ScriptParsedEventDataType & { readonly source: string };
+
+/** The inspector can exchange objects with this module only through a global variable. */
+const SLOT = 'lisping.inspected';
+
+/** Returns undefined if the inspector is unavailable, or `f` has no source. */
+export function inspectFunction(f: object): InspectedFunction | undefined {
+  return withSession((session) => {
+    const slot: { f: object; scopes: CapturedScope[] } = { f, scopes: [] };
+    let location: Debugger.Location | undefined;
+    Reflect.set(globalThis, SLOT, slot);
+    try {
+      const objectId = evaluate(session, `this['${SLOT}'].f`);
+      if (objectId === undefined) return undefined;
+      session.post('Runtime.getProperties', { objectId, ownProperties: true }, (error, reply) => {
+        if (error !== null) return;
+        for (const { name, value } of reply.internalProperties ?? []) {
+          if (name === '[[FunctionLocation]]') location = value?.value;
+          if (name !== '[[Scopes]]') continue;
+          session.post('Runtime.callFunctionOn', {
+            objectId: value?.objectId,
+            functionDeclaration: `function () { globalThis['${SLOT}'].scopes = Array.from(this); }`,
+          });
+        }
+      });
+      return location && { location, scopes: slot.scopes };
+    } finally {
+      Reflect.deleteProperty(globalThis, SLOT);
+    }
+  });
+}
+
+/** Returns the id of the resulting object. */
+function evaluate(session: Session, expression: string): string | undefined {
+  let objectId: string | undefined;
+  session.post('Runtime.evaluate', { expression, silent: true }, (error, reply) => {
+    if (error === null) objectId = reply.result.objectId;
+  });
+  return objectId;
+}
+
+/** Only the debugger has a script's source. It is enabled until the session ends. */
+export function inspectScript(scriptId: string): InspectedScript | undefined {
+  return withSession((session) => {
+    let details: Debugger.ScriptParsedEventDataType | undefined;
+    let source: string | undefined;
+    session.on('Debugger.scriptParsed', ({ params }) => {
+      if (params.scriptId === scriptId) details = params;
+    });
+    session.post('Debugger.enable');
+    session.post('Debugger.getScriptSource', { scriptId }, (error, reply) => {
+      if (error === null) source = reply.scriptSource;
+    });
+    return details === undefined || source === undefined ? undefined : { ...details, source };
+  });
+}
+
+function withSession<T>(ask: (session: Session) => T): T | undefined {
+  const session = connect();
+  try {
+    return session && ask(session);
+  } finally {
+    session?.disconnect();
+  }
+}
+
+function connect(): Session | undefined {
+  try {
+    const session = new (process.getBuiltinModule('node:inspector').Session)();
+    session.connect();
+    return session;
+  } catch {
+    return undefined; // Node was built without the inspector, or its permission model denies it.
+  }
+}

@@ -1,0 +1,122 @@
+// Finds a function in the script that declares it, and the functions that it calls by name.
+import type { Variable } from 'eslint-scope';
+import type { ImportDeclaration } from 'estree';
+import { fixedFunctionOf } from './bindings.ts';
+import { inspectFunction, inspectScript } from './inspector.ts';
+import type { InspectedFunction, InspectedScript } from './inspector.ts';
+import { functionAt, parseScript, textOf, type Script, type SourceFunction } from './script.ts';
+
+/** Parsing takes about a second for a script of this many characters. */
+const SCRIPT_LENGTH_MAX = 4_000_000;
+
+interface LoadedScript extends Script {
+  readonly inspected: InspectedScript;
+  /** The values of the top-level variables that functions use. Empty if those are global. */
+  readonly topLevel: ReadonlyMap<string, unknown>;
+}
+
+/** Parses each script once. Its methods return undefined where they are unsure. */
+export class Locator {
+  readonly #scriptsById = new Map<string, LoadedScript | undefined>();
+  readonly #callees = new WeakMap<Variable, SourceFunction | undefined>();
+
+  /** Returns `f` as a part of its script. */
+  locate(f: object): SourceFunction | undefined {
+    const inspected = inspectFunction(f);
+    const script = inspected && this.#scriptOf(inspected);
+    if (inspected === undefined || script === undefined) return undefined;
+    // V8's position is inside the function's text, at or before its parameters.
+    const text = textOf(f);
+    const position = offsetOf(inspected, script.inspected);
+    const start = script.inspected.source.lastIndexOf(text, position);
+    const end = start + text.length;
+    return start >= 0 && position < end ? functionAt(script, start, end) : undefined;
+  }
+
+  /** Returns the function that a variable of `script` always holds. */
+  calleeOf(variable: Variable, script: Script): SourceFunction | undefined {
+    if (!this.#callees.has(variable)) this.#callees.set(variable, this.#resolve(variable, script));
+    return this.#callees.get(variable);
+  }
+
+  #resolve(variable: Variable, script: Script): SourceFunction | undefined {
+    if (isLoaded(script) && variable.scope.block.type === 'Program') {
+      // Any other script can assign a global variable.
+      if (!script.topLevel.has(variable.name)) return undefined;
+      if (variable.defs[0]?.type === 'ImportBinding') return this.#imported(variable, script);
+    }
+    const node = fixedFunctionOf(variable);
+    return node && { node, script };
+  }
+
+  #imported({ name, defs: [binding] }: Variable, from: LoadedScript): SourceFunction | undefined {
+    const value = from.topLevel.get(name);
+    if (binding?.type !== 'ImportBinding' || typeof value !== 'function') return undefined;
+    if (binding.node.type !== 'ImportSpecifier') return undefined;
+    const callee = this.locate(value);
+    if (callee === undefined || !isLoaded(callee.script)) return undefined;
+    if (!importsDirectly(binding.parent, from, callee.script)) return undefined;
+    const { imported } = binding.node;
+    const exported =
+      imported.type === 'Identifier' && exportedVariable(callee.script, imported.name);
+    return exported && fixedFunctionOf(exported) === callee.node ? callee : undefined;
+  }
+
+  #scriptOf(f: InspectedFunction): LoadedScript | undefined {
+    const { scriptId } = f.location;
+    if (!this.#scriptsById.has(scriptId)) this.#scriptsById.set(scriptId, loadScript(f));
+    return this.#scriptsById.get(scriptId);
+  }
+}
+
+function isLoaded(script: Script): script is LoadedScript {
+  return 'inspected' in script;
+}
+
+function loadScript({ location, scopes }: InspectedFunction): LoadedScript | undefined {
+  const inspected = inspectScript(location.scriptId);
+  if (inspected === undefined || inspected.source.length > SCRIPT_LENGTH_MAX) return undefined;
+  const script = parseScript(inspected.source, inspected.isModule ?? false);
+  // The top level of a CommonJS module is a closure.
+  const outermost = scopes.findLast(({ description }) => /^(Module|Closure)/.test(description));
+  const topLevel = new Map(Object.entries(outermost?.object ?? {}));
+  return script && { ...script, inspected, topLevel };
+}
+
+function offsetOf({ location }: InspectedFunction, script: InspectedScript): number {
+  const { lineNumber, columnNumber = 0 } = location;
+  if (lineNumber === script.startLine) return columnNumber - script.startColumn;
+  const lineBreak = /\r\n|[\n\r\u2028\u2029]/g;
+  for (let line = script.startLine; line < lineNumber; line++) lineBreak.test(script.source);
+  return lineBreak.lastIndex + columnNumber;
+}
+
+/** A module in between could choose among several functions. A loader may change the extension. */
+function importsDirectly(
+  { source }: ImportDeclaration,
+  importer: LoadedScript,
+  module: LoadedScript,
+): boolean {
+  const stemOf = (url: string): string => url.replace(/(\.[cm]?[jt]s)?(\?.*)?$/, '');
+  const [specifier, base] = [String(source.value), importer.inspected.url];
+  if (!URL.canParse(specifier, base)) return false;
+  return stemOf(new URL(specifier, base).href) === stemOf(module.inspected.url);
+}
+
+/** Returns the variable that a module exports as `name`. */
+function exportedVariable(module: Script, name: string): Variable | undefined {
+  const program = module.scopes.globalScope?.block;
+  if (program?.type !== 'Program') return undefined;
+  for (const statement of program.body) {
+    if (statement.type !== 'ExportNamedDeclaration') continue;
+    const { declaration, specifiers } = statement;
+    const declared = declaration ? module.scopes.getDeclaredVariables(declaration) : [];
+    const variable = declared.find((each) => each.name === name && each.scope.block === program);
+    if (variable !== undefined) return variable;
+    const specifier = specifiers.find(
+      ({ exported }) => 'name' in exported && exported.name === name,
+    );
+    if (specifier !== undefined) return module.variables.get(specifier.local);
+  }
+  return undefined;
+}
