@@ -7,7 +7,7 @@
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Function as FunctionNode, Identifier } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { combine, isTooLarge, tested, UNUSED, type Demand } from './demand.ts';
+import { bounded, combine, tested, UNUSED, type Demand } from './demand.ts';
 import type { Script, SourceFunction } from './script.ts';
 import { visitFunction, type Demands, type Subject } from './visitor.ts';
 
@@ -62,7 +62,7 @@ class Solver implements Demands {
 
   add(subject: Subject, demand: Demand): void {
     const known = this.demandOn(subject);
-    const combined = isTooLarge(demand) ? WHOLE : combine(known, demand);
+    const combined = combine(known, bounded(demand));
     if (combined === known) return;
     this.#demands.set(subject, combined);
     this.#hasGrown = true;

@@ -22,17 +22,15 @@ export function throughProperty(name: string | number, demand: Demand): Projecti
   return demand === UNUSED ? NOTHING : projectionOnto(name, demand);
 }
 
-const DEPTH_MAX = 12;
+const DEPTH_MAX = 8;
 const SIZE_MAX = 2000;
 
-/** A loop such as `node = node.next` would make a demand grow without end. */
-export function isTooLarge(demand: Demand): boolean {
+/** Makes the deep parts whole, since a loop such as `node = node.next` would let a demand grow without end. */
+export function bounded(demand: Demand): Demand {
   let size = 0;
-  const exceeds = (projection: Projection, depth: number): boolean => {
-    if (++size > SIZE_MAX || depth > DEPTH_MAX) return true;
-    return (
-      projection !== WHOLE && [...projection.values()].some((each) => exceeds(each, depth + 1))
-    );
+  const truncate = (projection: Projection, depth: number): Projection => {
+    if (++size > SIZE_MAX || depth > DEPTH_MAX || projection === WHOLE) return WHOLE;
+    return new Map([...projection].map(([name, inner]) => [name, truncate(inner, depth + 1)]));
   };
-  return exceeds(tested(demand), 0);
+  return demand === UNUSED ? UNUSED : truncate(demand, 0);
 }
