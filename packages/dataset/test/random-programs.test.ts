@@ -1,5 +1,5 @@
 // Compares random programs on random rows with a reference implementation, and with themselves on
-// another engine. LISPING_DATASET_RUNS sets the number of cases of the long test.
+// other engines, with and without the optimizer. LISPING_DATASET_RUNS sets the number of cases of the long test.
 import { crc32 } from 'node:zlib';
 import { csv, jsonLines } from '@lisping/formats';
 import fc from 'fast-check';
@@ -11,6 +11,7 @@ import {
   read,
   type Aggregators,
   type Dataset,
+  type JoinOptions,
   type Key,
   type RowContext,
   type SortKey,
@@ -36,6 +37,11 @@ const rowFrom = (result: unknown, from?: Partial<Row> | null): Row => {
   return { k, s, n, hash: hashOf(result) };
 };
 const fromPair = (pair: (Row | null)[]): Row => rowFrom(pair, { ...pair[0], ...pair[1] });
+// These leave columns unused. The last one also passes its row to a helper.
+const fromSome = ([a, b]: (Row | null)[]): Row => ({ k: a?.k ?? null, s: b ? b.s : 'none', n: null, hash: a ? a.hash : 7 });
+const merged = ([a, b]: (Row | null)[]): Row => ({ ...EMPTY, ...a, ...b, n: 1 });
+const EMPTY: Row = { k: null, s: null, n: null, hash: 0 };
+const isOdd = (row: Row): boolean => row.hash % 2 === 1;
 
 type KeyFunction = (row: Row) => Key;
 const KEYS: KeyFunction[] = [(r) => r.k, (r) => r.n, (r) => [r.s, [r.k]], (r) => r.hash % 2];
@@ -78,10 +84,10 @@ function joining(method: 'join' | 'leftJoin' | 'fullJoin' | 'semiJoin' | 'antiJo
   return ({ rows, other, pick }: Operands): Rows => {
     const key = pick(['k', 'k', ['k', 's'], ...KEYS]) as KeyFunction;
     const otherKey = key.length === 1 && pick([false, false, true]) ? KEYS[0]! : key;
-    const options = method === 'fullJoin' ? {} : { broadcast: pick([false, true]) };
+    const options = method === 'fullJoin' ? {} : pick<JoinOptions>([{}, { broadcast: true }, {}, { broadcast: false }, {}]);
     if (method === 'semiJoin' || method === 'antiJoin')
       return rows[method](other, key, otherKey, options);
-    return rows[method as 'leftJoin'](other, key, otherKey, options).map(fromPair);
+    return rows[method as 'leftJoin'](other, key, otherKey, options).map(pick([fromPair, fromSome, merged, fromSome]));
   };
 }
 
@@ -94,6 +100,9 @@ const OPERATORS = {
     rows.flatMap(function* (row, c) {
       yield* counted(c, [row, rowFrom(row, { ...row, s: row.k })].slice(hashOf(row) % 3));
     }),
+  narrow: ({ rows }) => rows.map(({ s, hash }) => ({ k: s, s, n: null, hash })),
+  spread: ({ rows }) => rows.map((row) => ({ ...row, k: row.n })),
+  odd: ({ rows, counted }) => rows.filter((row, c) => counted(c, isOdd(row))),
   select: ({ rows }) => rows.select('hash', 'n', 'k', 's'),
   union: ({ rows, other }) => rows.union(other),
   distinct: ({ rows }) => rows.distinct(),
@@ -220,6 +229,8 @@ const engines = fc.record({
   splitBytes: fc.option(fc.integer({ min: 100, max: 900 }), { freq: 3 }),
   memoryBytes: fc.constantFrom(100_000, 3000, 1500, 1),
   parallelism: fc.integer({ min: 1, max: 3 }),
+  // A table takes about 250 bytes for each row, and may take half of this.
+  taskMemoryBytes: fc.constantFrom(1e6, 6000, 3000, 1000),
 });
 const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
   fc.record({
@@ -307,7 +318,8 @@ async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };
   const runs = [];
-  for (const each of [{}, engine])
+  const onlyPruning = { optimize: true };
+  for (const each of [{}, onlyPruning, { ...engine, optimize: true }])
     runs.push(await runInMemory(program, inputs, { ...each, reduces }));
   return runs;
 }
@@ -319,6 +331,9 @@ const EXPECTED_WARNINGS = new Set([
   'LISPING_W_JOIN_KEY_TYPES',
 ]);
 
+const T: Record<string, number> = {};
+process.on('exit', () => console.log(T));
+test.afterAll?.(() => console.log(T));
 async function check(given: Case): Promise<void> {
   let expected: ReturnType<typeof runModel>;
   try {
@@ -331,8 +346,10 @@ async function check(given: Case): Promise<void> {
     await expect(runDataset(given)).rejects.toMatchObject({ code });
     return;
   }
-  const [bytes, otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
+  const [bytes, ...otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
     const files = Object.entries(parts);
+    if (process.env['TALLY']) for (const j of summary.joins) { const k = j.strategy + (j.loaded?.dataset ?? ''); T[k] = (T[k] ?? 0) + 1; }
+    if (process.env['TALLY']) for (const j of summary.passes) { const k = String(j.trial); T[k] = (T[k] ?? 0) + 1; }
     expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);
     const counters = Object.entries(summary.counters).filter(([name]) => name.startsWith('step'));
     expect(Object.fromEntries(counters)).toEqual(expected.counters);
@@ -341,7 +358,7 @@ async function check(given: Case): Promise<void> {
     const isMapOnly = ([path]: [string, string]): boolean => mapOnly.includes(path[0]!);
     return [files.filter((file) => !isMapOnly(file)), linesOf(files.filter(isMapOnly), () => true)];
   });
-  expect(otherBytes).toEqual(bytes);
+  for (const each of otherBytes) expect(each).toEqual(bytes);
 }
 
 const property = fc.asyncProperty(fc.noBias(cases), check);

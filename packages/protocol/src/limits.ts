@@ -11,7 +11,7 @@ export const MAX_SLOTS = 256;
  * The budget for a task's buffers. It is the same on every replica, because it determines the runs of
  * a map's output, and two attempts with different output count as a nondeterministic job.
  */
-export const TASK_MEMORY_BYTES = 256 * 2 ** 20;
+export const TASK_MEMORY_BYTES: number = 256 * 2 ** 20;
 /** A map's report has a checksum and a length per reduce. */
 const MAX_REDUCES = 5_000;
 const MAX_PARAMETER_BYTES = 100_000;

@@ -136,7 +136,7 @@ export class CaseRunner {
     const outline = program.passes[0]!;
     const plan = planStreaming({
       outline,
-      headers: await readHeaders(program, 0, inputs, (path, length) =>
+      headers: await readHeaders(program, program.passes[0]!, inputs, (path, length) =>
         createReadStream(path, { end: length - 1 }),
       ),
       reduces,

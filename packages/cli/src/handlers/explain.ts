@@ -14,6 +14,7 @@ import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatExplanation, type ExplainedPass, type Explanation } from '../render/explain.ts';
+import { visiblePass } from '../render/visible-pass.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { enterTimeZone } from './time-zone.ts';
 
@@ -45,7 +46,7 @@ export async function explainJob(
       files: files.length,
       bytes: files.reduce((sum, { size }) => sum + size, 0),
     })),
-    passes: passes.map((pass) => explainPass(pass, reduces[pass.index]!, locator)),
+    passes: passes.map((pass) => explainPass(visiblePass(pass), reduces[pass.index]!, locator)),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
     ),
@@ -73,10 +74,11 @@ async function findInputs(
 
 function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {
   const { index, name, inputs, directory, operators, facts, sideFiles } = pass;
-  const located = ({ text, side, site }: OperatorRef) => ({
+  const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
     side,
     where: locator.find(errorAt(site)),
+    needsAllColumns: cause && { text: cause.text, where: locator.find(errorAt(cause.site)) },
   });
   const mapping = [{ text: 'map' }, ...(pass.hasCombine ? [{ text: 'combine' }] : [])];
   const reducing = pass.hasReduce ? [{ text: 'reduce' }] : [];
@@ -89,6 +91,7 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
     })),
     sideInputs: Object.values(sideFiles),
     reduce: operators?.reduce.map(located) ?? reducing,
+    mayBroadcast: pass.join !== undefined && typeof pass.program?.analysis === 'string',
     isSample: facts.isSample,
     output:
       directory === null

@@ -11,6 +11,8 @@ interface Operator {
   readonly where?: SourceRef | undefined;
   /** The pass whose output it loads into memory. */
   readonly side?: number | undefined;
+  /** For a `read`: the operator because of which no column is skipped. */
+  readonly needsAllColumns?: Pick<Operator, 'text' | 'where'> | undefined;
 }
 
 /** Passes are referred to by their index, which starts at 0. */
@@ -28,6 +30,8 @@ export interface ExplainedPass {
   readonly sideInputs: readonly number[];
   /** The operators of the reduce tasks. The first names the shuffle's key. Empty without a shuffle. */
   readonly reduce: readonly Operator[];
+  /** The shuffle is a join that becomes a broadcast if one of its datasets turns out to be small. */
+  readonly mayBroadcast: boolean;
   /** The pass runs only if the output has several parts. */
   readonly isSample: boolean;
   /** Null for an intermediate pass. `parts` is null if it depends on the input. */
@@ -97,6 +101,13 @@ export function formatExplanation(
       ...ends,
     ];
   });
+  const reads = passes.flatMap((pass) => pass.inputs.flatMap(({ operators }) => operators));
+  const wholeReads = reads.flatMap(({ text, needsAllColumns: cause }) =>
+    cause === undefined
+      ? []
+      : row('Columns', escapeControls(`${text} reads all, since ${cause.text} needs whole rows`), output) + place(cause.where),
+  );
+  lines.push(...new Set(wholeReads));
   for (const { name, files, bytes } of inputs)
     lines.push(
       row(
@@ -115,7 +126,7 @@ export function formatExplanation(
 
 /** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */
 function edgesOf(
-  { index, inputs, reduce, isSample, output }: ExplainedPass,
+  { index, inputs, reduce, mayBroadcast, isSample, output }: ExplainedPass,
   passes: readonly ExplainedPass[],
 ): [edge: string, items: string[]][] {
   const describe = ({ text, side }: Operator): string =>
@@ -128,7 +139,8 @@ function edgesOf(
       return ['├─ ', [...source, ...operators.map(describe)]];
     })
     .filter(([, items]) => items.length > 0);
-  if (reduce.length > 0) edges.push(['╞═ ', ['shuffle', ...reduce.map(describe)]]);
+  const exchange = mayBroadcast ? 'shuffle, or broadcast if a side is small' : 'shuffle';
+  if (reduce.length > 0) edges.push(['╞═ ', [exchange, ...reduce.map(describe)]]);
   const readers = passes.filter(
     (other) =>
       other.sideInputs.includes(index) ||

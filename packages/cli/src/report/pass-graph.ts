@@ -3,6 +3,7 @@ import { describePass, type PassOutline } from '@lisping/core';
 import type { PassSummary } from '@lisping/driver';
 import type { GraphNode } from '@lisping/report';
 import { passTotals } from '../render/run/pass-totals.ts';
+import { visiblePass } from '../render/visible-pass.ts';
 
 /**
  * Returns no nodes for a single pass. `steps` are the passes as they ran, with one entry for each
@@ -24,7 +25,7 @@ export function passGraph(
     pass: null,
     status: 'data',
   });
-  const nodes = passes.map((outline): GraphNode => {
+  const nodes = passes.map(visiblePass).map((outline): GraphNode => {
     const { index, sideFiles } = outline;
     const origins = outline.inputs.flatMap(({ origin }) => origin ?? []);
     const reads = [

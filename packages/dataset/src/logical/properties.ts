@@ -59,7 +59,7 @@ export function isOneToOne({ kind }: StepNode): boolean {
 }
 
 /** Whether the driver chooses how a node runs. The order of its rows then depends on the host. */
-export function isAdaptiveJoin(node: Node): node is JoinNode {
+export function isAdaptiveJoin(node: Node): node is JoinNode & { readonly strategy: 'auto' } {
   return node.kind === 'join' && node.strategy === 'auto';
 }
 

@@ -1,6 +1,8 @@
 // Runs a program through the driver and the task runner, with all files in memory.
 import { crc32 } from 'node:zlib';
+import { createAnalyzer } from '@lisping/bundle/analysis';
 import {
+  ANALYSIS_PARAMETER,
   passesOf,
   runBoundedMapTask,
   runBoundedReduceTask,
@@ -8,6 +10,7 @@ import {
   withInput,
   type ByteRange,
   type MapInput,
+  type SpillFile,
 } from '@lisping/core';
 import {
   commitOutputs,
@@ -22,10 +25,21 @@ import { readSplit, type FileRef } from '@lisping/io';
 /** The choices of an engine, on which no output may depend. */
 interface EngineOptions {
   readonly splitBytes?: number | null;
-  /** A task spills beyond this. Joins have no limit. */
+  /** A task spills beyond this, and so do the rows of one key of a shuffle join. */
   readonly memoryBytes?: number;
   /** Also the number of reduces of an intermediate pass, which only large inputs would raise. */
   readonly parallelism?: number;
+  /** As in `Engine`. */
+  readonly taskMemoryBytes?: number | undefined;
+  /** [default: false] */
+  readonly optimize?: boolean;
+}
+
+const analyzer = createAnalyzer();
+
+function createSpillFile(): SpillFile {
+  const lines: string[] = [];
+  return { append: (line) => void lines.push(line), lines: () => lines, delete() {} };
 }
 
 class Bytes {
@@ -46,7 +60,7 @@ export async function runInMemory(
   inputs: Readonly<Record<string, readonly string[]>> = {},
   options: EngineOptions & { readonly reduces?: number | undefined } = {},
 ) {
-  const { splitBytes = null, memoryBytes = 100_000, parallelism = 1 } = options;
+  const { splitBytes = null, memoryBytes = 100_000, parallelism = 1, taskMemoryBytes } = options;
   const stored = new Map<string, Bytes>();
   let created = 0;
   const store = (data: Bytes): FileRef => {
@@ -66,18 +80,23 @@ export async function runInMemory(
   };
   const readLines = (location: string) =>
     String(stored.get(location)!.all).split('\n').slice(0, -1);
-  const jobs = passesOf(exported, { parametersRead: [], readLines, memoryBytes: Infinity });
+  const loader = { parametersRead: [], readLines, createSpillFile, memoryBytes: Infinity };
+  const planned = passesOf(exported, { ...loader, analyzer: options.optimize ? analyzer : undefined });
+  /** As on other engines, tasks load the program again, without an analyzer. */
+  let jobs: typeof planned | undefined;
   /** The directories whose parts were written by map tasks. */
   const mapOnly: string[] = [];
 
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
+    const { parameters } = plan;
+    jobs ??= passesOf(exported, { ...loader, analysis: parameters[ANALYSIS_PARAMETER] });
     const job = jobs[plan.index]!;
     const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
     if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);
     const sides = Object.entries(plan.sideFiles).map(
       ([name, file]) => [name, file.location] as const,
     );
-    const common = { attempt: 0, reduces, parameters: {}, files: Object.fromEntries(sides) };
+    const common = { attempt: 0, reduces, parameters, files: Object.fromEntries(sides) };
     const config = { ...common, ...NATIVE_TEXT };
     const maps = plan.splits.map((split, task) => {
       const [file, data] = [plan.files[split.file]!, new Bytes()];
@@ -92,7 +111,9 @@ export async function runInMemory(
       const segments = maps.map((map) => ({ ...map.segments[task]!, read: map.data.read }));
       const data = new Bytes();
       const host = { memoryBytes, crc32, write: data.append, scratch: new Bytes() };
-      return { ...runBoundedReduceTask({ ...config, job, task }, segments, host), data };
+      // Only a shuffle join gets the budget, since a broadcast that the program asks for would fail.
+      const budget = plan.join && Object.keys(plan.sideFiles).length === 0 ? { memoryBytes } : {};
+      return { ...runBoundedReduceTask({ ...config, ...budget, job, task }, segments, host), data };
     });
     const parts = (reduces === 0 ? maps : reducers).map(({ data, records }) => ({
       file: store(data),
@@ -117,8 +138,9 @@ export async function runInMemory(
     strict: false,
     warnings: [],
   };
-  const { summary, outputs } = await runPasses(programOf(jobs, files), request, {
+  const { summary, outputs } = await runPasses(programOf(planned, files), request, {
     parallelism,
+    taskMemoryBytes,
     runPass,
   });
   const committed: [string, string][] = [];

@@ -11,13 +11,19 @@ export function passTotals(steps: readonly PassSummary[]): {
   counters: Counters;
 } {
   const counters = sumCounters(steps.map((step) => step.counters));
-  const read = counters['lisping.map_input_records'];
-  const written =
-    counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
+  // A trial only prepares a join, and its records are not the join's.
+  const main = steps.filter(({ trial }) => trial === undefined);
+  const read = sumCounters(main.map((step) => step.counters))['lisping.map_input_records'];
+  const written = main.reduce((sum, step) => sum + recordsWritten(step.counters), 0);
+  const rounds = new Set(steps.flatMap(({ round }) => round ?? [])).size;
   return {
-    rounds: steps[0]?.round === undefined ? [] : [plural(steps.length, 'round')],
+    rounds: rounds === 0 ? [] : [plural(rounds, 'round')],
     records: read === undefined ? [] : [`${formatCount(read)} → ${plural(written, 'record')}`],
     duration: formatDuration(steps.reduce((sum, step) => sum + step.wallMilliseconds, 0)),
     counters,
   };
+}
+
+function recordsWritten(counters: Counters): number {
+  return counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
 }

@@ -3,6 +3,7 @@ import { describePass, formatCount, plural, type Counters } from '@lisping/core'
 import type { SubmitResult } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
+import { type JoinSummary } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
@@ -21,7 +22,7 @@ export function formatJobSummary(
   wallMilliseconds: number,
   output: Output,
 ): string {
-  const { counters, passes, parts, warnings } = result;
+  const { counters, passes, joins, parts, warnings } = result;
   const isSubmit = 'applications' in result;
   const lines = [
     ...partLines(parts, output),
@@ -30,15 +31,9 @@ export function formatJobSummary(
     row('Output', outputTotals(parts), output),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
-  const indexes = new Set(passes.map(({ index }) => index));
-  if (passes.length > 1) {
-    for (const index of indexes)
-      lines.push(
-        passRow(
-          passes.filter((pass) => pass.index === index),
-          output,
-        ),
-      );
+  if (passes.length > 1 || joins.length > 0) {
+    const indexes = new Set([...passes.map(({ index }) => index), ...joins.map(({ pass }) => pass)]);
+    for (const index of [...indexes].sort((a, b) => a - b)) lines.push(passRow(index, result, output));
   } else if (shownCounters(counters).length > 0)
     lines.push(row('Counters', shownCounters(counters), output));
   if (isSubmit)
@@ -87,12 +82,30 @@ function keptShare({ bytesBefore, bytesAfter }: ReplacedDirectory): number {
   return bytesAfter / Math.max(1, bytesBefore);
 }
 
-/** The rounds of a pass in a loop are summed. */
-function passRow(steps: JobResult['passes'], output: Output): string {
-  const { index, name } = steps[0]!;
+/** The rounds of a pass in a loop are summed. The pass of a join may have left all its work to other passes. */
+function passRow(index: number, result: JobResult, output: Output): string {
+  const steps = result.passes.filter((pass) => pass.index === index);
+  const joins = result.joins.filter(({ pass }) => pass === index);
+  const name = steps[0]?.name ?? joins[0]?.name ?? '';
   const { rounds, records, duration, counters } = passTotals(steps);
-  const facts = [...rounds, ...records, duration, ...shownCounters(counters)];
+  const time = steps.length === 0 ? [] : [duration];
+  const facts = [...joinFacts(joins, name), ...rounds, ...records, ...time, ...shownCounters(counters)];
   return row('Pass', [describePass({ index, name }), ...facts], output);
+}
+
+/** Says once how each join has run, with the rows of its last round. A join that names the pass is not named again. */
+function joinFacts(joins: readonly JoinSummary[], passName: string): string[] {
+  const distinct = new Map(joins.map((join) => [[join.name, join.strategy, join.loaded?.dataset].join(), join]));
+  return [...distinct.values()].map((join) => {
+    const prefix = join.name === passName ? '' : `${escapeControls(join.name)}: `;
+    return prefix + describeStrategy(join);
+  });
+}
+
+function describeStrategy({ strategy, loaded }: JoinSummary): string {
+  if (loaded === undefined) return strategy === 'shuffle' ? 'shuffled' : 'broadcast';
+  const dataset = `its ${loaded.dataset} dataset (${plural(loaded.rows, 'row')})`;
+  return strategy === 'filter' ? `shuffled the matches of ${dataset}` : `broadcast ${dataset}`;
 }
 
 function abridged(items: readonly string[]): readonly string[] {
