@@ -20,8 +20,8 @@ const stopTimes = table('stop_times', ['trip_id', 'stop_id', 'stop_sequence'], [
 
 // A station represents its platforms, and their boarding areas.
 const stations = stops
-  .leftJoin(stops, 'parent_station', 'stop_id', { broadcast: true })
-  .leftJoin(stops, ([, parent]) => parent?.parent_station ?? null, 'stop_id', { broadcast: true })
+  .leftJoin(stops, 'parent_station', 'stop_id')
+  .leftJoin(stops, ([, parent]) => parent?.parent_station ?? null, 'stop_id')
   .map(([[stop, parent], grandparent], { counter }) => {
     const station = grandparent ?? parent ?? stop;
     if (station.parent_station) counter('Stops with an unknown or circular parent_station');
@@ -30,7 +30,7 @@ const stations = stops
 
 // A pattern is a sequence of stops that at least one trip of a route follows.
 const patterns = stopTimes
-  .leftJoin(stations, 'stop_id', 'member', { broadcast: true })
+  .leftJoin(stations, 'stop_id', 'member')
   .flatMap(([{ trip_id, stop_sequence }, station], { counter }) => {
     const sequence = Number(stop_sequence ?? NaN);
     if (station && Number.isFinite(sequence)) return [{ trip_id, sequence, stop: station.id }];
@@ -66,7 +66,7 @@ const routesWithPatterns = patterns
 
 const stopsAndTransfers = patterns
   .flatMap((pattern) => pattern.stops.map((stop) => ({ stop, route: pattern.route })))
-  .join(stations, 'stop', 'member', { broadcast: true })
+  .join(stations, 'stop', 'member')
   .groupBy(([{ stop }]) => stop)
   .flatMapGroups(function* (id, group, context) {
     const [rows, row] = dedupe(group, 'Stops', context);

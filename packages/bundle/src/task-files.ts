@@ -44,7 +44,11 @@ export function createSpillFile({ scratchDirectory = tmpdir() }: Context): Spill
 function* linesOf(fd: number): Generator<string> {
   const [buffer, decoder] = [Buffer.allocUnsafe(CHUNK_BYTES), new StringDecoder()];
   let rest = '';
-  for (let position = 0, length; (length = readSync(fd, buffer, { position })) > 0; position += length) {
+  for (
+    let position = 0, length;
+    (length = readSync(fd, buffer, { position })) > 0;
+    position += length
+  ) {
     const [first, ...others] = decoder.write(buffer.subarray(0, length)).split('\n');
     const lines = [rest + first, ...others];
     rest = lines.pop() ?? '';

@@ -65,7 +65,9 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
   const { shape, functions, columns } = outlinePlan(plan);
   // A bundler renames variables and folds expressions, but it does not rename a property.
   const readsNoOtherColumn = (source: string, at: number): boolean =>
-    propertiesIn(source).every((name) => !columns.includes(name) || recording.columns[at]?.includes(name));
+    propertiesIn(source).every(
+      (name) => !columns.includes(name) || recording.columns[at]?.includes(name),
+    );
   const hasSameFunctions = isRebundled
     ? functions.every(readsNoOtherColumn)
     : hashOf(functions.join()) === recording.text;
@@ -108,7 +110,8 @@ function propertiesIn(source: string): string[] {
 }
 
 function otherProgramError(): LispingError {
-  const message = 'The job file describes other datasets in this task than when the run was planned';
+  const message =
+    'The job file describes other datasets in this task than when the run was planned';
   const hint =
     'Its operators and functions must not depend on the clock, on random numbers or on the machine. Pass such a choice with `--param NAME=VALUE`.';
   return new LispingError('LISPING_E_JOB_SHAPE', message, { hint });

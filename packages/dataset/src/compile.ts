@@ -77,8 +77,11 @@ function warningsOf(plan: Plan): Warning[] {
 function joinsOf(passes: readonly Pass[]): JoinRef[] {
   const joins = new Map<Node['call'], JoinRef>();
   for (const [index, pass] of passes.entries()) {
-    const inMap = branchesOf(pass).filter(isDefault).flatMap(({ steps }) => steps.map(({ node }) => node));
-    const inReduce = pass.kind === 'shuffle' ? [pass.shuffle, ...pass.steps.map(({ node }) => node)] : [];
+    const inMap = branchesOf(pass)
+      .filter(isDefault)
+      .flatMap(({ steps }) => steps.map(({ node }) => node));
+    const inReduce =
+      pass.kind === 'shuffle' ? [pass.shuffle, ...pass.steps.map(({ node }) => node)] : [];
     for (const node of [...inMap, ...inReduce]) {
       if ((node.kind !== 'join' && node.kind !== 'broadcastJoin') || joins.has(node.call)) continue;
       const strategy = node.kind === 'join' ? node.strategy : 'broadcast';
@@ -99,7 +102,9 @@ class Linker {
 
   constructor(block: Block, host: ProgramHost, program: ProgramFacts) {
     const main = listPasses(block);
-    this.#owners = new Map(main.flatMap((pass) => auxiliaryPassesOf(pass).map((each) => [each, pass])));
+    this.#owners = new Map(
+      main.flatMap((pass) => auxiliaryPassesOf(pass).map((each) => [each, pass])),
+    );
     this.#passes = [...main, ...this.#owners.keys()];
     this.#loops = listLoops(block);
     this.#host = host;
@@ -109,7 +114,8 @@ class Linker {
   link({ isAudited }: Pick<JobOptions, 'isAudited'>): Pipeline {
     const sideFileOf = (side: Pass): string => this.#sideFileOf(side);
     const measured = this.#findMeasured();
-    const isMeasured = (pass: Pass): boolean => measured.has(this.#indexOf(this.#owners.get(pass) ?? pass));
+    const isMeasured = (pass: Pass): boolean =>
+      measured.has(this.#indexOf(this.#owners.get(pass) ?? pass));
     const options = { host: this.#host, sideFileOf, isMeasured, isAudited };
     return graph(this.#passes.map((pass) => this.#define(pass, options)));
   }
@@ -120,7 +126,9 @@ class Linker {
       .flatMap((pass) => (pass.kind === 'shuffle' ? branchesOf(pass) : []))
       .filter(({ steps }) => visibleSteps(steps).length === 0)
       .map(({ source }) => this.#originOf(source));
-    return new Set(copied.flatMap((origin) => (origin.pass === undefined ? [] : [origin.pass, origin.carried])));
+    return new Set(
+      copied.flatMap((origin) => (origin.pass === undefined ? [] : [origin.pass, origin.carried])),
+    );
   }
 
   #audited(pass: Pass): AnyJob {
@@ -227,7 +235,10 @@ class Linker {
       site: node.call.site,
       callsUserCode: callsUserCode(node),
       side: side ? this.#indexOf(side) : undefined,
-      needsAllColumns: cause && { text: cause.kind === 'write' ? 'the output' : describeNode(cause), site: cause.call.site },
+      needsAllColumns: cause && {
+        text: cause.kind === 'write' ? 'the output' : describeNode(cause),
+        site: cause.call.site,
+      },
     };
   }
 

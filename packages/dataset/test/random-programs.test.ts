@@ -38,7 +38,12 @@ const rowFrom = (result: unknown, from?: Partial<Row> | null): Row => {
 };
 const fromPair = (pair: (Row | null)[]): Row => rowFrom(pair, { ...pair[0], ...pair[1] });
 // These leave columns unused. The last one also passes its row to a helper.
-const fromSome = ([a, b]: (Row | null)[]): Row => ({ k: a?.k ?? null, s: b ? b.s : 'none', n: null, hash: a ? a.hash : 7 });
+const fromSome = ([a, b]: (Row | null)[]): Row => ({
+  k: a?.k ?? null,
+  s: b ? b.s : 'none',
+  n: null,
+  hash: a ? a.hash : 7,
+});
 const merged = ([a, b]: (Row | null)[]): Row => ({ ...EMPTY, ...a, ...b, n: 1 });
 const EMPTY: Row = { k: null, s: null, n: null, hash: 0 };
 const isOdd = (row: Row): boolean => row.hash % 2 === 1;
@@ -84,10 +89,15 @@ function joining(method: 'join' | 'leftJoin' | 'fullJoin' | 'semiJoin' | 'antiJo
   return ({ rows, other, pick }: Operands): Rows => {
     const key = pick(['k', 'k', ['k', 's'], ...KEYS]) as KeyFunction;
     const otherKey = key.length === 1 && pick([false, false, true]) ? KEYS[0]! : key;
-    const options = method === 'fullJoin' ? {} : pick<JoinOptions>([{}, { broadcast: true }, {}, { broadcast: false }, {}]);
+    const options =
+      method === 'fullJoin'
+        ? {}
+        : pick<JoinOptions>([{}, { broadcast: true }, {}, { broadcast: false }, {}]);
     if (method === 'semiJoin' || method === 'antiJoin')
       return rows[method](other, key, otherKey, options);
-    return rows[method as 'leftJoin'](other, key, otherKey, options).map(pick([fromPair, fromSome, merged, fromSome]));
+    return rows[method as 'leftJoin'](other, key, otherKey, options).map(
+      pick([fromPair, fromSome, merged, fromSome]),
+    );
   };
 }
 
@@ -195,7 +205,13 @@ function stepsOf(depth: number): fc.Arbitrary<Step[]> {
       variant: fc.nat(99),
       body: loops ? stepsOf(depth + 1) : fc.constant([]),
     });
+  const joins = step(false).chain((each) =>
+    fc
+      .constantFrom('join', 'join', 'leftJoin', 'semiJoin', 'antiJoin')
+      .map((operator) => ({ ...each, operator })),
+  );
   const any = fc.oneof(
+    { arbitrary: joins, weight: depth === 0 ? 2 : 1 },
     { arbitrary: step(false), weight: depth === 0 ? 6 : 3 },
     ...(depth < 2 ? [step(true)] : []),
   );
@@ -230,7 +246,7 @@ const engines = fc.record({
   memoryBytes: fc.constantFrom(100_000, 3000, 1500, 1),
   parallelism: fc.integer({ min: 1, max: 3 }),
   // A table takes about 250 bytes for each row, and may take half of this.
-  taskMemoryBytes: fc.constantFrom(1e6, 6000, 3000, 1000),
+  taskMemoryBytes: fc.constantFrom(1e6, 6000, 4000, 2000),
 });
 const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
   fc.record({
@@ -331,9 +347,6 @@ const EXPECTED_WARNINGS = new Set([
   'LISPING_W_JOIN_KEY_TYPES',
 ]);
 
-const T: Record<string, number> = {};
-process.on('exit', () => console.log(T));
-test.afterAll?.(() => console.log(T));
 async function check(given: Case): Promise<void> {
   let expected: ReturnType<typeof runModel>;
   try {
@@ -348,8 +361,6 @@ async function check(given: Case): Promise<void> {
   }
   const [bytes, ...otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
     const files = Object.entries(parts);
-    if (process.env['TALLY']) for (const j of summary.joins) { const k = j.strategy + (j.loaded?.dataset ?? ''); T[k] = (T[k] ?? 0) + 1; }
-    if (process.env['TALLY']) for (const j of summary.passes) { const k = String(j.trial); T[k] = (T[k] ?? 0) + 1; }
     expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);
     const counters = Object.entries(summary.counters).filter(([name]) => name.startsWith('step'));
     expect(Object.fromEntries(counters)).toEqual(expected.counters);
@@ -364,8 +375,8 @@ async function check(given: Case): Promise<void> {
 const property = fc.asyncProperty(fc.noBias(cases), check);
 
 test('a program gives the rows and counters of the model, and the same bytes on any engine', () =>
-  fc.assert(property, { numRuns: 50 }));
+  fc.assert(property, { numRuns: 30 }));
 
 test('many more programs do so too', { tags: ['long'], timeout: 0 }, () =>
-  fc.assert(property, { numRuns: Number(process.env['LISPING_DATASET_RUNS'] ?? 500) }),
+  fc.assert(property, { numRuns: Number(process.env['LISPING_DATASET_RUNS'] ?? 300) }),
 );

@@ -80,16 +80,22 @@ export class JoinChooser {
   async choose(join: AdaptiveJoin<PassOutline>, runTrial: RunTrial): Promise<JoinSummary | null> {
     const { index, name } = this.#cursor.outline;
     const [left, other] = [this.#describe(join, 'left'), this.#describe(join, 'other')];
-    const attempts = [{ side: other, streamed: left }, { side: left, streamed: other }];
+    const attempts = [
+      { side: other, streamed: left },
+      { side: left, streamed: other },
+    ];
     // A small left side that only filters is worth less.
     const leftWeight = join.isSymmetric ? 1 : 4;
-    if (Math.max(left.bytes, SMALL_BYTES) * leftWeight < Math.max(other.bytes, SMALL_BYTES)) attempts.reverse();
+    if (Math.max(left.bytes, SMALL_BYTES) * leftWeight < Math.max(other.bytes, SMALL_BYTES))
+      attempts.reverse();
 
     for (const { side, streamed } of attempts) {
       const limitBytes = this.#limitFor(streamed);
       if (this.#isTooLarge(side, limitBytes)) continue;
       this.#cursor.choose(side.name);
-      const table = isLoadable(side.stored) ? side.stored : await this.#try(side, join.trial, limitBytes, runTrial);
+      const table = isLoadable(side.stored)
+        ? side.stored
+        : await this.#try(side, join.trial, limitBytes, runTrial);
       if (table === 'ended') return null;
       if (table === 'abandoned') continue;
       this.#cursor.store(join.trial.index, table);
@@ -124,7 +130,8 @@ export class JoinChooser {
         .reduce((sum, { join }) => sum + (this.#tableBytes.get(join) ?? 0), 0);
     const free = this.#budgetBytes - Math.max(0, ...inputs.map(loadedBy));
     // Every task loads the whole table, which does not pay if there are many small tasks.
-    const worthwhile = tasks <= FREE_LOADS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_LOADS);
+    const worthwhile =
+      tasks <= FREE_LOADS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_LOADS);
     return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
   }
 
@@ -136,14 +143,20 @@ export class JoinChooser {
     return keepsRows && bytes > HOPELESS_RATIO * limitBytes;
   }
 
-  async #try(side: Side, trial: PassOutline, limitBytes: number, runTrial: RunTrial): Promise<Stored | 'abandoned' | 'ended'> {
+  async #try(
+    side: Side,
+    trial: PassOutline,
+    limitBytes: number,
+    runTrial: RunTrial,
+  ): Promise<Stored | 'abandoned' | 'ended'> {
     const { step } = this.#cursor;
     const result = await runTrial(trial, limitBytes);
     if (result.parts === null) return 'ended';
     const table = storedOutput(trial, step, result);
     // A task that has stopped has dropped rows, even if the total is within the limit.
     const isComplete = !(STOPPED_TASKS in result.counters);
-    if (isComplete && table.tableBytes !== undefined && table.tableBytes <= limitBytes) return table;
+    if (isComplete && table.tableBytes !== undefined && table.tableBytes <= limitBytes)
+      return table;
     if (result.isPartial === true) this.#budgetBytes = 0; // without counters, no trial can succeed
     this.#abandoned.set(this.#keyOf(side.name), side.bytes);
     await result.discard?.();
@@ -157,5 +170,9 @@ export class JoinChooser {
 
 /** Whether tasks can load an output as it is, which saves a trial. */
 function isLoadable(stored: Stored | undefined): stored is Stored {
-  return stored?.tableBytes !== undefined && stored.files.length > 0 && stored.files.length <= SIDE_FILES_MAX;
+  return (
+    stored?.tableBytes !== undefined &&
+    stored.files.length > 0 &&
+    stored.files.length <= SIDE_FILES_MAX
+  );
 }

@@ -40,7 +40,13 @@ export function storedOutput(outline: PassOutline, step: number, result: PassRes
   });
   const records = recordsOut(result, outline.hasReduce);
   const measured = files.every(({ size }) => size === 0) ? 0 : counters[TABLE_BYTES];
-  return { step, files, records, tableBytes: isPartial ? undefined : measured, ...(discard && { discard }) };
+  return {
+    step,
+    files,
+    records,
+    tableBytes: isPartial ? undefined : measured,
+    ...(discard && { discard }),
+  };
 }
 
 type PassOrigin = { readonly pass: number; readonly carried?: number };
@@ -107,7 +113,9 @@ export class PassCursor {
   /** Whether an input belongs to the choices so far. */
   isActive({ origin, alternative }: InputOutline): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
-    return (alternative?.choices ?? []).every(({ join, small }) => this.#choices.get(join) === small);
+    return (alternative?.choices ?? []).every(
+      ({ join, small }) => this.#choices.get(join) === small,
+    );
   }
 
   /** Sets or removes the output of a pass. */

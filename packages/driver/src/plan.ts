@@ -61,18 +61,18 @@ function reducesOfPass(
   wanted: number | undefined,
   sized: number,
 ): number {
-    if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
-    if (independentOfSplits && wanted === 0)
-      throw new LispingError(
-        'LISPING_E_USAGE',
-        `Cannot use --reduces 0: "${name}" needs a reduce task`,
-        { hint: 'Remove `--reduces`.' },
-      );
-    if (hasReduce) return wanted ?? (independentOfSplits ? sized : 1);
-    if (wanted === undefined || wanted === 0) return 0;
-    const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
-    const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
-    throw new LispingError('LISPING_E_USAGE', message, { hint });
+  if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
+  if (independentOfSplits && wanted === 0)
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `Cannot use --reduces 0: "${name}" needs a reduce task`,
+      { hint: 'Remove `--reduces`.' },
+    );
+  if (hasReduce) return wanted ?? (independentOfSplits ? sized : 1);
+  if (wanted === undefined || wanted === 0) return 0;
+  const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
+  const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
+  throw new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
 export function bytesOf(files: Iterable<FileRef>): number {
@@ -98,7 +98,11 @@ function assertFewEnoughSplits(files: readonly FileRef[], splitBytes: number | n
 }
 
 /** Returns the files of one input of a pass. */
-export function filesOf(input: InputOutline, cursor: PassCursor, inputs: ResolvedInputs): readonly FileRef[] {
+export function filesOf(
+  input: InputOutline,
+  cursor: PassCursor,
+  inputs: ResolvedInputs,
+): readonly FileRef[] {
   const { origin } = input;
   if (!cursor.isActive(input)) return [];
   if (origin === null) return [SOURCE];

@@ -121,7 +121,11 @@ class Run {
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
     const isOptimized = typeof program.passes[0]?.program?.analysis === 'string';
-    this.#chooser = new JoinChooser(this.#cursor, request, isOptimized ? engine.taskMemoryBytes : undefined);
+    this.#chooser = new JoinChooser(
+      this.#cursor,
+      request,
+      isOptimized ? engine.taskMemoryBytes : undefined,
+    );
   }
 
   /** Returns false if the engine has ended the run early. */
@@ -153,12 +157,16 @@ class Run {
     const { join } = this.#cursor.outline;
     if (join === undefined) return true;
     const firstStep = this.finished.length;
-    const chosen = await this.#chooser.choose(join, (trial, limitBytes) => this.#runPass(trial, limitBytes));
+    const chosen = await this.#chooser.choose(join, (trial, limitBytes) =>
+      this.#runPass(trial, limitBytes),
+    );
     if (chosen === null) return false;
     this.joins.push(chosen);
     const table = this.#cursor.outputOf({ pass: join.trial.index });
     for (const pass of this.finished.splice(firstStep))
-      this.finished.push(table?.step === pass.plan.step ? { ...pass, trial: 'collected' } : abandoned(pass));
+      this.finished.push(
+        table?.step === pass.plan.step ? { ...pass, trial: 'collected' } : abandoned(pass),
+      );
     return true;
   }
 
@@ -183,7 +191,9 @@ class Run {
         request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
       );
       const received = plan.inputs
-        .map(({ origin, isActive }) => (isActive && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined))
+        .map(({ origin, isActive }) =>
+          isActive && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined,
+        )
         .reduce((sum, output) => sum + (output?.records ?? 0), 0);
       const wallMilliseconds = Math.round(performance.now() - began);
       this.finished.push({ plan, result, received, headers, wallMilliseconds });
@@ -202,7 +212,13 @@ function withQuota(plan: PassPlan, limitBytes: number): PassPlan {
 
 /** A later pass reads the same rows again, and has their counters and warnings. */
 function abandoned(trial: FinishedPass): FinishedPass {
-  return { ...trial, trial: 'abandoned', result: { ...trial.result, counters: {} }, received: 0, headers: [] };
+  return {
+    ...trial,
+    trial: 'abandoned',
+    result: { ...trial.result, counters: {} },
+    received: 0,
+    headers: [],
+  };
 }
 
 /** Returns the name under which a run is reported. */
@@ -248,7 +264,14 @@ function summarize(
       result.counters,
     );
     addWarnings(plan, [...compared, ...(result.warnings ?? [])]);
-    return { index: plan.index, name: plan.name, ...plan.pass, counters, wallMilliseconds, ...(trial && { trial }) };
+    return {
+      index: plan.index,
+      name: plan.name,
+      ...plan.pass,
+      counters,
+      wallMilliseconds,
+      ...(trial && { trial }),
+    };
   });
   // Only a complete run shows that a parameter or side file is unused.
   if (finished.every(({ result }) => result.parts !== null && result.isPartial !== true)) {
@@ -272,7 +295,8 @@ function summarize(
   }
   const inputRecords = ({ plan, result, received }: FinishedPass): number => {
     const isRepeated =
-      plan.facts.isSample || plan.inputs.every(({ origin, isActive }) => !isActive || origin?.pass !== undefined);
+      plan.facts.isSample ||
+      plan.inputs.every(({ origin, isActive }) => !isActive || origin?.pass !== undefined);
     return isRepeated ? 0 : (result.counters['lisping.map_input_records'] ?? 0) - received;
   };
   const forced = (program.passes[0]?.program?.joins ?? []).flatMap(({ strategy, ...join }) =>

@@ -1,7 +1,9 @@
 // Reads the input and the side files of a simulation. A replay id is untrusted, so the files that it
 // names must be local, and must have the recorded content.
 import { readFileSync } from 'node:fs';
-import { isSideFileOfPass, type InputAlternative, 
+import {
+  isSideFileOfPass,
+  type InputAlternative,
   compressionOf,
   isUrl,
   LispingError,
@@ -99,11 +101,20 @@ export async function loadInputs(
   };
   // A pass that runs alone may have inputs for other strategies of its joins, which get no files.
   const withGivenInputs = (pass: PassOutline): PassOutline => {
-    const names = given.inputs.map((input) => typeof input === 'object' && 'name' in input && input.name);
+    const names = given.inputs.map(
+      (input) => typeof input === 'object' && 'name' in input && input.name,
+    );
     if (request.pass === undefined || !names.some(Boolean)) return pass;
-    return { ...pass, inputs: pass.inputs.filter(({ origin }) => names.includes(origin?.input ?? '')) };
+    return {
+      ...pass,
+      inputs: pass.inputs.filter(({ origin }) => names.includes(origin?.input ?? '')),
+    };
   };
-  const resolved = await resolveInputs(recorded === undefined ? passes.map(withGivenInputs) : [], given, fileSystems);
+  const resolved = await resolveInputs(
+    recorded === undefined ? passes.map(withGivenInputs) : [],
+    given,
+    fileSystems,
+  );
   const inputs = recorded?.map(recordedInput) ?? [];
   for (const [name, files] of resolved.files) {
     for (const file of files) {
@@ -229,7 +240,10 @@ export function inputsAlone(
     bytes: readFileSync(files[name]!),
   }));
   const read = inputs
-    .filter(({ input = 0 }) => withInput(job, input).source === null || isOptional(job.links?.alternatives?.[input]))
+    .filter(
+      ({ input = 0 }) =>
+        withInput(job, input).source === null || isOptional(job.links?.alternatives?.[input]),
+    )
     .map(({ input, ...file }) => ({ ...file, name: inputName(input) }));
   return [...read, ...sideFiles].map((file) => ({ ...file, isEmbedded: true }));
 }

@@ -77,7 +77,9 @@ export async function withInputs(
   if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
   const whole = outline(loaded.jobs, fileSystems);
   const program =
-    request.pass === undefined ? whole : { ...whole, passes: loaded.jobs.map(outlineOf).map(alone) };
+    request.pass === undefined
+      ? whole
+      : { ...whole, passes: loaded.jobs.map(outlineOf).map(alone) };
   const reference = loaded.isBuiltIn === true ? referenceWorkload() : undefined;
   const defaults =
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;

@@ -32,7 +32,10 @@ export function loadJob(
 ): Promise<LoadedJob> {
   return withJobDirectory(async (directory) => {
     const module = await compileJobModule(path, running, directory());
-    const { optimizer, ...factory } = loadProgram(module, { ...options, loadAnalyzer: (exported) => loadAnalyzer(exported, options) });
+    const { optimizer, ...factory } = loadProgram(module, {
+      ...options,
+      loadAnalyzer: (exported) => loadAnalyzer(exported, options),
+    });
     const { file, hash, warnings } = module;
     const loaded = { ...factory, hash, warnings, jobs: await factory.instantiate() };
     const url = await writeSynchronousModule(module, directory());

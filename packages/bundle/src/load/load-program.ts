@@ -77,7 +77,11 @@ export function loadProgram(
         const exported = await evaluateJobFile(evaluate, options);
         const analyzer = analysis === undefined ? await loadAnalyzer?.(exported) : undefined;
         const jobs = jobsOf(exported, options, parameters, { ...optimizer, analysis, analyzer });
-        optimizer = { analyzer, ...optimizer, analysis: jobs[0]?.links?.program?.analysis ?? undefined };
+        optimizer = {
+          analyzer,
+          ...optimizer,
+          analysis: jobs[0]?.links?.program?.analysis ?? undefined,
+        };
         return jobs;
       });
     },

@@ -37,6 +37,10 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     const { explainJob } = await import('../handlers/explain.ts');
     const { input = [], namenode: nameNode, recursive, reduces } = flags;
     const { parameters, env, optimize } = toTaskOptions(flags);
-    return await explainJob(args.job, { input, nameNode, recursive, reduces, parameters, env, optimize }, io);
+    return await explainJob(
+      args.job,
+      { input, nameNode, recursive, reduces, parameters, env, optimize },
+      io,
+    );
   }
 }

@@ -74,7 +74,8 @@ export const jobFlags = {
     summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
   }),
   'no-optimize': Flags.boolean({
-    summary: 'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
+    summary:
+      'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
   }),
   strict: Flags.boolean({ summary: 'Fail, and write no output, if there are warnings' }),
 };

@@ -105,7 +105,11 @@ export function formatExplanation(
   const wholeReads = reads.flatMap(({ text, needsAllColumns: cause }) =>
     cause === undefined
       ? []
-      : row('Columns', escapeControls(`${text} reads all, since ${cause.text} needs whole rows`), output) + place(cause.where),
+      : row(
+          'Columns',
+          escapeControls(`${text} reads all, since ${cause.text} needs whole rows`),
+          output,
+        ) + place(cause.where),
   );
   lines.push(...new Set(wholeReads));
   for (const { name, files, bytes } of inputs)

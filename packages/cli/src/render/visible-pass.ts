@@ -12,7 +12,9 @@ export function visiblePass(pass: PassOutline): PassOutline {
     ...pass,
     inputs: inputs.filter(isVisible),
     operators: { ...operators, inputs: inMap },
-    sideFiles: Object.fromEntries(Object.entries(sideFiles).filter(([, side]) => sides.includes(side))),
+    sideFiles: Object.fromEntries(
+      Object.entries(sideFiles).filter(([, side]) => sides.includes(side)),
+    ),
   };
 }
 

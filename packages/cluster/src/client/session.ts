@@ -14,7 +14,7 @@ import {
   sumCounters,
   type ErrorCode,
 } from '@lisping/core';
-import { TASK_MEMORY_BYTES,  checkJobLimits, type JobId } from '@lisping/protocol';
+import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
   isSource,

@@ -14,7 +14,8 @@ import {
   totalLength,
 } from '@lisping/core';
 import { writeError } from '@lisping/io';
-import { TASK_MEMORY_BYTES, 
+import {
+  TASK_MEMORY_BYTES,
   attemptName,
   taskErrorSchema,
   type AttemptId,

@@ -121,7 +121,11 @@ function asJoinKey(call: MethodCall, key: unknown): JoinKey {
   return Array.isArray(key) ? key.map((each) => asSelector(call, each)) : asSelector(call, key);
 }
 
-export function asJoinStrategy(call: MethodCall, type: Join['type'], options: unknown): JoinNode['strategy'] {
+export function asJoinStrategy(
+  call: MethodCall,
+  type: Join['type'],
+  options: unknown,
+): JoinNode['strategy'] {
   const namesType = typeof options === 'string' || 'how' in Object(options);
   const expected = 'no type of join, since leftJoin() and others are methods';
   expectArgument(call, !namesType, expected, options);

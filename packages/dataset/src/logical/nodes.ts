@@ -23,12 +23,7 @@ export type SourceNode = ReadNode | RowsNode;
 
 /** An operator that takes one row at a time, and so can run in any task. */
 export type StepNode =
-  | MapNode
-  | FlatMapNode
-  | FilterNode
-  | SelectNode
-  | BroadcastJoinNode
-  | CopyNode;
+  MapNode | FlatMapNode | FilterNode | SelectNode | BroadcastJoinNode | CopyNode;
 
 /** An operator that brings rows together, and so needs a map and a reduce. */
 export type ShuffleNode =

@@ -75,7 +75,9 @@ export class Projections {
       case 'union':
         return node.parents.map(() => result);
       case 'aggregate': {
-        const ofColumns = Object.values(node.columns).map((each) => this.#ofAggregation(each, node.parent));
+        const ofColumns = Object.values(node.columns).map((each) =>
+          this.#ofAggregation(each, node.parent),
+        );
         return [ofColumns.reduce(unionOf, this.#ofKey(node.key?.by ?? [], node.parent))];
       }
       case 'join':

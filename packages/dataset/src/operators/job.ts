@@ -130,7 +130,9 @@ class JobBuilder {
 
   #mapOnly({ branches }: MapOnlyPass): Phases {
     return {
-      mappers: branches.map((branch) => this.#mapper(branch, (emit, context) => this.#openWriter(emit, context))),
+      mappers: branches.map((branch) =>
+        this.#mapper(branch, (emit, context) => this.#openWriter(emit, context)),
+      ),
       combine: { kind: 'none' },
       value: text(),
       sortValues: false,
@@ -207,9 +209,15 @@ class JobBuilder {
     this.#options.host.onTask?.(context);
     // Whether a row has a file must not depend on how the driver has chosen to join it.
     const isAfterJoin = (at: number): boolean =>
-      steps.slice(0, at).some(({ node }) => node.kind === 'broadcastJoin' && node.measured !== undefined);
+      steps
+        .slice(0, at)
+        .some(({ node }) => node.kind === 'broadcastJoin' && node.measured !== undefined);
     return steps.reduceRight((push, { node, isRepeated, side }, at) => {
-      const task = this.#task(node.call, context, { isRepeated, side, fileOf: isAfterJoin(at) ? undefined : fileOf });
+      const task = this.#task(node.call, context, {
+        isRepeated,
+        side,
+        fileOf: isAfterJoin(at) ? undefined : fileOf,
+      });
       return createStep(node, this.#createOperator)(push, task);
     }, last);
   }

@@ -5,7 +5,10 @@ import type { Node } from '../logical/nodes.ts';
 import { withSteps, type Branch, type FusedStep } from './pass.ts';
 
 /** Returns the steps that drop the unused parts of a node's rows. */
-export function pruning(node: Node, projection: Projection = node.projection ?? WHOLE): FusedStep[] {
+export function pruning(
+  node: Node,
+  projection: Projection = node.projection ?? WHOLE,
+): FusedStep[] {
   return projection === WHOLE ? [] : [copying(node, projection)];
 }
 

@@ -14,11 +14,30 @@ import type {
   VariableNode,
   WriteNode,
 } from '../logical/nodes.ts';
-import { isAdaptiveJoin, isGlobalAggregate, isShuffle, isStep, streamedParent } from '../logical/properties.ts';
+import {
+  isAdaptiveJoin,
+  isGlobalAggregate,
+  isShuffle,
+  isStep,
+  streamedParent,
+} from '../logical/properties.ts';
 import { countUses, parentsOf } from '../logical/traverse.ts';
 import { planAlternatives } from './adaptive-join.ts';
 import { pruning, readyToSkipEncoding } from './copies.ts';
-import { branchFrom, branchReading, mapOnlyPass, repeated, shufflePass, withSteps, type Block, type Branch, type FusedStep, type Loop, type Pass, type ShufflePass } from './pass.ts';
+import {
+  branchFrom,
+  branchReading,
+  mapOnlyPass,
+  repeated,
+  shufflePass,
+  withSteps,
+  type Block,
+  type Branch,
+  type FusedStep,
+  type Loop,
+  type Pass,
+  type ShufflePass,
+} from './pass.ts';
 
 /** Takes a plan to which the rules have been applied. */
 export function planPasses(plan: Plan): Block {
@@ -77,7 +96,9 @@ class Planner {
 
   #shufflePass({ shuffle, steps }: ReduceChain): ShufflePass {
     const inputs = parentsOf(shuffle).map((parent, at) =>
-      this.#branchesFor(shuffle, parent).map((branch) => withSteps(branch, pruningFor(shuffle, at))),
+      this.#branchesFor(shuffle, parent).map((branch) =>
+        withSteps(branch, pruningFor(shuffle, at)),
+      ),
     );
     const sample =
       shuffle.kind === 'totalSort' ? this.#store({ ...shuffle, kind: 'sample' }) : null;
@@ -89,14 +110,25 @@ class Planner {
    * Returns a pass that stores the rows of `node`, which are those of a join after some steps, and the
    * branches that give these rows if the driver skips that pass.
    */
-  #adaptivePass(node: Node, join: JoinNode, steps: readonly StepNode[], { hasStandIn }: { readonly hasStandIn: boolean }): { pass: ShufflePass; broadcast: Branch[] } {
+  #adaptivePass(
+    node: Node,
+    join: JoinNode,
+    steps: readonly StepNode[],
+    { hasStandIn }: { readonly hasStandIn: boolean },
+  ): { pass: ShufflePass; broadcast: Branch[] } {
     const left = this.#branchesFor(join, join.left);
     const other = this.#branchesFor(join, join.other);
     const { trial, shuffled, broadcast: joined } = planAlternatives(join, { left, other });
     const fused = steps.map((step) => this.#fuse(step));
     const broadcast = joined.map((branch) => withSteps(branch, fused));
-    const standIn = hasStandIn ? mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node)))) : null;
-    const pass = { ...shufflePass(join, shuffled), steps: [...fused, ...pruning(node)], auxiliary: { trial, standIn } };
+    const standIn = hasStandIn
+      ? mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))))
+      : null;
+    const pass = {
+      ...shufflePass(join, shuffled),
+      steps: [...fused, ...pruning(node)],
+      auxiliary: { trial, standIn },
+    };
     return { pass, broadcast };
   }
 

@@ -37,11 +37,6 @@ interface EngineOptions {
 
 const analyzer = createAnalyzer();
 
-function createSpillFile(): SpillFile {
-  const lines: string[] = [];
-  return { append: (line) => void lines.push(line), lines: () => lines, delete() {} };
-}
-
 class Bytes {
   all: Buffer;
 
@@ -80,8 +75,20 @@ export async function runInMemory(
   };
   const readLines = (location: string) =>
     String(stored.get(location)!.all).split('\n').slice(0, -1);
+  let spilledRows = 0;
+  const createSpillFile = (): SpillFile => {
+    const lines: string[] = [];
+    return {
+      append: (line) => void lines.push(line),
+      lines: () => lines,
+      delete: () => void (spilledRows += lines.length),
+    };
+  };
   const loader = { parametersRead: [], readLines, createSpillFile, memoryBytes: Infinity };
-  const planned = passesOf(exported, { ...loader, analyzer: options.optimize ? analyzer : undefined });
+  const planned = passesOf(exported, {
+    ...loader,
+    analyzer: options.optimize ? analyzer : undefined,
+  });
   /** As on other engines, tasks load the program again, without an analyzer. */
   let jobs: typeof planned | undefined;
   /** The directories whose parts were written by map tasks. */
@@ -157,5 +164,5 @@ export async function runInMemory(
     },
   });
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
-  return { parts: Object.fromEntries(committed), mapOnly, summary };
+  return { parts: Object.fromEntries(committed), mapOnly, summary, spilledRows };
 }

@@ -45,7 +45,8 @@ export function tableInput(
   assertFormatOptions(format, options, names);
   const columns = hasSchema ? columnsOf(format, options) : null;
   const skips = skipsMalformed(format, options);
-  if (columns !== null) return inputOf(format, columns, (read) => create(typed(read, skips)), options);
+  if (columns !== null)
+    return inputOf(format, columns, (read) => create(typed(read, skips)), options);
   const select = (wanted: readonly string[] | undefined): InputFormat<unknown> => {
     const { optional = [] } = options;
     const isList = (list: unknown): boolean =>

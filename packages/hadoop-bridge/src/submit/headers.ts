@@ -1,6 +1,12 @@
 // Reads the headers of input files before a pass is submitted. A Streaming mapper sees only its own
 // split, so the headers travel with the job's settings.
-import { compressionOf, HEADER_BYTES_MAX, headerOf, type InputFile, type PassOutline } from '@lisping/core';
+import {
+  compressionOf,
+  HEADER_BYTES_MAX,
+  headerOf,
+  type InputFile,
+  type PassOutline,
+} from '@lisping/core';
 import type { Program } from '@lisping/driver';
 import { inParallel } from '@lisping/io';
 

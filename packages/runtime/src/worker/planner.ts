@@ -44,7 +44,11 @@ export class Planner {
     return withJobDirectory(async (directory) => {
       const environment = jobEnvironment(env, process.env);
       const compiling = compileJobModule(path, running, directory());
-      const worker = startThread(compiling, files, jobOutput, { environment, parameters, optimize });
+      const worker = startThread(compiling, files, jobOutput, {
+        environment,
+        parameters,
+        optimize,
+      });
       this.#worker = worker;
       const queued = this.#queue(worker);
       const [module, passes] = await Promise.all([

@@ -45,7 +45,11 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   let next = await receive(data);
   assert(next.module !== undefined, 'the first request names the job');
   const { environment, parameters } = data;
-  const factory = loadProgram(next.module, { parameters, host: { environment }, loadAnalyzer: (exported) => loadAnalyzer(exported, data) });
+  const factory = loadProgram(next.module, {
+    parameters,
+    host: { environment },
+    loadAnalyzer: (exported) => loadAnalyzer(exported, data),
+  });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
   context.onExit((code) => {

@@ -20,7 +20,16 @@ export async function checkJob(
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateCheck(job, options);
-  const { recursive, reduces, parameters, optimize, files, env, sample, seed = randomSeed() } = options;
+  const {
+    recursive,
+    reduces,
+    parameters,
+    optimize,
+    files,
+    env,
+    sample,
+    seed = randomSeed(),
+  } = options;
   const settings = {
     inputs: inputsOf(options.input),
     recursive,
@@ -37,7 +46,9 @@ export async function checkJob(
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
-        ? loadOptimizedPasses(job, options).then((jobs) => checkJobs(jobs, settings, { progress, fileSystems }))
+        ? loadOptimizedPasses(job, options).then((jobs) =>
+            checkJobs(jobs, settings, { progress, fileSystems }),
+          )
         : checkInWorker(
             { ...settings, job, running: RUNNING_COPY },
             {

@@ -30,7 +30,10 @@ export interface SubmitOptions
   extends
     ClusterOptions,
     OverwriteOptions,
-    Pick<RunOptions, 'recursive' | 'reduces' | 'splitBytes' | 'parameters' | 'files' | 'strict' | 'optimize'> {
+    Pick<
+      RunOptions,
+      'recursive' | 'reduces' | 'splitBytes' | 'parameters' | 'files' | 'strict' | 'optimize'
+    > {
   /**
    * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
    * program with named inputs, an object gives the paths of each.

@@ -32,8 +32,12 @@ export function formatJobSummary(
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
   if (passes.length > 1 || joins.length > 0) {
-    const indexes = new Set([...passes.map(({ index }) => index), ...joins.map(({ pass }) => pass)]);
-    for (const index of [...indexes].sort((a, b) => a - b)) lines.push(passRow(index, result, output));
+    const indexes = new Set([
+      ...passes.map(({ index }) => index),
+      ...joins.map(({ pass }) => pass),
+    ]);
+    for (const index of [...indexes].sort((a, b) => a - b))
+      lines.push(passRow(index, result, output));
   } else if (shownCounters(counters).length > 0)
     lines.push(row('Counters', shownCounters(counters), output));
   if (isSubmit)
@@ -89,13 +93,21 @@ function passRow(index: number, result: JobResult, output: Output): string {
   const name = steps[0]?.name ?? joins[0]?.name ?? '';
   const { rounds, records, duration, counters } = passTotals(steps);
   const time = steps.length === 0 ? [] : [duration];
-  const facts = [...joinFacts(joins, name), ...rounds, ...records, ...time, ...shownCounters(counters)];
+  const facts = [
+    ...joinFacts(joins, name),
+    ...rounds,
+    ...records,
+    ...time,
+    ...shownCounters(counters),
+  ];
   return row('Pass', [describePass({ index, name }), ...facts], output);
 }
 
 /** Says once how each join has run, with the rows of its last round. A join that names the pass is not named again. */
 function joinFacts(joins: readonly JoinSummary[], passName: string): string[] {
-  const distinct = new Map(joins.map((join) => [[join.name, join.strategy, join.loaded?.dataset].join(), join]));
+  const distinct = new Map(
+    joins.map((join) => [[join.name, join.strategy, join.loaded?.dataset].join(), join]),
+  );
   return [...distinct.values()].map((join) => {
     const prefix = join.name === passName ? '' : `${escapeControls(join.name)}: `;
     return prefix + describeStrategy(join);

@@ -15,7 +15,14 @@ import { canonicalScalar } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
 import type { Emit, Shuffle, Step, Task } from '../task.ts';
 import type { JoinKeyTypes } from './key-types.ts';
-import { encodeJoinKey, keyGetter, keyTypesOf, match, oppositeOf, warnOfMismatch } from './matching.ts';
+import {
+  encodeJoinKey,
+  keyGetter,
+  keyTypesOf,
+  match,
+  oppositeOf,
+  warnOfMismatch,
+} from './matching.ts';
 
 type LookupKey = string | number | null;
 type Table = Map<LookupKey, unknown[]>;
@@ -54,7 +61,12 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
 }
 
 /** Returns the rows of the loaded side by their keys, and adds those keys to `types`. */
-function loadTable(operator: Operator, join: BroadcastJoinNode, types: JoinKeyTypes, { sideRows, memoryBytes }: Task): Table {
+function loadTable(
+  operator: Operator,
+  join: BroadcastJoinNode,
+  types: JoinKeyTypes,
+  { sideRows, memoryBytes }: Task,
+): Table {
   const side = join.measured ?? 'other';
   const keyOf = keyGetter(operator, join, side);
   const holdsRows = !usesOnlyKeys(join);
@@ -72,13 +84,19 @@ function loadTable(operator: Operator, join: BroadcastJoinNode, types: JoinKeyTy
     if (matches === undefined) table.set(encoded, holdsRows ? [row] : PRESENT);
     else matches.push(row);
     if (join.measured !== undefined) continue;
-    bytes += matches === undefined ? tableBytesOf(holdsRows ? row : null, encoded) : estimateBytes(row);
+    bytes +=
+      matches === undefined ? tableBytesOf(holdsRows ? row : null, encoded) : estimateBytes(row);
     if (bytes > memoryBytes) throw tooLargeError(operator, join, count, memoryBytes);
   }
   return table;
 }
 
-function tooLargeError(operator: Operator, { keys, other }: Join, rows: number, memoryBytes: number): Error {
+function tooLargeError(
+  operator: Operator,
+  { keys, other }: Join,
+  rows: number,
+  memoryBytes: number,
+): Error {
   const problem = `the first ${formatCount(rows)} rows exceed the task's ${formatCount(memoryBytes / 2 ** 20)} MiB`;
   const message = `${operator.name}() cannot broadcast ${describeOrigin(other)}: ${problem}`;
   const remedy =
@@ -107,7 +125,11 @@ export function trial(operator: Operator, join: Join): Shuffle {
   };
 }
 
-function collectSide(operator: Operator, join: Join, side: JoinSide): (emit: Emit, task: Task) => Push {
+function collectSide(
+  operator: Operator,
+  join: Join,
+  side: JoinSide,
+): (emit: Emit, task: Task) => Push {
   const keyOf = keyGetter(operator, join, side);
   const holdsRows = !usesOnlyKeys(join) && (side === 'other' || join.type === 'inner');
   return (emit, { quotaBytes, count, skipRest }) => {

@@ -49,7 +49,12 @@ function hasNull(key: unknown): boolean {
 }
 
 /** Passes on what a row of the left side gives with its matches, which are null if it has none. */
-export function match({ type }: Join, row: unknown, matches: Iterable<unknown> | null, push: Push): void {
+export function match(
+  { type }: Join,
+  row: unknown,
+  matches: Iterable<unknown> | null,
+  push: Push,
+): void {
   if (type === 'semi' || type === 'anti') {
     if ((matches !== null) === (type === 'semi')) push(row);
   } else if (matches !== null) for (const other of matches) push([row, other]);

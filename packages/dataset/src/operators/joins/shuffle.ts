@@ -1,6 +1,13 @@
 // The repartition join of Blanas et al., "A Comparison of Join Algorithms for Log Processing in
 // MapReduce" (SIGMOD 2010).
-import { decodeOrdered, decodeRow, encodeRow, numericTypesOf, recordText, type JoinSide } from '@lisping/core';
+import {
+  decodeOrdered,
+  decodeRow,
+  encodeRow,
+  numericTypesOf,
+  recordText,
+  type JoinSide,
+} from '@lisping/core';
 import type { Join } from '../../logical/nodes.ts';
 import { usesOnlyKeys } from '../../logical/properties.ts';
 import { hashOf, SEPARATOR } from '../keys.ts';
@@ -72,7 +79,13 @@ function compareExamples(
 }
 
 /** Holds the rows of `other` that have one key, and streams those of the left side past them. */
-function joinGroup(join: Join, key: string, values: Iterable<string>, push: Push, task: Task): void {
+function joinGroup(
+  join: Join,
+  key: string,
+  values: Iterable<string>,
+  push: Push,
+  task: Task,
+): void {
   const others = new RowBuffer(task);
   let isMatched = false;
   try {
@@ -91,7 +104,8 @@ function joinGroup(join: Join, key: string, values: Iterable<string>, push: Push
         others.add('null');
       }
     }
-    if (!isMatched && keepsUnmatched(join, 'other')) for (const other of others) push([null, other]);
+    if (!isMatched && keepsUnmatched(join, 'other'))
+      for (const other of others) push([null, other]);
   } finally {
     others.close();
   }

@@ -1,0 +1,230 @@
+// The cases in which reading fewer columns, or another way to run a join, could change a result.
+import { createAnalyzer } from '@lisping/bundle/analysis';
+import { passesOf, type ProgramHost } from '@lisping/core';
+import { csv, jsonLines } from '@lisping/formats';
+import { describe, expect, test } from 'vitest';
+import { fromRows, outputs, read, type Dataset } from '../src/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const OPTIMIZED = { optimize: true, taskMemoryBytes: 1e6 };
+const schema = { k: 'int', n: 'int' } as const;
+const table = (name: string) => read(name, csv({ schema, header: true }));
+const file = (rows: string, times = 1): string => `k,n\n${rows.repeat(times)}`;
+const counted = <T>(rows: Dataset<T>) => rows.aggregate((a) => ({ rows: a.count() }));
+
+describe('unused columns', () => {
+  const inputs = { t: [file('1,x\n2,2\n')] };
+
+  test('are not parsed', async () => {
+    const keys = table('t').map(({ k }) => k);
+    expect((await runInMemory(keys, inputs, OPTIMIZED)).parts).toEqual({ 'part-00000': '1\n2\n' });
+    await expect(runInMemory(keys, inputs)).rejects.toMatchObject({ code: 'LISPING_E_RECORD' });
+  });
+
+  test.each([
+    ['CSV', csv({ schema, header: true }), file('x,x\n', 2)],
+    ['JSON Lines', jsonLines({ schema }), '{"k":"x"}\n{"k":1,"n":1}\n'],
+  ])('are all columns for a count of %s', async (_, format, text) => {
+    const { parts } = await runInMemory(counted(read('t', format)), { t: [text] }, OPTIMIZED);
+    expect(parts).toEqual({ 'part-00000': '{"rows":2}\n' });
+  });
+
+  test('still remove a malformed record that is skipped', async () => {
+    const keys = read('t', csv({ schema, header: true, malformed: 'skip' })).map(({ k }) => k);
+    expect((await runInMemory(keys, inputs, OPTIMIZED)).parts).toEqual({ 'part-00000': '2\n' });
+  });
+
+  test.each([true, false])(
+    'still order the output of a join with broadcast: %s',
+    async (broadcast) => {
+      const other = fromRows([
+        { z: 1, k: 0, v: 'b' },
+        { z: 2, k: 0, v: 'a' },
+      ]);
+      const values = fromRows([{ k: 0 }])
+        .join(other, 'k', 'k', { broadcast })
+        .map(([, { v }]) => v);
+      expect((await runInMemory(values, {}, OPTIMIZED)).parts).toEqual({
+        'part-00000': '"b"\n"a"\n',
+      });
+    },
+  );
+
+  test('are listed by the error about a misspelled column', async () => {
+    const total = table('t').aggregate((a) => ({ total: a.sum('m' as 'n') }));
+    await expect(runInMemory(total, { t: [file('1,2\n')] }, OPTIMIZED)).rejects.toThrow(
+      'an object with k, n',
+    );
+  });
+});
+
+describe('a join', () => {
+  const [few, many] = [file('1,1\n'), file('1,2\n2,2\n', 50)];
+  /** The table of a broadcast may take 4,000 bytes, which is about 20 rows. */
+  const SMALL = { optimize: true, taskMemoryBytes: 8000 };
+
+  async function strategiesOf(program: unknown, inputs: Record<string, string[]>, options = SMALL) {
+    const [plain, { parts, summary }] = [
+      await runInMemory(program, inputs),
+      await runInMemory(program, inputs, options),
+    ];
+    expect(parts).toEqual(plain.parts);
+    expect(plain.summary.joins.every(({ loaded }) => loaded === undefined)).toBe(true);
+    return [
+      ...summary.passes.flatMap(({ trial }) => trial ?? []),
+      ...summary.joins.map(({ strategy, loaded }) => `${strategy} ${loaded?.dataset ?? ''}`.trim()),
+    ];
+  }
+
+  test.each([
+    ['join', many, few, ['collected', 'broadcast second']],
+    ['join', few, many, ['abandoned', 'collected', 'broadcast first']],
+    ['leftJoin', few, many, ['abandoned', 'collected', 'filter first']],
+    ['antiJoin', few, many, ['abandoned', 'collected', 'filter first']],
+    ['join', many, many, ['abandoned', 'abandoned', 'shuffle']],
+    ['fullJoin', many, few, ['shuffle']],
+  ] as const)('%s chooses by the sizes of its sides: case %#', async (method, a, b, expected) => {
+    const joined = table('a')[method as 'join'](table('b'), 'k', 'k');
+    expect(await strategiesOf(joined, { a: [a], b: [b] })).toEqual(expected);
+  });
+
+  test('with `broadcast: false` has no trial', async () => {
+    const joined = table('a').join(table('b'), 'k', 'k', { broadcast: false });
+    expect(await strategiesOf(joined, { a: [few], b: [few] })).toEqual(['shuffle']);
+  });
+
+  test('has no trial for a side whose size is known', async () => {
+    const distinctOf = (name: string) => table(name).distinct();
+    const large = file(Array.from({ length: 50 }, (_, k) => `${k},0\n`).join(''));
+    const joined = distinctOf('a').join(distinctOf('b'), 'k', 'k');
+    expect(await strategiesOf(joined, { a: [few], b: [large] })).toEqual(['broadcast first']);
+    const huge = file('1,1\n', 9000);
+    expect(
+      await strategiesOf(counted(table('a').semiJoin(table('b'), 'k', 'k')), {
+        a: [huge],
+        b: [huge],
+      }),
+    ).toEqual(['shuffle']);
+  });
+
+  test('is no broadcast if one task of the trial has stopped, although the total fits', async () => {
+    const skewed = [file('1,1\n', 15), ...Array.from({ length: 15 }, () => file(''))];
+    const joined = table('a').join(table('b'), 'k', 'k');
+    expect(await strategiesOf(joined, { a: [many], b: skewed })).toEqual([
+      'abandoned',
+      'abandoned',
+      'shuffle',
+    ]);
+  });
+
+  test('leaves room for the tables that its tasks already hold', async () => {
+    const twice = table('a').semiJoin(table('b'), 'k', 'k').semiJoin(table('b'), 'n', 'n');
+    const strategies = await strategiesOf(twice, { a: [many], b: [file('1,2\n', 20)] });
+    expect(strategies.slice(-2)).toEqual(['broadcast second', 'shuffle']);
+  });
+
+  test('in a loop does not repeat an abandoned trial', async () => {
+    const looped = table('a').iterate(
+      (rows) =>
+        rows
+          .filter(() => true)
+          .semiJoin(
+            rows.filter(() => true),
+            'k',
+            'k',
+          ),
+      { times: 3 },
+    );
+    const strategies = await strategiesOf(looped, { a: [many] });
+    expect(strategies).toEqual(['abandoned', 'abandoned', 'shuffle', 'shuffle', 'shuffle']);
+  });
+
+  test('whose result has two users counts its rows once', async () => {
+    const joined = table('a')
+      .join(table('b'), 'k', 'k')
+      .filter((_, context) => (context.counter('pairs'), true));
+    const program = outputs({ joined, counted: counted(joined) });
+    const { summary } = await runInMemory(program, { a: [many], b: [few] }, SMALL);
+    expect(summary).toMatchObject({ joins: [{ strategy: 'broadcast' }], counters: { pairs: 50 } });
+  });
+
+  test('spills the rows of a hot key, and keeps their order', async () => {
+    const hot = file(Array.from({ length: 300 }, (_, n) => `1,${n}\n`).join(''));
+    const joined = table('a').join(table('b'), 'k', 'k');
+    const inputs = { a: [file('1,1\n1,2\n')], b: [hot] };
+    const spilled = await runInMemory(joined, inputs, { memoryBytes: 1500 });
+    expect(spilled.spilledRows).toBeGreaterThan(290);
+    expect(spilled.parts).toEqual((await runInMemory(joined, inputs, { memoryBytes: 1e6 })).parts);
+  });
+
+  describe.each([
+    ['shuffle', { optimize: true }],
+    ['broadcast', OPTIMIZED],
+  ])('as a %s', (strategy, options) => {
+    const run = (program: unknown) => runInMemory(program, { a: [many], b: [few] }, options);
+    const invalid = <T extends object>(row: T) => ({ ...row, bad: undefined as unknown as null });
+    const isBad = ({ bad }: { readonly bad: null }): boolean => bad === null;
+
+    test('rejects an invalid row before it', async () => {
+      const joined = table('a').map(invalid).semiJoin(table('b'), 'k', 'k');
+      await expect(run(counted(joined.filter(isBad)))).rejects.toThrow(
+        'Invalid row in map(): undefined',
+      );
+    });
+
+    test('rejects an invalid row after it', async () => {
+      const joined = table('a').semiJoin(table('b'), 'k', 'k').map(invalid);
+      await expect(run(joined.aggregate((a) => ({ n: a.count(isBad) })))).rejects.toThrow(
+        'Invalid row in map(): undefined',
+      );
+    });
+
+    test('gives rows in which no two Dates are one object', async () => {
+      const day = new Date(0);
+      const joined = table('a')
+        .map(({ k }) => ({ k, from: day, to: day }))
+        .semiJoin(table('b'), 'k', 'k');
+      const { parts, summary } = await run(counted(joined.filter(({ from, to }) => from === to)));
+      expect(summary.joins).toMatchObject([{ strategy }]);
+      expect(parts).toEqual({ 'part-00000': '{"rows":0}\n' });
+    });
+
+    test('gives rows without a file', async () => {
+      const files = table('a')
+        .semiJoin(table('b'), 'k', 'k')
+        .map((_, { input }) => input.file);
+      await expect(run(files)).rejects.toThrow('map() uses context.input');
+    });
+  });
+});
+
+describe('a task whose program differs from the analyzed one', () => {
+  const host: ProgramHost = {
+    parametersRead: [],
+    readLines: () => [],
+    createSpillFile: () => expect.unreachable(),
+    memoryBytes: Infinity,
+  };
+  const [planned] = passesOf(
+    table('t').map((row) => row.k),
+    { ...host, analyzer: createAnalyzer() },
+  );
+  const analysis = planned?.links?.program?.analysis ?? '';
+
+  describe.each([false, true])('with another bundle: %s', (isRebundled) => {
+    test.each([
+      ['another column', table('t').map((row) => row.n)],
+      ['another pattern', table('t').map(({ n }) => n)],
+      ['another operator', table('t').filter((row) => row.k > 0)],
+    ])('fails for %s', (_, program) => {
+      expect(() => passesOf(program, { ...host, analysis, isRebundled })).toThrow(
+        'describes other datasets',
+      );
+    });
+  });
+
+  test('accepts the variables that another bundle has renamed', () => {
+    const renamed = table('t').map((n) => n.k);
+    expect(passesOf(renamed, { ...host, analysis, isRebundled: true })).toHaveLength(1);
+  });
+});
