@@ -5,19 +5,17 @@ import { asText, tables } from './tpch-tables.ts';
 export default (context: JobContext) => {
   const { customer, orders, lineitem } = tables(context);
   const large = lineitem
-    .select('l_orderkey', 'l_quantity')
     .groupBy('l_orderkey')
     .aggregate((a) => ({ quantity: a.sum('l_quantity') }))
     .filter((order) => order.quantity > 300);
   return asText(
     orders
-      .select('o_orderkey', 'o_custkey', 'o_orderdate', 'o_totalprice')
       .join(large, 'o_orderkey', 'l_orderkey')
       .map(([order, { quantity }]) => ({ ...order, quantity }))
-      .join(customer.select('c_custkey', 'c_name'), 'o_custkey', 'c_custkey')
+      .join(customer, 'o_custkey', 'c_custkey')
       .map(([order, buyer]) => ({ ...order, ...buyer }))
+      .select('c_name', 'c_custkey', 'o_orderkey', 'o_orderdate', 'o_totalprice', 'quantity')
       .sortBy(desc('o_totalprice'), 'o_orderdate')
-      .limit(100)
-      .select('c_name', 'c_custkey', 'o_orderkey', 'o_orderdate', 'o_totalprice', 'quantity'),
+      .limit(100),
   );
 };

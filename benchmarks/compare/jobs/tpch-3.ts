@@ -8,12 +8,10 @@ export default (context: JobContext) => {
   const { customer, orders, lineitem } = tables(context);
   const segment = customer.filter((each) => each.c_mktsegment === 'BUILDING');
   const ordered = orders
-    .select('o_orderkey', 'o_custkey', 'o_orderdate', 'o_shippriority')
     .filter((order) => order.o_orderdate < DAY)
     .semiJoin(segment, 'o_custkey', 'c_custkey');
   return asText(
     lineitem
-      .select('l_orderkey', 'l_extendedprice', 'l_discount', 'l_shipdate')
       .filter((item) => item.l_shipdate > DAY)
       .join(ordered, 'l_orderkey', 'o_orderkey')
       .map(([item, order]) => ({ ...order, price: discountedPrice(item) }))
