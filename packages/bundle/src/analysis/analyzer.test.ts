@@ -100,9 +100,9 @@ describe('projectionOf', () => {
     expectProjection(evaluate(source), expected, result);
   });
 
-  test('gives up on a function that needs too many rounds', () => {
-    const steps = Array.from({ length: 1000 }, (_, i) => `var x${i} = x${i + 1};`).join('');
-    expectProjection(evaluate(`(x1000) => { ${steps} return x0.a; }`), '*');
+  test('gives up on a projection that grows exponentially', () => {
+    const steps = Array.from({ length: 30 }, (_, i) => `x = x.p${i};`).join('');
+    expectProjection(evaluate(`(r) => { let x = r.a; ${steps} return x.b; }`), '*');
   });
 });
 

@@ -7,15 +7,15 @@
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Function as FunctionNode, Identifier } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { bounded, combine, tested, UNUSED, type Demand } from './demand.ts';
+import { combine, sizeOf, tested, truncated, UNUSED, type Demand } from './demand.ts';
 import type { Script, SourceFunction } from './script.ts';
 import { visitFunction, type Demands, type Subject } from './visitor.ts';
 
 /** Returns the function that a call by this name always reaches, if it is known. */
 export type CalleeResolver = (name: Identifier, script: Script) => SourceFunction | undefined;
 
-/** The number of syntax nodes to visit, over all rounds. */
-const STEPS_MAX = 100_000;
+/** The number of syntax nodes and properties to visit, over all rounds. */
+const STEPS_MAX = 50_000;
 
 /** Returns what `f` can observe of its first argument, if its caller observes `result`. */
 export function projectionOfArgument(
@@ -46,7 +46,8 @@ class Solver implements Demands {
       this.#hasGrown = false;
       // The iteration includes the callees that are added on the way.
       for (const f of this.#functions.values()) {
-        this.#steps += visitFunction(f, this);
+        const visited = visitFunction(f, this); // also adds to #steps
+        this.#steps += visited;
         if (this.#steps > STEPS_MAX) return false;
       }
     } while (this.#hasGrown);
@@ -61,8 +62,10 @@ class Solver implements Demands {
   }
 
   add(subject: Subject, demand: Demand): void {
+    if (demand === UNUSED || this.#steps > STEPS_MAX) return;
+    this.#steps += sizeOf(demand);
     const known = this.demandOn(subject);
-    const combined = combine(known, bounded(demand));
+    const combined = combine(known, truncated(demand));
     if (combined === known) return;
     this.#demands.set(subject, combined);
     this.#hasGrown = true;

@@ -23,14 +23,15 @@ export function throughProperty(name: string | number, demand: Demand): Projecti
 }
 
 const DEPTH_MAX = 8;
-const SIZE_MAX = 2000;
 
 /** Makes the deep parts whole, since a loop such as `node = node.next` would let a demand grow without end. */
-export function bounded(demand: Demand): Demand {
-  let size = 0;
-  const truncate = (projection: Projection, depth: number): Projection => {
-    if (++size > SIZE_MAX || depth > DEPTH_MAX || projection === WHOLE) return WHOLE;
-    return new Map([...projection].map(([name, inner]) => [name, truncate(inner, depth + 1)]));
-  };
-  return demand === UNUSED ? UNUSED : truncate(demand, 0);
+export function truncated(projection: Projection, depth = 0): Projection {
+  if (projection === WHOLE || depth > DEPTH_MAX) return WHOLE;
+  return new Map([...projection].map(([name, inner]) => [name, truncated(inner, depth + 1)]));
+}
+
+/** Returns the number of properties at all depths. */
+export function sizeOf(projection: Projection): number {
+  if (projection === WHOLE) return 0;
+  return [...projection.values()].reduce((size, inner) => size + sizeOf(inner), projection.size);
 }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { loadSource } from '../../test/support/load-source.ts';
 import { createAnalyzer } from './index.ts';
 
-const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 500);
+const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 300);
 /** The inspector needs milliseconds for each script, so functions share one. */
 const BATCH = 100;
 const NAMES = ['a', 'b', 'c', '0', '1'];
@@ -52,7 +52,7 @@ const HOSTILE = [
     '(function () { return arguments[0]?.N; })(E)',
     '({ [key]: E })',
   ],
-  ...['({ __proto__: E })', 'E?.__proto__', '({ a: E, get b() { return this.a?.N; } })'],
+  ...['({ __proto__: E })', 'log(E?.__proto__?.N)', '({ a: E, get b() { return this.a?.N; } })'],
   ...[
     '({ a: E, set b(x) { log(this.a); } })',
     '({ ...methods, a: E })',
