@@ -31,7 +31,7 @@ export function inspectFunction(f: object): InspectedFunction | undefined {
       session.post('Runtime.getProperties', { objectId, ownProperties: true }, (error, reply) => {
         if (error !== null) return;
         for (const { name, value } of reply.internalProperties ?? []) {
-          if (name === '[[FunctionLocation]]') location = value?.value;
+          if (name === '[[FunctionLocation]]') location = value?.value as Debugger.Location;
           if (name !== '[[Scopes]]') continue;
           session.post('Runtime.callFunctionOn', {
             objectId: value?.objectId,

@@ -2,8 +2,12 @@
 import type { Variable } from 'eslint-scope';
 import type { ImportDeclaration } from 'estree';
 import { fixedFunctionOf } from './bindings.ts';
-import { inspectFunction, inspectScript } from './inspector.ts';
-import type { InspectedFunction, InspectedScript } from './inspector.ts';
+import {
+  inspectFunction,
+  inspectScript,
+  type InspectedFunction,
+  type InspectedScript,
+} from './inspector.ts';
 import { functionAt, parseScript, textOf, type Script, type SourceFunction } from './script.ts';
 
 /** Parsing takes about a second for a script of this many characters. */

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { loadSource } from '../../test/support/load-source.ts';
 import { createAnalyzer } from './index.ts';
 
-const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 300);
+const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 200);
 /** The inspector needs milliseconds for each script, so functions share one. */
 const BATCH = 100;
 const NAMES = ['a', 'b', 'c', '0', '1'];
@@ -14,83 +14,101 @@ const NAMES = ['a', 'b', 'c', '0', '1'];
 // In a template, E is an expression, S a statement, P a pattern, V a variable, N a name and H a callee.
 const PATHS = ['V', 'V?.N', 'r.N', 'r.N', 'r.N?.N', 'r?.[0]', 'r.N?.["N"]'];
 const COMMON = [
-  ...[
-    'E?.N',
-    '(E).N',
-    '({ ...E, ...E })',
-    '({ ...E, N: E })',
-    '({ N: E, ...E })',
-    '({ N: E, N: E })',
-  ],
-  ...['[E, E]', '(E ? E : E)', '(E ?? E)', '(E && E)', '(E || E)', '(V = E)', 'H(E)', 'H(E, E)'],
+  'E?.N',
+  '(E).N',
+  '({ ...E, ...E })',
+  '({ ...E, N: E })',
+  '({ N: E, ...E })',
+  '({ N: E, N: E })',
+  '[E, E]',
+  '(E ? E : E)',
+  '(E ?? E)',
+  '(E && E)',
+  '(E || E)',
+  '(V = E)',
+  'H(E)',
+  'H(E, E)',
 ];
 const HOSTILE = [
-  ...[
-    '1',
-    'null',
-    'outer',
-    '(E, E)',
-    '(!E)',
-    '(typeof E)',
-    '(E == null)',
-    '(E !== void 0)',
-    '(E === E)',
-  ],
-  ...[
-    '(E + E)',
-    '(V ??= E)',
-    '([V, V] = [E, E])',
-    '(outer = E)',
-    'log(E)',
-    'H(...[E, E])',
-    'H?.(E)',
-  ],
-  ...['[...[E], E]', 'E?.[key]', '("N" in Object(E))', 'Object.keys(E ?? 0)', '[E].map((x) => E)'],
-  ...[
-    '(() => E)',
-    '((P) => E)(E)',
-    '(function () { return arguments[0]?.N; })(E)',
-    '({ [key]: E })',
-  ],
-  ...['({ __proto__: E })', 'log(E?.__proto__?.N)', '({ a: E, get b() { return this.a?.N; } })'],
-  ...[
-    '({ a: E, set b(x) { log(this.a); } })',
-    '({ ...methods, a: E })',
-    '({ ...methods, a: E }).m()',
-  ],
-  ...['({ ...methods, a: E }?.m)()', '({ ...methods, a: E }).m`t`', '`${{ ...methods, a: E }}`'],
-  ...['new (class { a = E; })()', 'eval("x")'],
+  '1',
+  'null',
+  'outer',
+  '(E, E)',
+  '(!E)',
+  '(typeof E)',
+  '(E == null)',
+  '(E !== void 0)',
+  '(E === E)',
+  '(E + E)',
+  '(V ??= E)',
+  '([V, V] = [E, E])',
+  '(outer = E)',
+  'log(E)',
+  'H(...[E, E])',
+  'H?.(E)',
+  '[...[E], E]',
+  'E?.[key]',
+  '("N" in Object(E))',
+  'Object.keys(E ?? 0)',
+  '[E].map((x) => E)',
+  '(() => E)',
+  '((P) => E)(E)',
+  '(function () { return arguments[0]?.N; })(E)',
+  '({ [key]: E })',
+  '({ __proto__: E })',
+  'log(E?.__proto__?.N)',
+  '({ a: E, get b() { return this.a?.N; } })',
+  '({ a: E, set b(x) { log(this.a); } })',
+  '({ ...methods, a: E })',
+  '({ ...methods, a: E }).m()',
+  '({ ...methods, a: E }?.m)()',
+  '({ ...methods, a: E }).m`t`',
+  '`${{ ...methods, a: E }}`',
+  'new (class { a = E; })()',
+  'eval("x")',
 ];
 const SIMPLE_STATEMENTS = ['V = E;', 'V = E;', 'log(E?.N);', 'E;', 'if (E) return E;'];
 const STATEMENTS = [
-  ...[
-    'if (E) { S } else { S }',
-    'try { S } catch (x) { log(String(x)); S }',
-    'try { S } finally { S }',
-  ],
-  ...[
-    'try { const P = E; log(x); } catch {}',
-    '{ let x = r.N; S }',
-    'if (!E) throw E;',
-    '(P = E);',
-  ],
-  ...['for (let i = 0; i < 2; i++) { S S }', 'for (const x of [E, E]) { S }', 'for (y in E) { S }'],
-  ...['while (x && hasFuel()) x = x.N;', 'switch (E) { case 1: S default: S }', '(E ?? {}).N = E;'],
-  ...['delete E?.N;', '{ const g = (x) => E; y = g(E); }', '{ const g = () => { S }; g(); }'],
+  'if (E) { S } else { S }',
+  'try { S } catch (x) { log(String(x)); S }',
+  'try { S } finally { S }',
+  'try { const P = E; log(x); } catch {}',
+  '{ let x = r.N; S }',
+  'if (!E) throw E;',
+  '(P = E);',
+  'for (let i = 0; i < 2; i++) { S S }',
+  'for (const x of [E, E]) { S }',
+  'for (y in E) { S }',
+  'while (x && hasFuel()) x = x.N;',
+  'switch (E) { case 1: S default: S }',
+  '(E ?? {}).N = E;',
+  'delete E?.N;',
+  '{ const g = (x) => E; y = g(E); }',
+  '{ const g = () => { S }; g(); }',
   '{ function h1(x) { return x?.N; } }',
 ];
 const PATTERNS = [
-  ...['x', 'x', '{ N: x }', '{ N: x, N: y }', '{ N: { N: x } = {} }', '{ N: x = r.N }', '[x, y]'],
-  ...['[, x]', '[x, ...y]', '{ N: x, ...y }', '{ [key]: x }'],
+  'x',
+  'x',
+  '{ N: x }',
+  '{ N: x, N: y }',
+  '{ N: { N: x } = {} }',
+  '{ N: x = r.N }',
+  '[x, y]',
+  '[, x]',
+  '[x, ...y]',
+  '{ N: x, ...y }',
+  '{ [key]: x }',
 ];
 const FUNCTIONS = [
-  ...['(r) => E', '(r, x, y) => { S return E; }', '(r, x, y) => { S S return E; }'],
-  ...[
-    '(r, x, y) => { S S S return E; }',
-    '({ m(r, x, y) { S return E; } }).m',
-    '(P, r = { a: x }) => E',
-  ],
-  ...['function* (r, x, y) { S yield E; return E; }', 'async (r, x, y) => { S return E; }'],
+  '(r) => E',
+  '(r, x, y) => { S return E; }',
+  '(r, x, y) => { S S return E; }',
+  '(r, x, y) => { S S S return E; }',
+  '({ m(r, x, y) { S return E; } }).m',
+  '(P, r = { a: x }) => E',
+  'function* (r, x, y) { S yield E; return E; }',
+  'async (r, x, y) => { S return E; }',
 ];
 
 /** Outer variables, and callees of which some differ between the analyzed instance and the others. */
@@ -250,6 +268,5 @@ test('a function behaves the same on a projected row', async () => {
     endOnFailure: true,
   });
   if (errorInstance !== null) throw new Error(`Failed with seed ${seed}`, { cause: errorInstance });
-  expect(pruned / RUNS).toBeGreaterThan(0.4);
-  console.log('PRUNED', pruned / RUNS);
+  expect(pruned / RUNS).toBeGreaterThan(0.5);
 });

@@ -58,6 +58,7 @@ class Visitor {
   #visit(node: ES.Node | null | undefined, demand: Demand): void {
     if (node === null || node === undefined) return;
     this.steps++;
+    // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the default is safe for all syntax
     switch (node.type) {
       case 'Identifier': {
         const variable = this.#root.script.variables.get(node);

@@ -9,7 +9,8 @@ export function loadSource<Exports = { f: object }>(files: Record<string, string
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-source-')));
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
-    return createRequire(import.meta.url)(join(directory, String(Object.keys(files)[0])));
+    const entry = join(directory, String(Object.keys(files)[0]));
+    return createRequire(import.meta.url)(entry) as Exports;
   } finally {
     rmSync(directory, { recursive: true });
   }
