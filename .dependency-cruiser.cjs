@@ -105,7 +105,9 @@ module.exports = {
       core,
       io,
       builtin,
+      '^(node:)?inspector$',
       npm('es-module-lexer', 'esbuild', 'get-tsconfig', 'seedrandom'),
+      npm('acorn', 'eslint-scope', 'estree'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
     only(
