@@ -101,16 +101,14 @@ export function formatExplanation(
       ...ends,
     ];
   });
-  const reads = passes.flatMap((pass) => pass.inputs.flatMap(({ operators }) => operators));
-  const wholeReads = reads.flatMap(({ text, needsAllColumns: cause }) =>
-    cause === undefined
-      ? []
-      : row(
-          'Columns',
-          escapeControls(`${text} reads all, since ${cause.text} needs whole rows`),
-          output,
-        ) + place(cause.where),
-  );
+  const wholeReads = passes
+    .flatMap((pass) => pass.inputs)
+    .flatMap(({ input, operators: [read] }) => {
+      const cause = read?.needsAllColumns;
+      if (cause === undefined) return [];
+      const text = escapeControls(`${input}: all, since ${cause.text} needs whole rows`);
+      return row('Columns', text, output) + place(cause.where);
+    });
   lines.push(...new Set(wholeReads));
   for (const { name, files, bytes } of inputs)
     lines.push(

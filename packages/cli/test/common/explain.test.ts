@@ -43,7 +43,7 @@ test('the summary of a run has one row for all rounds of a pass', async () => {
     '--input=numbers.txt',
     '--output=out',
   );
-  expect(stdout).toMatch(/Pass {2}3: map \| 3 rounds \| 6 → 6 records .*\n +Pass {2}5: sortBy/);
+  expect(stdout).toMatch(/Pass {2}3: map \| crossJoin: broadcast \| 3 rounds \| 6 → 6 records\s.*\n +Pass {2}5: sortBy/);
   expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
 });
 

@@ -38,7 +38,7 @@ async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', en
   return {
     files: sandbox.readDirectory(output),
     parts: json.parts,
-    passes: json.passes.map(({ name, counters }) => ({ name, counters })),
+    passes: json.passes.map(({ name, counters, trial }) => ({ name, counters, trial })),
     warnings: json.warnings.map(({ code, count, pass }) => ({ code, count, pass })),
   };
 }
@@ -46,6 +46,7 @@ async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', en
 interface Pass {
   readonly name: string;
   readonly counters: unknown;
+  readonly trial?: string;
 }
 interface Warning {
   readonly code: string;
@@ -113,6 +114,12 @@ test('the local engine gives the right answers', async () => {
   });
 });
 
+test('the local engine abandons a trial, and broadcasts the other side', () => {
+  const { files, passes } = local.get('joins.mjs')!;
+  expect(passes).toMatchObject([{ trial: 'abandoned' }, { trial: 'collected' }, { counters: { users: 6 } }]);
+  expect(Object.values(files).join('')).toContain('{"key":"oslo","total":800000202}');
+});
+
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
 test.each(ALL)('%s in the simulator', async (plan) => {
   const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
@@ -129,6 +136,7 @@ test('all plans on a live cluster', async () => {
 describe.each([
   ['diamond.mjs', 'http', false],
   ['dataset.mjs', 'http', false],
+  ['joins.mjs', 'http', false],
   ['parquet.mjs', 'http', false],
   ['types.mjs', 'http', false],
   ['empty.mjs', 'http', false],

@@ -93,6 +93,18 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   )
   .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
 
+  // The padding is too large for any table, so the trial of the users is abandoned. It is never encoded.
+  'joins.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
+const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
+const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'int' } }));
+read('refunds', lines());
+const padded = users.map((user, { counter }) => (counter('users'), { ...user, padding: ' '.repeat(2e8) }));
+
+export default ({ parameter }) => parameter('throws', 'yes') && orders
+  .join(padded, 'user', 'id')
+  .groupBy(([, user]) => user.city)
+  .aggregate((a) => ({ total: a.sum(([order, user]) => order.amount + user.padding.length) }));`,
+
   'parquet.mjs': `import { parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string' };
 export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,

@@ -54,7 +54,6 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],
   ['sales.join(items, () => NaN, "id")', 'KEY', 'Invalid key in join(): NaN is not allowed in a key'],
   ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],
-  ['items.join(large, "id", "id")', 'JOIN_MEMORY', 'join() cannot hold the rows of its second dataset that have the key 1'],
   ['sales.iterate((rows) => rows, { maxIterations: 2, changes: (rows) => rows })', 'ITERATIONS', 'iterate() has not converged after 2 rounds: the last one had 1 change'],
   ['sales.join(items, "id", "id", "left")', 'JOB_SHAPE', 'since leftJoin() and others are methods'],
   [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],
@@ -72,6 +71,31 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
     ...(line !== null && { where: { file, line } }),
   });
   expect(sandbox.listFiles()).toEqual(before);
+});
+
+test('the rows of a hot join key spill, and leave no file', async () => {
+  const joined = 'items.union(items).join(large, "id", "id")';
+  const file = program(`${joined}.aggregate((a) => ({ n: a.sum(([, { text }]) => text.length) }))`);
+  const before = sandbox.listFiles();
+  const flags = ['--input=shop', '--output=-', '--workers=1', '--max-memory=32', '--no-optimize'];
+  const { stdout, stderr } = await sandbox.lisping('run', file, ...flags);
+  expect(stdout, stderr).toBe('{"n":80000000}\n');
+  expect(sandbox.listFiles()).toEqual(before);
+});
+
+test('a task fails if its program differs from the one that was analyzed', async () => {
+  const loads = '(process.loads = (process.loads ?? 0) + 1)';
+  const file = program(`sales.map(${loads} === 1 ? (row) => row.id : (row) => row.n).distinct()`);
+  const { stderr } = await sandbox.lisping('run', file, '--input=shop', '--output=-', '--workers=1');
+  expect(stderr).toContain('The job file describes other datasets in this task');
+});
+
+test('run() analyzes a program that is an object, unless `optimize` is false', async () => {
+  writeFileSync(sandbox.file('bad.csv'), 'id,n\n1,x\n');
+  const table = read('t', csv({ header: true, schema: { id: 'int', n: 'int' } }));
+  const [ids, input] = [table.map((row) => row.id), sandbox.file('bad.csv')];
+  expect(await run(ids, { input })).toMatchObject({ inputRecords: 1 });
+  await expect(run(ids, { input, optimize: false })).rejects.toThrow('must be an int');
 });
 
 // prettier-ignore

@@ -31,5 +31,7 @@ function narrow(read: ReadNode, observed: Projections): ReadNode {
     return isSelected ? read : { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
   }
   const columns = prunable.filter((name) => projection.has(name));
+  // If the program names only columns that do not exist, its error should show those that do.
+  if (columns.length === 0 && projection.size > 0) return read;
   return columns.length === prunable.length ? read : { ...read, format: select(columns), columns };
 }
