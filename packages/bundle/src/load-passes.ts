@@ -41,6 +41,7 @@ export function loadPasses(
   if (!isProgram(program)) return null;
   const passes = passesOf(program, {
     parametersRead,
+    parameter,
     onTask: (context) => void (task = context),
     readLines,
     get memoryBytes() {

@@ -84,9 +84,12 @@ export function checkJobs(
   return withJobDirectory(async (directory) => {
     const program = programOf(jobs, fileSystems);
     const copies = new LocalCopies(fileSystems, directory);
-    const inputs = await copies.ofInputs(
-      await resolveInputs(program.passes, { ...settings, command: 'check' }, fileSystems),
-    );
+    const request = { ...settings, command: 'check' };
+    let resolved = await resolveInputs(program, request, fileSystems);
+    // If every partition is skipped, their rows can still test the filters.
+    if (resolved.skipped?.length && [...resolved.files.values()].flat().length === 0)
+      resolved = await resolveInputs({ passes: program.passes }, request, fileSystems);
+    const inputs = await copies.ofInputs(resolved);
     const check = (scale: number): Promise<CheckResult> =>
       checkSample({ jobs, program, copies, inputs, fileSystems, scale }, settings, host);
     const result = await check(1);

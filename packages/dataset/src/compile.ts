@@ -8,6 +8,7 @@ import {
   type AnyJob,
   type OperatorRef,
   type Origin,
+  type PartitionFilter,
   type PassDefinition,
   type PassLoop,
   type PassOperators,
@@ -23,6 +24,7 @@ import type { Node, Plan } from './logical/nodes.ts';
 import { callsUserCode } from './logical/properties.ts';
 import { createJob, type JobOptions } from './operators/job.ts';
 import { partitionColumnsOf } from './operators/output.ts';
+import { createPartitionFilters } from './partition-filters.ts';
 import {
   branchesOf,
   listLoops,
@@ -47,7 +49,7 @@ export function compile(
   assertNoVariableEscapes(plan);
   const { parametersRead } = host;
   const program = { name: 'dataset', warnings: warningsOf(plan), parametersRead, declaredInputs };
-  return new Linker(planPasses(applyRules(plan)), host, program).link({ isAudited: false });
+  return new Linker(planPasses(applyRules(plan, host)), host, program).link({ isAudited: false });
 }
 
 function warningsOf(plan: Plan): Warning[] {
@@ -63,12 +65,14 @@ class Linker {
   readonly #loops: readonly Loop[];
   readonly #host: ProgramHost;
   readonly #program: ProgramFacts;
+  readonly #partitionFilters: ReadonlyMap<string, PartitionFilter>;
 
   constructor(block: Block, host: ProgramHost, program: ProgramFacts) {
     this.#passes = listPasses(block);
     this.#loops = listLoops(block);
     this.#host = host;
     this.#program = program;
+    this.#partitionFilters = createPartitionFilters(this.#passes, host);
   }
 
   link({ isAudited }: Pick<JobOptions, 'isAudited'>): Pipeline {
@@ -90,7 +94,7 @@ class Linker {
       (side) => [this.#sideFileOf(side), this.#indexOf(side)] as const,
     );
     return {
-      job: { ...job, audited: () => this.#audited(pass) },
+      job: { ...job, audited: () => this.#audited(pass), partitionFilters: this.#partitionFilters },
       inputs: mappers.map((mapper, at) => ({
         mapper,
         origin: this.#originOf(branches[at]?.source),

@@ -5,6 +5,8 @@ export {
   type Header,
   type HeaderLengthRequest,
   type HeaderRequest,
+  type PartitionRequest,
+  type PartitionVerdicts,
   type Program,
   programOf,
   runReading,
@@ -13,6 +15,7 @@ export {
 export { type InputArgument, inputArguments } from './input-request.ts';
 export { validateInputs } from './bind-inputs.ts';
 export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
+export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
 export { LocalCopies } from './local-copies.ts';
 export { stepsMax } from './pass-cursor.ts';
 export { isSource, outputParts, reducesOf } from './plan.ts';

@@ -7,7 +7,6 @@ import {
   errorCode,
   isUrl,
   sideFileError,
-  type PassOutline,
   type Warning,
 } from '@lisping/core';
 import {
@@ -17,10 +16,13 @@ import {
   isHidden,
   type FileRef,
   type FileSystems,
+  type PartitionSkipper,
 } from '@lisping/io';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
+import type { Program } from './program.ts';
+import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
 
 export interface ResolvedInputs {
   /** The paths and files that each input of the program is bound to, by its name. */
@@ -28,17 +30,20 @@ export interface ResolvedInputs {
   /** The files of each input. The only input of a job has the name ''. */
   readonly files: ReadonlyMap<string, readonly FileRef[]>;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
+  /** One for each input of which the program's filters reject some directories. */
+  readonly skipped?: readonly SkippedPartitions[];
   readonly warnings?: readonly Warning[];
 }
 
 /**
- * Finds the input files and side files of a run, and notes their versions.
+ * Finds the input files and side files of a run, and notes their versions. It skips the partitions that
+ * the program's filters reject, unless `filterPartitions` is absent.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
  * the errors of `InputFinder`.
  */
 export async function resolveInputs(
-  passes: readonly PassOutline[],
+  { passes, filterPartitions }: Pick<Program, 'passes'> & Partial<Program>,
   request: InputRequest,
   fileSystems: FileSystems,
 ): Promise<ResolvedInputs> {
@@ -48,20 +53,38 @@ export async function resolveInputs(
   );
   const warnings: Warning[] = [];
   const files = new Map<string, FileRef[]>();
+  const skipped: SkippedPartitions[] = [];
   const finder = new InputFinder(fileSystems);
   for (const [name, paths] of bound) {
-    const found: FileRef[][] = [];
     const readers = passes.flatMap(({ inputs }) =>
       inputs.filter(({ origin }) => origin?.input === name),
     );
     const depth =
       recursive === true || (readers.some(({ hasPartitions }) => hasPartitions) && 'partitions');
-    for (const path of paths) {
-      if (typeof path === 'string')
-        found.push(await finder.find(locate(path), { recursive: depth }));
-      else found.push(['bytes' in path ? fileSystems.memory.add(path.path, path.bytes) : path]);
-    }
-    files.set(name, withoutLinkedCopies(found.flat(), fileSystems, warnings));
+    const sources = paths.map((path) =>
+      typeof path !== 'string' && 'bytes' in path
+        ? fileSystems.memory.add(path.path, path.bytes)
+        : path,
+    );
+    const find = async (skipper?: PartitionSkipper): Promise<FileRef[]> => {
+      const found: FileRef[][] = [];
+      for (const source of sources) {
+        if (typeof source !== 'string') found.push([source]);
+        else found.push(await finder.find(locate(source), { recursive: depth, skipper }));
+      }
+      return found.flat();
+    };
+    const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
+      withoutLinkedCopies(found, fileSystems, warnings);
+    if (filterPartitions && readers.some(({ hasPartitionFilter }) => hasPartitionFilter)) {
+      const { unskipped, partitions } = await findUnskipped(name, {
+        filterPartitions,
+        find,
+        withoutCopies,
+      });
+      files.set(name, unskipped);
+      if (partitions.locations.length > 0) skipped.push(partitions);
+    } else files.set(name, withoutCopies(await find()));
   }
   await finder.assertReadable();
   const sideFiles: Record<string, FileRef> = {};
@@ -74,7 +97,7 @@ export async function resolveInputs(
       isUrl(path) ? locate(path) : resolve(path),
     );
   warnings.push(...mixedInputWarnings(files, request), ...(await outputWarnings(bound, request)));
-  return { bound, files, sideFiles, warnings };
+  return { bound, files, sideFiles, skipped, warnings };
 }
 
 /** Returns the input files, and then the side files. */

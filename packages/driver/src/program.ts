@@ -8,6 +8,7 @@ import {
   withInput,
   type AnyJob,
   type ByteRange,
+  type InputDirectory,
   type PassOutline,
   type Reading,
 } from '@lisping/core';
@@ -16,6 +17,8 @@ import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 
 export interface Program {
   readonly passes: readonly PassOutline[];
+  /** Calls the `PartitionFilter` of an input that `hasPartitionFilter`. */
+  filterPartitions(request: PartitionRequest): Promise<PartitionVerdicts>;
   /** Calls the `planSplits` or `csv.scanSplits` of the format of one input. */
   planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
   /** Reads the headers of those files whose format takes its columns from them. */
@@ -24,6 +27,19 @@ export interface Program {
   headerLength(request: HeaderLengthRequest): Promise<number | null>;
   /** Counts the records of a binary file that a pass has written. */
   countRecords(request: CountRequest): Promise<number>;
+}
+
+export interface PartitionRequest {
+  /** The name of the input. */
+  readonly input: string;
+  readonly directories: readonly InputDirectory[];
+}
+
+export interface PartitionVerdicts {
+  /** One for each directory. */
+  readonly isRejected: readonly boolean[];
+  /** As in `ProgramFacts`, with those that the filters have read. */
+  readonly parametersRead: readonly string[];
 }
 
 export interface HeaderLengthRequest {
@@ -59,6 +75,11 @@ export interface SplitRequest {
 export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read'>): Program {
   return {
     passes: jobs.map(outlineOf),
+    async filterPartitions({ input, directories }) {
+      const rejects = jobs[0]?.partitionFilters?.get(input);
+      const isRejected = directories.map((directory) => rejects?.(directory) ?? false);
+      return { isRejected, parametersRead: [...new Set(jobs[0]?.links?.program?.parametersRead)] };
+    },
     planSplits({ pass, file, splitBytes }) {
       const { input } = withInput(jobs[pass]!, file.input);
       return runReading(

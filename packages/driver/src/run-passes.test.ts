@@ -22,7 +22,7 @@ async function run({ jobs }: Pipeline, onPass: (plan: PassPlan) => Partial<PassR
   const program = programOf(jobs, files);
   const given = { command: 'run', inputs: [{ path: 'in', bytes: new Uint8Array(10) }] };
   const request = {
-    inputs: await resolveInputs(program.passes, given, files),
+    inputs: await resolveInputs(program, given, files),
     reduces: 3,
     splitBytes: null,
     parameters: {},

@@ -45,6 +45,8 @@ export interface RunSummary {
   readonly job: string;
   /** The number of input files. */
   readonly inputFiles: number;
+  /** The number of `column=value` directories that were not read, since the filters reject all their rows. */
+  readonly skippedPartitions: number;
   /** The number of records that were read from the input, each time that it was read. */
   readonly inputRecords: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
@@ -78,7 +80,7 @@ interface FinishedPass {
  *
  * @throws The engine's error, with its pass, or `LISPING_E_STRICT`.
  * @example
- * const inputs = await resolveInputs(program.passes, { command: 'run', inputs: ['books'] }, fileSystems);
+ * const inputs = await resolveInputs(program, { command: 'run', inputs: ['books'] }, fileSystems);
  * const { summary, outputs } = await runPasses(program, { ...request, inputs }, engine);
  */
 export async function runPasses(
@@ -146,6 +148,7 @@ function summarize(
   request: RunRequest,
   finished: readonly FinishedPass[],
 ): RunSummary {
+  const { skipped = [] } = request.inputs;
   const warnings = warningsBeforeRun(program, request);
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
     for (const warning of found) {
@@ -180,12 +183,10 @@ function summarize(
   if (finished.every(({ result }) => result.parts !== null && result.isPartial !== true)) {
     const totals = sumCounters(finished.map(({ result }) => result.counters));
     warnings.push(
-      ...unusedWarnings(
-        'param',
-        request.parameters,
-        totals,
-        program.passes[0]?.program?.parametersRead,
-      ),
+      ...unusedWarnings('param', request.parameters, totals, [
+        ...(program.passes[0]?.program?.parametersRead ?? []),
+        ...skipped.flatMap(({ parametersRead }) => parametersRead),
+      ]),
       ...unusedWarnings('file', request.inputs.sideFiles, totals),
     );
     const empty = finished.filter((each) => recordsOut(each) === 0);
@@ -204,6 +205,7 @@ function summarize(
   return {
     job: nameOf(program.passes),
     inputFiles: [...request.inputs.files.values()].flat().length,
+    skippedPartitions: skipped.reduce((sum, { locations }) => sum + locations.length, 0),
     inputRecords: finished.reduce((sum, each) => sum + inputRecords(each), 0),
     passes,
     counters: sumCounters(passes.map(({ counters }) => counters)),

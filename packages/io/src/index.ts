@@ -42,6 +42,7 @@ export {
   isHidden,
   isPattern,
   matchesAnyDepth,
+  type PartitionSkipper,
   type WalkOptions,
 } from './input/walk.ts';
 export { createAtomicFile, discardTemporary } from './local/atomic-file.ts';
@@ -63,6 +64,7 @@ export {
   repairTable,
   type CommitterOptions,
   type JobSetup,
+  type SkippedDirectories,
 } from './output/committer.ts';
 export { directoryStaging } from './output/directory-staging.ts';
 export { assertWritable, overwriteModeOf, type OverwriteOptions } from './output/overwrite.ts';

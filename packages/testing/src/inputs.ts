@@ -69,7 +69,7 @@ export const SIDE_FILE_PREFIX = 'file:';
 
 export async function loadInputs(
   request: SimRequest,
-  { passes }: Program,
+  program: Program,
   fileSystems: FileSystems,
 ): Promise<LoadedInputs> {
   const replay = replayOf(request.subject);
@@ -92,7 +92,11 @@ export async function loadInputs(
     command: 'sim',
     inputs: request.inputs.filter((input) => !isSideFile(input)),
   };
-  const resolved = await resolveInputs(recorded === undefined ? passes : [], given, fileSystems);
+  const resolved = await resolveInputs(
+    recorded === undefined ? program : { passes: [] },
+    given,
+    fileSystems,
+  );
   const inputs = recorded?.map(recordedInput) ?? [];
   for (const [name, files] of resolved.files) {
     for (const file of files) {
@@ -109,7 +113,9 @@ export async function loadInputs(
     }
   }
   // Without input nothing would be tested. A shrunk failure may have none left.
-  if (replay === undefined && inputs.length === 0 && resolved.files.size > 0) {
+  const isInputMissing =
+    inputs.length === 0 && resolved.files.size > 0 && !resolved.skipped?.length;
+  if (replay === undefined && isInputMissing) {
     const paths = [...resolved.bound.values()].flat().filter((path) => typeof path === 'string');
     throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
       hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',

@@ -2,6 +2,7 @@
 import type { SourceLocator } from '@lisping/bundle/load';
 import { errorAt, isLispingError, type OperatorRef, type PassOutline } from '@lisping/core';
 import {
+  countPartitions,
   nameOf,
   outputParts,
   reducesOf,
@@ -9,7 +10,7 @@ import {
   type ResolvedInputs,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { Planner } from '@lisping/runtime';
+import { Planner, type PlannedJob } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -32,8 +33,7 @@ export async function explainJob(
   io: CommandIO,
 ): Promise<Outcome> {
   enterTimeZone(options.env);
-  const { passes, locator, warnings } = await loadOutline(path, options, io);
-  const inputs = options.input.length === 0 ? null : await findInputs(passes, options, locator, io);
+  const { passes, locator, warnings, inputs } = await loadOutline(path, options, io);
   // Without --input or --reduces, the number of parts of a dataset is not known.
   const parts = options.reduces ?? (inputs && outputParts({ inputs, reduces: undefined }));
   const reduces = reducesOf(passes, options.reduces, parts ?? -1);
@@ -43,6 +43,7 @@ export async function explainJob(
       name,
       files: files.length,
       bytes: files.reduce((sum, { size }) => sum + size, 0),
+      partitions: countPartitions(name, files, inputs?.skipped),
     })),
     passes: passes.map((pass) => explainPass(pass, reduces[pass.index]!, locator)),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
@@ -54,15 +55,16 @@ export async function explainJob(
 }
 
 async function findInputs(
-  passes: readonly PassOutline[],
+  { connect, locator }: PlannedJob,
   options: ExplainOptions,
-  locator: SourceLocator,
   io: CommandIO,
 ): Promise<ResolvedInputs> {
   const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
   const request = { ...options, command: 'explain', inputs: options.input };
   try {
-    return await inSession(options, () => resolveInputs(passes, request, fileSystems));
+    return await inSession(options, () =>
+      resolveInputs(connect(fileSystems), request, fileSystems),
+    );
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: locator.find(error) }) : error;
   } finally {
@@ -99,11 +101,15 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
 async function loadOutline(
   path: string,
   options: ExplainOptions,
-  { jobOutput }: CommandIO,
-): ReturnType<Planner['load']> {
+  io: CommandIO,
+): Promise<PlannedJob & { readonly inputs: ResolvedInputs | null }> {
   const planner = new Planner();
   try {
-    return await planner.load(path, RUNNING_COPY, { ...options, jobOutput });
+    const job = await planner.load(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput });
+    return {
+      ...job,
+      inputs: options.input.length === 0 ? null : await findInputs(job, options, io),
+    };
   } finally {
     await planner.close();
   }

@@ -1,5 +1,13 @@
 // Formats the passes of a program as a graph, for `lisping explain`.
-import { describePass, plural, type PassLoop, type SourceRef, type Warning } from '@lisping/core';
+import {
+  describePass,
+  formatCount,
+  plural,
+  type PassLoop,
+  type SourceRef,
+  type Warning,
+} from '@lisping/core';
+import type { InputPartitions } from '@lisping/driver';
 import { warningLines } from './diagnostics/warnings.ts';
 import { escapeControls } from './terminal/escape.ts';
 import { header, row, wrapItems } from './terminal/layout.ts';
@@ -46,6 +54,7 @@ export interface Explanation {
     readonly name: string;
     readonly files: number;
     readonly bytes: number;
+    readonly partitions: InputPartitions;
   }[];
   readonly passes: readonly ExplainedPass[];
   readonly loops: readonly (Omit<PassLoop, 'site'> & {
@@ -97,13 +106,14 @@ export function formatExplanation(
       ...ends,
     ];
   });
-  for (const { name, files, bytes } of inputs)
+  for (const { name, files, bytes, partitions } of inputs)
     lines.push(
       row(
         'Input',
         [...(name === '' ? [] : [name]), plural(files, 'file'), formatBytes(bytes)],
         output,
       ),
+      ...partitionRows(partitions, output),
     );
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   const count = passes.length === 1 ? '1 pass' : `${passes.length} passes`;
@@ -111,6 +121,19 @@ export function formatExplanation(
     .map((line) => line.trimEnd())
     .join('\n')
     .trimEnd()}\n`;
+}
+
+function partitionRows({ read, skipped, firstSkipped }: InputPartitions, output: Output): string[] {
+  if (read + skipped === 0) return [];
+  const counts = row(
+    '',
+    [`${plural(read, 'partition')} read`, `${formatCount(skipped)} skipped`],
+    output,
+  );
+  if (skipped === 0) return [counts];
+  const more =
+    skipped > firstSkipped.length ? [`${formatCount(skipped - firstSkipped.length)} more`] : [];
+  return [counts, row('Skipped', [...firstSkipped, ...more], output)];
 }
 
 /** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */

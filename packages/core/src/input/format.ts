@@ -110,6 +110,14 @@ interface TextInput<R> {
   openNumbered?(file: string, emit: OnRecord<R>, context: FormatContext): RecordParser;
 }
 
+/** A directory of an input. */
+export interface InputDirectory {
+  /** It ends with a slash. */
+  readonly path: string;
+  /** As in `FormatContext`. */
+  readonly basePath?: string | undefined;
+}
+
 /** What a dataset needs of a format whose records are rows. */
 export interface TableInput {
   /**
@@ -124,6 +132,10 @@ export interface TableInput {
    * columns are unknown. A job reads `column=value` directories only if it is not null.
    */
   readonly select: ((columns: readonly string[]) => InputFormat<unknown>) | null;
+  /** Returns the columns whose values are the same in every row below a directory, whatever its files hold. */
+  constantsBelow(directory: InputDirectory): ReadonlyMap<string, unknown>;
+  /** A record may be something other than an object, such as a number. It then has none of those columns. */
+  readonly mayHaveNonRows?: boolean;
 }
 
 /** What pipelines and the driver need of `csv()`. */

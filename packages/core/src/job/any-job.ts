@@ -3,7 +3,7 @@ import type { Codec } from '../codec/codec.ts';
 import type { Packing } from '../codec/packed.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
-import type { InputFormat } from '../input/format.ts';
+import type { InputDirectory, InputFormat } from '../input/format.ts';
 import type { Context, MapContext } from './context.ts';
 import type {
   CleanupFunction,
@@ -118,6 +118,9 @@ export interface ProgramFacts {
   readonly declaredInputs: readonly string[];
 }
 
+/** Returns true only if no row below a `column=value` directory can affect the program's output or counters. */
+export type PartitionFilter = (directory: InputDirectory) => boolean;
+
 export interface PartitionColumn {
   readonly name: string;
   /** Its type, such as `int?`, if the schema of the output has the column. */
@@ -189,6 +192,8 @@ export interface AnyJob {
   readonly showKey?: (key: string) => string;
   /** Present if `facts.isPure`: returns a copy in which a function that is impure, or modifies its row, is an error. */
   readonly audited?: () => AnyJob;
+  /** The filters of the whole program, by the name of their input. They exist only where a run is planned. */
+  readonly partitionFilters?: ReadonlyMap<string, PartitionFilter>;
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
   readonly instantiate?: () => AnyJob;
 }

@@ -62,6 +62,8 @@ export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; //
 export interface ProgramHost {
   /** The parameters that the program has read while it described its passes. */
   readonly parametersRead: readonly string[];
+  /** Reads a parameter outside a task, and adds it to `parametersRead`. */
+  readonly parameter?: Context['parameter'];
   /** Called when a task starts, whose functions may read more of them. */
   readonly onTask?: (context: Context) => void;
   /** Yields the lines of a local file. */
@@ -132,6 +134,8 @@ export interface InputOutline {
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** Directories called `column=value` are read too. */
   readonly hasPartitions?: boolean;
+  /** The program has a `PartitionFilter` for this input. */
+  readonly hasPartitionFilter?: boolean;
   /** The format can parse lines that another reader has divided. */
   readonly acceptsLines?: boolean;
   /** The format has a `headerLength` function. */
@@ -155,6 +159,8 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
       origin,
       splitting: input?.splittable === false ? whole : splitting,
       hasPartitions,
+      hasPartitionFilter:
+        origin.input !== undefined && job.partitionFilters?.has(origin.input) === true,
       acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
       hasHeader: input?.headerLength !== undefined,
       ignoresFinalNewline: input?.ignoresFinalNewline === true,

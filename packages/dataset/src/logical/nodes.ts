@@ -1,6 +1,6 @@
 // The logical plan: a graph with one node for each operator. A node is immutable data that refers to the
 // nodes whose rows it takes. A dataset that is used twice is one node, so the identity of nodes matters.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import type { InputFormat, OutputFormat, Projection } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import type { Aggregation, GroupKey, JoinKey, Order, RowFunction } from './expressions.ts';
 
@@ -46,12 +46,23 @@ interface UnaryNode<Kind extends string> extends BaseNode<Kind> {
 
 // The nodes that the API creates.
 
-interface ReadNode extends BaseNode<'read'> {
+export interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
   /** The columns that `format` has been narrowed to, or null. */
   readonly columns: readonly string[] | null;
+  /** For each use of its rows, the steps that they take first. `pushFiltersIntoRead` adds it. */
+  readonly uses?: readonly (readonly LeadingStep[])[];
+}
+
+/** A step that passes on rows without changing a value. */
+export type LeadingStep = LeadingFilter | Pick<SelectNode, 'kind' | 'columns'>;
+
+export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f'> {
+  readonly mayUseContext: boolean;
+  /** What `f` can observe of a row. */
+  readonly observes: Projection;
 }
 
 interface RowsNode extends BaseNode<'rows'> {

@@ -1,20 +1,25 @@
 // The rules that rewrite a logical plan before it is cut into passes. The model is Scalding's
 // OptimizationRules. A rule never changes the rows of an output.
+import type { ProgramHost } from '@lisping/core';
 import type { Plan } from '../logical/nodes.ts';
 import { broadcastJoins } from './broadcast-joins.ts';
 import { limitToTop } from './limit-to-top.ts';
+import { pushFiltersIntoRead } from './push-filters-into-read.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
 import { removeEmptyLoops } from './remove-empty-loops.ts';
 import { removeUnusedSorts } from './remove-unused-sorts.ts';
 import { skipSortAfterTop } from './skip-sort-after-top.ts';
 import { sortOutputs } from './sort-outputs.ts';
 
-type Rule = (plan: Plan) => Plan;
+type RuleContext = Pick<ProgramHost, 'analyzer'>;
+
+type Rule = (plan: Plan, context: RuleContext) => Plan;
 
 /** Each runs once, in this order. */
 const RULES: readonly Rule[] = [
   removeEmptyLoops,
   pushSelectIntoRead,
+  pushFiltersIntoRead,
   broadcastJoins,
   // These four replace every `limit` and `sort`, which the planner does not accept.
   limitToTop,
@@ -23,6 +28,6 @@ const RULES: readonly Rule[] = [
   skipSortAfterTop,
 ];
 
-export function applyRules(plan: Plan): Plan {
-  return RULES.reduce((rewritten, rule) => rule(rewritten), plan);
+export function applyRules(plan: Plan, context: RuleContext): Plan {
+  return RULES.reduce((rewritten, rule) => rule(rewritten, context), plan);
 }

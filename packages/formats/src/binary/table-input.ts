@@ -53,7 +53,7 @@ export function tableInput(
     if (isList(wanted ?? []) && isList(optional))
       return {
         ...create(untyped(wanted, optional)),
-        table: { forDataset: () => needsSchema(format), select },
+        table: { forDataset: () => needsSchema(format), select, constantsBelow: () => new Map() },
       };
     const hint = "Write them as in `columns: ['id', 'tags']`.";
     throw optionError(format, '"columns" and "optional" must list names', hint);

@@ -97,7 +97,12 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
-  return { ...csvInput(checked, options), table: UNTYPED_TEXT_TABLE, ...output };
+  const mayHaveNonRows = !checked.header && checked.columns === null;
+  return {
+    ...csvInput(checked, options),
+    table: { ...UNTYPED_TEXT_TABLE, mayHaveNonRows },
+    ...output,
+  };
 }
 
 /** A guess would either read a header as a row, or lose the first row. */

@@ -93,7 +93,7 @@ export function createJsonRowReader(
   context: FormatContext,
   onMalformed: OnMalformed,
 ): JsonRowReader {
-  const constants = columns.map((column) => partitionValue(column, input));
+  const constants = columns.map((column) => partitionValue(column, input, context.basePath));
   const overridden = overriddenColumns(input, context.basePath);
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));

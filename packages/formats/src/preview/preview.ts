@@ -87,7 +87,7 @@ export function* preview(
   const schema = Object.fromEntries(typed);
   const constants = columnsOf(format, { schema })!
     .filter(({ name }) => inPath.includes(name))
-    .map((column) => [column.name, partitionValue(column, file.path)] as const);
+    .map((column) => [column.name, partitionValue(column, file.path, file.basePath)] as const);
   return {
     format,
     options: { ...options, schema },

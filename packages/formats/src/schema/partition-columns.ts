@@ -1,7 +1,7 @@
 // Adds the columns of `column=value` directories to the rows of a text format without a schema.
 import { adaptParsers, type FormatContext, type OnRecord, type TableInput } from '@lisping/core';
 import { isRow } from '../types/convert.ts';
-import { partitionsOf } from './partitions.ts';
+import { overridingTexts, partitionsOf } from './partitions.ts';
 
 /** The `table` of such a format. The values are strings or null. Records other than objects stay as they are. */
 export const UNTYPED_TEXT_TABLE: TableInput = {
@@ -11,6 +11,8 @@ export const UNTYPED_TEXT_TABLE: TableInput = {
       context,
     })),
   select: null,
+  constantsBelow: overridingTexts,
+  mayHaveNonRows: true,
 };
 
 function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContext): OnRecord<R> {

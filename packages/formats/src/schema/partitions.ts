@@ -4,6 +4,7 @@ import {
   InvalidValueError,
   isDate,
   isDecimal,
+  type InputDirectory,
   type PartitionColumn,
 } from '@lisping/core';
 import type { Field, ScalarType } from '../types/column-type.ts';
@@ -29,13 +30,17 @@ export interface Partition {
   readonly overridesFile: boolean;
 }
 
-/** Returns the values that the directories of a file give to columns. `basePath` is as in `FormatContext`. */
+/**
+ * Returns the values that the directories of a file give to columns. `basePath` is as in `FormatContext`.
+ * If several directories below it name one column, the outermost counts, so that a directory can be
+ * skipped without a look inside.
+ */
 export function partitionsOf(path: string, basePath = ''): Map<string, Partition> {
   const baseDepth = basePath.split('/').length - 1; // each of its directories ends with a slash
   const partitions = new Map<string, Partition>();
   for (const [depth, name] of path.split('/').slice(0, -1).entries()) {
     const parsed = parsePartitionName(name);
-    if (parsed !== null)
+    if (parsed !== null && partitions.get(parsed.column)?.overridesFile !== true)
       partitions.set(parsed.column, { text: parsed.value, overridesFile: depth >= baseDepth });
   }
   return partitions;
@@ -43,8 +48,15 @@ export function partitionsOf(path: string, basePath = ''): Map<string, Partition
 
 /** Returns the columns whose values in a file are replaced by those in its path. */
 export function overriddenColumns(path: string, basePath: string | undefined): string[] {
-  return [...partitionsOf(path, basePath)].flatMap(([column, { overridesFile }]) =>
-    overridesFile ? [column] : [],
+  return [...overridingTexts({ path, basePath }).keys()];
+}
+
+/** Returns the values, as text, that replace those in the files below a directory. */
+export function overridingTexts({ path, basePath }: InputDirectory): Map<string, string | null> {
+  return new Map(
+    [...partitionsOf(path, basePath)].flatMap(([column, { text, overridesFile }]) =>
+      overridesFile ? [[column, text]] : [],
+    ),
   );
 }
 

@@ -1,9 +1,15 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
-import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
+import {
+  LispingError,
+  recordText,
+  shorten,
+  type FormatContext,
+  type InputDirectory,
+} from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { isScalar, type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { overriddenColumns, partitionsOf } from './partitions.ts';
+import { overriddenColumns, overridingTexts, partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
 
 /**
@@ -11,13 +17,38 @@ import type { Column } from './schema.ts';
  *
  * @throws `LISPING_E_RECORD` if it does not fit the column.
  */
-export function partitionValue(column: Column, file: string): unknown {
-  const text = partitionsOf(file).get(column.name)?.text;
-  if (text === undefined || (text === null && column.isNullable)) return text;
-  const value = text !== null && isScalar(column) ? column.type.fromText(text) : undefined;
+export function partitionValue(
+  column: Column,
+  file: string,
+  basePath: string | undefined,
+): unknown {
+  const text = partitionsOf(file, basePath).get(column.name)?.text;
+  if (text === undefined) return undefined;
+  const value = parsePartitionValue(column, text);
   if (value !== undefined) return value;
   const { problem, hint } = describeMismatch(column, text);
   throw new LispingError('LISPING_E_RECORD', `${problem} in the path ${file}`, { hint });
+}
+
+/** Implements `TableInput.constantsBelow`. It leaves out a value that does not fit its column. */
+export function typedConstantsBelow(
+  columns: readonly Column[],
+  directory: InputDirectory,
+): Map<string, unknown> {
+  const texts = overridingTexts(directory);
+  return new Map(
+    columns.flatMap((column) => {
+      const text = texts.get(column.name);
+      const value = text === undefined ? undefined : parsePartitionValue(column, text);
+      return value === undefined ? [] : [[column.name, value]];
+    }),
+  );
+}
+
+/** Returns undefined if the value does not fit the column. */
+function parsePartitionValue(column: Column, text: string | null): unknown {
+  if (text === null) return column.isNullable ? null : undefined;
+  return isScalar(column) ? column.type.fromText(text) : undefined;
 }
 
 /**
@@ -31,7 +62,7 @@ export function locateColumn(
 ): { index: number; constant: unknown } {
   const isOverridden = overriddenColumns(input, context.basePath).includes(column.name);
   const index = isOverridden ? -1 : names.indexOf(column.name);
-  const constant = index < 0 ? partitionValue(column, input) : null;
+  const constant = index < 0 ? partitionValue(column, input, context.basePath) : null;
   if (constant === undefined) reportMissing(column, input, all, context);
   return { index, constant: constant ?? null };
 }

@@ -1,5 +1,11 @@
 // Schemas: the names and types of a table's columns, for any format.
-import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
+import {
+  LispingError,
+  withOverrides,
+  type InputFormat,
+  type OutputFormat,
+  type TableInput,
+} from '@lisping/core';
 import { optionError } from '../options.ts';
 import {
   childrenOf,
@@ -10,6 +16,7 @@ import {
 } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import { typedConstantsBelow } from './read-row.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -96,13 +103,17 @@ export function inputOf(
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
     throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
-  return {
-    ...reader(columns),
-    table: {
-      forDataset: (input) => input,
-      select: (names) => inputOf(format, names.map(find), reader),
-    },
+  const own = reader(columns);
+  const table: TableInput = {
+    // A user's copy of the format, with another parser, may give any value to a column.
+    forDataset: (input) =>
+      input.open === own.open
+        ? input
+        : withOverrides(input, { table: { ...table, constantsBelow: () => new Map() } }),
+    select: (names) => inputOf(format, names.map(find), reader),
+    constantsBelow: (directory) => typedConstantsBelow(columns, directory),
   };
+  return { ...own, table };
 }
 
 /** The output half of `tableOf`. */

@@ -70,7 +70,7 @@ export async function checkCluster(
     const [, inputs] = await allInOrder([
       checkOutput({ probe, output, staging, reduces }),
       resolveInputs(
-        program.passes,
+        program,
         { ...options, command: 'submit', locate, outputLocation },
         fileSystems,
       ),

@@ -269,7 +269,8 @@ class Submitter {
     const node = this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null;
     const memory = taskMemory(route.configuration, launcher.memoryMax);
     const layouts = outputLayouts(program.passes);
-    const output = (this.#output = await opened.setUp({ layouts, inputs: allFilesOf(inputs) }));
+    const setup = { layouts, inputs: allFilesOf(inputs), skipped: inputs.skipped };
+    const output = (this.#output = await opened.setUp(setup));
     const engine = (this.#engine = new HadoopEngine({
       ...this.#options,
       program,

@@ -22,6 +22,10 @@ export class FileTree implements Findings {
     return this.#origin === '' ? resolve(path) : path;
   }
 
+  locationOf(path: string): string {
+    return this.#origin + path;
+  }
+
   /** Returns null if nothing is there. */
   async status(path: string): Promise<FileStatus | null> {
     if (!this.statuses.has(path))

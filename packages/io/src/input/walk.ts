@@ -4,6 +4,7 @@
 // enter hidden directories. As in Spark, `_name=value` is visible and `*._COPYING_` is hidden.
 import {
   compressionOf,
+  type InputDirectory,
   type InputFile,
   isLispingError,
   LispingError,
@@ -27,7 +28,21 @@ type Depth = boolean | 'partitions';
 export interface WalkOptions {
   /** [default: false] */
   readonly recursive?: Depth | undefined;
+  readonly skipper?: PartitionSkipper | undefined;
 }
+
+/** Keeps a walk out of some `column=value` directories. */
+export interface PartitionSkipper {
+  /** Returns whether to skip each of the entries of one listing, if it turns out to be a directory. */
+  rejects(directories: readonly InputDirectory[]): Promise<readonly boolean[]>;
+  /** It may be called more than once for a directory. */
+  onSkipped(location: string): void;
+}
+
+/** Returns the paths that are not skipped directories. */
+type Prune = (paths: readonly string[]) => Promise<readonly string[]>;
+
+const KEEP_ALL: Prune = async (paths) => paths;
 
 /** `input` skips hidden names and rejects ambiguous ones. `any` matches as `hadoop fs` does. */
 type GlobMode = 'input' | 'any';
@@ -41,16 +56,17 @@ type GlobMode = 'input' | 'any';
 export async function walkInput(
   tree: FileTree,
   given: string,
-  { recursive = false }: WalkOptions = {},
+  { recursive = false, skipper }: WalkOptions = {},
 ): Promise<InputFile[]> {
   const files: InputFile[] = [];
   try {
     const list = splitPathList(given).map(normalizePath);
     for (const path of list) {
-      const matches = await matchesOf(tree, path);
+      const prune = skipper ? createPrune(tree, path, skipper) : KEEP_ALL;
+      const matches = await matchesOf(tree, path, prune);
       const isLiteral = list.length === 1 && matches.every((match) => match === path);
       if (!isLiteral && (await tree.exists(given))) throw ambiguousPathError(given);
-      for (const file of await filesOfMatches(tree, path, matches, recursive))
+      for (const file of await filesOfMatches(tree, path, matches, recursive, prune))
         files.push(withBasePath(file, path));
     }
   } catch (error) {
@@ -59,8 +75,25 @@ export async function walkInput(
   return files;
 }
 
+function createPrune(tree: FileTree, pattern: string, skipper: PartitionSkipper): Prune {
+  return async (paths) => {
+    const partitions = paths.filter(hasPartitionName);
+    if (partitions.length === 0) return paths;
+    const directories = partitions.map((path) => withBasePath({ path: `${path}/` }, pattern));
+    const isRejected = await skipper.rejects(directories);
+    const skipped = new Set<string>();
+    for (const path of partitions.filter((_, at) => isRejected[at])) {
+      // A file can have such a name too, which gives no value to a column.
+      if ((await tree.status(path))?.kind !== 'directory') continue;
+      skipped.add(path);
+      skipper.onSkipped(tree.locationOf(path));
+    }
+    return paths.filter((path) => !skipped.has(path));
+  };
+}
+
 /** Notes the directories of a file that `pattern` names before its first wildcard. */
-function withBasePath(file: InputFile, pattern: string): InputFile {
+function withBasePath<T extends Pick<InputFile, 'path'>>(file: T, pattern: string): T {
   const given = pattern.split('/');
   const directories = file.path.split('/').slice(0, -1);
   const end = directories.findIndex((name, at) => name !== unescapeName(given[at] ?? '/'));
@@ -72,7 +105,7 @@ function withBasePath(file: InputFile, pattern: string): InputFile {
 
 /** Expands a glob in Hadoop's order. Only `**` skips hidden files and directories. */
 export async function walkPattern(tree: FileTree, pattern: string): Promise<string[]> {
-  return await expandGlob(tree, normalizePath(pattern), 'any');
+  return await expandGlob(tree, normalizePath(pattern), 'any', KEEP_ALL);
 }
 
 /** The error for a glob or list that matches other files than the one that has its literal name. */
@@ -111,7 +144,7 @@ function normalizePath(path: string): string {
   return joined === '' ? '.' : joined;
 }
 
-async function matchesOf(tree: FileTree, path: string): Promise<string[]> {
+async function matchesOf(tree: FileTree, path: string, prune: Prune): Promise<string[]> {
   const isVisible = (match: string): boolean => !isHidden(tree.absolute(match));
   if (!isPattern(path)) {
     if ((await tree.status(path)) === null) throw notFoundError(path);
@@ -120,8 +153,10 @@ async function matchesOf(tree: FileTree, path: string): Promise<string[]> {
       hint: 'Names that start with _ or . are skipped, and so are unfinished uploads (._COPYING_). Rename it.',
     });
   }
-  const matches = (await expandGlob(tree, path, 'input')).filter(isVisible);
+  const matches = (await expandGlob(tree, path, 'input', prune)).filter(isVisible);
   if (matches.length > 0) return matches;
+  // The pattern is not mistyped if it has matches in skipped directories.
+  if (prune !== KEEP_ALL && (await matchesOf(tree, path, KEEP_ALL)).length > 0) return [];
   throw new LispingError('LISPING_E_INPUT_MISSING', `No input matches the pattern ${path}`);
 }
 
@@ -138,12 +173,18 @@ export function matchesAnyDepth(pattern: string): boolean {
 }
 
 /** Returns the matching paths in Hadoop's order. Brace expansion can produce duplicates. */
-async function expandGlob(tree: FileTree, pattern: string, mode: GlobMode): Promise<string[]> {
+async function expandGlob(
+  tree: FileTree,
+  pattern: string,
+  mode: GlobMode,
+  prune: Prune,
+): Promise<string[]> {
   // Hadoop makes a pattern absolute before it expands braces, so `{/a/b,c}` is a relative path.
   const root = pattern.startsWith('/') ? '/' : '';
   const matches: string[] = [];
   for (const alternative of expandBraces(pattern)) {
-    for (const match of await matchesBelow(tree, root, alternative, mode)) matches.push(match);
+    for (const match of await matchesBelow(tree, root, alternative, mode, prune))
+      matches.push(match);
   }
   const sortKey = (path: string): string => (mode === 'input' ? tree.absolute(path) : path);
   return matches.sort((a, b) => compareMatches(sortKey(a), sortKey(b)));
@@ -154,29 +195,35 @@ async function matchesBelow(
   root: string,
   pattern: string,
   mode: GlobMode,
-): Promise<string[]> {
+  prune: Prune,
+): Promise<readonly string[]> {
   const names = pattern.split('/').filter((name) => name !== '');
-  let bases: string[] = [root];
+  let bases: readonly string[] = [root];
   for (const [index, name] of names.entries()) {
     const matcher = name === ANY_DEPTH ? null : namePattern(name);
     const next = new Set<string>();
     for (const base of bases) {
       const matches =
         name === ANY_DEPTH
-          ? await matchAnyDepth(tree, base, index === names.length - 1)
+          ? await matchAnyDepth(tree, base, index === names.length - 1, prune)
           : await childrenMatching(tree, base, name, matcher, mode);
       for (const match of matches) next.add(match);
     }
-    bases = [...next];
+    bases = await prune([...next]);
   }
   return bases;
 }
 
 /** `**` matches `base` and the directories below it. At the end of a pattern, it matches files. */
-async function matchAnyDepth(tree: FileTree, base: string, isLast: boolean): Promise<string[]> {
+async function matchAnyDepth(
+  tree: FileTree,
+  base: string,
+  isLast: boolean,
+  prune: Prune,
+): Promise<string[]> {
   const entry = await tree.status(base === '' ? '.' : base);
   if (entry?.kind !== 'directory') return [];
-  const found = await descendants(tree, base === '' ? '.' : base, [entry.id], true);
+  const found = await descendants(tree, base === '' ? '.' : base, [entry.id], true, prune);
   const matches = found.filter((each) => (each.entry?.kind === 'directory') !== isLast);
   return [...(isLast ? [] : [base]), ...matches.map(({ path }) => path)];
 }
@@ -206,17 +253,23 @@ async function filesOfMatches(
   pattern: string,
   matches: readonly string[],
   recursive: Depth,
+  prune: Prune,
 ): Promise<InputFile[]> {
   const isDeep = matchesAnyDepth(pattern);
   const files: InputFile[] = [];
   for (const match of matches) {
-    for (const file of await filesUnder(tree, match, isDeep || recursive)) files.push(file);
+    for (const file of await filesUnder(tree, match, isDeep || recursive, prune)) files.push(file);
   }
   // With `**`, a file and its directories can all match. It is still read only once.
   return isDeep ? [...new Map(files.map((file) => [file.path, file])).values()] : files;
 }
 
-async function filesUnder(tree: FileTree, path: string, recursive: Depth): Promise<InputFile[]> {
+async function filesUnder(
+  tree: FileTree,
+  path: string,
+  recursive: Depth,
+  prune: Prune,
+): Promise<InputFile[]> {
   const entry = await tree.status(path);
   if (entry === null) throw notFoundError(path);
   if (entry.kind !== 'directory') return [inputFile(path, entry)];
@@ -226,6 +279,7 @@ async function filesUnder(tree: FileTree, path: string, recursive: Depth): Promi
     path,
     [entry.id],
     recursive,
+    prune,
   )) {
     if (inner === null) throw notFoundError(child);
     if (inner.kind !== 'directory') files.push(inputFile(child, inner));
@@ -235,7 +289,11 @@ async function filesUnder(tree: FileTree, path: string, recursive: Depth): Promi
 }
 
 function enters(recursive: Depth, directory: string): boolean {
-  return recursive === 'partitions' ? /[^/=]=[^/]*$/.test(directory) : recursive;
+  return recursive === 'partitions' ? hasPartitionName(directory) : recursive;
+}
+
+function hasPartitionName(path: string): boolean {
+  return /[^/=]=[^/]*$/.test(path);
 }
 
 interface Descendant {
@@ -250,16 +308,16 @@ async function descendants(
   directory: string,
   ancestors: readonly (string | undefined)[],
   recursive: Depth,
+  prune: Prune,
 ): Promise<Descendant[]> {
   const names = (await tree.names(directory)).filter((name) => !isHidden(name)).sort(compareNames);
   const found: Descendant[] = [];
-  for (const name of names) {
-    const path = childOf(directory, name);
+  for (const path of await prune(names.map((name) => childOf(directory, name)))) {
     const entry = await tree.status(path);
     found.push({ path, entry });
     if (!enters(recursive, path) || entry?.kind !== 'directory') continue;
     if (entry.id !== undefined && ancestors.includes(entry.id)) throw cycleError(path);
-    for (const each of await descendants(tree, path, [...ancestors, entry.id], recursive))
+    for (const each of await descendants(tree, path, [...ancestors, entry.id], recursive, prune))
       found.push(each);
   }
   return found;

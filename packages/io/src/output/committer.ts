@@ -1,7 +1,7 @@
 // Commits the output of a run, on any file system and for any engine (ADR 55). A new directory appears
 // with one rename. Any other commit holds the table's lock, and goes through its journal.
 import { posix } from 'node:path';
-import { assert, errorCode, isLispingError, LispingError } from '@lisping/core';
+import { assert, errorCode, isLispingError, isUrl, LispingError } from '@lisping/core';
 import { inputChangedError, writeError } from '../errors.ts';
 import {
   contentOf,
@@ -47,11 +47,20 @@ export interface CommitterOptions extends LockOptions {
   readonly mode: OverwriteMode;
 }
 
+/** The directories that the walk of one input has not entered. */
+export interface SkippedDirectories {
+  readonly locations: readonly string[];
+  /** Walks the input again, and skips nothing. */
+  findAllFiles(): Promise<readonly FileRef[]>;
+}
+
 /** What a run is about to write, and what it reads. */
 export interface JobSetup {
   /** [default: one output without partitions] */
   readonly layouts?: readonly OutputLayout[];
   readonly inputs?: readonly FileRef[];
+  /** The directories of the input that the run does not read. Their files are protected like `inputs`. */
+  readonly skipped?: readonly SkippedDirectories[] | undefined;
   /** Other locations that the commit must not delete, such as the job file. */
   readonly protect?: readonly string[];
 }
@@ -118,7 +127,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    * the commit would delete an input.
    */
   async setupJob(setup: JobSetup = {}): Promise<Area> {
-    const { layouts = [{ directory: '', partitionBy: [] }], inputs = [], protect = [] } = setup;
+    const { layouts = [{ directory: '', partitionBy: [] }], protect = [] } = setup;
+    const inputs = await this.#inputsAtRisk(setup);
     const [files, location, { mode }] = [this.#files, this.#location, this.#options];
     for (const directory of replacedWhole(mode, layouts))
       assertOutputExcludes(childOf(location, directory), [
@@ -187,6 +197,19 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       this.#assertNoOuterCommit(),
     ]);
     await assertWritable(files, location, this.#options.mode);
+  }
+
+  /** Returns the input files, with those in skipped directories if the commit could replace one. */
+  async #inputsAtRisk({ inputs = [], skipped = [] }: JobSetup): Promise<readonly FileRef[]> {
+    const location = this.#location;
+    if (['unsupported', 'nothing'].includes(this.#options.mode)) return inputs;
+    const atRisk = skipped.filter(({ locations }) =>
+      locations.some((directory) => mayShareFiles(directory, location)),
+    );
+    const exists = async (): Promise<boolean> => (await this.#files.status(location)) !== null;
+    if (atRisk.length === 0 || !(await asOutputErrors(location, exists))) return inputs;
+    const found = await Promise.all(atRisk.map((each) => each.findAllFiles()));
+    return [...found.flat(), ...inputs];
   }
 
   /** Checks that the table fits the program, and returns its partitions. */
@@ -365,6 +388,12 @@ function replacedWhole(mode: OverwriteMode, layouts: readonly OutputLayout[]): s
   return layouts
     .filter(({ partitionBy }) => partitionBy.length === 0)
     .map((each) => each.directory);
+}
+
+/** On the local disk, any directory may hold a symbolic link into another. */
+function mayShareFiles(a: string, b: string): boolean {
+  if (!isUrl(a) && !isUrl(b)) return true;
+  return canonical(a).startsWith(canonical(b)) || canonical(b).startsWith(canonical(a));
 }
 
 function filesWithin(directory: string, files: readonly FileRef[]): FileRef[] {

@@ -13,6 +13,8 @@ export async function handleRequest(
   switch (request.kind) {
     case 'outline':
       return programOf(await host.jobs(), files).passes;
+    case 'filter-partitions':
+      return await programOf(await host.jobs(), files).filterPartitions(request);
     case 'plan-splits':
       return await programOf(await host.jobs(), files).planSplits(request);
     case 'read-headers':

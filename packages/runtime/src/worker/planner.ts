@@ -96,6 +96,7 @@ export function programIn(
 ): Program {
   return {
     passes,
+    filterPartitions: (request) => worker.call({ kind: 'filter-partitions', ...request }),
     planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
     readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
     headerLength: (request) => worker.call({ kind: 'header-length', ...request }),

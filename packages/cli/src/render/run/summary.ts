@@ -133,9 +133,11 @@ function partLines(parts: JobResult['parts'], { style, width }: Output): string[
 }
 
 function inputTotals(result: JobResult): string[] {
-  const { inputRecords, inputFiles: files } = result;
+  const { inputRecords, inputFiles: files, skippedPartitions } = result;
   const records = inputRecords === null ? 'not counted' : plural(inputRecords, 'record');
-  return files === 0 ? [records] : [records, plural(files, 'file')];
+  const skipped =
+    skippedPartitions === 0 ? [] : [`${plural(skippedPartitions, 'partition')} skipped`];
+  return [records, ...(files === 0 ? [] : [plural(files, 'file')]), ...skipped];
 }
 
 function outputTotals(parts: JobResult['parts']): string[] {

@@ -1,0 +1,171 @@
+// Decides which `column=value` directories a program need not read. It calls the user's filters with a row
+// that has only the columns of the directory. A filter that returns false without asking for anything
+// else would do so for every row there.
+import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
+import type { RowContext } from './api/types.ts';
+import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
+import { branchesOf, type Pass } from './planner/pass.ts';
+
+type Host = Pick<ProgramHost, 'parameter'>;
+
+/** Returns a filter for each input whose rows all pass through some `filter()` first. */
+export function createPartitionFilters(
+  passes: readonly Pass[],
+  host: Host,
+): Map<string, PartitionFilter> {
+  const reads = passes
+    .flatMap(branchesOf)
+    .flatMap(({ source }) =>
+      source.kind === 'input' && source.node.kind === 'read' ? [source.node] : [],
+    );
+  const filters = new Map<string, PartitionFilter>();
+  for (const name of new Set(reads.map((read) => read.name))) {
+    // All reads of an input get the same files, since only one of them reports the warnings.
+    const ofInput = [...new Set(reads)].filter((read) => read.name === name);
+    if (ofInput.every(isAlwaysFiltered))
+      filters.set(name, (directory) => ofInput.every((read) => rejects(read, directory, host)));
+  }
+  return filters;
+}
+
+function isAlwaysFiltered({ uses }: ReadNode): boolean {
+  return uses?.every((steps) => steps.some(({ kind }) => kind === 'filter')) ?? false;
+}
+
+function rejects(
+  { format: { table }, uses }: ReadNode,
+  directory: InputDirectory,
+  host: Host,
+): boolean {
+  if (table === undefined || uses === undefined) return false;
+  return uses.every(
+    (steps) =>
+      rejectsRows(steps, table.constantsBelow(directory), host) &&
+      (table.mayHaveNonRows !== true || rejectsNonRows(steps, host)),
+  );
+}
+
+/** Whether the steps drop every row with these values, before any of them has counted it. */
+function rejectsRows(
+  steps: readonly LeadingStep[],
+  constants: ReadonlyMap<string, unknown>,
+  host: Host,
+): boolean {
+  let known = constants;
+  for (const step of steps) {
+    if (step.kind === 'select') {
+      known = new Map([...known].filter(([column]) => step.columns.includes(column)));
+      continue;
+    }
+    const probe = new Probe(host);
+    const outcome = probe.call(step, probe.rowWith(known));
+    if (outcome === 'rejects' && probe.hasReadColumn) return true;
+    if (probe.hasModifiedRow) return false;
+    if ((outcome === 'throws' || outcome === 'unknown') && step.mayUseContext) return false;
+  }
+  return false;
+}
+
+/** One record for each type of JSON but the object, and for each truth value. */
+const NON_ROWS: readonly unknown[] = [null, false, true, 0, 1, '', 'text', Object.freeze([])];
+
+/** Whether the steps drop, or fail on, every record that is not an object. */
+function rejectsNonRows(steps: readonly LeadingStep[], host: Host): boolean {
+  const filters = steps.filter((step) => step.kind === 'filter');
+  return NON_ROWS.every((record) => {
+    for (const filter of filters) {
+      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter, record) : 'unknown';
+      if (outcome === 'rejects' || outcome === 'throws') return true;
+      if (outcome === 'unknown' && filter.mayUseContext) return false;
+    }
+    return false;
+  });
+}
+
+/** Whether a filter reads only properties that are undefined in all records but objects. */
+function seesOnlyType({ observes }: LeadingFilter): boolean {
+  const isOfNonRow = (name: string): boolean =>
+    /^\d+$/.test(name) || ['', 0, []].some((record) => name in Object(record));
+  return observes !== WHOLE && ![...observes.keys()].some(isOfNonRow);
+}
+
+/** `unknown` means that the filter has asked for something that only a task has. */
+type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
+
+/** Ends a filter that has asked for something unknown. It is shared, since a stack trace is slow. */
+const UNKNOWN = new Error('This value is not known while a run is planned');
+
+/** One call of a filter outside a task. */
+class Probe {
+  hasReadColumn = false;
+  /** A filter must not modify its row. If it does, later filters may see other values. */
+  hasModifiedRow = false;
+  readonly #host: Host;
+  /** The filter may catch the error, so the flag decides. */
+  #hasAskedForUnknown = false;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Returns a row of which a filter can only read these columns. */
+  rowWith(known: ReadonlyMap<string, unknown>): object {
+    const refuse = this.#refuse;
+    const modify = (): never => {
+      this.hasModifiedRow = true;
+      return refuse();
+    };
+    return new Proxy(
+      {},
+      {
+        get: (_, column) => {
+          if (typeof column !== 'string' || !known.has(column)) return refuse();
+          this.hasReadColumn = true;
+          return known.get(column);
+        },
+        defineProperty: modify,
+        deleteProperty: modify,
+        getOwnPropertyDescriptor: refuse,
+        getPrototypeOf: refuse,
+        has: refuse,
+        isExtensible: refuse,
+        ownKeys: refuse,
+        preventExtensions: refuse,
+        set: modify,
+        setPrototypeOf: refuse,
+      },
+    );
+  }
+
+  call({ f }: LeadingFilter, record: unknown): Outcome {
+    // A filter must be pure, but one that draws a sample must not lose whole partitions.
+    const { random } = Math;
+    Math.random = this.#refuse;
+    try {
+      const result = f(record as never, this.#context() as never);
+      if (result instanceof Promise) result.catch(() => {}); // a task reports the `async`
+      if (this.#hasAskedForUnknown) return 'unknown';
+      return result ? 'accepts' : 'rejects';
+    } catch {
+      return this.#hasAskedForUnknown ? 'unknown' : 'throws';
+    } finally {
+      Math.random = random;
+    }
+  }
+
+  #context(): RowContext {
+    const refuse = this.#refuse;
+    return {
+      parameter: this.#host.parameter ?? refuse,
+      counter: refuse,
+      get input() {
+        return refuse();
+      },
+    };
+  }
+
+  readonly #refuse = (): never => {
+    this.#hasAskedForUnknown = true;
+    throw UNKNOWN;
+  };
+}

@@ -1,0 +1,31 @@
+// filter(read)  →  filter(read, which knows of the filter)
+//
+// The driver can then skip the partitions that the filters reject (partition-filters.ts). The filters
+// stay in the plan, so that tasks, which run without this rule, have the same passes.
+import { NOTHING, type FunctionAnalyzer, type ProgramHost } from '@lisping/core';
+import type { LeadingStep, Node, Plan } from '../logical/nodes.ts';
+import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';
+
+export function pushFiltersIntoRead(plan: Plan, { analyzer }: Pick<ProgramHost, 'analyzer'>): Plan {
+  if (analyzer === undefined) return plan;
+  const nodes = nodesOf(plan);
+  const usesOf = (node: Node): LeadingStep[][] =>
+    nodes
+      .filter((child) => parentsOf(child).includes(node))
+      .flatMap((child) => {
+        if (child.kind === 'union') return usesOf(child);
+        const step = asLeadingStep(child, analyzer);
+        return step === null ? [[]] : usesOf(child).map((later) => [step, ...later]);
+      });
+  return transformUp(plan, (node, original) =>
+    node.kind === 'read' && node.format.table ? { ...node, uses: usesOf(original) } : node,
+  );
+}
+
+function asLeadingStep(node: Node, analyzer: FunctionAnalyzer): LeadingStep | null {
+  if (node.kind === 'select') return { kind: 'select', columns: node.columns };
+  if (node.kind !== 'filter') return null;
+  const { f } = node;
+  const mayUseContext = analyzer.mayUseContext(f);
+  return { kind: 'filter', f, mayUseContext, observes: analyzer.projectionOf(f, NOTHING) };
+}

@@ -1,0 +1,81 @@
+// Finds the files of an input, without the `column=value` directories that the program's filters reject.
+import { posix, resolve, sep } from 'node:path';
+import { isUrl } from '@lisping/core';
+import {
+  canonical,
+  type FileRef,
+  type PartitionSkipper,
+  type SkippedDirectories,
+} from '@lisping/io';
+import type { Program } from './program.ts';
+
+export interface SkippedPartitions extends SkippedDirectories {
+  /** The name of the input. */
+  readonly input: string;
+  /** As in `PartitionVerdicts`. No task may be left that would report them as used. */
+  readonly parametersRead: readonly string[];
+}
+
+interface Search extends Pick<Program, 'filterPartitions'> {
+  /** Walks all paths of the input. */
+  find(skipper?: PartitionSkipper): Promise<FileRef[]>;
+  /** Keeps one of the paths that lead to the same file. */
+  withoutCopies(files: readonly FileRef[]): FileRef[];
+}
+
+export async function findUnskipped(
+  input: string,
+  { filterPartitions, find, withoutCopies }: Search,
+): Promise<{ unskipped: FileRef[]; partitions: SkippedPartitions }> {
+  const locations = new Set<string>();
+  let parametersRead: readonly string[] = [];
+  const found = await find({
+    async rejects(directories) {
+      const verdicts = await filterPartitions({ input, directories });
+      parametersRead = verdicts.parametersRead;
+      return verdicts.isRejected;
+    },
+    onSkipped: (location) => void locations.add(location),
+  });
+  const partitions = {
+    input,
+    locations: [...locations],
+    parametersRead,
+    findAllFiles: () => find(),
+  };
+  if (locations.size === 0 || !found.some(isBehindLink))
+    return { unskipped: withoutCopies(found), partitions };
+  // With `day=latest` as a link to `day=5`, the files count as those of `day=5`, even if that is skipped.
+  const wanted = new Set(found.map(({ location }) => location));
+  const unskipped = withoutCopies(await find()).filter(({ location }) => wanted.has(location));
+  return { unskipped, partitions };
+}
+
+function isBehindLink({ location }: FileRef): boolean {
+  return !isUrl(location) && canonical(location) !== resolve(location) + sep;
+}
+
+/** The partitions of one input. */
+export interface InputPartitions {
+  /** The directories with a `column=value` in their path whose files are read. */
+  readonly read: number;
+  /** A skipped directory counts once, however many partitions are below it. */
+  readonly skipped: number;
+  readonly firstSkipped: readonly string[];
+}
+
+const NAMED_MAX = 3;
+
+export function countPartitions(
+  input: string,
+  files: readonly FileRef[],
+  skipped: readonly SkippedPartitions[] = [],
+): InputPartitions {
+  const locations = skipped.find((each) => each.input === input)?.locations ?? [];
+  const directories = new Set(files.map(({ path }) => posix.dirname(path)));
+  return {
+    read: [...directories].filter((directory) => directory.includes('=')).length,
+    skipped: locations.length,
+    firstSkipped: locations.slice(0, NAMED_MAX),
+  };
+}
