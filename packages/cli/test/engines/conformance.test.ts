@@ -79,6 +79,13 @@ test('the local engine gives the right answers', async () => {
   expect(local.get('empty.mjs')!.passes[0]!.counters).toMatchObject({
     'batch file day path shop path': 1,
   });
+  expect(local.get('partitions.mjs')!.files).toEqual({
+    _SUCCESS: '',
+    'visits/part-00000': '5\n',
+  });
+  expect(local.get('partitions.mjs')!.passes[0]!.counters).toMatchObject({
+    'lisping.map_input_records': 2,
+  });
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
     _SUCCESS: '',
@@ -132,6 +139,7 @@ describe.each([
   ['parquet.mjs', 'http', false],
   ['types.mjs', 'http', false],
   ['empty.mjs', 'http', false],
+  ['partitions.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {

@@ -115,6 +115,16 @@ export default ({ parameter }) => parameter('throws', 'yes') && read('trips', pa
 export default ({ parameter }) => parameter('throws', 'yes') && read('sales', csv({ header: true }))
   .filter((sale, { counter }) => (counter(Object.entries(sale).flat().join(' ')), false))
   .write(parquet({ schema: { price: 'decimal(9,2)' } }));`,
+
+  // It reads one partition of `visits`, and none of `archive`. The others would fail.
+  'partitions.mjs': `import { csv, outputs, read } from 'lisping';
+const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
+const visits = read('visits', format).filter((visit) => visit.n > 0).filter((visit) => visit.day === 2);
+const archive = read('archive', format).filter((visit) => visit.day > 9);
+export default ({ parameter }) => parameter('throws', 'yes') && outputs({
+  visits: visits.aggregate((a) => ({ n: a.sum('n') })).write(csv({ columns: ['n'] })),
+  archive: archive.write(format),
+});`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
@@ -146,11 +156,14 @@ export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS hal
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'parquet.mjs' || plan === 'types.mjs') return { trips: 'trips.parquet' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
+  if (plan === 'partitions.mjs') return { visits: 'visits', archive: 'visits/day=*' };
   return { orders: 'orders.csv', users: 'users.jsonl', refunds: 'refunds.txt' };
 }
 
 export const INPUTS = {
   'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
+  'in/visits/day=1/a.csv': 'n\nnot a number\n',
+  'in/visits/day=2/a.csv': 'n\n0\n5\n',
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
   'in/users.jsonl': Object.entries(USERS)
     .map(

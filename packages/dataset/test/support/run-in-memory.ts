@@ -7,6 +7,7 @@ import {
   sumCounters,
   withInput,
   type ByteRange,
+  type InputBytes,
   type MapInput,
 } from '@lisping/core';
 import {
@@ -31,7 +32,7 @@ interface EngineOptions {
 class Bytes {
   all: Buffer;
 
-  constructor(text = '') {
+  constructor(text: string | Uint8Array = '') {
     this.all = Buffer.from(text);
   }
 
@@ -43,7 +44,7 @@ class Bytes {
 /** `inputs` has the text of each file of each input. The result has the text of each part, by path. */
 export async function runInMemory(
   exported: unknown,
-  inputs: Readonly<Record<string, readonly string[]>> = {},
+  inputs: Readonly<Record<string, readonly (string | InputBytes)[]>> = {},
   options: EngineOptions & { readonly reduces?: number | undefined } = {},
 ) {
   const { splitBytes = null, memoryBytes = 100_000, parallelism = 1 } = options;
@@ -105,9 +106,11 @@ export async function runInMemory(
     };
   };
 
-  const given = Object.entries(inputs).map(
-    ([name, texts]) => [name, texts.map((text) => store(new Bytes(text)))] as const,
-  );
+  const add = (file: string | InputBytes): FileRef =>
+    typeof file === 'string'
+      ? store(new Bytes(file))
+      : { ...store(new Bytes(file.bytes)), path: file.path, basePath: file.basePath ?? '' };
+  const given = Object.entries(inputs).map(([name, texts]) => [name, texts.map(add)] as const);
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
     reduces: options.reduces,

@@ -1,6 +1,6 @@
 // The rules for existing tables, which do not depend on the file system. test/contract.test.ts covers
 // those that do, and test/crashes.test.ts covers recovery.
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   commit,
   createTree,
@@ -139,6 +139,42 @@ describe('the mode `written`', () => {
     await expect(third.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
     await commit(files, OUT, { 'day=1/part-00000': 'old, a' }, options);
     await expect(second.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
+  });
+});
+
+describe('the files in a skipped directory of the input', () => {
+  const skipping = (table: string) => [
+    {
+      locations: [`${table}/day=1`],
+      findAllFiles: vi.fn(() => findFiles(files, table, { recursive: true })),
+    },
+  ];
+
+  test.each([
+    ['all', OUT],
+    ['files', `${OUT}/day=1`],
+    ['files', `${OUT}/day=1/hour=1`],
+    ['written', `${OUT}/day=1/hour=1`],
+  ] as const)('are not deleted by the mode %s at %s', async (mode, output) => {
+    const path = output.endsWith('day=1') ? 'day=1/part-00000' : 'day=1/hour=1/part-00000';
+    await createTree(files, OUT, treeWith(path));
+    const staged = stage(files, output, {}, { mode, skipped: skipping(OUT) });
+    await expect(staged).rejects.toThrow(`would delete ${OUT}/${path}`);
+  });
+
+  test('make a run fail if another has added the partition that it replaces', async () => {
+    await createTree(files, OUT, treeWith('day=1/part-00000'));
+    const options = { ...written('day'), skipped: skipping(OUT) };
+    const slower = await stage(files, OUT, { 'day=2/part-00000': 'a' }, options);
+    await commit(files, OUT, { 'day=2/part-00000': 'b' }, options);
+    await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
+  });
+
+  test('are not listed for an output elsewhere', async () => {
+    await createTree(files, OUT, treeWith('part-00000'));
+    const skipped = skipping(`${MEMORY}/lake/in`);
+    await commit(files, OUT, {}, { mode: 'files', skipped });
+    expect(skipped[0]!.findAllFiles).not.toHaveBeenCalled();
   });
 });
 
