@@ -137,6 +137,7 @@ class Probe {
     );
   }
 
+  /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
   call({ f }: LeadingFilter, record: unknown): Outcome {
     // A filter must be pure, but one that draws a sample must not lose whole partitions.
     const { random } = Math;
@@ -152,6 +153,7 @@ class Probe {
       Math.random = random;
     }
   }
+  /* oxlint-enable no-restricted-globals, no-restricted-properties */
 
   #context(): RowContext {
     const refuse = this.#refuse;

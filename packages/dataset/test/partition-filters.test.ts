@@ -1,84 +1,15 @@
 // Skipping partitions changes neither the rows nor the user's counters. LISPING_DATASET_RUNS sets the
 // number of random cases.
-import {
-  passesOf,
-  projectionOnto,
-  unionOf,
-  NOTHING,
-  WHOLE,
-  type FunctionAnalyzer,
-  type InputFormat,
-  type OutputFormat,
-} from '@lisping/core';
-import { programOf, resolveInputs } from '@lisping/driver';
+import type { InputFormat, OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
-import { FileSystems, localFileSystem, readAll } from '@lisping/io';
 import fc from 'fast-check';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { outputs, read, type Dataset, type RowContext } from '../src/index.ts';
-import { runInMemory } from './support/run-in-memory.ts';
+import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
 
 type Row = Readonly<Record<string, unknown>>;
-type Filter = (row: Row, context: RowContext) => unknown;
+type Filter = (row: Row, context: RowContext) => boolean;
 type Rows = Dataset<Row>;
-type Table = Readonly<Record<string, string | Uint8Array>>;
-
-const ROOT = 'lisping-memory:///t';
-
-/** Knows enough about the functions in this file. */
-const analyzer: FunctionAnalyzer = {
-  mayUseContext: (f) => typeof f !== 'function' || f.length > 1,
-  projectionOf(f) {
-    const source = String(f);
-    if (/String\(r\)/.test(source)) return WHOLE;
-    const names = [...source.matchAll(/\br\.(\w+)/g)].map(([, name = '']) => projectionOnto(name));
-    return names.reduce(unionOf, NOTHING);
-  },
-};
-
-interface RunOptions {
-  readonly input?: string;
-  readonly recursive?: boolean;
-}
-
-/** Plans with or without the analyzer. As on every engine, the tasks have none. */
-async function run(program: unknown, table: Table, optimizes: boolean, options: RunOptions = {}) {
-  const { input = '', recursive } = options;
-  const fileSystems = new FileSystems(localFileSystem);
-  for (const [path, content] of Object.entries(table)) {
-    await fileSystems.create(`${ROOT}/${path}`, async function* () {
-      yield Buffer.from(content);
-    });
-  }
-  const list = vi.spyOn(fileSystems, 'list');
-  const host = { parametersRead: [], readLines: () => [], memoryBytes: Infinity };
-  const jobs = passesOf(program, { ...host, analyzer: optimizes ? analyzer : undefined });
-  const request = { command: 'run', inputs: [`t=${ROOT}${input}`], recursive };
-  const resolved = await resolveInputs(programOf(jobs, fileSystems), request, fileSystems);
-  const files = await Promise.all(
-    (resolved.files.get('t') ?? []).map(async (file) => ({
-      ...file,
-      bytes: await readAll(fileSystems, file),
-    })),
-  );
-  const { parts, summary } = await runInMemory(program, { t: files });
-  const relative = (location: string): string => location.slice(ROOT.length + 1);
-  return {
-    answer: {
-      rows: Object.entries(parts)
-        .flatMap(([name, text]) =>
-          text
-            .split('\n')
-            .slice(0, -1)
-            .map((row) => name.replace(/part-\d+/, '') + row),
-        )
-        .sort(),
-      counters: Object.entries(summary.counters).filter(([name]) => !name.startsWith('lisping.')),
-    },
-    skipped: (resolved.skipped?.[0]?.locations ?? []).map(relative),
-    listed: list.mock.calls.map(([location]) => relative(location)),
-  };
-}
 
 /** Returns the skipped directories, after it has compared the answer with that of a run of everything. */
 async function skippedBy(
@@ -88,8 +19,8 @@ async function skippedBy(
 ): Promise<string[]> {
   const written = [results].flat().map((rows, at) => [`out${at}`, rows.write(jsonLines())]);
   const program = outputs(Object.fromEntries(written));
-  const optimized = await run(program, table, true, options);
-  expect(optimized.answer).toEqual((await run(program, table, false, options)).answer);
+  const optimized = await runOnTable(program, table, true, options);
+  expect(optimized.answer).toEqual((await runOnTable(program, table, false, options)).answer);
   return optimized.skipped;
 }
 
@@ -101,7 +32,7 @@ function readRows(format: InputFormat<unknown>): Rows {
 const IN_FILE = { shop: 'string', n: 'int' } as const;
 const SCHEMA = { ...IN_FILE, day: 'int?' } as const;
 
-function fileOf(format: OutputFormat, numbers: readonly number[]): Uint8Array {
+function fileOf(format: OutputFormat<never>, numbers: readonly number[]): Uint8Array {
   const part = format.openOutput();
   const rows = numbers.map((n) => Buffer.from(part.format({ shop: 'file', n }, undefined)));
   return Buffer.concat([Buffer.from(part.header), ...rows, Buffer.from(part.footer?.() ?? '')]);
@@ -213,7 +144,7 @@ describe('paths', () => {
     'the input "%s" does not list a skipped directory',
     async (path) => {
       const options = { input: path, recursive: path === '' };
-      const { answer, skipped, listed } = await run(program, table, true, options);
+      const { answer, skipped, listed } = await runOnTable(program, table, true, options);
       expect(answer.rows).toEqual(['{"n":"1","day":"1"}']);
       expect(skipped).toEqual(['x/day=2']);
       expect(listed.filter((directory) => directory.includes('day=2'))).toEqual([]);
@@ -221,14 +152,16 @@ describe('paths', () => {
   );
 
   test('a pattern must match something, if only in a skipped directory', async () => {
-    expect((await run(program, table, true, { input: '/x/*/hour=*' })).answer.rows).toEqual([]);
-    await expect(run(program, table, true, { input: '/x/*/typo' })).rejects.toThrow(
+    expect((await runOnTable(program, table, true, { input: '/x/*/hour=*' })).answer.rows).toEqual(
+      [],
+    );
+    await expect(runOnTable(program, table, true, { input: '/x/*/typo' })).rejects.toThrow(
       'No input matches',
     );
   });
 
   test('a file with the name of a partition is read', async () => {
-    const { answer } = await run(program, { 'day=2': 'day\n1\n' }, true);
+    const { answer } = await runOnTable(program, { 'day=2': 'day\n1\n' }, true);
     expect(answer.rows).toEqual(['{"day":"1"}']);
   });
 });
@@ -242,7 +175,7 @@ test('a date is a Date', async () => {
 
 test('a value that does not fit its column is still an error', async () => {
   const program = readRows(FORMATS.csv(SCHEMA)).filter(isFirstDay).write(jsonLines());
-  await expect(run(program, { 'day=x/f': 'shop,n\na,1\n' }, true)).rejects.toThrow(
+  await expect(runOnTable(program, { 'day=x/f': 'shop,n\na,1\n' }, true)).rejects.toThrow(
     'must be an int',
   );
 });
@@ -250,9 +183,11 @@ test('a value that does not fit its column is still an error', async () => {
 test('a filter that throws, or is async, fails as it would in a task', async () => {
   const rows = readRows(csv({ header: true }));
   const failing = (f: Filter) =>
-    run(rows.filter(f).write(jsonLines()), { 'day=2/f': 'n\n1\n' }, true);
-  await expect(failing((r) => BigInt(`${String(r.day)}x`))).rejects.toThrow('filter() threw');
-  await expect(failing(async (r) => isLarge(r))).rejects.toThrow('returned a Promise');
+    runOnTable(rows.filter(f).write(jsonLines()), { 'day=2/f': 'n\n1\n' }, true);
+  await expect(failing((r) => BigInt(`${String(r.day)}x`) > 0)).rejects.toThrow('filter() threw');
+  await expect(failing((async (r: Row) => isLarge(r)) as never)).rejects.toThrow(
+    'returned a Promise',
+  );
 });
 
 test.each<[string, Filter, string[]]>([
@@ -280,7 +215,7 @@ test('formats whose records get no partition columns are read whole', async () =
 });
 
 test('a filter that modifies its row ends the search', async () => {
-  const rows = readRows(csv({ header: true })).filter((r) => Object.assign(r, { day: 1 }));
+  const rows = readRows(csv({ header: true })).filter((r) => Reflect.set(r, 'day', 1));
   expect(await skippedBy(rows.filter(isFirstDay), { 'day=2/f': 'n\n1\n' })).toEqual([]);
 });
 

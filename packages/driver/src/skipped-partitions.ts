@@ -18,9 +18,9 @@ export interface SkippedPartitions extends SkippedDirectories {
 
 interface Search extends Pick<Program, 'filterPartitions'> {
   /** Walks all paths of the input. */
-  find(skipper?: PartitionSkipper): Promise<FileRef[]>;
+  readonly find: (skipper?: PartitionSkipper) => Promise<FileRef[]>;
   /** Keeps one of the paths that lead to the same file. */
-  withoutCopies(files: readonly FileRef[]): FileRef[];
+  readonly withoutCopies: (files: readonly FileRef[]) => FileRef[];
 }
 
 export async function findUnskipped(

@@ -7,7 +7,7 @@ import {
   type InputDirectory,
   type PartitionColumn,
 } from '@lisping/core';
-import type { Field, ScalarType } from '../types/column-type.ts';
+import { isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { parseScalar } from '../types/declaration.ts';
 import { BIGINT, NUMBER } from '../types/numbers.ts';
 import { checkWellFormed, STRING } from '../types/strings.ts';
@@ -58,6 +58,27 @@ export function overridingTexts({ path, basePath }: InputDirectory): Map<string,
       overridesFile ? [[column, text]] : [],
     ),
   );
+}
+
+/** Implements `TableInput.constantsBelow`. It leaves out a value that does not fit its column. */
+export function typedConstantsBelow(
+  columns: readonly Field[],
+  directory: InputDirectory,
+): Map<string, unknown> {
+  const texts = overridingTexts(directory);
+  return new Map(
+    columns.flatMap((column) => {
+      const text = texts.get(column.name);
+      const value = text === undefined ? undefined : parsePartitionValue(column, text);
+      return value === undefined ? [] : [[column.name, value]];
+    }),
+  );
+}
+
+/** Returns undefined if the value does not fit the column. */
+export function parsePartitionValue(column: Field, text: string | null): unknown {
+  if (text === null) return column.isNullable ? null : undefined;
+  return isScalar(column) ? column.type.fromText(text) : undefined;
 }
 
 /** Returns the column and the value, as text, of a directory. Returns null if it is not a partition. */

@@ -1,15 +1,9 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
-import {
-  LispingError,
-  recordText,
-  shorten,
-  type FormatContext,
-  type InputDirectory,
-} from '@lisping/core';
+import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
-import { isScalar, type Field } from '../types/column-type.ts';
+import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { overriddenColumns, overridingTexts, partitionsOf } from './partitions.ts';
+import { overriddenColumns, parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
 
 /**
@@ -28,27 +22,6 @@ export function partitionValue(
   if (value !== undefined) return value;
   const { problem, hint } = describeMismatch(column, text);
   throw new LispingError('LISPING_E_RECORD', `${problem} in the path ${file}`, { hint });
-}
-
-/** Implements `TableInput.constantsBelow`. It leaves out a value that does not fit its column. */
-export function typedConstantsBelow(
-  columns: readonly Column[],
-  directory: InputDirectory,
-): Map<string, unknown> {
-  const texts = overridingTexts(directory);
-  return new Map(
-    columns.flatMap((column) => {
-      const text = texts.get(column.name);
-      const value = text === undefined ? undefined : parsePartitionValue(column, text);
-      return value === undefined ? [] : [[column.name, value]];
-    }),
-  );
-}
-
-/** Returns undefined if the value does not fit the column. */
-function parsePartitionValue(column: Column, text: string | null): unknown {
-  if (text === null) return column.isNullable ? null : undefined;
-  return isScalar(column) ? column.type.fromText(text) : undefined;
 }
 
 /**

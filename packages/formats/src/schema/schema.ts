@@ -16,7 +16,7 @@ import {
 } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
-import { typedConstantsBelow } from './read-row.ts';
+import { typedConstantsBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -103,7 +103,6 @@ export function inputOf(
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
     throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
-  const own = reader(columns);
   const table: TableInput = {
     // A user's copy of the format, with another parser, may give any value to a column.
     forDataset: (input) =>
@@ -113,7 +112,8 @@ export function inputOf(
     select: (names) => inputOf(format, names.map(find), reader),
     constantsBelow: (directory) => typedConstantsBelow(columns, directory),
   };
-  return { ...own, table };
+  const own: InputFormat<unknown> = { ...reader(columns), table };
+  return own;
 }
 
 /** The output half of `tableOf`. */
