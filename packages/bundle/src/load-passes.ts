@@ -44,6 +44,7 @@ export function loadPasses(
   const passes = passesOf(program, {
     ...optimizer,
     parametersRead,
+    parameter,
     onTask: (context) => void (task = context),
     readLines,
     createSpillFile,

@@ -11,6 +11,7 @@ import {
   type JoinRef,
   type OperatorRef,
   type Origin,
+  type PartitionFilter,
   type PassDefinition,
   type PassLoop,
   type PassOperators,
@@ -27,6 +28,7 @@ import type { Node, Plan } from './logical/nodes.ts';
 import { callsUserCode, isOneToOne } from './logical/properties.ts';
 import { createJob, type JobOptions } from './operators/job.ts';
 import { partitionColumnsOf } from './operators/output.ts';
+import { createPartitionFilters } from './partition-filters.ts';
 import { isSymmetric } from './planner/adaptive-join.ts';
 import {
   auxiliaryPassesOf,
@@ -54,7 +56,8 @@ export function compile(
 ): Pipeline {
   assertNoVariableEscapes(plan);
   const analysis = analysisOf(plan, host);
-  const block = planPasses(applyRules(plan, { projectionOf: analysis?.projectionOf }));
+  const context = { projectionOf: analysis?.projectionOf, analyzer: host.analyzer };
+  const block = planPasses(applyRules(plan, context));
   const program: ProgramFacts = {
     name: 'dataset',
     warnings: warningsOf(plan),
@@ -99,6 +102,7 @@ class Linker {
   readonly #owners: ReadonlyMap<Pass, Pass>;
   readonly #host: ProgramHost;
   readonly #program: ProgramFacts;
+  readonly #partitionFilters: ReadonlyMap<string, PartitionFilter>;
 
   constructor(block: Block, host: ProgramHost, program: ProgramFacts) {
     const main = listPasses(block);
@@ -109,6 +113,7 @@ class Linker {
     this.#loops = listLoops(block);
     this.#host = host;
     this.#program = program;
+    this.#partitionFilters = createPartitionFilters(this.#passes, host);
   }
 
   link({ isAudited }: Pick<JobOptions, 'isAudited'>): Pipeline {
@@ -145,7 +150,7 @@ class Linker {
       (side) => [this.#sideFileOf(side), this.#indexOf(side)] as const,
     );
     return {
-      job: { ...job, audited: () => this.#audited(pass) },
+      job: { ...job, audited: () => this.#audited(pass), partitionFilters: this.#partitionFilters },
       inputs: mappers.map((mapper, at) => ({
         mapper,
         origin: this.#originOf(branches[at]?.source),

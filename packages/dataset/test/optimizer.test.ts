@@ -1,10 +1,9 @@
 // The cases in which reading fewer columns, or another way to run a join, could change a result.
-import { createAnalyzer } from '@lisping/bundle/analysis';
-import { passesOf, type ProgramHost } from '@lisping/core';
+import { passesOf } from '@lisping/core';
 import { csv, jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { fromRows, outputs, read, type Dataset } from '../src/index.ts';
-import { runInMemory } from './support/run-in-memory.ts';
+import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 
 const OPTIMIZED = { optimize: true, taskMemoryBytes: 1e6 };
 const schema = { k: 'int', n: 'int' } as const;
@@ -49,6 +48,16 @@ describe('unused columns', () => {
       });
     },
   );
+
+  test("are read by a user's copy of a format with another parser", async () => {
+    const format = csv({ schema, header: true });
+    const open: typeof format.open = (split, emit, context) =>
+      format.open(split, (row, offset) => emit({ ...row, k: row.n }, offset), context);
+    const keys = read('t', { ...format, open }).select('k');
+    expect((await runInMemory(keys, { t: [file('1,2\n')] }, OPTIMIZED)).parts).toEqual({
+      'part-00000': '{"k":2}\n',
+    });
+  });
 
   test('are listed by the error about a misspelled column', async () => {
     const total = table('t').aggregate((a) => ({ total: a.sum('m' as 'n') }));
@@ -199,15 +208,10 @@ describe('a join', () => {
 });
 
 describe('a task whose program differs from the analyzed one', () => {
-  const host: ProgramHost = {
-    parametersRead: [],
-    readLines: () => [],
-    createSpillFile: () => expect.unreachable(),
-    memoryBytes: Infinity,
-  };
+  const host = HOST_WITHOUT_FILES;
   const [planned] = passesOf(
     table('t').map((row) => row.k),
-    { ...host, analyzer: createAnalyzer() },
+    { ...host, analyzer },
   );
   const analysis = planned?.links?.program?.analysis ?? '';
 

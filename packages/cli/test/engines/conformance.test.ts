@@ -80,6 +80,13 @@ test('the local engine gives the right answers', async () => {
   expect(local.get('empty.mjs')!.passes[0]!.counters).toMatchObject({
     'batch file day path shop path': 1,
   });
+  expect(local.get('partitions.mjs')!.files).toEqual({
+    _SUCCESS: '',
+    'visits/part-00000': '5\n',
+  });
+  expect(local.get('partitions.mjs')!.passes[0]!.counters).toMatchObject({
+    'lisping.map_input_records': 2,
+  });
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
     _SUCCESS: '',
@@ -116,7 +123,11 @@ test('the local engine gives the right answers', async () => {
 
 test('the local engine abandons a trial, and broadcasts the other side', () => {
   const { files, passes } = local.get('joins.mjs')!;
-  expect(passes).toMatchObject([{ trial: 'abandoned' }, { trial: 'collected' }, { counters: { users: 6 } }]);
+  expect(passes).toMatchObject([
+    { trial: 'abandoned' },
+    { trial: 'collected' },
+    { counters: { users: 6 } },
+  ]);
   expect(Object.values(files).join('')).toContain('{"key":"oslo","total":800000202}');
 });
 
@@ -140,6 +151,7 @@ describe.each([
   ['parquet.mjs', 'http', false],
   ['types.mjs', 'http', false],
   ['empty.mjs', 'http', false],
+  ['partitions.mjs', 'http', false],
   ['one-pass.mjs', 'cli', false],
   ['one-pass.mjs', 'http', true],
 ] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {

@@ -86,7 +86,13 @@ test('the rows of a hot join key spill, and leave no file', async () => {
 test('a task fails if its program differs from the one that was analyzed', async () => {
   const loads = '(process.loads = (process.loads ?? 0) + 1)';
   const file = program(`sales.map(${loads} === 1 ? (row) => row.id : (row) => row.n).distinct()`);
-  const { stderr } = await sandbox.lisping('run', file, '--input=shop', '--output=-', '--workers=1');
+  const { stderr } = await sandbox.lisping(
+    'run',
+    file,
+    '--input=shop',
+    '--output=-',
+    '--workers=1',
+  );
   expect(stderr).toContain('The job file describes other datasets in this task');
 });
 

@@ -58,6 +58,17 @@ export interface ReadNode extends BaseNode<'read'> {
   readonly columns: readonly string[] | null;
   /** The operator that needs whole rows, if that has kept `pruneColumns` from narrowing the format. */
   readonly needsAllColumns?: Node | undefined;
+  /** For each use of its rows, the steps that they take first. `pushFiltersIntoRead` adds it. */
+  readonly uses?: readonly (readonly LeadingStep[])[];
+}
+
+/** A step that passes on rows without changing a value. */
+export type LeadingStep = LeadingFilter | Pick<SelectNode, 'kind' | 'columns'>;
+
+export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f'> {
+  readonly mayUseContext: boolean;
+  /** What `f` can observe of a row. */
+  readonly observes: Projection;
 }
 
 interface RowsNode extends BaseNode<'rows'> {

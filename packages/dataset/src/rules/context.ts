@@ -2,6 +2,8 @@
 import type { FunctionAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
+  /** Present only where a run is planned, so a rule that uses it must not change what tasks do. */
+  readonly analyzer?: FunctionAnalyzer | undefined;
   /** Absent if the optimizer is off. It gives the same answers in every task. */
   readonly projectionOf?: FunctionAnalyzer['projectionOf'] | undefined;
 }

@@ -5,6 +5,7 @@ import { broadcastJoins } from './broadcast-joins.ts';
 import type { RuleContext } from './context.ts';
 import { limitToTop } from './limit-to-top.ts';
 import { pruneColumns } from './prune-columns.ts';
+import { pushFiltersIntoRead } from './push-filters-into-read.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
 import { removeEmptyLoops } from './remove-empty-loops.ts';
 import { removeUnusedSorts } from './remove-unused-sorts.ts';
@@ -17,6 +18,7 @@ type Rule = (plan: Plan, context: RuleContext) => Plan;
 const RULES: readonly Rule[] = [
   removeEmptyLoops,
   pushSelectIntoRead,
+  pushFiltersIntoRead,
   broadcastJoins,
   // These four replace every `limit` and `sort`, which the planner does not accept.
   limitToTop,

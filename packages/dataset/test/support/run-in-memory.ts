@@ -9,7 +9,9 @@ import {
   sumCounters,
   withInput,
   type ByteRange,
+  type InputBytes,
   type MapInput,
+  type ProgramHost,
   type SpillFile,
 } from '@lisping/core';
 import {
@@ -21,6 +23,7 @@ import {
 } from '@lisping/driver';
 import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
 import { readSplit, type FileRef } from '@lisping/io';
+import { expect } from 'vitest';
 
 /** The choices of an engine, on which no output may depend. */
 interface EngineOptions {
@@ -35,12 +38,20 @@ interface EngineOptions {
   readonly optimize?: boolean;
 }
 
-const analyzer = createAnalyzer();
+export const analyzer = createAnalyzer();
+
+/** For a program that is compiled, but not run. */
+export const HOST_WITHOUT_FILES: ProgramHost = {
+  parametersRead: [],
+  readLines: () => expect.unreachable(),
+  createSpillFile: () => expect.unreachable(),
+  memoryBytes: Infinity,
+};
 
 class Bytes {
   all: Buffer;
 
-  constructor(text = '') {
+  constructor(text: string | Uint8Array = '') {
     this.all = Buffer.from(text);
   }
 
@@ -52,7 +63,7 @@ class Bytes {
 /** `inputs` has the text of each file of each input. The result has the text of each part, by path. */
 export async function runInMemory(
   exported: unknown,
-  inputs: Readonly<Record<string, readonly string[]>> = {},
+  inputs: Readonly<Record<string, readonly (string | InputBytes)[]>> = {},
   options: EngineOptions & { readonly reduces?: number | undefined } = {},
 ) {
   const { splitBytes = null, memoryBytes = 100_000, parallelism = 1, taskMemoryBytes } = options;
@@ -133,9 +144,11 @@ export async function runInMemory(
     };
   };
 
-  const given = Object.entries(inputs).map(
-    ([name, texts]) => [name, texts.map((text) => store(new Bytes(text)))] as const,
-  );
+  const add = (file: string | InputBytes): FileRef =>
+    typeof file === 'string'
+      ? store(new Bytes(file))
+      : { ...store(new Bytes(file.bytes)), path: file.path, basePath: file.basePath ?? '' };
+  const given = Object.entries(inputs).map(([name, texts]) => [name, texts.map(add)] as const);
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
     reduces: options.reduces,

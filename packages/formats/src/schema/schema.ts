@@ -1,5 +1,11 @@
 // Schemas: the names and types of a table's columns, for any format.
-import { LispingError, type InputFormat, type OutputFormat } from '@lisping/core';
+import {
+  LispingError,
+  withOverrides,
+  type InputFormat,
+  type OutputFormat,
+  type TableInput,
+} from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
@@ -11,6 +17,7 @@ import {
 } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import { typedConstantsBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -99,15 +106,35 @@ export function inputOf(
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
     throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
-  return {
-    ...reader(columns),
-    table: {
-      forDataset: (input) => input,
-      select: (names) => inputOf(format, names.map(find), reader, options),
-      // A bad value in any column that is read removes its record.
-      prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
-    },
+  const table: TableInput = {
+    forDataset: (input) =>
+      readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
+    select: (names) => inputOf(format, names.map(find), reader, options),
+    // A bad value in any column that is read removes its record.
+    prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
+    constantsBelow: (directory) => typedConstantsBelow(columns, directory),
   };
+  const own: InputFormat<unknown> = { ...reader(columns), table };
+  return own;
+}
+
+/** For a user's copy of a format with another parser, whose rows may have any columns and values. */
+const OPAQUE_TABLE: TableInput = {
+  forDataset: (input) => input,
+  select: null,
+  constantsBelow: () => new Map(),
+};
+
+function readsAlike(a: InputFormat<unknown>, b: InputFormat<unknown>): boolean {
+  const members = [
+    'open',
+    'openNumbered',
+    'planSplits',
+    'splittable',
+    'headerLength',
+    'encoding',
+  ] as const;
+  return members.every((name) => a[name] === b[name]);
 }
 
 /** The output half of `tableOf`. */
