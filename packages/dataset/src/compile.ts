@@ -241,7 +241,7 @@ class Linker {
       callsUserCode: callsUserCode(node),
       side: side ? this.#indexOf(side) : undefined,
       needsAllColumns: cause && {
-        text: cause.kind === 'write' ? 'the output' : describeNode(cause),
+        text: cause.kind === 'write' ? 'the output' : `${cause.call.method}()`,
         site: cause.call.site,
       },
     };
