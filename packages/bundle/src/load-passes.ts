@@ -14,6 +14,7 @@ import {
   type ProgramHost,
 } from '@lisping/core';
 import { watchCallbacks } from './pending-work.ts';
+import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readLines } from './task-files.ts';
 
 /** Where the optimizer gets its knowledge of the user's functions. Without either source, it is off. */
@@ -48,6 +49,7 @@ export function loadPasses(
     onTask: (context) => void (task = context),
     readLines,
     createSpillFile,
+    warmUpSpread,
     get memoryBytes() {
       return dataBytesOf(getHeapStatistics().heap_size_limit);
     },

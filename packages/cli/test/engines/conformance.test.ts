@@ -128,7 +128,7 @@ test('the local engine abandons a trial, and broadcasts the other side', () => {
     { trial: 'collected' },
     { counters: { users: 6 } },
   ]);
-  expect(Object.values(files).join('')).toContain('{"key":"oslo","total":800000202}');
+  expect(Object.values(files).join('')).toContain('{"key":"oslo","total":1002}');
 });
 
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.

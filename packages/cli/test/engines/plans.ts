@@ -98,7 +98,7 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
 const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'int' } }));
 read('refunds', lines());
-const padded = users.map((user, { counter }) => (counter('users'), { ...user, padding: ' '.repeat(2e8) }));
+const padded = users.map((user, { counter }) => (counter('users'), { ...user, padding: Array(200).fill(' '.repeat(1e6)) }));
 
 export default ({ parameter }) => parameter('throws', 'yes') && orders
   .join(padded, 'user', 'id')

@@ -77,6 +77,8 @@ export interface ProgramHost {
   readonly analysis?: string | undefined;
   /** The job file was bundled again after it was analyzed, which has changed the text of its functions. */
   readonly isRebundled?: boolean | undefined;
+  /** If present, it gets the first rows of each function that spreads an object. That makes the function faster. */
+  readonly warmUpSpread?: ((row: unknown) => void) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
 }

@@ -251,6 +251,7 @@ class JobBuilder {
       warn: context.warn,
       sideRows: () => (side ? this.#read(side, context) : []),
       createSpillFile: () => this.#options.host.createSpillFile(context),
+      warmUpSpread: this.#options.host.warmUpSpread,
       quotaBytes: Number(context.parameter(QUOTA_PARAMETER, 'Infinity')),
       count: context.count ?? (() => {}),
       skipRest: context.skipRest ?? (() => {}),

@@ -3,20 +3,31 @@ import { copyRow, type Projection } from '@lisping/core';
 import { createToObject, specialize } from '@lisping/formats';
 import type { RowFunction } from '../logical/expressions.ts';
 import { getterOf } from './keys.ts';
-import type { Call, Operator } from './operator.ts';
-import type { Step } from './task.ts';
+import type { Call, Operator, Push } from './operator.ts';
+import type { Step, Task } from './task.ts';
+
+/** V8 starts to specialize a function within this many calls. */
+const WARM_UP_ROWS = 256;
 
 export function map(operator: Operator, f: RowFunction): Step {
   const call = operator.bind(f);
-  return (push, { context }) =>
-    (row) =>
-      operator.pass(call(row, context), push);
+  return (push, task) => {
+    const { context } = task;
+    return withWarmUp(f, task, (row) => operator.pass(call(row, context), push));
+  };
 }
 
 export function flatMap(operator: Operator, f: RowFunction): Step {
-  return (push, { context }) =>
-    (row) =>
-      operator.each(f, row, context, push);
+  return (push, task) => withWarmUp(f, task, (row) => operator.each(f, row, task.context, push));
+}
+
+function withWarmUp(f: RowFunction, { warmUpSpread }: Task, step: Push): Push {
+  if (warmUpSpread === undefined || !/\{\s*\.\.\./.test(String(f))) return step;
+  let rows = 0;
+  return (row) => {
+    if (rows++ < WARM_UP_ROWS) warmUpSpread(row);
+    step(row);
+  };
 }
 
 export function filter(operator: Operator, f: RowFunction): Step {

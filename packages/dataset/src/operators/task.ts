@@ -1,5 +1,5 @@
 // The interface between operators and the tasks in which they run.
-import type { AnyCombine, Context, SpillFile } from '@lisping/core';
+import type { AnyCombine, Context, ProgramHost, SpillFile } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 
@@ -12,6 +12,7 @@ export interface Task {
   /** Yields the encoded rows that a broadcast join loads. */
   readonly sideRows: () => Iterable<string>;
   readonly createSpillFile: () => SpillFile;
+  readonly warmUpSpread: ProgramHost['warmUpSpread'];
   /** In a trial: the memory that the rows of this task may take in a table. */
   readonly quotaBytes: number;
   /** Adds to a built-in counter. */

@@ -49,11 +49,19 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
   return (push, task) => {
     const types = keyTypesOf(join);
     const table = loadTable(operator, join, types, task);
-    return (row) => {
-      const key = keyOf(row);
+    const lookUp = (key: unknown): unknown[] | null => {
       const encoded = lookupKey(operator, key);
       if (encoded !== null && types.add(streamed, key)) warnOfMismatch(operator, types, task);
-      const matches = table.get(encoded) ?? null;
+      return table.get(encoded) ?? null;
+    };
+    // Rows with the same key often come in a run.
+    let lastKey: unknown = null;
+    let lastMatches: unknown[] | null = null;
+    return (row) => {
+      const key = keyOf(row);
+      if (key !== lastKey || typeof key === 'object') lastMatches = lookUp(key);
+      lastKey = key;
+      const matches = lastMatches;
       if (!isSwapped) match(join, row, matches, push);
       else if (matches !== null) for (const left of matches) push([left, row]);
     };
