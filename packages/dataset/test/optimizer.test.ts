@@ -148,6 +148,19 @@ describe('a join', () => {
     expect(strategies).toEqual(['abandoned', 'abandoned', 'shuffle', 'shuffle', 'shuffle']);
   });
 
+  test('does not count the rows of an abandoned trial', async () => {
+    const rows = table('b').filter((_, context) => (context.counter('rows'), true));
+    const { summary } = await runInMemory(
+      table('a').join(rows, 'k', 'k'),
+      { a: [few], b: [many] },
+      SMALL,
+    );
+    expect(summary).toMatchObject({
+      passes: [{ trial: 'abandoned' }, {}, {}],
+      counters: { rows: 100 },
+    });
+  });
+
   test('whose result has two users counts its rows once', async () => {
     const joined = table('a')
       .join(table('b'), 'k', 'k')

@@ -258,8 +258,14 @@ const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
     ),
   }),
 );
+/** Most operators need whole rows, so many programs end with some that do not. */
+const endings = fc
+  .shuffledSubarray(['odd', 'spread', 'narrow', 'byColumns'] as const)
+  .map((names) =>
+    names.map((operator): Step => ({ operator, from: 0, other: 0, variant: 0, body: [] })),
+  );
 const cases = fc.record({
-  steps: stepsOf(0),
+  steps: fc.tuple(stepsOf(0), endings).map((parts) => parts.flat()),
   sinks: fc.array(fc.record({ from: latest, isPartitioned: fc.nat(3).map((n) => n === 3) }), {
     minLength: 1,
     maxLength: 3,
