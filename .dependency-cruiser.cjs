@@ -15,7 +15,7 @@ const built = (name) => `^packages/${name}/dist/index\\.`;
 const core = '^packages/core/dist/(index|strings)\\.';
 const protocol = '^packages/protocol/dist/(index|limits)\\.';
 const sim = built('sim');
-const io = built('io');
+const io = '^packages/io/dist/(index|errors)\\.';
 const driver = built('driver');
 const formats =
   '^packages/formats/dist/(index|compression/decompress|preview/(first-records|preview)|schema/partitions)\\.';

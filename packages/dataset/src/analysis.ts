@@ -2,6 +2,7 @@
 // analyzer, and all of them must drop the same columns. So the client records the analyzer's answers, and
 // each task replays them, once it has confirmed that it has loaded the same program.
 import {
+  assert,
   LispingError,
   WHOLE,
   type FunctionAnalyzer,
@@ -63,7 +64,8 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
 function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost): Analysis {
   const recording = JSON.parse(text) as Recording; // written by `record`
   const { shape, functions, columns } = outlinePlan(plan);
-  // A bundler renames variables and folds expressions, but it does not rename a property.
+  // A bundler renames variables and folds expressions, so only the names of properties can be compared.
+  // This weaker test misses a function that differs in any other way.
   const readsNoOtherColumn = (source: string, at: number): boolean =>
     propertiesIn(source).every(
       (name) => !columns.includes(name) || recording.columns[at]?.includes(name),
@@ -73,7 +75,12 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
     : hashOf(functions.join()) === recording.text;
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const answers = recording.answers.values();
-  return { projectionOf: () => toProjection(answers.next().value ?? WHOLE), toText: () => text };
+  const projectionOf = (): Projection => {
+    const answer = answers.next().value;
+    assert(answer !== undefined, 'the same plan asks the same questions, in the same order');
+    return toProjection(answer);
+  };
+  return { projectionOf, toText: () => text };
 }
 
 /** Separates the text of a plan's functions from the rest of it. `columns` are those of its schemas. */

@@ -125,7 +125,7 @@ class Linker {
     return graph(this.#passes.map((pass) => this.#define(pass, options)));
   }
 
-  /** Returns the passes whose output a trial would only copy. */
+  /** Returns the passes that must measure their output, because it is a side of a join as it is. */
   #findMeasured(): ReadonlySet<number | undefined> {
     const copied = [...this.#owners.keys()]
       .flatMap((pass) => (pass.kind === 'shuffle' ? branchesOf(pass) : []))

@@ -59,7 +59,10 @@ function rejectsRows(
     }
     const probe = new Probe(host);
     const outcome = probe.call(step, probe.rowWith(known));
-    if (outcome === 'rejects' && probe.hasReadColumn) return true;
+    if (outcome === 'rejects' && probe.hasReadColumn) {
+      if (probe.call(step, probe.plainRowWith(known)) === 'rejects') return true;
+      if (step.mayUseContext) return false;
+    }
     if (probe.hasModifiedRow) return false;
     if ((outcome === 'throws' || outcome === 'unknown') && step.mayUseContext) return false;
   }
@@ -135,6 +138,14 @@ class Probe {
         setPrototypeOf: refuse,
       },
     );
+  }
+
+  /** Like `rowWith`, for native code such as `structuredClone` and `util.inspect`, which bypasses a proxy. */
+  plainRowWith(known: ReadonlyMap<string, unknown>): object {
+    return Object.defineProperties(Object.fromEntries(known), {
+      'any other column': { get: this.#refuse, enumerable: true },
+      [Symbol.for('nodejs.util.inspect.custom')]: { value: this.#refuse },
+    });
   }
 
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */

@@ -1,6 +1,6 @@
 // The cases in which reading fewer columns, or another way to run a join, could change a result.
-import { passesOf } from '@lisping/core';
-import { csv, jsonLines } from '@lisping/formats';
+import { decimal, passesOf } from '@lisping/core';
+import { csv } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { fromRows, outputs, read, type Dataset } from '../src/index.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
@@ -20,12 +20,10 @@ describe('unused columns', () => {
     await expect(runInMemory(keys, inputs)).rejects.toMatchObject({ code: 'LISPING_E_RECORD' });
   });
 
-  test.each([
-    ['CSV', csv({ schema, header: true }), file('x,x\n', 2)],
-    ['JSON Lines', jsonLines({ schema }), '{"k":"x"}\n{"k":1,"n":1}\n'],
-  ])('are all columns for a count of %s', async (_, format, text) => {
-    const { parts } = await runInMemory(counted(read('t', format)), { t: [text] }, OPTIMIZED);
-    expect(parts).toEqual({ 'part-00000': '{"rows":2}\n' });
+  test('are all but the first for a count, which still rejects a file without a header', async () => {
+    const count = (text: string) => runInMemory(counted(table('t')), { t: [text] }, OPTIMIZED);
+    expect((await count(file('1,x\n', 2))).parts).toEqual({ 'part-00000': '{"rows":2}\n' });
+    await expect(count('1,1\n2,2\n')).rejects.toThrow('"k"');
   });
 
   test('still remove a malformed record that is skipped', async () => {
@@ -168,6 +166,36 @@ describe('a join', () => {
     const program = outputs({ joined, counted: counted(joined) });
     const { summary } = await runInMemory(program, { a: [many], b: [few] }, SMALL);
     expect(summary).toMatchObject({ joins: [{ strategy: 'broadcast' }], counters: { pairs: 50 } });
+  });
+
+  test.each([false, true])(
+    'rejects an invalid row without a key, with the optimizer: %s',
+    async (optimize) => {
+      const names: Record<number, string> = {};
+      const named = table('a').map(({ k }) => ({ k: null, name: names[k]! }));
+      const joined = named
+        .join(table('b'), 'k', 'k', { broadcast: false })
+        .groupBy(([{ name }]) => name);
+      const run = runInMemory(
+        joined.aggregate((a) => ({ n: a.count() })),
+        { a: [few], b: [few] },
+        { optimize },
+      );
+      await expect(run).rejects.toThrow('undefined is not allowed in a row');
+    },
+  );
+
+  test('as a broadcast warns of the type of a key that equals an earlier one', async () => {
+    const other = fromRows([{ k: 1 }, { k: decimal('1') }]);
+    const { summary } = await runInMemory(
+      fromRows([{ k: 0.1 }, { k: 1 }]).semiJoin(other, 'k', 'k'),
+      {},
+      OPTIMIZED,
+    );
+    expect(summary).toMatchObject({
+      joins: [{ strategy: 'broadcast' }],
+      warnings: [{ code: 'LISPING_W_JOIN_KEY_TYPES' }],
+    });
   });
 
   test('spills the rows of a hot key, and keeps their order', async () => {

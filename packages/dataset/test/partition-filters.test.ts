@@ -1,5 +1,6 @@
 // Skipping partitions changes neither the rows nor the user's counters. LISPING_DATASET_RUNS sets the
 // number of random cases.
+import { inspect } from 'node:util';
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
@@ -88,6 +89,16 @@ describe.each(READERS)('%s with the schema %j', (name, schema) => {
     ['a caught error', rows.filter(orElse((r) => isFirstDay(r) || isLarge(r), false)), []],
     ['the file name', rows.filter((r, { input }) => isFirstDay(r) || input.file !== ''), []],
     ['a copy of the row', rows.filter((r) => isFirstDay(r) || 'n' in { ...r }), []],
+    [
+      'a clone of the row',
+      rows.filter(orElse((r) => isFirstDay(r) && isLarge(structuredClone(r)), false)),
+      BUT_DAY_1,
+    ],
+    [
+      'an inspected row',
+      rows.filter((r) => isFirstDay(r) && inspect(r).includes('shop')),
+      BUT_DAY_1,
+    ],
     ['Math.random()', rows.filter((r) => isFirstDay(r) && Math.random() > 1), BUT_DAY_1],
     ['a select', rows.select('day', 'n').filter(isFirstDay), BUT_DAY_1],
     ['a column that is not selected', rows.select('n').filter((r: Row) => r.day === undefined), []],

@@ -38,6 +38,10 @@ const HOPELESS_RATIO = 8;
 const SHUFFLE_COST = 8;
 /** Shuffling a table takes about as long as loading it this many times. */
 const FREE_LOADS = 4;
+/** A small left side that only filters the other one saves less than a broadcast, by about this factor. */
+const FILTER_PENALTY = 4;
+/** A loop repeats an abandoned trial once the input has shrunk to this share. */
+const RETRY_SHARE = 1 / 2;
 /** Sizes below this make no difference. */
 const SMALL_BYTES = MIB;
 /** Each part of a table is a side file. More than these are first collected into one. */
@@ -63,7 +67,9 @@ export class JoinChooser {
   readonly #cursor: PassCursor;
   readonly #request: PlanRequest;
   /** For the tables of one task. With 0, every join is a shuffle. */
-  #budgetBytes: number;
+  readonly #budgetBytes: number;
+  /** A trial cannot succeed on an engine that reports no counters. */
+  #hasCounters = true;
   /** The size of the latest table of each join. */
   readonly #tableBytes = new Map<number, number>();
   /** The input bytes of the sides whose trial was abandoned, which a loop would otherwise try in each round. */
@@ -84,14 +90,13 @@ export class JoinChooser {
       { side: other, streamed: left },
       { side: left, streamed: other },
     ];
-    // A small left side that only filters is worth less.
-    const leftWeight = join.isSymmetric ? 1 : 4;
+    const leftWeight = join.isSymmetric ? 1 : FILTER_PENALTY;
     if (Math.max(left.bytes, SMALL_BYTES) * leftWeight < Math.max(other.bytes, SMALL_BYTES))
       attempts.reverse();
 
     for (const { side, streamed } of attempts) {
       const limitBytes = this.#limitFor(streamed);
-      if (this.#isTooLarge(side, limitBytes)) continue;
+      if (this.#isHopeless(side, limitBytes)) continue;
       this.#cursor.choose(side.name);
       const table = isLoadable(side.stored)
         ? side.stored
@@ -109,6 +114,7 @@ export class JoinChooser {
     return { name, pass: index, strategy: 'shuffle' };
   }
 
+  /** Chooses the side for the moment, since that is how the cursor tells its inputs. */
   #describe({ trial }: AdaptiveJoin<PassOutline>, name: JoinSide): Side {
     const cursor = this.#cursor;
     cursor.choose(name);
@@ -135,10 +141,10 @@ export class JoinChooser {
     return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
   }
 
-  #isTooLarge({ name, inputs, bytes, stored }: Side, limitBytes: number): boolean {
-    if (limitBytes <= 0) return true;
+  #isHopeless({ name, inputs, bytes, stored }: Side, limitBytes: number): boolean {
+    if (limitBytes <= 0 || !this.#hasCounters) return true;
     if (stored?.tableBytes !== undefined) return stored.tableBytes > limitBytes;
-    if (bytes > (this.#abandoned.get(this.#keyOf(name)) ?? Infinity) / 2) return true;
+    if (bytes > (this.#abandoned.get(this.#keyOf(name)) ?? Infinity) * RETRY_SHARE) return true;
     const keepsRows = inputs.every(({ alternative }) => alternative?.steps !== 'any');
     return keepsRows && bytes > HOPELESS_RATIO * limitBytes;
   }
@@ -157,7 +163,7 @@ export class JoinChooser {
     const isComplete = !(STOPPED_TASKS in result.counters);
     if (isComplete && table.tableBytes !== undefined && table.tableBytes <= limitBytes)
       return table;
-    if (result.isPartial === true) this.#budgetBytes = 0; // without counters, no trial can succeed
+    if (result.isPartial === true) this.#hasCounters = false;
     this.#abandoned.set(this.#keyOf(side.name), side.bytes);
     await result.discard?.();
     return 'abandoned';

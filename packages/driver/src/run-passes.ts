@@ -1,6 +1,7 @@
 // The loop over the passes of a program. It gives each plan to an engine, deletes intermediate
 // output, and collects the counters and warnings.
 import {
+  isOptimized,
   createWarning,
   isAboutWholeRun,
   emptyOutputWarning,
@@ -122,11 +123,10 @@ class Run {
     this.#request = request;
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
-    const isOptimized = typeof program.passes[0]?.program?.analysis === 'string';
     this.#chooser = new JoinChooser(
       this.#cursor,
       request,
-      isOptimized ? engine.taskMemoryBytes : undefined,
+      program.passes.some(isOptimized) ? engine.taskMemoryBytes : undefined,
     );
   }
 

@@ -14,12 +14,14 @@ import {
 } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 import { simulate, type Check, type SimulationOptions, type SimulationResult } from '@lisping/sim';
-import { TASK_MEMORY_BYTES } from '@lisping/protocol';
 import { contentHash } from './files/content-hash.ts';
 import { SIDE_FILE_PREFIX } from './inputs.ts';
 import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
+
+/** A simulated task has no limit. The driver chooses its broadcasts as for a typical real one. */
+const TASK_MEMORY_BYTES = 256 * 2 ** 20;
 
 /** The simulator's options that all passes share, the driver's, and the sources of the others. */
 interface PassesOptions

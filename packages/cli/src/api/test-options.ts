@@ -1,11 +1,10 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
-import { LispingError, notAJobError, type AnyJob } from '@lisping/core';
+import { LispingError } from '@lisping/core';
 import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from './file-systems.ts';
-import type { Program } from './job-path.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
 export type InMemoryFile = {

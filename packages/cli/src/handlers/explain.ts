@@ -1,6 +1,12 @@
 // Implements `lisping explain`: loads a program, and describes its passes as plain data.
 import type { SourceLocator } from '@lisping/bundle/load';
-import { errorAt, isLispingError, type OperatorRef, type PassOutline } from '@lisping/core';
+import {
+  isOptimized,
+  errorAt,
+  isLispingError,
+  type OperatorRef,
+  type PassOutline,
+} from '@lisping/core';
 import {
   countPartitions,
   nameOf,
@@ -93,7 +99,7 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
     })),
     sideInputs: Object.values(sideFiles),
     reduce: operators?.reduce.map(located) ?? reducing,
-    mayBroadcast: pass.join !== undefined && typeof pass.program?.analysis === 'string',
+    mayBroadcast: pass.join !== undefined && isOptimized(pass),
     isSample: facts.isSample,
     output:
       directory === null

@@ -3,18 +3,18 @@
 // same command. The id of any pass gives those of the others (ADR 40).
 import { randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
-import { LispingError } from '@lisping/core';
+import { formatCount, LispingError } from '@lisping/core';
 import { jobId, type JobId } from '@lisping/protocol';
 import { tooLargeError } from '../manifest.ts';
 
-const PASSES_MAX = 9999;
-const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,3})of([1-9]\d{0,3}))?$/;
+const PASSES_MAX = 99_999;
+const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,4})of([1-9]\d{0,4}))?$/;
 
 /** Returns the ids of a run's passes: new ones, or those of the run that `attach` belongs to. */
 export function passIds(identity: unknown, passes: number, attach: string | undefined): JobId[] {
   if (passes > PASSES_MAX)
     throw tooLargeError(
-      `it may run more than ${PASSES_MAX} passes`,
+      `it may run more than ${formatCount(PASSES_MAX)} passes`,
       'Lower the `times` or `maxIterations` of iterate().',
     );
   const digest = sha256Of(JSON.stringify(identity)).slice(0, 10);

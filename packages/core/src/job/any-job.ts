@@ -130,6 +130,11 @@ export interface ProgramFacts {
   readonly joins: readonly JoinRef[];
 }
 
+/** Whether a pass belongs to a dataset program for which the optimizer is on. */
+export function isOptimized({ program }: Pick<PassLinks, 'program'>): boolean {
+  return program !== undefined && program.analysis !== null;
+}
+
 export const ANALYSIS_PARAMETER = 'lisping.analysis';
 
 /** A join of a program. */

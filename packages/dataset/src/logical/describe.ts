@@ -16,8 +16,7 @@ export function nameOfJoin(join: Join): string {
 function describeArguments(node: Node): string {
   switch (node.kind) {
     case 'read':
-      if (node.columns === null) return node.name;
-      return `${node.name} (${node.columns.join(', ') || 'no columns'})`;
+      return node.columns === null ? node.name : `${node.name} (${node.columns.join(', ')})`;
     case 'select':
       return node.columns.join(', ');
     case 'aggregate':

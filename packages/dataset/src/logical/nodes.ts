@@ -186,10 +186,10 @@ interface SampleNode extends UnaryNode<'sample'> {
 }
 
 /** Collects the rows of one side of a join in one part, unless they exceed a quota. */
-export interface TrialNode extends BaseNode<'trial'>, Join {}
+interface TrialNode extends BaseNode<'trial'>, Join {}
 
 /** Copies the `projection` of each row, which then has exactly the form that it would have after a shuffle. */
-export interface CopyNode extends UnaryNode<'copy'> {
+interface CopyNode extends UnaryNode<'copy'> {
   readonly projection: Projection;
 }
 

@@ -26,13 +26,13 @@ export function getterOf(operator: Operator, selector: Selector): Getter {
   const name = selector;
   const fail: Getter = (row) => {
     const isObject = typeof row === 'object' && row !== null && isPlainObject(row);
-    const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object with ${Object.keys(row).join(', ') || 'no columns'}` : describeValue(row)}`;
+    const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object ${Object.keys(row).length === 0 ? 'without it' : `with ${Object.keys(row).join(', ')}`}` : describeValue(row)}`;
     throw operator.error(
       'LISPING_E_ROW',
       message,
       Array.isArray(row)
         ? `The rows of a join are pairs. Say which side you mean, as in \`([left, right]) => left.${name}\`, or first pick columns with map().`
-        : 'Correct the name. If some rows lack the column, add it first, as in `map((row) => ({ name: null, ...row }))`.',
+        : 'Correct the name; with `--no-optimize`, this message lists unused columns too. If some rows lack the column, add it first, as in `map((row) => ({ name: null, ...row }))`.',
     );
   };
   const createGetter = specialize(name, (column: string, otherwise: Getter): Getter => (row) => {

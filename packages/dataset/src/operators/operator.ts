@@ -148,7 +148,7 @@ export class Operator {
   }
 }
 
-export function show(row: unknown): string {
+function show(row: unknown): string {
   return shorten(typeof row === 'string' ? JSON.stringify(row) : recordText(row), SHOWN_LENGTH);
 }
 

@@ -5,9 +5,9 @@
 //   other        a step in the tasks of `left`   the same
 //   left         a step in the tasks of `other`  a shuffle, for which the keys of `left` filter `other`
 //   neither      a shuffle                       a shuffle
-import { WHOLE, type JoinSide, type Projection } from '@lisping/core';
+import type { JoinSide } from '@lisping/core';
 import type { BroadcastJoinNode, Join, JoinNode } from '../logical/nodes.ts';
-import { readyToEncode, readyToSkipEncoding } from './copies.ts';
+import { joinInput, projectionOfSide, validated } from './copies.ts';
 import {
   branchReading,
   shufflePass,
@@ -33,11 +33,10 @@ export function planAlternatives(
   join: JoinNode,
   sides: Readonly<Record<JoinSide, readonly Branch[]>>,
 ): JoinAlternatives {
-  const projectionOf = (side: JoinSide): Projection => join.projections?.[side] ?? WHOLE;
   const when = (small: JoinSide | null, branches: readonly Branch[]): Branch[] =>
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, small }] }));
   const encoded = (side: JoinSide, branches = sides[side]): Branch[] =>
-    branches.map((branch) => readyToEncode(branch, join[side], projectionOf(side)));
+    branches.map((branch) => joinInput(branch, join, side));
 
   const { strategy: _, ...common } = join;
   const collected = [when('left', encoded('left')), when('other', encoded('other'))];
@@ -49,7 +48,7 @@ export function planAlternatives(
     const node: BroadcastJoinNode = { ...common, kind: 'broadcastJoin', type, measured };
     const probe: FusedStep = { node, isRepeated: false, side: trial };
     const branches = sides[streamed].map((branch) =>
-      withSteps(readyToSkipEncoding(branch, join[streamed], projectionOf(streamed)), [probe]),
+      withSteps(validated(branch, join[streamed], projectionOfSide(join, streamed)), [probe]),
     );
     return when(measured, branches);
   };

@@ -1,26 +1,29 @@
-// Adds the steps that copy rows. A copy drops unused columns before a row is encoded. It also takes the
-// place of an encoding that a broadcast saves, so that an invalid row fails however its join runs.
-import { WHOLE, type Projection } from '@lisping/core';
-import type { Node } from '../logical/nodes.ts';
+// Adds the steps that copy rows. A copy drops unused columns before a row is encoded. It also validates
+// rows that only some ways to run a join would encode, so that an invalid row fails in all of them.
+import { WHOLE, type JoinSide, type Projection } from '@lisping/core';
+import type { Join, Node } from '../logical/nodes.ts';
 import { withSteps, type Branch, type FusedStep } from './pass.ts';
 
 /** Returns the steps that drop the unused parts of a node's rows. */
-export function pruning(
-  node: Node,
-  projection: Projection = node.projection ?? WHOLE,
-): FusedStep[] {
+export function pruning(node: Node): FusedStep[] {
+  const { projection = WHOLE } = node;
   return projection === WHOLE ? [] : [copying(node, projection)];
 }
 
-/** For a branch with the rows of `node`, which a join encodes unless the driver chooses otherwise. */
-export function readyToEncode(branch: Branch, node: Node, projection: Projection): Branch {
-  if (projection !== WHOLE) return withSteps(branch, [copying(node, projection)]);
-  return readyToSkipEncoding(branch, node, projection); // a join does not encode every row
+/** Returns a branch whose rows, which are those of `node`, are as if they had been stored. */
+export function validated(branch: Branch, node: Node, projection: Projection): Branch {
+  return hasUsersRows(branch) ? withSteps(branch, [copying(node, projection)]) : branch;
 }
 
-/** For a branch with the rows of `node`, which another alternative would encode. */
-export function readyToSkipEncoding(branch: Branch, node: Node, projection: Projection): Branch {
-  return hasUsersRows(branch) ? withSteps(branch, [copying(node, projection)]) : branch;
+/** Returns a branch with one side of a join, ready for a shuffle: both pruned and validated. */
+export function joinInput(branch: Branch, join: Join, side: JoinSide): Branch {
+  const projection = projectionOfSide(join, side);
+  if (projection === WHOLE) return validated(branch, join[side], projection);
+  return withSteps(branch, [copying(join[side], projection)]);
+}
+
+export function projectionOfSide({ projections }: Join, side: JoinSide): Projection {
+  return projections === undefined ? WHOLE : projections[side];
 }
 
 function copying(parent: Node, projection: Projection): FusedStep {
@@ -33,5 +36,6 @@ function hasUsersRows({ source, steps }: Branch): boolean {
   const creator = steps.findLast(({ node }) => ['map', 'flatMap', 'copy'].includes(node.kind));
   if (creator !== undefined) return creator.node.kind !== 'copy';
   if (source.kind !== 'input') return false;
-  return source.node.kind === 'rows' || !source.node.format.table?.select;
+  const hasSchema = source.node.kind === 'read' && Boolean(source.node.format.table?.select);
+  return !hasSchema;
 }

@@ -41,7 +41,7 @@ export interface ShufflePass extends BasePass {
 }
 
 /** As in `AdaptiveJoin`. */
-export interface AuxiliaryPasses {
+interface AuxiliaryPasses {
   readonly trial: ShufflePass;
   readonly standIn: MapOnlyPass | null;
 }

@@ -23,7 +23,7 @@ import {
 } from '../logical/properties.ts';
 import { countUses, parentsOf } from '../logical/traverse.ts';
 import { planAlternatives } from './adaptive-join.ts';
-import { pruning, readyToSkipEncoding } from './copies.ts';
+import { joinInput, pruning, validated } from './copies.ts';
 import {
   branchFrom,
   branchReading,
@@ -96,9 +96,7 @@ class Planner {
 
   #shufflePass({ shuffle, steps }: ReduceChain): ShufflePass {
     const inputs = parentsOf(shuffle).map((parent, at) =>
-      this.#branchesFor(shuffle, parent).map((branch) =>
-        withSteps(branch, pruningFor(shuffle, at)),
-      ),
+      this.#branchesFor(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
     );
     const sample =
       shuffle.kind === 'totalSort' ? this.#store({ ...shuffle, kind: 'sample' }) : null;
@@ -140,7 +138,7 @@ class Planner {
     this.#blockOf(node).push(pass);
     const branches = [
       branchReading(pass),
-      ...broadcast.map((branch) => readyToSkipEncoding(branch, node, node.projection ?? WHOLE)),
+      ...broadcast.map((branch) => validated(branch, node, node.projection ?? WHOLE)),
     ];
     this.#fused.set(node, branches);
     return branches;
@@ -259,12 +257,11 @@ function countsAlike(a: Node, b: Node): boolean {
   return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
 }
 
-/** Returns the steps that drop what a shuffle does not need of the rows of its parent number `at`. */
-function pruningFor(shuffle: ShuffleNode, at: number): FusedStep[] {
-  if (shuffle.kind === 'byteOrder') return pruning(shuffle.parent);
-  if (shuffle.kind !== 'join') return []; // the others encode whole rows, or none
-  const side = at === 0 ? 'left' : 'other';
-  return pruning(shuffle[side], shuffle.projections?.[side] ?? WHOLE);
+/** Drops what a shuffle does not need of the rows of its parent number `at`. */
+function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
+  if (shuffle.kind === 'join') return joinInput(branch, shuffle, at === 0 ? 'left' : 'other');
+  // The other shuffles encode whole rows, or none.
+  return shuffle.kind === 'byteOrder' ? withSteps(branch, pruning(shuffle.parent)) : branch;
 }
 
 /** `purpose` is shown in place of a method. */

@@ -30,8 +30,10 @@ function narrow(read: ReadNode, observed: Projections): ReadNode {
     const isSelected = read.columns !== null;
     return isSelected ? read : { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
   }
-  const columns = prunable.filter((name) => projection.has(name));
+  const used = prunable.filter((name) => projection.has(name));
   // If the program names only columns that do not exist, its error should show those that do.
-  if (columns.length === 0 && projection.size > 0) return read;
+  if (used.length === 0 && projection.size > 0) return read;
+  // Even a count reads one column, so that a file of another table is still an error.
+  const columns = used.length > 0 ? used : prunable.slice(0, 1);
   return columns.length === prunable.length ? read : { ...read, format: select(columns), columns };
 }

@@ -15,7 +15,6 @@ import {
   allFilesOf,
   outputLayouts,
   runPasses,
-  type Program,
   type ResolvedInputs,
   type RunProgress,
   type RunSummary,

@@ -29,7 +29,7 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
 
   // The remaining notes are about weak tests. Replays do not test a job.
   if (isReplay) return notes;
-  if (reply.isSplittable && passes[0]?.maps === 1) {
+  if (reply.isSplittable && passes.find(({ trial }) => trial === undefined)?.maps === 1) {
     notes.push(
       'The input is a single split, so faults can hit only one map task. Try a smaller --split-bytes.',
     );

@@ -87,8 +87,9 @@ function loadTable(
     const encoded = lookupKey(operator, key);
     const matches = table.get(encoded);
     count++;
-    if (encoded === null || (matches !== undefined && !holdsRows)) continue;
+    if (encoded === null) continue;
     types.add(side, key);
+    if (matches !== undefined && !holdsRows) continue;
     if (matches === undefined) table.set(encoded, holdsRows ? [row] : PRESENT);
     else matches.push(row);
     if (join.measured !== undefined) continue;
