@@ -172,7 +172,7 @@ describe('a join', () => {
     'rejects an invalid row without a key, with the optimizer: %s',
     async (optimize) => {
       const names: Record<number, string> = {};
-      const named = table('a').map(({ k }) => ({ k: null, name: names[k]! }));
+      const named = table('a').map(({ k }) => ({ k: null as number | null, name: names[k]! }));
       const joined = named
         .join(table('b'), 'k', 'k', { broadcast: false })
         .groupBy(([{ name }]) => name);

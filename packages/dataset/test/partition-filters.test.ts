@@ -72,6 +72,15 @@ const orElse =
     }
   };
 
+test.each<[string, Filter]>([
+  ['structuredClone', orElse((r) => isLarge(structuredClone(r)), false)],
+  ['util.inspect', (r) => inspect(r).includes('file')],
+])('a filter that gives its row to %s decides nothing by that', async (_, f) => {
+  const file = fileOf(FORMATS.csv(IN_FILE), [1, 2]);
+  const rows = readRows(FORMATS.csv(SCHEMA)).filter((r, c) => isFirstDay(r) && f(r, c));
+  expect(await skippedBy(rows, { 'day=1/f': file, 'day=2/f': file })).toEqual(['day=2']);
+});
+
 describe.each(READERS)('%s with the schema %j', (name, schema) => {
   const file = fileOf(FORMATS[name](IN_FILE), [1, 2]);
   const table = Object.fromEntries(DIRECTORIES.map((directory) => [`${directory}/f`, file]));
@@ -89,16 +98,6 @@ describe.each(READERS)('%s with the schema %j', (name, schema) => {
     ['a caught error', rows.filter(orElse((r) => isFirstDay(r) || isLarge(r), false)), []],
     ['the file name', rows.filter((r, { input }) => isFirstDay(r) || input.file !== ''), []],
     ['a copy of the row', rows.filter((r) => isFirstDay(r) || 'n' in { ...r }), []],
-    [
-      'a clone of the row',
-      rows.filter(orElse((r) => isFirstDay(r) && isLarge(structuredClone(r)), false)),
-      BUT_DAY_1,
-    ],
-    [
-      'an inspected row',
-      rows.filter((r) => isFirstDay(r) && inspect(r).includes('shop')),
-      BUT_DAY_1,
-    ],
     ['Math.random()', rows.filter((r) => isFirstDay(r) && Math.random() > 1), BUT_DAY_1],
     ['a select', rows.select('day', 'n').filter(isFirstDay), BUT_DAY_1],
     ['a column that is not selected', rows.select('n').filter((r: Row) => r.day === undefined), []],
