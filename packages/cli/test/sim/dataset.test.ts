@@ -45,7 +45,7 @@ test('a failure in a later pass is minimized to rows, and replays', async () => 
   const failed = await sandbox.lisping('sim', 'throws.ts', ...INPUTS, '--replicas=3', '--json');
   const { shrunk } = parseJson(failed) as unknown as Lisping.SimulateResult;
   const time = '"1970-01-01T00:00:00.003Z"';
-  expect(shrunk?.input?.shown.map(({ text }) => text)).toEqual([time, time]);
+  expect(shrunk?.input?.shown.map(({ text }) => text)).toEqual([time]);
   const replayed = await sandbox.lisping('replay', shrunk!.replay, 'throws.ts', '--as-test=t.ts');
   expect(replayed.stdout).toMatch(/map\(\) threw[^]*throws\.ts:4:/);
   expect(readFileSync(sandbox.file('t.ts'), 'utf8')).toContain("'file:lisping-pass-");

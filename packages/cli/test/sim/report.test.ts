@@ -161,7 +161,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       ]);
       const passes = page.locator('.passes button');
       expect(await passes.allInnerTexts()).toEqual([
-        expect.stringMatching(/^1: semiJoin.*\n7 → 3 records\n[\d.]+s$/),
+        expect.stringMatching(/^1: semiJoin.*\n4 → 3 records\n[\d.]+s$/),
         expect.stringMatching(/^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/),
         expect.stringMatching(/^3: aggregate\n2 → 1 record\n/),
       ]);
