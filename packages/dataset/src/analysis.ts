@@ -4,7 +4,6 @@
 import {
   assert,
   LispingError,
-  WHOLE,
   type FunctionAnalyzer,
   type ProgramHost,
   type Projection,
@@ -20,7 +19,7 @@ export interface Analysis {
 }
 
 /** A projection as JSON. */
-type Entries = readonly (readonly [string, Entries])[] | typeof WHOLE;
+type Entries = readonly (readonly [string, Entries])[] | null;
 
 interface Recording {
   /** A hash of the plan, apart from its functions. */
