@@ -19,7 +19,7 @@ export interface ColumnsOption {
 }
 
 /** What to read from one file, and how to make a record of it. */
-export interface Projection {
+export interface FileColumns {
   /** Columns that the file has, with their types in the schema, if there is one. */
   readonly columns: readonly { readonly name: string; readonly type?: ColumnType }[];
   readonly toRow: ToRow;
@@ -32,7 +32,7 @@ export type Project = (
   input: string,
   names: readonly string[],
   context: FormatContext,
-) => Projection;
+) => FileColumns;
 
 /** @throws `LISPING_E_FORMAT` for an unknown or invalid option. */
 export function tableInput(

@@ -11,7 +11,7 @@ import {
 } from '@lisping/core';
 import type { DecodedArray, SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
-import type { Project, Projection } from '../binary/table-input.ts';
+import type { Project, FileColumns } from '../binary/table-input.ts';
 import { hyparquetAssemble, hyparquetConvert } from '../libraries.ts';
 import type { Vector } from '../schema/vectors.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
@@ -90,7 +90,7 @@ interface Cursor {
 function emitRows(
   group: Group,
   cursors: readonly Cursor[],
-  { toRow, toRows }: Projection,
+  { toRow, toRows }: FileColumns,
   emit: OnRecord<unknown>,
 ): void {
   const fields: unknown[] = cursors.map(() => null);

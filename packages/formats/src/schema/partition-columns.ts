@@ -1,5 +1,11 @@
 // Adds the columns of `column=value` directories to the rows of a text format without a schema.
-import { adaptParsers, type FormatContext, type OnRecord, type TableInput } from '@lisping/core';
+import {
+  adaptParsers,
+  setProperty,
+  type FormatContext,
+  type OnRecord,
+  type TableInput,
+} from '@lisping/core';
 import { isRow } from '../types/convert.ts';
 import { overridingTexts, partitionsOf } from './partitions.ts';
 
@@ -21,20 +27,8 @@ function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContex
   return (record, offset) => {
     if (isRow(record)) {
       for (const [column, { text, overridesFile }] of partitions)
-        if (overridesFile || !Object.hasOwn(record, column)) setColumn(record, column, text);
+        if (overridesFile || !Object.hasOwn(record, column)) setProperty(record, column, text);
     }
     emit(record, offset);
   };
-}
-
-/** Assigning to `__proto__` would not create a property. */
-function setColumn(row: Record<string, unknown>, column: string, value: unknown): void {
-  if (column !== '__proto__') row[column] = value;
-  else
-    Object.defineProperty(row, column, {
-      value,
-      enumerable: true,
-      writable: true,
-      configurable: true,
-    });
 }

@@ -61,9 +61,8 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
       const key = keyOf(row);
       if (key !== lastKey || typeof key === 'object') lastMatches = lookUp(key);
       lastKey = key;
-      const matches = lastMatches;
-      if (!isSwapped) match(join, row, matches, push);
-      else if (matches !== null) for (const left of matches) push([left, row]);
+      if (!isSwapped) match(join, row, lastMatches, push);
+      else if (lastMatches !== null) for (const left of lastMatches) push([left, row]);
     };
   };
 }
