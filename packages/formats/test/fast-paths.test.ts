@@ -159,6 +159,14 @@ describe('CSV', () => {
     );
   });
 
+  test('finds no blank line in the CRLF of a skipped record, wherever a chunk ends', () => {
+    const options = checkCsvOptions({ malformed: 'skip' });
+    expect(read(utf8Csv(options), 'a\nb"c,,,\r\n', [1]).notices).toEqual([
+      expect.stringContaining('LISPING_W_MALFORMED_RECORD'),
+      'lisping.malformed_records + 1',
+    ]);
+  });
+
   const digits = fc.string({
     unit: fc.constantFrom(...'0123456789'.split('')),
     minLength: 1,
