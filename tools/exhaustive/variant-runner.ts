@@ -44,7 +44,7 @@ export class VariantRunner {
     const splitBytes = VARIANT_SPLIT_BYTES;
     const shared = { job, inputs, reduces, parameters: {} };
     const workload = new JobWorkload({ ...shared, splitBytes, taskTimeoutMs: TASK_TIMEOUT_MS });
-    const expected = expectedOutput({ ...shared, splits: workload.splits });
+    const expected = expectedOutput({ ...shared, splits: workload.inputSplits });
     this.factory = new ScheduleFactory({
       ...variant,
       jobName: job.name,

@@ -5,6 +5,7 @@ import { jobEnvironment } from '@lisping/bundle/environment';
 import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
 import { withJobDirectory } from '@lisping/bundle/load';
 import {
+  mainPassesOf,
   createWarning,
   describePass,
   emptyOutputWarning,
@@ -86,7 +87,8 @@ export function checkJobs(
   return withJobDirectory(async (directory) => {
     const program = programOf(jobs, fileSystems);
     const copies = new LocalCopies(fileSystems, directory);
-    const request = { ...settings, command: 'check' };
+    const onNotice = (message: string): void => host.progress?.({ kind: 'notice', message });
+    const request = { ...settings, command: 'check', onNotice };
     let resolved = await resolveInputs(program, request, fileSystems);
     // If every partition is skipped, their rows can still test the filters.
     if (resolved.skipped?.length && [...resolved.files.values()].flat().length === 0)
@@ -142,7 +144,7 @@ async function checkSample(
     const sample = samplePass(
       {
         ...options,
-        later: jobs.slice(pass + 1),
+        later: mainPassesOf(jobs).slice(pass + 1),
         sample: settings.sample,
         scale,
         open: fileSystems.open,
@@ -208,7 +210,7 @@ async function checkSample(
   const { summary } = await runPasses(
     program,
     { ...request, environment: jobEnvironment(env, {}) },
-    { runPass },
+    { runPass, parallelism: 1 },
   );
   const selected = [...selections.values()].flat();
   if (selected.length === 0) throw noRecordsError({ ...jobs[0]!, name: summary.job });
@@ -325,7 +327,9 @@ function noOutputWarning(
 ): Warning {
   const empty = emptyOutputWarning(outcome.counters);
   const untested =
-    index < jobs.length - 1 ? 'later jobs were not tested' : 'there was no output to compare';
+    index < mainPassesOf(jobs).length - 1
+      ? 'later jobs were not tested'
+      : 'there was no output to compare';
   return {
     ...empty,
     message: `${empty.message}${isWhole ? '' : ' on the sample'}, so ${untested}`,

@@ -279,7 +279,9 @@ function runTasks(
   const parts: Uint8Array[] = [];
   const counters: Counters[] = [];
   const segments: (readonly Segment[])[] = [];
-  const tasks = plan.splits.flatMap(byFile).map((records) => ({ ...records[0]!, records }));
+  // As in a run, a task of a dataset may read several files.
+  const cut = subject.job.facts.independentOfSplits ? byInput : byFile;
+  const tasks = plan.splits.flatMap(cut).map((records) => ({ ...records[0]!, records }));
   // A source has a task even without records, whose cleanup may emit.
   for (const [input, { source, mapCleanup }] of subject.job.mappers?.entries() ?? []) {
     if (source !== null && mapCleanup !== null && tasks.every((task) => task.input !== input))
@@ -289,7 +291,8 @@ function runTasks(
     const mapTask = createMapTask({ ...shared, job: jobOfTask(input), task, file });
     mapTask.start();
     tracker.where = () => mapTask.where();
-    for (const record of records) {
+    for (const [at, record] of records.entries()) {
+      if (record.file !== records[at - 1]?.file) mapTask.beginFile(record.file);
       plan.onRecord?.(record);
       tracker.step();
       mapTask.record(snapshot(record.value), record.offset);
@@ -323,10 +326,21 @@ function runTasks(
 
 /** Cuts a split wherever the file changes. */
 export function byFile(records: readonly InputRecord[]): InputRecord[][] {
+  return runsOf(records, (a, b) => a.file === b.file && a.input === b.input);
+}
+
+function byInput(records: readonly InputRecord[]): InputRecord[][] {
+  return runsOf(records, (a, b) => a.input === b.input);
+}
+
+function runsOf(
+  records: readonly InputRecord[],
+  belongTogether: (a: InputRecord, b: InputRecord) => boolean,
+): InputRecord[][] {
   const runs: InputRecord[][] = [];
   for (const record of records) {
     const last = runs.at(-1);
-    if (last?.[0]?.file === record.file && last[0].input === record.input) last.push(record);
+    if (last?.[0] !== undefined && belongTogether(last[0], record)) last.push(record);
     else runs.push([record]);
   }
   return runs;

@@ -75,7 +75,7 @@ export interface Skew {
   readonly keys: number;
   /** The keys with the most pairs before combining, heaviest first. */
   readonly heaviest: readonly { readonly key: string; readonly pairs: number }[];
-  /** The number of pairs left by the combiner, with one map task per file. Null without one. */
+  /** The number of pairs left by the combiner, with one map task per file, or per input of a dataset. Null without one. */
   readonly combined: number | null;
   /** The pairs that reach the reduce tasks. Null if the job must have a single reduce task. */
   readonly partitions: {
@@ -132,6 +132,8 @@ export interface CheckResult {
 
 /** What a check is doing. While `sampling`, `share` goes from 0 to 1. */
 export type CheckProgress =
+  /** A message for the user, such as the progress of a long listing. */
+  | { readonly kind: 'notice'; readonly message: string }
   | { readonly kind: 'sampling'; readonly share: number }
   | { readonly kind: 'testing'; readonly pass: number; readonly name: PropertyName }
   /** `records` is the size of the smallest counterexample so far. */

@@ -2,6 +2,7 @@
 // planner cuts it into passes, and each pass becomes a job of operators. The result is a graph of jobs, as
 // the driver and the engines run it.
 import {
+  type FinalShuffle,
   assert,
   createWarning,
   graph,
@@ -31,6 +32,7 @@ import { partitionColumnsOf } from './operators/output.ts';
 import { createPartitionFilters } from './partition-filters.ts';
 import { isSymmetric } from './planner/adaptive-join.ts';
 import {
+  mainNodeOf,
   auxiliaryPassesOf,
   branchesOf,
   isDefault,
@@ -98,7 +100,7 @@ function joinsOf(passes: readonly Pass[]): JoinRef[] {
 class Linker {
   readonly #passes: readonly Pass[];
   readonly #loops: readonly Loop[];
-  /** The pass of the join to which each auxiliary pass belongs. */
+  /** The pass to which each auxiliary pass belongs. */
   readonly #owners: ReadonlyMap<Pass, Pass>;
   readonly #host: ProgramHost;
   readonly #program: ProgramFacts;
@@ -128,7 +130,7 @@ class Linker {
   /** Returns the passes that must measure their output, because it is a side of a join as it is. */
   #findMeasured(): ReadonlySet<number | undefined> {
     const copied = [...this.#owners.keys()]
-      .flatMap((pass) => (pass.kind === 'shuffle' ? branchesOf(pass) : []))
+      .flatMap((pass) => (mainNodeOf(pass)?.kind === 'trial' ? branchesOf(pass) : []))
       .filter(({ steps }) => visibleSteps(steps).length === 0)
       .map(({ source }) => this.#originOf(source));
     return new Set(
@@ -157,6 +159,7 @@ class Linker {
       })),
       alternatives: branches.map((branch) => this.#describeAlternative(branch)),
       join: this.#describeJoin(pass),
+      finalShuffle: pass.finalShuffle && this.#describeFinalShuffle(pass.finalShuffle),
       auxiliaryOf: owner && this.#indexOf(owner),
       sideFiles: Object.fromEntries(sides),
       directory: pass.output?.directory ?? null,
@@ -205,6 +208,10 @@ class Linker {
       standIn: standIn && this.#indexOf(standIn),
       isSymmetric: isSymmetric(pass.shuffle),
     };
+  }
+
+  #describeFinalShuffle({ store, write }: FinalShuffle<Pass>): FinalShuffle {
+    return { store: store && this.#indexOf(store), write: this.#indexOf(write) };
   }
 
   #describeLoop({ node, body, next, changes }: Loop): PassLoop {

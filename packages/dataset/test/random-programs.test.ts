@@ -272,6 +272,7 @@ const cases = fc.record({
   }),
   tables: fc.oneof(...tables),
   reduces: fc.constantFrom(undefined, 2, 3),
+  parts: fc.constantFrom(undefined, undefined, 2),
   engine: engines,
 });
 type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
@@ -314,7 +315,7 @@ function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) 
   return { lines: linesOf(files, isSorted), isSorted, counters };
 }
 
-async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case) {
+async function runDataset({ steps, sinks, tables: given, reduces, parts, engine }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const datasets = apply(steps, [
     fromRows(given.inProgram),
@@ -342,7 +343,7 @@ async function runDataset({ steps, sinks, tables: given, reduces, engine }: Case
   const runs = [];
   const onlyPruning = { optimize: true };
   for (const each of [{}, onlyPruning, { ...engine, optimize: true }])
-    runs.push(await runInMemory(program, inputs, { ...each, reduces }));
+    runs.push(await runInMemory(program, inputs, { ...each, reduces, parts }));
   return runs;
 }
 

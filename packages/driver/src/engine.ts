@@ -14,7 +14,7 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly pass?: PassRef | undefined;
   /** The files of all inputs. An input that reads a `source` has one, which is empty. */
   readonly files: readonly (FileRef & { readonly input: number })[];
-  /** Map task i reads split i. */
+  /** Map task i reads split i. That of a dataset may have several files of one input. */
   readonly splits: readonly Split[];
   /** The size of a split, or null if the block size decides. */
   readonly splitBytes: number | null;

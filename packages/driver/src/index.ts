@@ -12,6 +12,7 @@ export {
   runReading,
   type SplitRequest,
 } from './program.ts';
+export { ReadCache } from './read-cache.ts';
 export { type InputArgument, inputArguments } from './input-request.ts';
 export { validateInputs } from './bind-inputs.ts';
 export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
@@ -19,7 +20,8 @@ export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
 export { LocalCopies } from './local-copies.ts';
 export type { JoinSummary } from './join-chooser.ts';
 export { stepsMax } from './pass-cursor.ts';
-export { isSource, outputParts, reducesOf } from './plan.ts';
+export { isSource, reducesOf } from './plan.ts';
+export { assertPartsApply, OutputSizer } from './sizes.ts';
 export {
   type Engine,
   type OnProgress,

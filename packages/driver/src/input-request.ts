@@ -29,6 +29,8 @@ export interface InputRequest {
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** Converts a path to the location that it stands for. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
+  /** Receives the progress of a long listing. */
+  readonly onNotice?: ((message: string) => void) | undefined;
 }
 
 /** Separates the name of an input, if there is one, from its source. `hasNames` enables `NAME=PATH`. */

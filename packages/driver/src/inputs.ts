@@ -11,7 +11,6 @@ import {
 } from '@lisping/core';
 import {
   fileAt,
-  findPaths,
   InputFinder,
   isHidden,
   type FileRef,
@@ -48,13 +47,13 @@ export async function resolveInputs(
   fileSystems: FileSystems,
 ): Promise<ResolvedInputs> {
   const { recursive, locate = (path) => path } = request;
+  const finder = new InputFinder(fileSystems, request.onNotice);
   const bound = await bindInputs(passes, request, async (glob) =>
-    (await findPaths(fileSystems, locate(glob))).filter((path) => !isHidden(path)),
+    (await finder.findPaths(locate(glob))).filter((path) => !isHidden(path)),
   );
   const warnings: Warning[] = [];
   const files = new Map<string, FileRef[]>();
   const skipped: SkippedPartitions[] = [];
-  const finder = new InputFinder(fileSystems);
   for (const [name, paths] of bound) {
     const readers = passes.flatMap(({ inputs }) =>
       inputs.filter(({ origin }) => origin?.input === name),
@@ -66,6 +65,7 @@ export async function resolveInputs(
         ? fileSystems.memory.add(path.path, path.bytes)
         : path,
     );
+    await finder.prefetch(sources.filter((source) => typeof source === 'string').map(locate));
     const find = async (skipper?: PartitionSkipper): Promise<FileRef[]> => {
       const found: FileRef[][] = [];
       for (const source of sources) {

@@ -1,7 +1,6 @@
 // Chooses how each join runs, from measured sizes (ADR 66). No choice changes the output, so an estimate
 // that is wrong costs only time. A side is broadcast only after it has been measured.
 import {
-  BLOCK_BYTES_DEFAULT,
   STOPPED_TASKS,
   type AdaptiveJoin,
   type InputOutline,
@@ -9,6 +8,7 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import type { PassResult } from './engine.ts';
+import { estimateTasks, withoutEmptyParts } from './packing.ts';
 import { storedOutput, type PassCursor, type Stored } from './pass-cursor.ts';
 import { bytesOf, filesOf, type PlanRequest } from './plan.ts';
 
@@ -119,9 +119,10 @@ export class JoinChooser {
     const cursor = this.#cursor;
     cursor.choose(name);
     const inputs = trial.inputs.filter((input) => cursor.isActive(input));
-    const files = inputs.flatMap((input) => filesOf(input, cursor, this.#request.inputs));
-    const splitBytes = this.#request.splitBytes ?? BLOCK_BYTES_DEFAULT;
-    const tasks = files.reduce((sum, { size }) => sum + Math.ceil(size / splitBytes), 0);
+    const files = inputs.flatMap((each, input) =>
+      filesOf(each, cursor, this.#request.inputs).map((file) => ({ ...file, input })),
+    );
+    const tasks = estimateTasks(withoutEmptyParts(files, inputs), this.#request.splitBytes);
     const [{ origin, alternative } = {}, another] = inputs;
     const isCopy = another === undefined && alternative?.steps === 'none';
     const stored = isCopy && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined;

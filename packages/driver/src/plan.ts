@@ -1,5 +1,6 @@
 // Plans a pass: its input files, its splits and its number of reduce tasks.
 import {
+  SAMPLE_PARAMETER,
   ANALYSIS_PARAMETER,
   assert,
   BLOCK_BYTES_DEFAULT,
@@ -10,21 +11,22 @@ import {
   planSplits,
   sideFileOfPart,
   SOURCE_FILE,
-  type ByteRange,
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PassPlan } from './engine.ts';
+import { rangesByFormat } from './format-splits.ts';
 import type { ResolvedInputs } from './inputs.ts';
+import { packPass, TASK_BYTES_MIN, withoutEmptyParts } from './packing.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
+import { reducesFor, type OutputSizer, type SizeRequest } from './sizes.ts';
 
 /** What the user asked for. It is the same for all passes. */
-export interface PlanRequest extends Pick<PassPlan, 'splitBytes' | 'parameters' | 'environment'> {
+export interface PlanRequest
+  extends SizeRequest, Pick<PassPlan, 'splitBytes' | 'parameters' | 'environment'> {
   readonly inputs: ResolvedInputs;
-  /** The value of `--reduces`. */
-  readonly reduces: number | undefined;
 }
 
 /** Stands for the records of a `source`, so that they get one map task. It is never opened. */
@@ -34,11 +36,6 @@ const SOURCE: FileRef = { path: SOURCE_FILE, location: '', size: 0, version: '' 
 export function isSource({ location }: FileRef): boolean {
   return location === SOURCE.location;
 }
-
-/** A dataset gets a part, or a reduce task, for each of these. */
-const PART_BYTES = 256 * 1024 * 1024;
-/** A task that reads less costs more to start than it saves. */
-const TASK_BYTES_MIN = 4 * 1024 * 1024;
 
 /**
  * Returns the number of reduce tasks of each pass, given the value of `--reduces`. The
@@ -79,11 +76,6 @@ export function bytesOf(files: Iterable<FileRef>): number {
   return [...files].reduce((sum, { size }) => sum + size, 0);
 }
 
-/** The number of parts of a dataset's output. It is the same on every engine. */
-export function outputParts({ inputs, reduces }: Pick<PlanRequest, 'inputs' | 'reduces'>): number {
-  return reduces ?? Math.max(1, Math.ceil(bytesOf([...inputs.files.values()].flat()) / PART_BYTES));
-}
-
 /** The splits of a pass must fit in memory. */
 const SPLITS_MAX = 10_000_000;
 
@@ -116,7 +108,7 @@ export function filesOf(
 export async function planPass(
   program: Program,
   outline: PassOutline,
-  cursor: PassCursor,
+  { cursor, sizer }: { readonly cursor: PassCursor; readonly sizer: OutputSizer },
   request: PlanRequest,
   parallelism = 1,
 ): Promise<PassPlan> {
@@ -124,9 +116,10 @@ export async function planPass(
   const { inputs, environment } = request;
   const { index, directory } = outline;
   const { independentOfSplits } = outline.facts;
-  const files = outline.inputs.flatMap((each, input) =>
+  const allFiles = outline.inputs.flatMap((each, input) =>
     filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
+  const files = independentOfSplits ? withoutEmptyParts(allFiles, outline.inputs) : allFiles;
 
   // Splits that change no record can be sized for the engine, unless each becomes a file of the output.
   const bytes = bytesOf(files);
@@ -151,30 +144,33 @@ export async function planPass(
     files.filter((file) => howOf(file) !== 'none'),
     splitBytes,
   );
-  const splitting: (boolean | readonly ByteRange[])[] = [];
-  for (const file of files) {
-    const size = splitBytes ?? file.blockSize ?? BLOCK_BYTES_DEFAULT;
-    const asksFormat = howOf(file) === 'format' && compressionOf(file.path) === null;
-    splitting.push(
-      asksFormat
-        ? await program.planSplits({ pass: index, file, splitBytes: size })
-        : howOf(file) === 'bytes',
-    );
-  }
-  const splits = planSplits(files, splitBytes, (file) => splitting[file]!);
-  // The rows of the output are then in the order of the input, whatever the size of a split.
-  if (hasFixedSplits) splits.sort((a, b) => a.file - b.file || a.start - b.start);
+  const asked = files.filter(
+    (file) => howOf(file) === 'format' && compressionOf(file.path) === null,
+  );
+  const ranges = await rangesByFormat(program, index, asked, splitBytes);
+  const splitting = files.map((file) => ranges.get(file) ?? howOf(file) === 'bytes');
+  const unpacked = planSplits(files, splitBytes, (file) => splitting[file]!);
+  const splits = independentOfSplits
+    ? packPass(outline, files, unpacked, request.splitBytes, parallelism)
+    : unpacked;
 
   const sideFiles = { ...inputs.sideFiles };
   for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {
     for (const [part, file] of cursor.outputOf({ pass: earlier })?.files.entries() ?? [])
       sideFiles[sideFileOfPart(sideName, part)] = file;
   }
+  const wanted = directory === null ? request.reduces : (request.parts ?? request.reduces);
   const sized =
-    directory === null ? Math.max(tasks, Math.ceil(bytes / PART_BYTES)) : outputParts(request);
-  const reduces = reducesOfPass(outline, program.passes, request.reduces, sized);
+    directory === null ? Math.max(tasks, reducesFor(outline, files)) : sizer.partsOf(outline);
+  const reduces = reducesOfPass(outline, program.passes, wanted, sized);
   const analysis = outline.program?.analysis;
-  const parameters = { ...request.parameters, ...(analysis && { [ANALYSIS_PARAMETER]: analysis }) };
+  const parameters = {
+    ...request.parameters,
+    ...(analysis && { [ANALYSIS_PARAMETER]: analysis }),
+    ...(outline.facts.isSample && {
+      [SAMPLE_PARAMETER]: JSON.stringify(sizer.sampleSizeOf(outline)),
+    }),
+  };
   return {
     ...outline,
     inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),

@@ -13,14 +13,15 @@ import {
   type Reading,
 } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
-import { readAll, type FileRef, type FileSystem } from '@lisping/io';
+import { readAll, requestAll, type FileRef, type FileSystem } from '@lisping/io';
+import { ReadCache } from './read-cache.ts';
 
 export interface Program {
   readonly passes: readonly PassOutline[];
   /** Calls the `PartitionFilter` of an input that `hasPartitionFilter`. */
   filterPartitions(request: PartitionRequest): Promise<PartitionVerdicts>;
-  /** Calls the `planSplits` or `csv.scanSplits` of the format of one input. */
-  planSplits(request: SplitRequest): Promise<readonly ByteRange[]>;
+  /** Calls the `planSplits` or `csv.scanSplits` of the format of each file, concurrently. */
+  planSplits(request: SplitRequest): Promise<readonly (readonly ByteRange[])[]>;
   /** Reads the headers of those files whose format takes its columns from them. */
   readHeaders(request: HeaderRequest): Promise<readonly Header[]>;
   /** Calls the `headerLength` of the format of an input that `hasHeader`. */
@@ -67,12 +68,15 @@ export interface Header {
 
 export interface SplitRequest {
   readonly pass: number;
-  readonly file: FileRef;
-  readonly splitBytes: number;
+  readonly files: readonly { readonly file: FileRef; readonly splitBytes: number }[];
 }
 
-/** Describes jobs that are loaded on this thread. */
-export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read'>): Program {
+/** Describes jobs that are loaded on this thread. The programs of one run must share a `cache`. */
+export function programOf(
+  jobs: readonly AnyJob[],
+  files: Pick<FileSystem, 'read'>,
+  cache: ReadCache = new ReadCache(files),
+): Program {
   return {
     passes: outlinesOf(jobs),
     async filterPartitions({ input, directories }) {
@@ -80,34 +84,18 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
       const isRejected = directories.map((directory) => rejects?.(directory) ?? false);
       return { isRejected, parametersRead: [...new Set(jobs[0]?.links?.program?.parametersRead)] };
     },
-    planSplits({ pass, file, splitBytes }) {
-      const { input } = withInput(jobs[pass]!, file.input);
-      return runReading(
-        files,
-        file,
-        input!.planSplits?.(file, splitBytes) ?? input!.csv!.scanSplits!(file, splitBytes),
-      );
-    },
-    async readHeaders({ pass, files: given }) {
-      const headers: Header[] = [];
-      for (const file of given) {
-        const columns = withInput(jobs[pass]!, file.input).input?.csv?.columns;
-        if (!columns) continue;
-        const first = firstRecords(
-          columns.rows(),
+    planSplits: ({ pass, files: given }) =>
+      requestAll(given, ({ file, splitBytes }) => {
+        const { input } = withInput(jobs[pass]!, file.input);
+        return runReading(
+          cache,
           file,
-          { min: 1, max: 1, chunkBytes: 16_384 },
-          () => {},
+          input!.planSplits?.(file, splitBytes) ?? input!.csv!.scanSplits!(file, splitBytes),
         );
-        try {
-          const [row] = (await runReading(files, file, first)) as string[][]; // see `CsvInput.columns`
-          if (row)
-            headers.push({ file, names: row.filter((name) => !columns.optional.includes(name)) });
-        } catch (error) {
-          if (!isLispingError(error)) throw error; // otherwise the file's task reports it
-        }
-      }
-      return headers;
+      }),
+    async readHeaders({ pass, files: given }) {
+      const headers = await requestAll(given, (file) => readHeader(jobs[pass]!, cache, file));
+      return headers.filter((header) => header !== null);
     },
     async headerLength({ pass, input, head }) {
       return withInput(jobs[pass]!, input).input?.headerLength?.(head) ?? null;
@@ -119,6 +107,24 @@ export function programOf(jobs: readonly AnyJob[], files: Pick<FileSystem, 'read
       return runReading(files, file, binary.countRecords(file.size));
     },
   };
+}
+
+async function readHeader(job: AnyJob, cache: ReadCache, file: FileRef): Promise<Header | null> {
+  const columns = withInput(job, file.input).input?.csv?.columns;
+  if (!columns) return null;
+  const first = firstRecords(
+    columns.rows(),
+    file,
+    { min: 1, max: 1, chunkBytes: 16_384 },
+    () => {},
+  );
+  try {
+    const [row] = (await runReading(cache, file, first)) as string[][]; // see `CsvInput.columns`
+    return row ? { file, names: row.filter((name) => !columns.optional.includes(name)) } : null;
+  } catch (error) {
+    if (isLispingError(error)) return null; // the file's task reports it
+    throw error;
+  }
 }
 
 /** Performs the reads of a computation on a file, and returns its result. */

@@ -20,9 +20,11 @@ import { emptyFileOf, type EmptyFile } from './empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
 import { JoinChooser, quotaOf, type JoinSummary } from './join-chooser.ts';
-import { outputParts, planPass, type PlanRequest } from './plan.ts';
-import { PassCursor, recordsOut, storedOutput } from './pass-cursor.ts';
+import { planPass, type PlanRequest } from './plan.ts';
+import { PassCursor, recordsOut, storedOutput, type Stored } from './pass-cursor.ts';
 import type { Header, Program } from './program.ts';
+import { assertPartsApply, OutputSizer } from './sizes.ts';
+import { undividedCsvWarning } from './undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
   /** Makes any warning an error. */
@@ -32,6 +34,8 @@ export interface RunRequest extends PlanRequest {
   /** Ends each loop after this many rounds. */
   readonly roundsMax?: number;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
+  /** Receives a warning about the plan of a pass before that runs. The summary has it too. */
+  readonly onWarning?: (warning: Warning) => void;
 }
 
 /** One pass of a finished run. */
@@ -45,6 +49,8 @@ export interface PassSummary extends PassRef {
    * abandoned trial are empty, since its rows are read again.
    */
   readonly trial?: 'collected' | 'abandoned';
+  /** Present if it has only divided the rows of the step before it into parts. */
+  readonly isFinalShuffle?: true;
 }
 
 /** What the results of `run()` and `submit()` have in common. */
@@ -99,6 +105,7 @@ export async function runPasses(
   engine: Engine,
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
   if (request.strict) rejectWarnings(warningsBeforeRun(program, request));
+  assertPartsApply(program.passes, request.parts);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll();
   const summary = summarize(program, request, run);
@@ -112,17 +119,21 @@ class Run {
   readonly outputs: PassOutput[] = [];
   /** The joins whose strategy the driver has chosen. */
   readonly joins: JoinSummary[] = [];
+  /** At most one, since several passes may read the same file. */
+  readonly planWarnings: Warning[] = [];
   readonly #program: Program;
   readonly #request: RunRequest;
   readonly #engine: Engine;
   readonly #cursor: PassCursor;
   readonly #chooser: JoinChooser;
+  readonly #sizer: OutputSizer;
 
   constructor(program: Program, request: RunRequest, engine: Engine) {
     this.#program = program;
     this.#request = request;
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
+    this.#sizer = new OutputSizer(request);
     this.#chooser = new JoinChooser(
       this.#cursor,
       request,
@@ -135,23 +146,41 @@ class Run {
     const cursor = this.#cursor;
     while (!cursor.isAtEnd) {
       if (!(await this.#chooseJoin())) return false;
-      const outline = this.#passToRun();
-      if (outline === undefined) {
-        await cursor.advance(undefined, this.#request.roundsMax);
-        continue;
+      const outlines = this.#passesToRun();
+      if (outlines.length === 0) this.#sizer.passed(cursor.outline, undefined);
+      let stored: Stored | undefined;
+      for (const outline of outlines) {
+        const { step } = cursor;
+        const result = await this.#runPass(outline);
+        if (result.parts === null) return false;
+        stored = this.#keep(outline, step, { ...result, parts: result.parts });
       }
-      const { step } = cursor;
-      const { directory, writesArchives } = outline;
-      const result = await this.#runPass(outline);
-      if (result.parts === null) return false;
-      if (directory !== null) {
-        const emptyFile = emptyFileOf(outline, directory);
-        this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
-      }
-      const stored = directory === null ? storedOutput(outline, step, result) : undefined;
       await cursor.advance(stored, this.#request.roundsMax);
     }
     return true;
+  }
+
+  /** Notes what a pass has written, and returns it if it is intermediate. */
+  #keep(
+    outline: PassOutline,
+    step: number,
+    result: PassResult & Pick<PassOutput, 'parts'>,
+  ): Stored | undefined {
+    const { index, directory, writesArchives } = outline;
+    if (directory !== null) {
+      const emptyFile = emptyFileOf(outline, directory);
+      this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
+      return undefined;
+    }
+    const stored = storedOutput(outline, step, result);
+    const main = this.#cursor.outline;
+    const isStandIn = outline === main.join?.standIn;
+    if (!isStandIn) this.#cursor.store(index, stored);
+    this.#sizer.passed(
+      isStandIn ? main : outline,
+      result.isPartial === true ? undefined : stored.records,
+    );
+    return stored;
   }
 
   /** Decides the join of the cursor's pass, if it has one. Returns false if the engine has ended the run. */
@@ -172,22 +201,34 @@ class Run {
     return true;
   }
 
-  /** Returns the cursor's pass, or the one that runs in its place, unless the run needs neither. */
-  #passToRun(): PassOutline | undefined {
+  /** Returns the cursor's pass, or those that run in its place. The run may need none. */
+  #passesToRun(): PassOutline[] {
     const { outline } = this.#cursor;
-    if (outline.facts.isSample && outputParts(this.#request) === 1) return undefined;
-    const hasInput = outline.inputs.some((input) => this.#cursor.isActive(input));
-    return hasInput ? outline : (outline.join?.standIn ?? undefined);
+    const { facts, join, finalShuffle } = outline;
+    if (facts.isSample && this.#sizer.partsOf(outline) === 1) return [];
+    if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
+      return [finalShuffle.store, finalShuffle.write].filter((each) => each !== null);
+    if (outline.inputs.some((input) => this.#cursor.isActive(input))) return [outline];
+    return join?.standIn ? [join.standIn] : [];
   }
 
   /** `limitBytes` is given for a trial. */
   async #runPass(outline: PassOutline, limitBytes?: number): Promise<PassResult> {
     const [program, cursor, request] = [this.#program, this.#cursor, this.#request];
-    const { pass } = cursor;
+    // An auxiliary pass is shown as the one that it serves, even if that is the only one.
+    const { index, name } = cursor.outline;
+    const pass = cursor.pass ?? (outline === cursor.outline ? undefined : { index, name });
     const began = performance.now();
     try {
-      const planned = await planPass(program, outline, cursor, request, this.#engine.parallelism);
+      const planned = await planPass(
+        program,
+        outline,
+        { cursor, sizer: this.#sizer },
+        request,
+        this.#engine.parallelism,
+      );
       const plan = limitBytes === undefined ? planned : withQuota(planned, limitBytes);
+      this.#warnOfPlan(plan);
       const headers = await sampleHeaders(program, plan);
       const result = await this.#engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
@@ -204,6 +245,16 @@ class Run {
     } catch (error) {
       throw isLispingError(error) ? error.with({ pass }) : error;
     }
+  }
+
+  #warnOfPlan(plan: PassPlan): void {
+    // An engine that runs one task at a time would gain nothing from more tasks.
+    if (this.#engine.parallelism === 1 || this.planWarnings.length > 0) return;
+    const warning = undividedCsvWarning(plan, this.#request.splitBytes);
+    if (warning === null) return;
+    if (this.#request.strict) rejectWarnings([warning]);
+    this.planWarnings.push(warning);
+    this.#request.onWarning?.(warning);
   }
 }
 
@@ -236,10 +287,10 @@ function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] 
 function summarize(
   program: Program,
   request: RunRequest,
-  { finished, joins }: Pick<Run, 'finished' | 'joins'>,
+  { finished, joins, planWarnings }: Pick<Run, 'finished' | 'joins' | 'planWarnings'>,
 ): RunSummary {
   const { skipped = [] } = request.inputs;
-  const warnings = warningsBeforeRun(program, request);
+  const warnings = [...warningsBeforeRun(program, request), ...planWarnings];
   const addWarnings = ({ pass }: PassPlan, found: readonly Warning[]): void => {
     for (const warning of found) {
       // Every pass loads the same job file on the same hosts, and would repeat such a warning.
@@ -274,6 +325,9 @@ function summarize(
       counters,
       wallMilliseconds,
       ...(trial && { trial }),
+      ...(plan.auxiliaryOf !== undefined &&
+        plan.directory !== null &&
+        plan.inputs.every(({ origin }) => origin?.pass !== undefined) && { isFinalShuffle: true }),
     };
   });
   // Only a complete run shows that a parameter or side file is unused.

@@ -1,7 +1,7 @@
 // The exports of @lisping/hadoop-bridge.
 export { submit } from './submit/submit.ts';
-export type { SubmitEvent } from './submit/options.ts';
-export type { Submission, SubmitResult } from './submit/submit.ts';
+export type { LocalPasses, SubmitEvent } from './submit/options.ts';
+export type { Submission, SubmitResult, SubmittedPass } from './submit/submit.ts';
 export { bundleForHadoop } from './streaming/bundle.ts';
 export { checkCluster, type DoctorOptions } from './doctor/doctor.ts';
 export type { Check } from './doctor/check.ts';

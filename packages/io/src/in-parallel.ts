@@ -28,3 +28,28 @@ export async function inParallel<T, R>(
   if (failures.length > 0) throw failures[0];
   return results;
 }
+
+/** The most requests that the planning of a run has in flight. */
+const REQUESTS_MAX = 16;
+
+/**
+ * Maps `items` with at most `REQUESTS_MAX` calls in flight. The result is that of a sequential loop:
+ * it throws the error of the first item that fails, even if a later item has failed sooner.
+ */
+export async function requestAll<T, R>(
+  items: readonly T[],
+  request: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const started: Promise<R>[] = [];
+  const start = (item: T): Promise<R> => {
+    const result = request(item);
+    started.push(result);
+    return result;
+  };
+  try {
+    return await inParallel(Math.min(REQUESTS_MAX, items.length), items, start);
+  } catch (error) {
+    for (const result of started) await result;
+    throw error;
+  }
+}

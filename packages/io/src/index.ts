@@ -27,16 +27,12 @@ export {
   FileSystems,
   withoutS3Keys,
 } from './file-systems.ts';
-export { inParallel } from './in-parallel.ts';
-export {
-  assertUnchanged,
-  findFiles,
-  findPaths,
-  InputFinder,
-  reachesOutput,
-} from './input/find-files.ts';
+export { inParallel, requestAll } from './in-parallel.ts';
+export { findFiles, findPaths, InputFinder, reachesOutput } from './input/find-files.ts';
 export { escapeName } from './input/glob/name-pattern.ts';
-export { readRange, readSplit } from './input/read-split.ts';
+export type { OnNotice } from './input/listing-cache.ts';
+export { readRange, readSplit, splitFiles, type SplitFilesOptions } from './input/read-split.ts';
+export { assertUnchanged } from './input/unchanged.ts';
 export {
   ambiguousPathError,
   isHidden,
@@ -69,8 +65,8 @@ export {
 export { directoryStaging } from './output/directory-staging.ts';
 export { assertWritable, overwriteModeOf, type OverwriteOptions } from './output/overwrite.ts';
 export type { OutputLayout } from './output/partitions.ts';
-export type { RepairFlags } from './output/table.ts';
+export { readRecord, type RepairFlags } from './output/table.ts';
 export { connectToThread } from './thread/client.ts';
 export { streamedFile } from './thread/streamed-file.ts';
-export type { FileChannel } from './thread/messages.ts';
+export { type FileChannel, portsOf } from './thread/messages.ts';
 export { createFileChannel, serveFiles } from './thread/server.ts';

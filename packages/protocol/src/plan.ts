@@ -25,7 +25,10 @@ export interface JobSpec {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** The input of one map task: a byte range of the input file with the index `file`. */
+/**
+ * The input of one map task: a byte range of the input file with the index `file`. If the task reads
+ * further files, the host knows them, and `length` includes their bytes.
+ */
 export interface PlannedSplit {
   readonly file: number;
   readonly start: number;

@@ -191,7 +191,7 @@ export async function simulatePasses(
   const { parameters } = shared;
   const outcome = await runPasses(
     program,
-    { environment, strict, warnings, inputs, reduces, splitBytes, parameters },
+    { environment, strict, warnings, inputs, reduces, parts: loaded.parts, splitBytes, parameters },
     { runPass, taskMemoryBytes: TASK_MEMORY_BYTES },
   );
   return {

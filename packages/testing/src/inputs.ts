@@ -19,7 +19,13 @@ import {
   type Program,
 } from '@lisping/driver';
 import { decompressAll } from '@lisping/formats/decompress';
-import { readAll, withReadErrors, type FileRef, type FileSystems } from '@lisping/io';
+import {
+  readAll,
+  withReadErrors,
+  type FileRef,
+  type FileSystems,
+  type OnNotice,
+} from '@lisping/io';
 import type { SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';
@@ -51,7 +57,6 @@ export function alone(pass: PassOutline): PassOutline {
     const input = inputName(pass.inputs.length > 1 ? index : undefined);
     return { splitting, origin: origin === null && !isOptional(alternative) ? null : { input } };
   });
-  // Its splits are then in the order in which the shrinker plans them.
   const unlinked = {
     sideFiles: {},
     directory: '',
@@ -59,7 +64,9 @@ export function alone(pass: PassOutline): PassOutline {
     operators: undefined,
     program: undefined,
   };
-  return { ...pass, ...unlinked, inputs, facts: NO_FACTS };
+  // The driver then plans the same splits as the shrinker.
+  const facts = { ...NO_FACTS, independentOfSplits: pass.facts.independentOfSplits };
+  return { ...pass, ...unlinked, inputs, facts };
 }
 
 /** Whether a run reads an input only with some strategy of a join. Even a `source` then needs an empty file. */
@@ -78,6 +85,7 @@ export async function loadInputs(
   request: SimRequest,
   program: Program,
   fileSystems: FileSystems,
+  onNotice?: OnNotice,
 ): Promise<LoadedInputs> {
   const replay = replayOf(request.subject);
   if (request.inputs.length > 0 && embedsInput(request.subject) && !replay?.anyway) {
@@ -97,6 +105,7 @@ export async function loadInputs(
   const given = {
     ...request,
     command: 'sim',
+    onNotice,
     inputs: request.inputs.filter((input) => !isSideFile(input)),
   };
   // A pass that runs alone may have inputs for other strategies of its joins, which get no files.

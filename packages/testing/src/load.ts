@@ -14,7 +14,7 @@ import type { ReplayRecord } from './replay/record.ts';
 import { recordedVariables } from './replay/variables.ts';
 import { contentHash } from './files/content-hash.ts';
 import { alone, inputMismatch, loadInputs, type LoadedInputs } from './inputs.ts';
-import type { SimRequest } from './messages.ts';
+import type { SimProgress, SimRequest } from './messages.ts';
 import { programOf, replayOf, type Replay } from './subject.ts';
 
 export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
@@ -25,6 +25,7 @@ export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
   readonly splitBytes: number | null;
   /** The number of reduces that was requested. */
   readonly reduces: number | undefined;
+  readonly parts?: number | undefined;
 }
 
 export interface LoadedProgram {
@@ -72,6 +73,7 @@ export async function withInputs(
   request: SimRequest,
   loaded: LoadedProgram,
   fileSystems: FileSystems,
+  onProgress?: (progress: SimProgress) => void,
 ): Promise<LoadedSimulation> {
   const replay = replayOf(request.subject);
   if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
@@ -87,6 +89,7 @@ export async function withInputs(
     { ...request, inputs: defaults?.inputs ?? request.inputs },
     program,
     fileSystems,
+    (message) => onProgress?.({ kind: 'notice', message }),
   );
   if (replay !== undefined && !replay.anyway && defaults === undefined)
     assertSameInputs(request, replay, files);
@@ -98,6 +101,8 @@ export async function withInputs(
     program,
     splitBytes,
     reduces: request.reduces ?? reference?.reduces,
+    // A pass that runs alone has its number of parts in `reduces`.
+    parts: request.pass === undefined ? request.parts : undefined,
   };
 }
 

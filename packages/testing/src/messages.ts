@@ -21,6 +21,7 @@ export interface SimRequest {
   readonly failRate: number;
   /** `null` uses the job's own setting, or else 1. */
   readonly reduces: number | null;
+  readonly parts?: number | undefined;
   /** `null` uses the default split size. */
   readonly splitBytes: number | null;
   readonly parameters: Readonly<Record<string, string>>;
@@ -65,6 +66,8 @@ export interface SimRequest {
 
 /** A progress message from the worker. */
 export type SimProgress =
+  /** A message for the user, such as the progress of a long listing. */
+  | { readonly kind: 'notice'; readonly message: string }
   | { readonly kind: 'started'; readonly title: SimHeader }
   | { readonly kind: 'schedules'; readonly done: number }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */

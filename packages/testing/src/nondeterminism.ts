@@ -1,7 +1,7 @@
 // Detects nondeterministic jobs in two ways: by testing the properties `purity`, `retry` and `state`, and by
 // rerunning a whole schedule and comparing the traces.
 import { propertiesOf, propertyError, type Subject, type PropertyResult } from '@lisping/check';
-import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
+import { mainPassesOf, isLispingError, LispingError, type ErrorReport } from '@lisping/core';
 import { checkDeterminism, describeDivergence, type SimulationResult } from '@lisping/sim';
 import { failedProperty, sampleInput } from './job-properties.ts';
 import type { PassesResult } from './engine.ts';
@@ -70,7 +70,7 @@ async function findFailedProperty(
       return {
         ...asFailure(
           propertyError(failed).with(
-            jobs.length > 1 ? { pass: { index, name, ...(round && { round }) } } : {},
+            mainPassesOf(jobs).length > 1 ? { pass: { index, name, ...(round && { round }) } } : {},
           ),
           [],
         ),

@@ -47,7 +47,9 @@ export async function simulateLoaded(
   const rethrow = (error: unknown): never => {
     throw isLispingError(error) ? located(error, program) : error;
   };
-  const loaded = await withInputs(request, program, thread.fileSystems).catch(rethrow);
+  const loaded = await withInputs(request, program, thread.fileSystems, thread.progress).catch(
+    rethrow,
+  );
   thread.onExit((code) => located(processExitError(code), loaded));
   const faults = faultsOf(request, loaded);
   thread.progress({ kind: 'started', title: titleOf(request, loaded, faults) });

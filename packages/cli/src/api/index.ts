@@ -1,7 +1,7 @@
 // The public functions that run a job from a program, with their options, results and errors.
 export { ERRORS, isLispingError, LispingError } from '@lisping/core';
 export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
-export type { SubmitResult } from '@lisping/hadoop-bridge';
+export type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 export type { RunProgress } from '@lisping/driver';
 export type { RunOptions, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';

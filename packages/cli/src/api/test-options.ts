@@ -33,7 +33,7 @@ export interface TestOptions<Progress> {
   readonly input?: TestInput | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB of input] */
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads] */
   readonly reduces?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;

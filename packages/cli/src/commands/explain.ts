@@ -27,6 +27,7 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     namenode: checkFlags.namenode,
     recursive: checkFlags.recursive,
     reduces: jobFlags.reduces,
+    parts: jobFlags.parts,
     param: jobFlags.param,
     env: jobFlags.env,
     'no-optimize': jobFlags['no-optimize'],
@@ -35,11 +36,11 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
-    const { input = [], namenode: nameNode, recursive, reduces } = flags;
+    const { input = [], namenode: nameNode, recursive, reduces, parts } = flags;
     const { parameters, env, optimize } = toTaskOptions(flags);
     return await explainJob(
       args.job,
-      { input, nameNode, recursive, reduces, parameters, env, optimize },
+      { input, nameNode, recursive, reduces, parts, parameters, env, optimize },
       io,
     );
   }

@@ -116,6 +116,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       overwrite: flags.overwrite,
       overwritePartitions: flags['overwrite-partitions'],
       reduces: flags.reduces,
+      parts: flags.parts,
       splitBytes: flags['split-bytes'],
       workers: flags.workers,
       maxMemory: flags['max-memory'],

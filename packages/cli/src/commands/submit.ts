@@ -1,4 +1,5 @@
 // `lisping submit`: runs a job on a Hadoop cluster.
+import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import {
   clusterFlags,
@@ -12,7 +13,7 @@ import {
   toClusterOptions,
   toTaskOptions,
 } from '../flags/common.ts';
-import { nonEmptyFlag } from '../flags/types.ts';
+import { nonEmptyFlag, sizeOrZeroFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
@@ -58,6 +59,13 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       summary: 'Also download the output to this new local directory',
     }),
     compress: compressFlag(),
+    resume: Flags.boolean({
+      summary: 'Continue a run into the same output that has failed or lost its client',
+    }),
+    'local-bytes': sizeOrZeroFlag({
+      summary:
+        'Run a pass of a dataset on this machine if it reads at most this much, and is not the first. 0 runs all on YARN [default: 32 MiB]',
+    }),
     ...jobFlags,
     ...clusterFlags,
   };
@@ -73,10 +81,13 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       overwritePartitions: flags['overwrite-partitions'],
       compress: flags.compress,
       reduces: flags.reduces,
+      parts: flags.parts,
       splitBytes: flags['split-bytes'],
       ...toTaskOptions(flags),
       strict: flags.strict,
       fetch: flags.fetch,
+      resume: flags.resume,
+      localBytes: flags['local-bytes'],
       ...toClusterOptions(flags),
     };
     return await submitJob(args.job, options, io);

@@ -57,7 +57,14 @@ export const jobFlags = {
     max: MAX_PARTS,
     helpValue: 'R',
     summary:
-      'Number of reduce tasks, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB of input]',
+      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads]',
+  }),
+  parts: integerFlag({
+    min: 1,
+    max: MAX_PARTS,
+    helpValue: 'N',
+    summary:
+      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 256 MiB of rows]",
   }),
   'split-bytes': sizeFlag({
     summary:

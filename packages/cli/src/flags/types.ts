@@ -38,6 +38,14 @@ export const sizeFlag = Flags.custom<number>({
   parse: parser('a positive size such as 4096, 64KB or 128MB', parseSize),
 });
 
+/** A size, or 0 to turn something off. */
+export const sizeOrZeroFlag = Flags.custom<number>({
+  helpValue: 'SIZE',
+  parse: parser('0, or a size such as 4096, 64KB or 128MB', (input) =>
+    input === '0' ? 0 : parseSize(input),
+  ),
+});
+
 const MIB = 1024 * 1024;
 
 /** An amount of memory in MiB, given as a plain number of MiB or as a size with a unit. */

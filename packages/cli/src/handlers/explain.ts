@@ -10,7 +10,8 @@ import {
 import {
   countPartitions,
   nameOf,
-  outputParts,
+  assertPartsApply,
+  OutputSizer,
   reducesOf,
   resolveInputs,
   type ResolvedInputs,
@@ -30,6 +31,7 @@ interface ExplainOptions {
   readonly nameNode: string | undefined;
   readonly recursive: boolean;
   readonly reduces: number | undefined;
+  readonly parts: number | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
   readonly optimize: boolean | undefined;
@@ -42,9 +44,7 @@ export async function explainJob(
 ): Promise<Outcome> {
   enterTimeZone(options.env);
   const { passes, locator, warnings, inputs } = await loadOutline(path, options, io);
-  // Without --input or --reduces, the number of parts of a dataset is not known.
-  const parts = options.reduces ?? (inputs && outputParts({ inputs, reduces: undefined }));
-  const reduces = reducesOf(passes, options.reduces, parts ?? -1);
+  const reduces = explainReduces(passes, inputs, options);
   const explanation: Explanation = {
     job: nameOf(passes),
     inputs: [...(inputs?.files ?? [])].map(([name, files]) => ({
@@ -68,7 +68,12 @@ async function findInputs(
   io: CommandIO,
 ): Promise<ResolvedInputs> {
   const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
-  const request = { ...options, command: 'explain', inputs: options.input };
+  const request = {
+    ...options,
+    command: 'explain',
+    inputs: options.input,
+    onNotice: io.progress.note,
+  };
   try {
     return await inSession(options, () =>
       resolveInputs(connect(fileSystems), request, fileSystems),
@@ -78,6 +83,25 @@ async function findInputs(
   } finally {
     await fileSystems.close();
   }
+}
+
+/** Returns the reduce tasks of each pass that writes an output, or -1 if only a run can tell. */
+function explainReduces(
+  passes: readonly PassOutline[],
+  inputs: ResolvedInputs | null,
+  { reduces, parts }: ExplainOptions,
+): number[] {
+  assertPartsApply(passes, parts);
+  const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, reduces, parts });
+  const fixed = reducesOf(passes, reduces, -1);
+  return passes.map((pass) => {
+    if (pass.directory === null) sizer.passed(pass, undefined);
+    const isSized = pass.reduces === null && pass.facts.independentOfSplits;
+    if (parts !== undefined && (isSized || !pass.hasReduce)) return parts;
+    if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
+    const estimate = sizer.partsOf(pass);
+    return estimate === 1 || reduces !== undefined ? estimate : -1;
+  });
 }
 
 function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {

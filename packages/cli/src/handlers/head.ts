@@ -35,7 +35,10 @@ async function show(
   fileSystems: FileSystems,
   io: CommandIO,
 ): Promise<Outcome> {
-  const files = await findFiles(fileSystems, input, { recursive: recursive || 'partitions' });
+  const files = await findFiles(fileSystems, input, {
+    recursive: recursive || 'partitions',
+    onNotice: io.progress.note,
+  });
   const file = files.find(({ size }) => size > 0) ?? files[0];
   if (file === undefined) {
     const hint = 'Names that start with _ or . are skipped. Pass the path of a file.';

@@ -1,8 +1,8 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, shellQuote } from '@lisping/core';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
-import type { CommandIO } from '../lifecycle.ts';
+import { beforeDoubleDash, type CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, success, type Outcome } from '../outcome.ts';
 import { formatJobSummary } from '../render/run/summary.ts';
 import { showSubmission } from '../render/submit.ts';
@@ -22,12 +22,20 @@ export async function submitJob(
     ...showSubmission(io.progress),
     signal: kill.signal,
   });
+  submission.resumeCommand = resumeCommand(process.argv.slice(2));
   const outcome = awaitOutcome(submission, io);
   let interruption: Promise<Outcome> | undefined;
   io.onInterrupt((reason) => (interruption ??= interrupt(submission, outcome, kill, reason)));
   const ended = await outcome;
   // An open prompt must close before the outcome is printed.
   return (await interruption) ?? ended;
+}
+
+/** Adds `--resume` to the arguments of this process. */
+function resumeCommand(argv: readonly string[]): string {
+  const flags = beforeDoubleDash(argv);
+  const added = flags.includes('--resume') ? [] : ['--resume'];
+  return ['lisping', ...flags, ...added, ...argv.slice(flags.length)].map(shellQuote).join(' ');
 }
 
 async function awaitOutcome(
@@ -75,9 +83,7 @@ async function interrupt(
 
 /** Says what becomes of the output of a job that is left running. */
 function detachedHint(submission: JobSubmission): string {
-  if (!submission.commitsInPlace())
-    return 'Only this client could commit its output, which stays unchanged. Submit the job again.';
-  return submission.hasMorePasses
-    ? 'The remaining passes will not be submitted. Delete the empty output directory before you submit again.'
-    : 'Its output directory will contain _SUCCESS once it has succeeded.';
+  if (submission.commitsInPlace())
+    return 'Its output directory will contain _SUCCESS once it has succeeded.';
+  return `The output stays unchanged until a client commits it. ${submission.resumeHint() ?? ''}`;
 }

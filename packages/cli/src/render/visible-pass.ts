@@ -1,11 +1,12 @@
 // A pass as users see it, without the inputs that it has only for other strategies of a join.
-import type { InputOutline, PassOutline } from '@lisping/core';
+import { isDefaultInput, type PassOutline } from '@lisping/core';
 
 /** Returns the pass as it runs if no join becomes a broadcast. */
 export function visiblePass(pass: PassOutline): PassOutline {
   const { inputs, operators, sideFiles } = pass;
   if (operators === undefined) return pass;
-  const isVisible = (_: unknown, at: number): boolean => isDefault(inputs[at]);
+  const isVisible = (_: unknown, at: number): boolean =>
+    inputs.slice(at, at + 1).every(isDefaultInput);
   const inMap = operators.inputs.filter(isVisible);
   const sides = [...inMap.flat(), ...operators.reduce].map(({ side }) => side);
   return {
@@ -16,8 +17,4 @@ export function visiblePass(pass: PassOutline): PassOutline {
       Object.entries(sideFiles).filter(([, side]) => sides.includes(side)),
     ),
   };
-}
-
-function isDefault(input: InputOutline | undefined): boolean {
-  return (input?.alternative?.choices ?? []).every(({ small }) => small === null);
 }

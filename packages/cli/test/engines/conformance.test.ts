@@ -1,12 +1,14 @@
 // The same plans give the same files, counters and warnings on every engine. The local engine is
 // checked against answers that were worked out by hand.
 // @module-tag long
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
-import { INPUTS, inputsOf, PLANS, TRIPS, TYPED_COLUMNS } from './plans.ts';
+import { INPUTS, inputsOf, PLANS, splitBytesOf, TRIPS, TYPED_COLUMNS } from './plans.ts';
 
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
@@ -17,24 +19,34 @@ afterAll(() => sandbox.remove());
 const TRIPS_FILE = 'in/trips.parquet';
 let runs = 0;
 
-/** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
-async function outcomeOf(plan: Plan, flags: readonly string[], inputs = 'in', environment = {}) {
-  const output = `out-${runs++}`;
-  const result = await sandbox.lispingWithEnv(
-    environment,
+/** `flags` starts with the command. */
+function argumentsOf(plan: Plan, flags: readonly string[], inputs: string): string[] {
+  return [
     ...flags.slice(0, 1),
     plan,
     ...Object.entries(inputsOf(plan)).map(([name, path]) => `--input=${name}=${inputs}/${path}`),
     '--reduces=2',
-    '--split-bytes=80',
+    `--split-bytes=${splitBytesOf(plan)}`,
     '--param=unused=1',
     '--env=ROUNDS=2',
-    '--json',
     ...flags.slice(1),
-    output,
-  );
+  ];
+}
+
+/** Returns what must not depend on the engine. `flags` ends with the flag that takes a local output. */
+async function outcomeOf(
+  plan: Plan,
+  flags: readonly string[],
+  inputs = 'in',
+  environment = {},
+  checkPasses?: (passes: readonly Pass[]) => void,
+) {
+  const output = `out-${runs++}`;
+  const args = [...argumentsOf(plan, flags, inputs), output, '--json'];
+  const result = await sandbox.lispingWithEnv(environment, ...args);
   expect(result, result.stdout).toMatchObject({ code: 0 });
   const json = parseJson(result) as { parts: unknown; passes: Pass[]; warnings: Warning[] };
+  checkPasses?.(json.passes);
   return {
     files: sandbox.readDirectory(output),
     parts: json.parts,
@@ -47,6 +59,9 @@ interface Pass {
   readonly name: string;
   readonly counters: unknown;
   readonly trial?: string;
+  readonly round?: number;
+  readonly ranOn?: string;
+  readonly reused?: boolean;
 }
 interface Warning {
   readonly code: string;
@@ -79,13 +94,18 @@ test('the local engine gives the right answers', async () => {
   ]);
   expect(local.get('empty.mjs')!.passes[0]!.counters).toMatchObject({
     'batch file day path shop path': 1,
+    'day second batch other shop path': 1,
   });
   expect(local.get('partitions.mjs')!.files).toEqual({
     _SUCCESS: '',
-    'visits/part-00000': '5\n',
+    'visits/part-00000': '235\n',
   });
   expect(local.get('partitions.mjs')!.passes[0]!.counters).toMatchObject({
-    'lisping.map_input_records': 2,
+    'lisping.map_input_records': 4,
+    'a.csv': 5,
+    'c.csv.gz': 30,
+    'd.csv': 200,
+    'lisping.reduce_input_records': 2, // from one task for all files, and from the seed
   });
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);
   expect(onePass!.files).toEqual({
@@ -144,17 +164,31 @@ test('all plans on a live cluster', async () => {
     expect(await outcomeOf(plan, ['run', ...cluster.flags, '--output'])).toEqual(local.get(plan));
 });
 
+/** Kills a client as soon as YARN has accepted a pass in the second round of a loop. */
+async function killInSecondRound(args: readonly string[], environment: object): Promise<void> {
+  const env = { ...process.env, ...environment };
+  const child = spawn(process.execPath, [BIN, ...args], { cwd: sandbox.path, env });
+  let printed = '';
+  child.stderr.on('data', (chunk: Buffer) => {
+    printed += chunk.toString();
+    if (/\(round 2\).*YARN accepted/s.test(printed)) child.kill('SIGKILL');
+  });
+  expect(await once(child, 'close'), printed).toEqual([null, 'SIGKILL']);
+}
+
 describe.each([
-  ['diamond.mjs', 'http', false],
-  ['dataset.mjs', 'http', false],
-  ['joins.mjs', 'http', false],
-  ['parquet.mjs', 'http', false],
-  ['types.mjs', 'http', false],
-  ['empty.mjs', 'http', false],
-  ['partitions.mjs', 'http', false],
-  ['one-pass.mjs', 'cli', false],
-  ['one-pass.mjs', 'http', true],
-] as const)('%s on YARN via %s, with Kerberos: %s', (plan, via, secure) => {
+  ['diamond.mjs', 'http', false, 'every pass'],
+  ['dataset.mjs', 'http', false, 'every pass, resumed'],
+  ['dataset.mjs', 'http', false, 'the first pass'],
+  ['joins.mjs', 'http', false, 'every pass'],
+  ['joins.mjs', 'http', false, 'the first pass'],
+  ['parquet.mjs', 'http', false, 'every pass'],
+  ['types.mjs', 'http', false, 'every pass'],
+  ['empty.mjs', 'http', false, 'every pass'],
+  ['partitions.mjs', 'http', false, 'every pass'],
+  ['one-pass.mjs', 'cli', false, 'every pass'],
+  ['one-pass.mjs', 'http', true, 'every pass'],
+] as const)('%s on YARN via %s, with Kerberos: %s, %s', (plan, via, secure, onYarn) => {
   test.skipIf(skipReason({ secure }) !== null)(
     'equals a local run',
     { timeout: 600_000 },
@@ -171,8 +205,27 @@ describe.each([
       await hdfs('mkdir', home);
       onTestFinished(() => hdfs('rm', '--recursive', home));
       await hdfs('put', 'in', home);
-      const flags = ['submit', `--via=${via}`, `--output=${home}/out`, '--fetch'];
-      expect(await outcomeOf(plan, flags, `${home}/in`, env)).toEqual(local.get(plan));
+      const flags = ['submit', `--via=${via}`, `--output=${home}/out`];
+      if (onYarn !== 'the first pass') flags.push('--local-bytes=0');
+      const isResumed = onYarn === 'every pass, resumed';
+      if (isResumed) {
+        const args = argumentsOf(plan, flags, `${home}/in`);
+        await killInSecondRound(args, env);
+        const fresh = await sandbox.lispingWithEnv(env, ...args);
+        expect(fresh.stderr).toMatch(/lisping submit .* --resume\n.*\n.*lisping hdfs rm/s);
+        flags.push('--resume');
+      }
+      const checkPlaces = (passes: readonly Pass[]): void => {
+        const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
+        expect(passes).toMatchObject(
+          passes.map((_, step) => ({
+            ranOn: onYarn === 'the first pass' && step > 0 ? 'client' : 'yarn',
+            reused: step <= lastReused,
+          })),
+        );
+      };
+      const outcome = await outcomeOf(plan, [...flags, '--fetch'], `${home}/in`, env, checkPlaces);
+      expect(outcome).toEqual(local.get(plan));
       // Neither the failed attempt nor an intermediate pass has left a file.
       await hdfs('get', home, `copy-${home}`);
       expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([

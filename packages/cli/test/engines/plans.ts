@@ -1,5 +1,6 @@
 // A dataset program, and hand-built graphs for what neither it nor `pipeline()` can express.
 import { createRequire } from 'node:module';
+import { gzipSync } from 'node:zlib';
 
 const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
 
@@ -122,19 +123,21 @@ export default ({ parameter }) => parameter('throws', 'yes') && read('trips', pa
   .map(({ rows: [row], ...key }) => ({ ...row, ...key }))
   .write(parquet({ schema: { ...schema, total: 'decimal(38,3)' } }));`,
 
-  // It counts the partition columns that it reads, and keeps no row.
+  // It counts the partition columns that it reads, and keeps no row. One task reads its files.
   'empty.mjs': `import { csv, parquet, read } from 'lisping';
 export default ({ parameter }) => parameter('throws', 'yes') && read('sales', csv({ header: true }))
   .filter((sale, { counter }) => (counter(Object.entries(sale).flat().join(' ')), false))
   .write(parquet({ schema: { price: 'decimal(9,2)' } }));`,
 
-  // It reads one partition of `visits`, and none of `archive`. The others would fail.
+  // It reads one partition of `visits`, and none of `archive`. The others would fail. One task reads its files.
   'partitions.mjs': `import { csv, outputs, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
 const visits = read('visits', format).filter((visit) => visit.n > 0).filter((visit) => visit.day === 2);
 const archive = read('archive', format).filter((visit) => visit.day > 9);
 export default ({ parameter }) => parameter('throws', 'yes') && outputs({
-  visits: visits.aggregate((a) => ({ n: a.sum('n') })).write(csv({ columns: ['n'] })),
+  visits: visits
+    .filter(({ n }, { counter, input }) => (counter(input.file.split('/').at(-1), n), true))
+    .aggregate((a) => ({ n: a.sum('n') })).write(csv({ columns: ['n'] })),
   archive: archive.write(format),
 });`,
 };
@@ -172,10 +175,19 @@ export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   return { orders: 'orders.csv', users: 'users.jsonl', refunds: 'refunds.txt' };
 }
 
+/** Small splits divide the files of a plan, and large ones let a task read several. */
+export function splitBytesOf(plan: keyof typeof PLANS): string {
+  return plan === 'empty.mjs' || plan === 'partitions.mjs' ? '8MiB' : '80';
+}
+
 export const INPUTS = {
   'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
+  'in/shop=path/batch=path/day=second/sales.csv': 'day,batch\nfile,other\n',
   'in/visits/day=1/a.csv': 'n\nnot a number\n',
   'in/visits/day=2/a.csv': 'n\n0\n5\n',
+  'in/visits/day=2/b.csv': 'n\n',
+  'in/visits/day=2/c.csv.gz': gzipSync('n\n30\n'),
+  'in/visits/day=2/d.csv': 'n\n200',
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
   'in/users.jsonl': Object.entries(USERS)
     .map(

@@ -69,6 +69,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
     code: `LISPING_E_${code}`,
     message: expect.stringContaining(message),
     ...(line !== null && { where: { file, line } }),
+    ...(code === 'JOIN_MEMORY' && { hint: expect.stringContaining('raise --max-memory') }),
   });
   expect(sandbox.listFiles()).toEqual(before);
 });

@@ -34,6 +34,12 @@ export default read('sales', csv({ header: true, schema: { day: 'string', item: 
   .groupBy('day', 'item')
   .aggregate((a) => ({ n: a.sum('n') }))
   .write(csv({ schema: { item: 'string', n: 'int' } }), { partitionBy: ['day'] });`,
+  'two-passes.ts': `import { csv, read } from 'lisping';
+export default read('sales', csv({ header: true, schema: { day: 'string', item: 'string', n: 'int' } }))
+  .distinct()
+  .groupBy('day', 'item')
+  .aggregate((a) => ({ n: a.sum('n') }))
+  .write(csv({ schema: { item: 'string', n: 'int' } }), { partitionBy: ['day'] });`,
   // It writes the side file, and any of the credentials that its environment has.
   'job.ts': jobFile(
     `map(line, emit, context) {
@@ -221,9 +227,23 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
       const url = `${cluster.historyServer}/ws/v1/history/mapreduce/jobs/${job}/conf`;
       const configuration = await (await fetch(url)).text();
       expect(configuration).toContain('stream.map.streamprocessor');
+      expect(configuration).toMatch(/mapreduce\.map\.output\.compress\W+value\W+true/);
       expectNoSecrets(configuration);
       const left = await fixture.hdfs.list(join(fixture.staging, '..'));
       expect(left.map(({ path }) => path)).toEqual([fixture.staging]);
     },
   );
+
+  test.skipIf(skipReason() !== null)('a pass on the client of `submit` writes S3', async () => {
+    const cluster = await hadoopCluster();
+    const fixture = await createFixture(cluster, 'lake-client');
+    onTestFinished(() => fixture.cleanup());
+    const flags = ['--resource-manager', cluster.resourceManager, '--namenode', cluster.nameNode];
+    const paths = ['--input', 's3://lake/sales/*.csv', '--output', 's3://lake/client'];
+    const user = { HADOOP_USER_NAME: fixture.user };
+    const result = await lisping(user, 'submit', 'two-passes.ts', ...paths, ...flags);
+    expect(parseJson(result)).toMatchObject({ passes: [{ ranOn: 'yarn' }, { ranOn: 'client' }] });
+    expect(await treeOf(files, 's3://lake/client')).toEqual(PARTITIONED);
+    expect(await server.pending('client/')).toEqual([]);
+  });
 });

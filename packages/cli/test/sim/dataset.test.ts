@@ -21,6 +21,8 @@ const sandbox = createSandbox({
 const times = (name: string) => read(name, lines()).map((line) => new Date(Number(line))).distinct();
 export default times('a').join(times('b'), (a) => a, (b) => b).crossJoin(times('b'))
   .map(([[a]]) => (a.getTime() === 3 ? a.nothing() : a)).sortBy((time) => time);`,
+  'packed.ts': `import { lines, read } from 'lisping';
+export default read('t', lines()).map((line, { input }) => (input.file + line === 'b.txt3' ? line.nothing() : line)).distinct();`,
   'endless.ts': `import { lines, read } from 'lisping';
 export default read('a', lines())
   .iterate((rows) => rows.distinct(), { maxIterations: 4, changes: (rows) => rows });`,
@@ -49,6 +51,18 @@ test('a failure in a later pass is minimized to rows, and replays', async () => 
   const replayed = await sandbox.lisping('replay', shrunk!.replay, 'throws.ts', '--as-test=t.ts');
   expect(replayed.stdout).toMatch(/map\(\) threw[^]*throws\.ts:4:/);
   expect(readFileSync(sandbox.file('t.ts'), 'utf8')).toContain("'file:lisping-pass-");
+});
+
+test('a failure in the second file of a task names that file, also when minimized', async () => {
+  const args = ['packed.ts', '--input=t=a.txt', '--input=t=b.txt', '--json'];
+  const failed = await sandbox.lisping('sim', ...args);
+  const { error, shrunk, tasks } = parseJson(failed) as unknown as Lisping.SimulateResult;
+  expect(tasks.map.total).toBe(1);
+  expect(error?.record).toMatchObject({ input: 'b.txt', offset: 2 });
+  const replayed = await sandbox.lisping('replay', shrunk?.replay ?? '', 'packed.ts', '--json');
+  expect(parseJson(replayed)['error']).toMatchObject({
+    record: { input: 'b.txt (minimized)', offset: 0 },
+  });
 });
 
 test.each([

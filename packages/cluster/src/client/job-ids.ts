@@ -23,7 +23,7 @@ export function passIds(identity: unknown, passes: number, attach: string | unde
   if (attach.startsWith(digest) && ids.length === passes) return ids;
   const message = `Cannot attach to job ${attach}: its code, input or options differ from this command's`;
   throw new LispingError('LISPING_E_USAGE', message, {
-    hint: 'Repeat the command that submitted it, with the same job file, --input, --file, --param, --reduces and --split-bytes. To start a new job instead, remove --attach.',
+    hint: 'Repeat the command that submitted it, with the same job file, --input, --file, --param, --reduces, --parts and --split-bytes. To start a new job instead, remove --attach.',
   });
 }
 

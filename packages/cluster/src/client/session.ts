@@ -64,7 +64,8 @@ const RESUMABLE: readonly ErrorCode[] = [
   'LISPING_E_INTERRUPTED',
 ];
 
-export interface SessionOptions extends ConnectionOptions, Pick<RunOptions, 'attach' | 'reduces'> {
+export interface SessionOptions
+  extends ConnectionOptions, Pick<RunOptions, 'attach' | 'reduces' | 'parts'> {
   readonly fileSystems: FileSystemSettings;
   /** The file URL of `lisping/job`. */
   readonly jobApi: string;
@@ -164,7 +165,7 @@ class Session implements ClusterSession {
     { splitBytes, parameters, environment }: PassPlan,
     { code, inputs, passes }: { code: Uint8Array; inputs: ResolvedInputs; passes: number },
   ): Promise<void> {
-    const { attach, reduces } = this.#options;
+    const { attach, reduces, parts } = this.#options;
     this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
     const identify = ({ path, basePath, blockSize, location }: FileRef): unknown => [
       path,
@@ -180,7 +181,7 @@ class Session implements ClusterSession {
     const sorted = [parameters, environment.passed].map((values) =>
       Object.entries(values).sort(([a], [b]) => compareStrings(a, b)),
     );
-    const settings = [splitBytes, reduces, sorted, context.returnsPairs];
+    const settings = [splitBytes, reduces, parts, sorted, context.returnsPairs];
     this.#ids = passIds([sha256Of(code), files, sideFiles, settings], passes, attach);
   }
 

@@ -1,5 +1,5 @@
 // Validates the plan that a client has sent. The primary never runs user code, and never reads the input.
-import { toLispingError } from '@lisping/core';
+import { rangesOf, splitLength, toLispingError } from '@lisping/core';
 import { checkJobLimits, type EffectResult, type JobSpec } from '@lisping/protocol';
 import * as v from 'valibot';
 import {
@@ -26,11 +26,20 @@ export async function planJob(
     checkJobLimits(spec);
     const { files, splits } = await checkFiles(spec, stores, version);
     checkTaskCounts(splits.length, spec.reduces);
-    if (!splits.every(({ file, start, length }) => start + length <= (files[file]?.size ?? -1)))
+    if (
+      !splits
+        .flatMap(rangesOf)
+        .every(({ file, start, length }) => start + length <= (files[file]?.size ?? -1))
+    )
       throw badRequest("a split is not in the job's input");
     // The manifest fixes the content of every file, so a split needs no fingerprint of its own.
-    const plan = { ...spec, splits: splits.map((split) => ({ ...split, identity: 0 })) };
-    return { kind: 'planned', plan };
+    const planned = splits.map((split) => ({
+      file: split.file,
+      start: split.start,
+      length: splitLength(split),
+      identity: 0,
+    }));
+    return { kind: 'planned', plan: { ...spec, splits: planned } };
   } catch (cause) {
     const { code, message, hint } = toLispingError(cause);
     return { kind: 'plan-failed', error: { code, message, hint } };

@@ -10,10 +10,12 @@ import {
   isLispingError,
   LispingError,
   sideFileSuffix,
+  slicesOf,
   toLispingError,
   totalLength,
+  type FileSlice,
 } from '@lisping/core';
-import { writeError } from '@lisping/io';
+import { writeError, type FileRef } from '@lisping/io';
 import {
   TASK_MEMORY_BYTES,
   attemptName,
@@ -27,13 +29,14 @@ import {
 } from '@lisping/protocol';
 import * as v from 'valibot';
 import { identityOf } from '../part-identity.ts';
-import type { Manifest, SideFile } from '../manifest.ts';
+import type { Manifest, ManifestFile, SideFile } from '../manifest.ts';
 import { modulesOf } from '../task/bundle.ts';
 import type { TaskOrder } from '../task/messages.ts';
 import { formatNodeId } from '../transport/address.ts';
 import type { Logger } from '../transport/log.ts';
 import type { Digest, PrimaryApi, Upload } from '../transport/primary-api.ts';
-import type { JobFiles, TaskInput } from './job-files.ts';
+import type { JobFiles } from './job-files.ts';
+import { MapInputFiles } from './map-input.ts';
 import type { ProcessPool } from './process-pool.ts';
 import { FetchedSegments, type SegmentSources } from './shuffle.ts';
 import { Printed, type TaskLogs } from './task-logs.ts';
@@ -187,22 +190,31 @@ export class Attempt {
     const { job, task } = this.#id;
     const fetchedPath = join(process.directory, 'fetched');
     let request: TaskOrder['request'];
-    let input: TaskInput | null = null;
+    let input: MapInputFiles | null = null;
     if (effect.kind === 'run-reduce') {
       const { path, segments } = this.#fetched.select(effect.sources);
       if (segments.length > 0) await rename(path, fetchedPath);
       request = { kind: 'reduce', task, fetched: { path: fetchedPath, segments } };
     } else {
-      const { split } = effect.task;
-      const file = split === null ? undefined : manifest.files[split.file];
-      if (split === null || file === undefined)
+      const split = manifest.splits[task];
+      if (split === undefined)
         throw new LispingError(
           'LISPING_E_INPUT_READ',
           "The task's split is not in the job's input",
         );
-      const { source: _source, ...described } = file;
-      request = { kind: 'map', task, file: { ...described, location: '', version: '' }, split };
-      input = await files.open(file, { job, fileSystems: manifest.fileSystems }, signal);
+      const slices = slicesOf(split, manifest.files);
+      const [first, ...rest] = slices;
+      request = {
+        kind: 'map',
+        task,
+        slices: [forProcess(first, 0), ...rest.map((slice, at) => forProcess(slice, at + 1))],
+      };
+      input = new MapInputFiles((at) => {
+        const file = slices[at]?.file;
+        assert(file !== undefined, "a process reads only its task's files");
+        return files.open(file, { job, fileSystems: manifest.fileSystems }, signal);
+      });
+      await input.select(0);
     }
     const order = this.#orderOf(process, effect, manifest, request);
     const total =
@@ -213,7 +225,7 @@ export class Attempt {
       if (manifest.capturesResults) handles.results = await open(this.#pathOf('results'), 'w');
       const outcome = await process.run({
         order,
-        read: input?.read,
+        read: input?.read.bind(input),
         timeoutSeconds,
         signal,
         onProgress: (bytes) => total > 0 && onProgress(this.#id, Math.min(1, bytes / total)),
@@ -221,10 +233,10 @@ export class Attempt {
         onPrint: (bytes) => this.#printed.add(bytes),
       });
       // A changed input also explains a failed map best.
-      await input?.verify?.();
+      await input?.verify();
       return await this.#accept(outcome, order);
     } finally {
-      await Promise.all([input?.close?.(), handles.output?.close(), handles.results?.close()]);
+      await Promise.all([input?.close(), handles.output?.close(), handles.results?.close()]);
       if (request.kind === 'reduce') await rm(fetchedPath, { force: true });
     }
   }
@@ -304,6 +316,15 @@ export class Attempt {
       },
     );
   }
+}
+
+/** The process asks for a file by its position, and does not learn its source. */
+function forProcess(
+  { file, range }: FileSlice<ManifestFile>,
+  position: number,
+): FileSlice<FileRef> {
+  const { source: _source, ...described } = file;
+  return { file: { ...described, location: String(position), version: '' }, range };
 }
 
 function isSpawnError(error: unknown): error is Error {

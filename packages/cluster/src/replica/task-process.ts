@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
-import { assert, parseJson, type ByteRange, type SegmentInfo } from '@lisping/core';
+import { assert, parseJson, type ByteRange, type FileRange, type SegmentInfo } from '@lisping/core';
 import { countersSchema, natural, taskErrorSchema, type TaskError } from '@lisping/protocol';
 import * as v from 'valibot';
 import {
@@ -25,8 +25,8 @@ import type { Sandbox } from './sandbox.ts';
 
 interface RunOptions {
   readonly order: TaskOrder;
-  /** Yields a range of a map's input file. */
-  readonly read: ((range: ByteRange) => AsyncIterable<Uint8Array>) | undefined;
+  /** Yields a range of the file at a position in a map's slices. */
+  readonly read: ((file: number, range: ByteRange) => AsyncIterable<Uint8Array>) | undefined;
   /** The process is killed after this long without progress. */
   readonly timeoutSeconds: number;
   /** Kills the process. */
@@ -51,7 +51,7 @@ export const segmentsSchema: v.GenericSchema<unknown, readonly SegmentInfo[]> = 
 const success = { counters: countersSchema, isReusable: v.boolean() };
 const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('progress'), bytes: natural }),
-  v.object({ kind: v.literal('read'), start: natural, length: natural }),
+  v.object({ kind: v.literal('read'), file: natural, start: natural, length: natural }),
   v.object({ kind: v.literal('mapped'), segments: segmentsSchema, ...success }),
   v.object({ kind: v.literal('part'), records: natural, ...success }),
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
@@ -289,7 +289,7 @@ async function* readFrames(stream: AsyncIterable<Buffer>): AsyncGenerator<Frame,
 
 /** Writes a map's input to its process, one range at a time. */
 class InputFeeder {
-  readonly #size: number;
+  readonly #sizes: readonly number[];
   readonly #read: RunOptions['read'];
   readonly #channel: Writable;
   readonly #onError: (error: unknown) => void;
@@ -307,7 +307,7 @@ class InputFeeder {
     onReadingChange: () => void,
     onError: (error: unknown) => void,
   ) {
-    this.#size = request.kind === 'map' ? request.file.size : 0;
+    this.#sizes = request.kind === 'map' ? request.slices.map(({ file }) => file.size) : [];
     this.#read = read;
     this.#channel = channel;
     this.#onReadingChange = onReadingChange;
@@ -315,9 +315,10 @@ class InputFeeder {
   }
 
   /** A process asks for a range only once it has the previous one, whose transfer may still be ending. */
-  enqueue({ start, length }: ByteRange): void {
-    if (start + length > this.#size || ++this.#pending > 2) throw new InvalidResultError();
-    this.#sent = this.#sent.then(() => this.#send({ start, length })).catch(this.#onError);
+  enqueue({ file, start, length }: FileRange): void {
+    if (start + length > (this.#sizes[file] ?? -1) || ++this.#pending > 2)
+      throw new InvalidResultError();
+    this.#sent = this.#sent.then(() => this.#send(file, { start, length })).catch(this.#onError);
   }
 
   #setReading(isReading: boolean): void {
@@ -325,9 +326,9 @@ class InputFeeder {
     this.#onReadingChange();
   }
 
-  async #send(range: ByteRange): Promise<void> {
+  async #send(file: number, range: ByteRange): Promise<void> {
     this.#setReading(true);
-    for await (const chunk of this.#read?.(range) ?? []) {
+    for await (const chunk of this.#read?.(file, range) ?? []) {
       if (this.#channel.destroyed) return;
       if (this.isStopped) continue; // reading the rest keeps the connection usable
       this.#setReading(false);

@@ -57,12 +57,12 @@ export function receiveOrder(): TaskOrder {
   return JSON.parse(json) as TaskOrder; // written by the replica
 }
 
-/** Opens the file of the current map. The replica detects whether it changes. */
-export const openInput: OpenFile = ({ size }, opened) => {
+/** Opens a file of the current map, whose location is its position in the slices. The replica detects whether it changes. */
+export const openInput: OpenFile = ({ size, location }, opened) => {
   const request = (range: ByteRange): void => {
     while (requested > 0) readInput(Buffer.allocUnsafe(Math.min(requested, PAYLOAD_BYTES_MAX)));
     requested = range.length;
-    send({ kind: 'read', ...range });
+    send({ kind: 'read', ...range, file: Number(location) });
   };
   return streamedFile({ request, take: readInput, close() {} }, size, opened);
 };

@@ -64,7 +64,7 @@ async function runAttempt(
     const jobs = await factory.instantiate(analysis);
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
-    const input = request.kind === 'map' ? request.file.input : 0;
+    const input = request.kind === 'map' ? request.slices[0].file.input : 0;
     return jobs.map((job) => instrument(withInput(job, input), pacer, trace));
   };
   const host: TaskHost = new TaskHost({ ...factory, instantiate }, openInput);
@@ -107,10 +107,14 @@ function sendFailure(error: LispingError): void {
 /** Measures a slow map more finely than its reads do. */
 function bytesMapped({ request }: TaskOrder, record: RecordRef | undefined): number {
   if (request.kind !== 'map') return 0;
-  const { file, split } = request;
-  // In a compressed file, the offset of a record counts decompressed bytes.
-  const isComparable = record?.input === file.path && compressionOf(file.path) === null;
-  return isComparable ? record.offset - split.start : 0;
+  let before = 0;
+  for (const { file, range } of request.slices) {
+    // In a compressed file, the offset of a record counts decompressed bytes.
+    if (record?.input === file.path)
+      return before + (compressionOf(file.path) === null ? record.offset - range.start : 0);
+    before += range.length;
+  }
+  return 0;
 }
 
 const DENIED = 'ERR_ACCESS_DENIED';

@@ -7,7 +7,7 @@
 //
 // A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
 import type { JobEnvironment } from '@lisping/bundle/environment';
-import type { ByteRange, Counters, SegmentInfo } from '@lisping/core';
+import type { Counters, FileRange, SegmentInfo } from '@lisping/core';
 import type { TaskError } from '@lisping/protocol';
 import type { AttemptRequest, TaskSettings } from '@lisping/runtime/task';
 
@@ -21,7 +21,7 @@ export const JOB_MODULE = 'job.mjs';
 
 const FRAME_KINDS = [
   'message', // a TaskOrder or a TaskMessage, as JSON
-  'input', // bytes of its file that a map has requested
+  'input', // bytes of a file that a map has requested
   'output', // bytes of the part, or of a map's sorted runs
   'results', // bytes of the captured pairs
   'print', // bytes written to `process.stdout` or `process.stderr`
@@ -69,8 +69,8 @@ interface Success {
 export type TaskMessage =
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
-  /** The map needs a range of its file. It has received all of the previous range. */
-  | ({ readonly kind: 'read' } & ByteRange)
+  /** The map needs a range of the file at this position in its slices. It has received all of the previous range. */
+  | ({ readonly kind: 'read' } & FileRange)
   | ({ readonly kind: 'mapped'; readonly segments: readonly SegmentInfo[] } & Success)
   | ({ readonly kind: 'part'; readonly records: number } & Success)
   | { readonly kind: 'failed'; readonly error: TaskError };

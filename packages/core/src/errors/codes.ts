@@ -72,7 +72,7 @@ export const ERRORS = {
   LISPING_E_JOIN_MEMORY: {
     exit: 1,
     title: 'One side of a join does not fit in memory',
-    hint: 'Swap the two datasets, remove `broadcast`, or raise --max-memory.',
+    hint: 'Swap the two datasets, remove `broadcast`, or give the tasks more memory.',
   },
   LISPING_E_ITERATIONS: {
     exit: 1,

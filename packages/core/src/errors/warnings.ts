@@ -120,6 +120,10 @@ export const WARNINGS = {
     summary: 'The job used a module or file that is not in its bundle',
     hint: 'Import it in the job file, or pass the file with `--file NAME=PATH`.',
   },
+  LISPING_W_UNDIVIDED_CSV: {
+    summary: 'A single task reads a large CSV file',
+    hint: 'If no field contains a line break, set `quotedNewlines: false` in csv(). Or divide the file into several.',
+  },
   LISPING_W_UNTESTED_PASS: {
     summary: 'A pass received no rows, so it was not tested',
     hint: 'Check an input with records that reach this pass.',
@@ -191,7 +195,7 @@ export function isAboutWholeRun(code: WarningCode): boolean {
   );
 }
 
-/** A problem that did not stop the job, but may have made its output wrong. */
+/** A problem that did not stop the job, but may have made its output wrong or the run much slower. */
 export interface Warning {
   /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: WarningCode;

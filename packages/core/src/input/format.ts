@@ -86,6 +86,8 @@ export interface InputFormat<R> extends TextInput<R> {
     file: { readonly path: string; readonly size: number },
     splitBytes: number,
   ): Reading<ByteRange[]>;
+  /** @internal About how much larger the rows that a program shuffles are than their file. [default: 1] */
+  readonly compressionRatio?: number;
   /** @internal Present if the records are rows with named columns. */
   readonly table?: TableInput;
   /** @internal Present for `csv()`. */
@@ -140,6 +142,9 @@ export interface TableInput {
   readonly mayHaveNonRows?: boolean;
 }
 
+/** An option of `csv()` that keeps a parser from starting in the middle of a file. */
+export type SplitObstacle = 'quotedNewlines' | 'encoding';
+
 /** What pipelines and the driver need of `csv()`. */
 interface CsvInput {
   readonly delimiter: string;
@@ -147,6 +152,8 @@ interface CsvInput {
   readonly hasHeader: boolean;
   /** Null unless each file names its own columns. They are the first record of `rows()`. */
   readonly columns: { readonly optional: readonly string[]; rows(): InputFormat<unknown> } | null;
+  /** Empty if the format is splittable. */
+  readonly splitObstacles: readonly SplitObstacle[];
   /**
    * Finds ranges of an unsplittable file that `open` can parse, by reading most of the file. The driver
    * asks only if that is cheap, and if the splits cannot change the output. It is null if the format

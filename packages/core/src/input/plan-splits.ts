@@ -16,13 +16,19 @@ export interface InputFile {
   /** As in `FormatContext`. */
   readonly basePath?: string;
   /** The index of the pass's input that the file belongs to. [default: 0] */
-  readonly input?: number;
+  readonly input?: number | undefined;
 }
 
-/** A byte range of one file. Map task i reads split i. */
-export interface Split extends ByteRange {
+/** A byte range of one file. */
+export interface FileRange extends ByteRange {
   /** The file's index in the list of inputs. */
   readonly file: number;
+}
+
+/** Map task i reads split i. */
+export interface Split extends FileRange {
+  /** The ranges of further files, which the task reads afterwards. Only `packSplits` adds them. */
+  readonly rest?: readonly FileRange[];
 }
 
 /**
@@ -40,8 +46,8 @@ export function planSplits(
   files: readonly InputFile[],
   splitBytes: number | null,
   splitting: (file: number) => boolean | readonly ByteRange[],
-): Split[] {
-  const splits: Split[] = [];
+): FileRange[] {
+  const splits: FileRange[] = [];
   files.forEach(({ path, size, blockSize = BLOCK_BYTES_DEFAULT }, file) => {
     const ranges = splitting(file);
     if (typeof ranges !== 'boolean') {

@@ -14,6 +14,7 @@ import type {
   ReduceFunction,
   SetupFunction,
 } from './functions.ts';
+import type { FinalShuffle } from './output-parts.ts';
 import type { OutputFormat } from './output-format.ts';
 
 const JOB: unique symbol = Symbol.for('lisping.job') as never; // cast to unique
@@ -165,7 +166,8 @@ export interface PassLinks {
   readonly alternatives?: readonly InputAlternative[] | undefined;
   /** Present if the shuffle is a join that the driver may replace by a broadcast. */
   readonly join?: AdaptiveJoin | undefined;
-  /** For the trial or the stand-in of a join: the pass of that join. Such passes come after all others. */
+  readonly finalShuffle?: FinalShuffle | undefined;
+  /** For a member of a `join` or a `finalShuffle`: the pass that has it. Such passes come after all others. */
   readonly auxiliaryOf?: number | undefined;
   /** The passes whose output is a side file, by the file's name. See `sideFileOfPart`. */
   readonly sideFiles: Readonly<Record<string, number>>;

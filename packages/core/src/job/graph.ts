@@ -1,11 +1,13 @@
 // A program is a graph of passes. Each pass is one job, which may read inputs of the run and the
 // output of earlier passes. `pipeline()` builds a chain, and a single job is a graph of one pass.
+import type { SplitObstacle } from '../input/format.ts';
 import type { FunctionAnalyzer } from '../codec/projection.ts';
 import { codecName } from '../codec/wire.ts';
 import { assert } from '../errors/assert.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
 import type { Context } from './context.ts';
+import type { FinalShuffle } from './output-parts.ts';
 import { isOutputFormat } from './output-format.ts';
 
 const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
@@ -121,10 +123,11 @@ export function withInput(job: AnyJob, input = 0): AnyJob {
 /** What the driver needs to know about a pass, as plain data. */
 export interface PassOutline
   extends
-    Omit<PassLinks, 'origins' | 'alternatives' | 'join'>,
+    Omit<PassLinks, 'origins' | 'alternatives' | 'join' | 'finalShuffle'>,
     Pick<AnyJob, 'name' | 'reduces' | 'facts'> {
   readonly inputs: readonly InputOutline[];
   readonly join?: AdaptiveJoin<PassOutline> | undefined;
+  readonly finalShuffle?: FinalShuffle<PassOutline> | undefined;
   readonly hasCombine: boolean;
   /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
   readonly shuffle: {
@@ -153,6 +156,10 @@ export interface InputOutline {
   readonly alternative?: InputAlternative | undefined;
   /** `format` and `scan` stand for the input format's `planSplits` and `csv.scanSplits`. */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
+  /** Present for `csv()`: its `splitObstacles`. */
+  readonly csvObstacles?: readonly SplitObstacle[] | undefined;
+  /** As in `InputFormat`. */
+  readonly compressionRatio?: number | undefined;
   /** Directories called `column=value` are read too. */
   readonly hasPartitions?: boolean;
   /** The program has a `PartitionFilter` for this input. */
@@ -167,27 +174,44 @@ export interface InputOutline {
 
 const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
 
-/** Describes the passes of a program. The auxiliary passes of a join are members of that join's pass. */
+/** Describes the passes of a program. An auxiliary pass is a member of the pass that it serves. */
 export function outlinesOf(jobs: readonly AnyJob[]): PassOutline[] {
   const outlines = jobs.map(outlineOf);
   const outlineAt = (index: number): PassOutline => {
     const outline = outlines[index];
-    assert(outline !== undefined, 'a join refers to passes of its program');
+    assert(outline !== undefined, 'a pass refers to passes of its program');
     return outline;
   };
-  const withJoin = (outline: PassOutline): PassOutline => {
-    const join = jobs[outline.index]?.links?.join;
-    if (join === undefined) return outline;
-    const standIn = join.standIn === null ? null : outlineAt(join.standIn);
-    return { ...outline, join: { ...join, trial: outlineAt(join.trial), standIn } };
+  const optional = (index: number | null): PassOutline | null =>
+    index === null ? null : outlineAt(index);
+  const withAuxiliary = (outline: PassOutline): PassOutline => {
+    const { join, finalShuffle } = jobs[outline.index]?.links ?? {};
+    return {
+      ...outline,
+      join: join && { ...join, trial: outlineAt(join.trial), standIn: optional(join.standIn) },
+      finalShuffle: finalShuffle && {
+        store: optional(finalShuffle.store),
+        write: outlineAt(finalShuffle.write),
+      },
+    };
   };
-  return outlines.filter(({ auxiliaryOf }) => auxiliaryOf === undefined).map(withJoin);
+  return outlines.filter(({ auxiliaryOf }) => auxiliaryOf === undefined).map(withAuxiliary);
+}
+
+/** Returns the passes that have a number of their own. */
+export function mainPassesOf(jobs: readonly AnyJob[]): AnyJob[] {
+  return jobs.filter(({ links }) => links?.auxiliaryOf === undefined);
+}
+
+/** Whether a pass reads an input if no join becomes a broadcast. */
+export function isDefaultInput({ alternative }: InputOutline): boolean {
+  return (alternative?.choices ?? []).every(({ small }) => small === null);
 }
 
 /** Describes a pass by itself. `index` is the position of the job among those that run. */
 export function outlineOf(job: AnyJob, index: number): PassOutline {
   const { name, reduces, facts, output } = job;
-  const { origins, alternatives, join: _, ...links } = job.links ?? ONLY_PASS;
+  const { origins, alternatives, join: _, finalShuffle: __, ...links } = job.links ?? ONLY_PASS;
   const inputs = origins.map((origin, at): InputOutline => {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
@@ -199,6 +223,8 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
       origin,
       alternative,
       splitting: input?.splittable === false ? whole : splitting,
+      csvObstacles: input?.csv?.splitObstacles,
+      compressionRatio: input?.compressionRatio,
       hasPartitions,
       hasPartitionFilter:
         origin.input !== undefined && job.partitionFilters?.has(origin.input) === true,

@@ -8,6 +8,7 @@ import {
 } from '../errors/warnings.ts';
 import { QUOTA_PARAMETER, STOPPED_TASKS, TABLE_BYTES } from '../job/adaptive-join.ts';
 import { ANALYSIS_PARAMETER } from '../job/any-job.ts';
+import { SAMPLE_PARAMETER } from '../job/output-parts.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 
@@ -35,7 +36,11 @@ export const READS_FILE_NAME = 'lisping.reads_file_name';
 const MAX_TRACKED = 128;
 
 /** The driver passes these to tasks, beside the user's parameters. */
-const OWN_PARAMETERS: ReadonlySet<string> = new Set([ANALYSIS_PARAMETER, QUOTA_PARAMETER]);
+const OWN_PARAMETERS: ReadonlySet<string> = new Set([
+  ANALYSIS_PARAMETER,
+  QUOTA_PARAMETER,
+  SAMPLE_PARAMETER,
+]);
 /** Only the driver reads these counters. */
 const OWN_COUNTERS: ReadonlySet<string> = new Set([READS_FILE_NAME, TABLE_BYTES, STOPPED_TASKS]);
 

@@ -15,7 +15,13 @@ import type { Emit, EmitOutput } from '../job/functions.ts';
 import { job } from '../job/job.ts';
 import { sumCounters } from './counters.ts';
 import { createMapTask } from './map/map-task.ts';
-import { runBoundedMapTask, runBoundedReduceTask, runMapTask, type MapInput } from './runner.ts';
+import {
+  runBoundedMapTask,
+  runBoundedReduceTask,
+  runMapTask,
+  type MapFile,
+  type MapInput,
+} from './runner.ts';
 import type { ScratchFile } from './spill/pre-merge.ts';
 import { totalLength, type StoredSegment } from './spill/stored-run.ts';
 
@@ -328,6 +334,43 @@ describe('runMapTask', () => {
     const one = job({ source: ['a', 'b'], map: (line, emit) => emit(line) });
     expect(decodeUtf8(runMapTask(start(one), null).part!)).toBe('a\nb\n');
   });
+
+  const filesOf = (records: Record<string, string[]>): MapFile[] =>
+    Object.entries(records).map(([path, own]) => ({ path, read: (feed) => feed(inputOf(own)) }));
+
+  test('sets the job up once for all files of a split', () => {
+    let setups = 0;
+    const one = job({
+      mapSetup: () => void setups++,
+      map: (line, emit, { input }) => emit(`${input.file} ${line}`),
+    });
+    const { part } = runMapTask(start(one), filesOf({ a: ['1'], b: [], c: ['2'] }));
+    expect(part && decodeUtf8(part)).toBe('a 1\nc 2\n');
+    expect(setups).toBe(1);
+  });
+
+  test('opens no further file once the job skips the rest', () => {
+    const one = job({ map: (_line, _emit, context) => context.skipRest?.() });
+    const unread = { path: 'b', read: () => expect.unreachable() };
+    const { counters } = runMapTask(start(one), [...filesOf({ a: ['1', '2'] }), unread]);
+    expect(counters['lisping.map_input_records']).toBe(1);
+  });
+
+  test.each([true, false])(
+    'blames a total on the file of its first record (bounded: %s)',
+    (isBounded) => {
+      const fold = {
+        start: () => 0,
+        add: (_: unknown, value: unknown) => (value === 1 ? Symbol() : 0),
+        merge: () => 0,
+      };
+      const one = job({ map: (line, emit) => emit(line, line === 'bad' ? 1 : 0), reduce() {} });
+      const task = start({ ...one, combine: { kind: 'fold', fold, isBounded, isBuiltIn: true } });
+      expect(() => runMapTask(task, filesOf({ a: ['x'], b: ['bad'], c: ['y'] }))).toThrow(
+        expect.objectContaining({ record: expect.objectContaining({ input: 'b' }) }),
+      );
+    },
+  );
 
   test('attributes an exception in the input format to the format', () => {
     expect(() => runMapTask(start(), throwing(new Error('bad parser')))).toThrow(

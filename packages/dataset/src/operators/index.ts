@@ -53,7 +53,7 @@ export function createShuffle(node: ShuffleNode, createOperator: CreateOperator)
     case 'totalSort':
       return sortRows(sortKey(node.order));
     case 'sample':
-      return sampleKeys(operator, sortKey(node.order));
+      return sampleKeys(sortKey(node.order));
     case 'byteOrder':
       return sortRows(() => '');
   }

@@ -7,6 +7,8 @@ import {
   encodeRow,
   packedCodec,
   QUOTA_PARAMETER,
+  SAMPLE_PARAMETER,
+  type SampleSize,
   shorten,
   sideFileOfPart,
   stringCodec,
@@ -94,6 +96,8 @@ class JobBuilder {
   readonly #pass: Pass;
   readonly #options: JobOptions;
   readonly #createOperator: CreateOperator;
+  /** What the operators of the running map task do at its end. */
+  #endActions: (() => void)[] = [];
 
   constructor(pass: Pass, options: JobOptions) {
     this.#pass = pass;
@@ -187,7 +191,10 @@ class JobBuilder {
       input: formatOf(source),
       readsRows: node === null,
       source: node?.kind === 'rows' ? node.rows : null,
-      mapSetup: (context) => task.open(context),
+      mapSetup: (context) => {
+        this.#endActions = [];
+        task.open(context);
+      },
       map(row, emit) {
         try {
           task.to(emit)(row);
@@ -195,7 +202,10 @@ class JobBuilder {
           throw blamed ? restateInvalid(blamed, 'row', error) : error;
         }
       },
-      mapCleanup: null,
+      mapCleanup: (emit) => {
+        task.to(emit);
+        for (const action of this.#endActions) action();
+      },
     };
   }
 
@@ -253,6 +263,10 @@ class JobBuilder {
       createSpillFile: () => this.#options.host.createSpillFile(context),
       warmUpSpread: this.#options.host.warmUpSpread,
       quotaBytes: Number(context.parameter(QUOTA_PARAMETER, 'Infinity')),
+      sampleSize: JSON.parse(
+        context.parameter(SAMPLE_PARAMETER, '{"keys":0,"rate":0}'),
+      ) as SampleSize,
+      atEnd: (action) => void this.#endActions.push(action),
       count: context.count ?? (() => {}),
       skipRest: context.skipRest ?? (() => {}),
     };

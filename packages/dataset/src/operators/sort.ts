@@ -1,12 +1,20 @@
 // The total sort of TeraSort (O'Malley, 2008): a sample of the keys gives each part a range, and the
 // shuffle sorts within it.
-import { decodeRow, recordText } from '@lisping/core';
-import { top } from './folds.ts';
+import { decodeRow, recordText, type SampleSize } from '@lisping/core';
+import { detached } from './key-cache.ts';
 import { compareUtf8, hashOf, rowOf, sortable, type SortKeyOf } from './keys.ts';
-import type { Operator } from './operator.ts';
 import type { Shuffle } from './task.ts';
 
-const SAMPLE_KEYS = 10_000;
+/** A range needs only the start of a key. */
+const SAMPLED_LENGTH = 256;
+/** A sample has at least these keys, even if a filter has left far fewer rows than were expected. */
+const SAMPLE_KEYS_MIN = 500;
+/** A sample stops at this many times the keys that it wants, if there are more rows than were expected. */
+const SAMPLE_EXCESS = 4;
+const HASH_DIGITS = 8;
+
+/** The start of a key of `sortRows`, and the number of rows that have that whole key. */
+type Sampled = readonly [start: string, rows: number];
 
 /** The keys of this shuffle are whole rows, after their sort keys. It gives the rows in that order. */
 export function sortRows(keyOf: SortKeyOf): Shuffle {
@@ -20,34 +28,126 @@ export function sortRows(keyOf: SortKeyOf): Shuffle {
   };
 }
 
-/** Gives those keys of `sortRows` that have the smallest hashes. They do not depend on the splits. */
-export function sampleKeys(operator: Operator, keyOf: SortKeyOf): Shuffle {
-  const byHash: SortKeyOf = (key) => (2 ** 32 + hashOf(String(key))).toString(16);
-  const smallest = top(operator, byHash, SAMPLE_KEYS);
+/**
+ * Gives the distinct keys of `sortRows` that have the smallest hashes, each as a `Sampled`. This is a bottom-k
+ * sample (Cohen and Kaplan, 2007), which does not depend on the splits. The keys of its own shuffle are the hash
+ * and the start of a sampled key, and its values are counts.
+ */
+export function sampleKeys(keyOf: SortKeyOf): Shuffle {
   return {
-    ...smallest,
-    openMap: smallest.openMap.map((open) => (emit, task) => {
-      const push = open(emit, task);
-      return (row) => push(sortable(keyOf(row), row));
-    }),
+    openMap: [
+      (emit, { sampleSize, atEnd }) => {
+        const sample = new BottomK(sampleSize);
+        atEnd(() => sample.trim().forEach((rows, key) => emit(key, String(rows))));
+        return (row) => sample.add(sortable(keyOf(row), row));
+      },
+    ],
+    openReduce: (push, { sampleSize }) => {
+      let rank = 0;
+      return (key, counts: Iterable<string>) => {
+        if (!isSampled(rank++, hashIn(key), sampleSize)) return;
+        const rows = Array.from(counts).reduce((sum, count) => sum + Number(count), 0);
+        push([key.slice(HASH_DIGITS), rows] satisfies Sampled);
+      };
+    },
+    showKey: (key) => recordText(key.slice(HASH_DIGITS)),
   };
 }
 
-/** Returns the part of a key. Each part has an equal share of the sample, which is given as encoded rows. */
+/** `rank` is the number of smaller hashes. Once this is false for a key, more rows cannot make it true. */
+function isSampled(rank: number, hash: number, { keys, rate }: SampleSize): boolean {
+  return rank < SAMPLE_KEYS_MIN || (hash < rate * 2 ** 32 && rank < keys * SAMPLE_EXCESS);
+}
+
+function hashIn(key: string): number {
+  return Number.parseInt(key.slice(0, HASH_DIGITS), 16);
+}
+
+/** Counts the keys of one task that may be in the sample. */
+class BottomK {
+  readonly #size: SampleSize;
+  #counts = new Map<string, number>();
+  #hashMax = Infinity;
+  #trimAt = 2 * SAMPLE_KEYS_MIN;
+
+  constructor(size: SampleSize) {
+    this.#size = size;
+  }
+
+  add(whole: string): void {
+    const hash = hashOf(whole);
+    if (hash > this.#hashMax) return;
+    const start = whole.slice(0, SAMPLED_LENGTH).replace(/[\ud800-\udbff]$/, '');
+    const key = hash.toString(16).padStart(HASH_DIGITS, '0') + start;
+    const count = this.#counts.get(key);
+    this.#counts.set(count === undefined ? detached(key) : key, (count ?? 0) + 1);
+    if (this.#counts.size >= this.#trimAt) this.trim();
+  }
+
+  /** Drops the keys that cannot be in the sample, and returns the counts of the others. */
+  trim(): ReadonlyMap<string, number> {
+    const sorted = [...this.#counts].sort(([a], [b]) => compareUtf8(a, b));
+    const dropped = sorted.find(([key], rank) => !isSampled(rank, hashIn(key), this.#size));
+    if (dropped !== undefined) this.#hashMax = hashIn(dropped[0]);
+    this.#counts = new Map(sorted.filter(([key]) => hashIn(key) <= this.#hashMax));
+    this.#trimAt = 2 * Math.max(this.#counts.size, SAMPLE_KEYS_MIN);
+    return this.#counts;
+  }
+}
+
+/** Returns the part of a key. The sample is given as encoded rows. */
 export function createRangePartitioner(
   readSample: () => Iterable<string>,
 ): (key: string, parts: number) => number {
-  let sample: string[] | undefined;
+  let starts: string[] | undefined;
   return (key, parts) => {
     if (parts === 1) return 0; // the driver has then skipped the sample
-    sample ??= Array.from(readSample(), (line) => String(decodeRow(line))).sort(compareUtf8);
-    let [low, high] = [0, parts - 1];
+    starts ??= startsOfParts(
+      Array.from(readSample(), (line) => decodeRow(line) as Sampled),
+      parts,
+    );
+    let [low, high] = [0, starts.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
-      const start = sample[Math.floor((middle * sample.length) / parts)] ?? '';
-      if (compareUtf8(key, start) < 0) high = middle - 1;
+      if (compareUtf8(key, starts[middle] ?? '') < 0) high = middle - 1;
       else low = middle;
     }
     return low;
   };
+}
+
+/** Returns the first key of each part that gets rows. Each gets about the same share of the sample. */
+function startsOfParts(sample: Sampled[], parts: number): string[] {
+  sample.sort(([a], [b]) => compareUtf8(a, b));
+  const limit = fairShare(
+    sample.map(([, rows]) => rows),
+    parts,
+  );
+  const weightOf = ([, rows]: Sampled): number => Math.min(rows, limit);
+  const share = sample.reduce((sum, each) => sum + weightOf(each), 0) / parts;
+  const starts = [''];
+  let before = 0;
+  for (const each of sample) {
+    const middle = before + weightOf(each) / 2;
+    if (before > 0 && middle >= starts.length * share && starts.length < parts)
+      starts.push(each[0]);
+    before += weightOf(each);
+  }
+  return starts;
+}
+
+/**
+ * Equal rows are in one part, however many there are. This returns the share of each other part, once every row
+ * that is more frequent than that has a part of its own.
+ */
+function fairShare(counts: number[], parts: number): number {
+  if (counts.length <= parts) return 1;
+  let rest = counts.reduce((sum, count) => sum + count, 0);
+  let free = parts;
+  for (const count of counts.sort((a, b) => b - a)) {
+    if (count <= rest / free) break;
+    rest -= count;
+    free--;
+  }
+  return rest / free;
 }

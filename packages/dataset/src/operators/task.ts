@@ -1,5 +1,5 @@
 // The interface between operators and the tasks in which they run.
-import type { AnyCombine, Context, ProgramHost, SpillFile } from '@lisping/core';
+import type { AnyCombine, Context, ProgramHost, SampleSize, SpillFile } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 
@@ -15,6 +15,10 @@ export interface Task {
   readonly warmUpSpread: ProgramHost['warmUpSpread'];
   /** In a trial: the memory that the rows of this task may take in a table. */
   readonly quotaBytes: number;
+  /** In the sample for a sort: how large it is to be. */
+  readonly sampleSize: SampleSize;
+  /** In a map task: calls `action` after the last row. It may still emit. */
+  readonly atEnd: (action: () => void) => void;
   /** Adds to a built-in counter. */
   readonly count: (name: string, n: number) => void;
   /** Lets a map task end before its split does. The operator may still get some rows. */

@@ -1,6 +1,6 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
 // is only data.
-import type { JoinSide } from '@lisping/core';
+import type { FinalShuffle, JoinSide } from '@lisping/core';
 import type {
   JoinNode,
   LoopNode,
@@ -20,6 +20,8 @@ export type Pass = MapOnlyPass | ShufflePass;
 interface BasePass {
   /** Null if the pass is intermediate. */
   readonly output: WriteNode | null;
+  /** For an output whose parts would otherwise follow its input. These passes are in no block. */
+  readonly finalShuffle?: FinalShuffle<Pass> | undefined;
 }
 
 export interface MapOnlyPass extends BasePass {
@@ -119,9 +121,9 @@ export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
 }
 
 export function auxiliaryPassesOf(pass: Pass): Pass[] {
-  if (pass.kind === 'map-only' || pass.auxiliary === null) return [];
-  const { trial, standIn } = pass.auxiliary;
-  return standIn === null ? [trial] : [trial, standIn];
+  const { trial, standIn } = (pass.kind === 'shuffle' && pass.auxiliary) || {};
+  const { store, write } = pass.finalShuffle ?? {};
+  return [trial, standIn, store, write].filter((each) => each !== undefined && each !== null);
 }
 
 /** Lists the passes of a block in order, with those of its loops. */

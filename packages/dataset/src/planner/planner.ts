@@ -1,6 +1,6 @@
 // Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its map and
 // its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
-import { assert, WHOLE } from '@lisping/core';
+import { type FinalShuffle, assert, WHOLE } from '@lisping/core';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
   ByteOrderNode,
@@ -15,6 +15,8 @@ import type {
   WriteNode,
 } from '../logical/nodes.ts';
 import {
+  groupsByKey,
+  hasOneReduce,
   isAdaptiveJoin,
   isGlobalAggregate,
   isShuffle,
@@ -71,7 +73,8 @@ class Planner {
   }
 
   addOutput(output: WriteNode): void {
-    this.program.push({ ...this.#passInFixedOrder(output.parent), output });
+    const pass = this.#passInFixedOrder(output.parent);
+    this.program.push({ ...pass, output, finalShuffle: finalShuffleFor(pass, output) });
   }
 
   /** Returns a new pass that gives the rows of a node in the same order on every engine. */
@@ -262,6 +265,21 @@ function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
   if (shuffle.kind === 'join') return joinInput(branch, shuffle, at === 0 ? 'left' : 'other');
   // The other shuffles encode whole rows, or none.
   return shuffle.kind === 'byteOrder' ? withSteps(branch, pruning(shuffle.parent)) : branch;
+}
+
+/** Returns undefined if the driver can give the pass itself the right number of reduce tasks. */
+function finalShuffleFor(pass: Pass, output: WriteNode): FinalShuffle<Pass> | undefined {
+  const writing = (branches: readonly Branch[]): Pass => ({
+    ...shufflePass(inByteOrder('write', output.parent, { isInOnePart: false }), [branches]),
+    output,
+  });
+  if (pass.kind === 'map-only') return { store: null, write: writing(pass.branches) };
+  // The size of its input says nothing about the number of its groups.
+  const hasGroups =
+    groupsByKey(pass.shuffle) &&
+    !hasOneReduce(pass.shuffle) &&
+    pass.shuffle.kind !== 'flatMapGroups';
+  return hasGroups ? { store: pass, write: writing([branchReading(pass)]) } : undefined;
 }
 
 /** `purpose` is shown in place of a method. */

@@ -5,12 +5,12 @@ import {
   ANALYSIS_PARAMETER,
   passesOf,
   runBoundedMapTask,
+  slicesOf,
   runBoundedReduceTask,
   sumCounters,
   withInput,
   type ByteRange,
   type InputBytes,
-  type MapInput,
   type ProgramHost,
   type SpillFile,
 } from '@lisping/core';
@@ -22,7 +22,7 @@ import {
   type PassResult,
 } from '@lisping/driver';
 import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
-import { readSplit, type FileRef } from '@lisping/io';
+import { splitFiles, type FileRef } from '@lisping/io';
 import { expect } from 'vitest';
 
 /** The choices of an engine, on which no output may depend. */
@@ -64,7 +64,10 @@ class Bytes {
 export async function runInMemory(
   exported: unknown,
   inputs: Readonly<Record<string, readonly (string | InputBytes)[]>> = {},
-  options: EngineOptions & { readonly reduces?: number | undefined } = {},
+  options: EngineOptions & {
+    readonly reduces?: number | undefined;
+    readonly parts?: number | undefined;
+  } = {},
 ) {
   const { splitBytes = null, memoryBytes = 100_000, parallelism = 1, taskMemoryBytes } = options;
   const stored = new Map<string, Bytes>();
@@ -104,9 +107,12 @@ export async function runInMemory(
   let jobs: typeof planned | undefined;
   /** The directories whose parts were written by map tasks. */
   const mapOnly: string[] = [];
+  /** The number of map tasks of each pass. */
+  const tasks: number[] = [];
 
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
     const { parameters } = plan;
+    tasks.push(plan.splits.length);
     jobs ??= passesOf(exported, { ...loader, analysis: parameters[ANALYSIS_PARAMETER] });
     const job = jobs[plan.index]!;
     const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
@@ -117,13 +123,16 @@ export async function runInMemory(
     const common = { attempt: 0, reduces, parameters, files: Object.fromEntries(sides) };
     const config = { ...common, ...NATIVE_TEXT };
     const maps = plan.splits.map((split, task) => {
-      const [file, data] = [plan.files[split.file]!, new Bytes()];
+      const [slices, data] = [slicesOf(split, plan.files), new Bytes()];
+      const [{ file }] = slices;
       const mapper = withInput(job, file.input);
       const host = { memoryBytes, crc32, write: data.append };
-      const map = (input: MapInput | null) =>
-        runBoundedMapTask({ ...config, job: mapper, task, file: file.path }, input, host);
-      const source = { format: inputFormatOf(mapper), open, file, split };
-      return { ...(mapper.source === null ? readSplit(source, map) : map(null)), data };
+      const input =
+        mapper.source === null ? splitFiles({ format: inputFormatOf(mapper), open, slices }) : null;
+      return {
+        ...runBoundedMapTask({ ...config, job: mapper, task, file: file.path }, input, host),
+        data,
+      };
     });
     const reducers = Array.from({ length: reduces }, (_, task) => {
       const segments = maps.map((map) => ({ ...map.segments[task]!, read: map.data.read }));
@@ -152,6 +161,7 @@ export async function runInMemory(
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
     reduces: options.reduces,
+    parts: options.parts,
     splitBytes,
     parameters: {},
     environment: { passed: { TZ: 'UTC' }, unpassed: [] },
@@ -177,5 +187,5 @@ export async function runInMemory(
     },
   });
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
-  return { parts: Object.fromEntries(committed), mapOnly, summary, spilledRows };
+  return { parts: Object.fromEntries(committed), mapOnly, tasks, summary, spilledRows };
 }

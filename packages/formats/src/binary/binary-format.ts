@@ -18,6 +18,8 @@ export interface BinaryFormat<R> {
   readonly name: string;
   /** Completes "… is not a valid", such as `Parquet file`. */
   readonly kind: string;
+  /** As in `InputFormat`. */
+  readonly compressionRatio?: number;
   readonly planSplits: NonNullable<InputFormat<R>['planSplits']>;
   /** Emits the records of the blocks that start in the split. */
   readonly read: (split: OpenSplit, emit: OnRecord<R>, context: FormatContext) => Reading<void>;
@@ -27,7 +29,13 @@ export interface BinaryFormat<R> {
  * Creates an input format. Its functions may throw a plain `Error`, or ask for bytes outside the
  * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. A file of 0 bytes has no records.
  */
-export function binaryFormat<R>({ name, kind, planSplits, read }: BinaryFormat<R>): InputFormat<R> {
+export function binaryFormat<R>({
+  name,
+  kind,
+  compressionRatio = 1,
+  planSplits,
+  read,
+}: BinaryFormat<R>): InputFormat<R> {
   function* checked<T>(path: string, size: number, reading: Reading<T>): Reading<T> {
     const attempt = (bytes?: Uint8Array): IteratorResult<ByteRange, T> => {
       try {
@@ -51,9 +59,12 @@ export function binaryFormat<R>({ name, kind, planSplits, read }: BinaryFormat<R
   return {
     name,
     splittable: true,
+    compressionRatio,
     *planSplits(file, splitBytes) {
       const { path, size } = file;
-      const splits = size === 0 ? [] : yield* checked(path, size, planSplits(file, splitBytes));
+      // A small file is one split, so planning need not read its footer or header.
+      const splits =
+        size <= splitBytes ? [] : yield* checked(path, size, planSplits(file, splitBytes));
       return splits.length === 0 ? [{ start: 0, length: size }] : splits;
     },
     open(split, emit, context) {

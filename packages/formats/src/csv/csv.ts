@@ -128,6 +128,10 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
       delimiter,
       hasHeader: header,
       columns: header && table === null ? { optional, rows } : null,
+      splitObstacles: [
+        ...(text.encoding?.startsWith('UTF-16') ? (['encoding'] as const) : []),
+        ...(checked.quotedNewlines ? (['quotedNewlines'] as const) : []),
+      ],
       scanSplits: scansSplits
         ? ({ size }, splitBytes) => scanSplits(checked, size, splitBytes)
         : null,

@@ -28,6 +28,8 @@ export function parquetInput(project: Project): InputFormat<unknown> {
   return binaryFormat({
     name: 'parquet',
     kind: 'Parquet file',
+    // Whole rows are about ten times as large, but most programs use only some columns.
+    compressionRatio: 4,
     *planSplits({ size }, splitBytes) {
       const starts = [0];
       // As in parquet-java, a group belongs to the split that would hold its middle.

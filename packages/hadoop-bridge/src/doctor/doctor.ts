@@ -230,7 +230,10 @@ class Doctor {
     });
     await check('datanode', ['permissions'], () => checkDataNode(hdfs, paths.work));
     if (inputs.length > 0) {
-      await check('input', ['namenode'], () => checkInputPaths(hdfs, inputs, paths, { recursive }));
+      const onNotice = (text: string): void => this.#options.onEvent({ kind: 'note', text });
+      await check('input', ['namenode'], () =>
+        checkInputPaths(hdfs, inputs, paths, { recursive, onNotice }),
+      );
     }
     if (output !== null) {
       await check('output', ['namenode'], () => checkOutputPath(hdfs, output, paths));

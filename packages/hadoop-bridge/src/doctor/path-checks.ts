@@ -1,5 +1,5 @@
 // The doctor's checks of a job's input and output paths.
-import { assertWritable, findFiles, type WalkOptions } from '@lisping/io';
+import { assertWritable, findFiles, type OnNotice, type WalkOptions } from '@lisping/io';
 import {
   createWriteProbe,
   hdfsFileSystem,
@@ -27,7 +27,7 @@ export async function checkInputPaths(
   hdfs: Hdfs,
   inputs: readonly string[],
   paths: DoctorPaths,
-  options: WalkOptions,
+  options: WalkOptions & { readonly onNotice: OnNotice },
 ): Promise<string> {
   const files = await findFiles(
     hdfsFileSystem(hdfs),

@@ -5,8 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { LispingError } from '@lisping/core';
-import { commitPart } from '@lisping/driver';
+import { LispingError, type MapFile } from '@lisping/core';
 import {
   hdfsFileSystem,
   readContainerSecret,
@@ -22,21 +21,19 @@ import {
   FileSystems,
   isS3,
   localFile,
-  localFileSystem,
-  readSplit,
+  portsOf,
   serveFiles,
+  splitFiles,
   splitOrigin,
   type FileChannel,
-  type OutputFile,
+  type SplitFilesOptions,
 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import { S3_SECRET_NAME, type HdfsSettings } from './plan.ts';
+import { storePart } from './store-part.ts';
 
-/** Reads a split as `readSplit` does. */
-export type ReadSplit = <T>(
-  options: Omit<Parameters<typeof readSplit>[0], 'open'>,
-  map: Parameters<typeof readSplit<T>>[1],
-) => T;
+/** Returns the input of a map task, as `splitFiles` does. */
+export type ReadSplit = (options: Omit<SplitFilesOptions, 'open'>) => MapFile[];
 
 interface AccessOptions {
   readonly hdfs: HdfsSettings;
@@ -77,11 +74,11 @@ async function openS3({ tokenFile }: AccessOptions, location: string): Promise<S
 export async function startReader(options: AccessOptions, self: URL): Promise<ReadSplit> {
   const { client, server } = createFileChannel();
   const data: ThreadData = { options, channel: server };
-  const thread = new Worker(self, { workerData: data, transferList: [server.port], env: {} });
+  const thread = new Worker(self, { workerData: data, transferList: portsOf(server), env: {} });
   await once(thread, 'message');
   thread.unref();
   const open = connectToThread(client).open!;
-  return (request, map) => readSplit({ ...request, open }, map);
+  return (request) => splitFiles({ ...request, open });
 }
 
 interface Upload {
@@ -100,24 +97,19 @@ interface Upload {
 export async function uploadPart(options: AccessOptions, upload: Upload): Promise<void> {
   const { path, task, writesArchives, compress, s3Output, onProgress } = upload;
   const hdfs: Hdfs = webHdfs(clientOptions(options));
-  const s3 = s3Output === undefined ? null : await openS3(options, s3Output);
-  const commitTask = async (files: readonly OutputFile[]): Promise<void> => {
-    for (const { name, content } of files) {
+  await storePart(localFile(path, path), task, {
+    writesArchives,
+    compress,
+    s3:
+      s3Output === undefined
+        ? null
+        : { bucket: await openS3(options, s3Output), directory: s3Output },
+    async create(name, content) {
       const target = `${splitOrigin(upload.directory)[1]}/${name}`;
       await hdfs.mkdirs(target.slice(0, target.lastIndexOf('/')));
-      const pending = await s3?.upload(`${s3Output}/${name}`, content);
-      await hdfs.create(target, pending ? Buffer.from(JSON.stringify(pending)) : content, {
-        inPlace: true,
-      });
+      await hdfs.create(target, content, { inPlace: true });
       onProgress();
-    }
-  };
-  // The submitter describes the files when it reads them back.
-  const part = { file: localFile(path, path), summary: { records: 0, sha256: '' } };
-  await commitPart({ directory: '', writesArchives }, part, task, {
-    files: localFileSystem,
-    committer: { commitTask },
-    compress,
+    },
   });
 }
 

@@ -1,13 +1,12 @@
 // The input of a pass whose mappers read their splits themselves. It has one line per map task, and
 // Hadoop gives each task one line.
-import type { ByteRange } from '@lisping/core';
+import type { TaskSlices } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 
 export interface ManifestLine {
   /** The task's number in the plan. The `hadoop` command may number its tasks differently. */
   readonly task: number;
-  readonly file: FileRef;
-  readonly split: ByteRange;
+  readonly slices: TaskSlices<FileRef>;
 }
 
 /** Returns the content of a manifest, and the offset of each line. */

@@ -59,13 +59,17 @@ export function runMapChild(child: MapChild): ChildResult {
     currentRecord?.at(offset);
     onProgress();
   };
-  const run = (bytes: MapInput | null): Counters => runMapTask(task, bytes, onRecord).counters;
+  const onFile = (path: string): void => {
+    currentRecord?.begin(path);
+    onProgress();
+  };
   const { direct } = child;
   const split = splitOf(child);
-  const counters =
+  const bytes =
     direct === undefined || config.job.source !== null
-      ? run(split)
-      : direct.read({ ...direct, format: inputFormatOf(config.job) }, run);
+      ? split
+      : direct.read({ slices: direct.slices, format: inputFormatOf(config.job), onFile });
+  const { counters } = runMapTask(task, bytes, onRecord);
   for (let chunk = input.next(); chunk !== null; chunk = input.next());
   output.flush();
   return { counters, recordsRead: direct === undefined ? (split?.recordsRead() ?? 0) : 1 };

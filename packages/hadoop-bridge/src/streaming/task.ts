@@ -42,7 +42,8 @@ export interface Task extends Pick<MapChild, 'direct' | 'currentRecord'> {
 export function runTask(options: Task): ChildResult {
   const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
   const { task, attempt, inputFile, inputLength } = environment;
-  const file = direct?.file ?? settings.aliases[inputFile] ?? { path: inputFile, input: 0 };
+  const file = direct?.slices[0].file ??
+    settings.aliases[inputFile] ?? { path: inputFile, input: 0 };
   const job = withInput(options.job, file.input);
   const config: TaskConfig = {
     job: settings.writesFiles ? job : rejectingCarriageReturns(job),

@@ -13,9 +13,11 @@ export interface Context {
   readonly launcher: Launcher;
   readonly hdfs: Hdfs;
   readonly fileSystems: FileSystems;
+  /** Creates a directory in HDFS under the cluster's umask, which WebHDFS itself ignores. */
+  readonly createDirectory: (location: string) => Promise<void>;
   readonly home: PathContext;
   readonly program: Program;
-  /** An absolute HDFS path. For an output in S3, it is in a temporary directory. */
+  /** An absolute HDFS path. For an output in S3, it is an unused one beside the directories of runs. */
   readonly output: string;
   /** The bucket of an output in S3. */
   readonly bucket: S3FileSystem | null;

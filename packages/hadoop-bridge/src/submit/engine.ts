@@ -1,30 +1,8 @@
-// Hadoop as an engine: it runs each planned pass as one Streaming job.
-import {
-  compressionOf,
-  createWarning,
-  isLispingError,
-  LispingError,
-  passName,
-} from '@lisping/core';
-import {
-  escapeName,
-  findFiles,
-  inParallel,
-  isS3,
-  splitOrigin,
-  type FileSystems,
-} from '@lisping/io';
+// Runs a planned pass on YARN, as one Streaming job.
+import { compressionOf, isLispingError, LispingError, slicesOf } from '@lisping/core';
+import { escapeName, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
-import { dataBytesOf } from '@lisping/bundle/load-passes';
-import {
-  emptyFileOf,
-  isSource,
-  type Engine,
-  type OnProgress,
-  type PassPlan,
-  type PassResult,
-  type Program,
-} from '@lisping/driver';
+import { isSource, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
@@ -37,14 +15,14 @@ import {
 import { buildProgram } from '../streaming/program.ts';
 import { inputModeOf, type InputMode } from '../streaming/wire-format.ts';
 import { diagnoseFailure } from './diagnose/diagnose.ts';
-import { readHeaders } from './headers.ts';
+import { dividedFiles, readHeaders } from './headers.ts';
 import type { Properties } from './http/job-xml.ts';
 import type { Launcher, RunningPass } from './launcher.ts';
 import type { TaskMemory } from './memory.ts';
 import { SHIPPED_NODE } from './node-archive.ts';
-import { checkRecordsRead, jobCounters } from './output/counters.ts';
-import { removeQuietly } from './output/directory.ts';
-import { assertPartCount, type WrittenOutput } from './output/parts.ts';
+import { checkRecordsRead, jobCounters, type HadoopCounter } from './output/counters.ts';
+import type { JobProgress } from './output/job-output.ts';
+import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
 
@@ -52,8 +30,6 @@ import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.t
 export const CLUSTER = 'hdfs://';
 
 const CONCURRENCY = 8;
-const NO_COUNTERS_NOTE =
-  'The history server returned no counters, so Lisping could not verify that every record was read';
 
 export interface EngineOptions {
   readonly program: Program;
@@ -64,13 +40,11 @@ export interface EngineOptions {
   /** The absolute paths and patterns of each input of the program. */
   readonly patterns: ReadonlyMap<string, readonly string[]>;
   readonly recursive: boolean;
-  /** The directory that the last passes write to. */
-  readonly output: string;
-  /** The output directory, if it is in S3. `output` then gets the pending upload of each file. */
+  /** The output directory, if it is in S3. The target of a pass then gets the pending upload of each file. */
   readonly s3Output: string | undefined;
-  /** Hadoop writes `_SUCCESS` there. */
+  /** Hadoop writes `_SUCCESS` in the output. */
   readonly marksSuccess: boolean;
-  /** A hidden directory for intermediate output, which need not exist. */
+  /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
   readonly compress: 'gzip' | undefined;
   readonly queue: string | null;
@@ -80,85 +54,83 @@ export interface EngineOptions {
   readonly node: CacheEntry | null;
   readonly taskHdfs: HdfsSettings;
   readonly stop: AbortSignal;
-  readonly onPass: (plan: PassPlan) => void;
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
+  readonly onAdopted: (application: string) => void;
   readonly onTrackingUrl: (url: string) => void;
   readonly onNote: (text: string) => void;
 }
 
-export class HadoopEngine implements Engine {
-  /** The applications that YARN has accepted, in the order of the passes. */
+export class HadoopEngine implements YarnRunner {
+  /** The applications of this client that YARN has accepted, in the order of the passes. */
   readonly applications: string[] = [];
-  /** What the passes that have succeeded have written to the output. */
-  readonly outputs: WrittenOutput[] = [];
   /** The directory `work` may exist. */
   usesWork = false;
-  /** YARN has accepted a pass that writes to the output. */
-  hasAcceptedOutput = false;
-  readonly taskMemoryBytes: number;
-  /** The latest pass. */
+  /** How far the latest pass has come. */
+  progress: JobProgress = 'not accepted';
+  /** The latest pass, until it has succeeded. */
   running: RunningPass | null = null;
   readonly #options: EngineOptions;
 
   constructor(options: EngineOptions) {
     this.#options = options;
-    const { map, reduce } = options.memory.nodeHeapMb;
-    this.taskMemoryBytes = dataBytesOf(Math.min(map, reduce) * 2 ** 20);
   }
 
-  async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
-    const { program, launcher, hdfs, fileSystems, output, work, stop } = this.#options;
-    const { onPass, onSubmitted, onAccepted, onTrackingUrl, onNote } = this.#options;
-    const { index, step, directory, writesArchives } = plan;
-    onPass(plan);
-    const target =
-      directory === null
-        ? this.#reserveWorkPath(passName(step))
-        : [output, directory].filter(Boolean).join('/');
-    const start = await launcher.prepare(await this.#streamingJob(plan, target), {
+  async runPass(
+    { plan, target, onProgress }: PassRequest,
+    onAllocated: (application: string) => Promise<void>,
+  ): Promise<PassOutcome> {
+    const { launcher, onSubmitted, onAccepted, onTrackingUrl } = this.#options;
+    this.progress = 'not accepted';
+    const start = await launcher.prepare(await this.#streamingJob(plan, splitOrigin(target)[1]), {
+      onAllocated,
       onSubmitted,
       onTrackingUrl,
       onAccepted: (application) => {
         this.applications.push(application);
-        this.hasAcceptedOutput ||= directory !== null;
+        this.progress = 'accepted';
         onAccepted(application);
       },
       onProgress,
     });
-    if (stop.aborted)
-      throw new LispingError(
-        'LISPING_E_INTERRUPTED',
-        'Interrupted before the next pass was submitted',
-      );
+    this.#assertNotStopped();
     this.running = start();
     const counters = await this.running.counters.catch((error: unknown) => this.#diagnose(error));
-    const count = plan.reduces === 0 ? plan.splits.length : plan.reduces;
-    if (directory !== null)
-      this.outputs.push({
-        directory,
-        count: writesArchives ? null : count,
-        emptyFile: emptyFileOf(plan, directory),
-        format:
-          plan.fileFormat.kind === 'text'
-            ? plan.fileFormat
-            : {
-                kind: 'binary',
-                countRecords: (file) => program.countRecords({ pass: index, file }),
-              },
-      });
-    if (counters === null) onNote(NO_COUNTERS_NOTE);
-    else checkRecordsRead(counters);
-    const files =
-      directory === null ? await findFiles(fileSystems, CLUSTER + escapeName(target)) : [];
-    if (directory === null) assertPartCount(target, files.length, count);
+    return this.#succeeded(counters);
+  }
+
+  async adopt(application: string, onProgress: OnProgress): Promise<PassOutcome | null> {
+    const { launcher, properties, stop, onAdopted, onNote } = this.#options;
+    this.#assertNotStopped();
+    const running = (this.running = launcher.attach(application, { properties, onProgress }));
+    this.applications.push(application);
+    onAdopted(application);
+    try {
+      const counters = await running.counters;
+      if (counters !== null) return this.#succeeded(counters);
+      onNote(`The history server has no counters of ${application}. Running its pass again`);
+    } catch (error) {
+      if (!isLispingError(error) || running.mayRun() || stop.aborted) throw error;
+      onNote(`${application} has not succeeded. Running its pass again`);
+    }
+    this.running = null;
+    return null;
+  }
+
+  #succeeded(counters: readonly HadoopCounter[] | null): PassOutcome {
+    this.running = null;
+    this.progress = 'succeeded';
+    if (counters !== null) checkRecordsRead(counters);
     return {
-      parts: files.map((file) => ({ file })),
-      counters: jobCounters(counters ?? []),
-      isPartial: counters === null,
-      warnings: counters === null ? [createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE)] : [],
-      discard: () => removeQuietly(hdfs, `${work}/${passName(step)}`),
+      application: this.applications.at(-1) ?? null,
+      counters: counters && jobCounters(counters),
     };
+  }
+
+  #assertNotStopped(): void {
+    if (!this.#options.stop.aborted) return;
+    const message = 'Interrupted before the next pass was submitted';
+    throw new LispingError('LISPING_E_INTERRUPTED', message);
   }
 
   /** Returns a path in `work`, and notes that the directory must be removed. */
@@ -202,7 +174,10 @@ export class HadoopEngine implements Engine {
       pass: index,
       compress: directory === null ? undefined : this.#options.compress,
       input: manifest === null ? modeOf(plan) : 'manifest',
-      headers: manifest === null ? await readHeaders(program, plan, files, read) : {},
+      headers:
+        manifest === null
+          ? await readHeaders(program, plan, dividedFiles(files, plan.splits), read)
+          : {},
       aliases: Object.fromEntries(
         (manifest === null ? plan.files : []).flatMap(({ path, basePath, input: number }, at) =>
           path === files[at]!.path && basePath === undefined && number === 0
@@ -260,12 +235,16 @@ export class HadoopEngine implements Engine {
     const recursive =
       this.#options.recursive ||
       plan.inputs.some(({ origin, hasPartitions }) => hasPartitions && origin?.input !== undefined);
+    const readsParts = plan.inputs.some(
+      ({ origin, isActive }) => isActive && origin?.pass !== undefined,
+    );
     const input = {
       files,
       splits,
       splitBytes,
       splittable: mode === 'numbered-lines',
-      paths,
+      // The directory of an earlier pass may have empty parts, which a dataset does not read.
+      paths: plan.facts.independentOfSplits && readsParts ? null : paths,
       recursive,
       manifest: null,
     };
@@ -283,24 +262,25 @@ export class HadoopEngine implements Engine {
         standIns.push(this.#reserveWorkPath(`empty-${step}-${at}`));
         return { ...file, path: standIns.at(-1)! };
       });
-      const direct = { ...input, files: readable, paths: standIns.length === 0 ? paths : null };
+      const direct = {
+        ...input,
+        files: readable,
+        paths: standIns.length === 0 ? input.paths : null,
+      };
       if (await launcher.computesSplits(direct)) {
         await inParallel(CONCURRENCY, standIns, (path) => hdfs.create(path, new Uint8Array(0)));
         return direct;
       }
     }
-    const lines = splits.map(({ file, ...split }, task) => ({
-      task,
-      file: plan.files[file]!,
-      split,
-    }));
+    const lines = splits.map((split, task) => ({ task, slices: slicesOf(split, plan.files) }));
     const { bytes, offsets } = encodeManifest(lines);
     const { path } = await hdfs.create(this.#reserveWorkPath(`manifest-${step}`), bytes);
     return { ...input, manifest: { path, offsets } };
   }
 }
 
-function modeOf({ inputs, files }: PassPlan): InputMode {
+function modeOf({ inputs, files, splits }: PassPlan): InputMode {
+  if (splits.some(({ rest }) => rest !== undefined)) return 'manifest';
   const hasCompressed = files.some(({ path }) => compressionOf(path) !== null);
   return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) }, hasCompressed);
 }

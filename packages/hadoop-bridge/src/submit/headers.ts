@@ -6,11 +6,18 @@ import {
   headerOf,
   type InputFile,
   type PassOutline,
+  type Split,
 } from '@lisping/core';
 import type { Program } from '@lisping/driver';
 import { inParallel } from '@lisping/io';
 
 const CONCURRENCY = 8;
+
+/** Returns the files with several splits. The only task of any other file reads the header itself. */
+export function dividedFiles(files: readonly InputFile[], splits: readonly Split[]): InputFile[] {
+  const divided = new Set(splits.filter(({ start }) => start > 0).map(({ file }) => file));
+  return files.filter((_, at) => divided.has(at));
+}
 
 /**
  * Returns the header of each file in base64, by path, if the pass's input format needs headers.

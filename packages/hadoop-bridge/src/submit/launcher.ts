@@ -17,15 +17,18 @@ import type { Application, NewApplication, ResourceManager } from '../yarn/resou
 import type { Service } from '../yarn/rest.ts';
 import { waitForContainerExit } from '../yarn/running-container.ts';
 import {
+  fetchStatus,
   killWithRetry,
   waitUntilEnded,
   killedError,
   rejectedError,
   retryWhileUnreachable,
+  unknownApplicationError,
   type TrackedApplication,
 } from './http/poll.ts';
 import { commandInput, type CommandInput } from './cli/command-inputs.ts';
-import { submitThroughCommand } from './cli/hadoop-command.ts';
+import { killIfRunning, submitThroughCommand } from './cli/hadoop-command.ts';
+import type { Properties } from './http/job-xml.ts';
 import { submitApplication } from './http/submit-application.ts';
 import type { HadoopCounter } from './output/counters.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
@@ -44,6 +47,8 @@ export interface RunningPass {
 
 /** Progress callbacks of a pass. */
 interface PassEvents {
+  /** Over HTTP, the submission waits for it. The `hadoop` command cannot be made to wait. */
+  readonly onAllocated: (application: string) => Promise<void>;
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
   readonly onTrackingUrl: (url: string) => void;
@@ -65,6 +70,12 @@ export interface Launcher {
   computesSplits(input: StreamingInput): Promise<boolean>;
   /** Returns the function that submits the job. */
   prepare(job: StreamingJob, events: PassEvents): Promise<() => RunningPass>;
+  /** Follows an application that another client has submitted. The `hadoop` command can only kill it. */
+  attach(application: string, options: AttachOptions): RunningPass;
+}
+
+interface AttachOptions extends Pick<PassEvents, 'onProgress'> {
+  readonly properties: Properties;
 }
 
 interface Clients {
@@ -102,8 +113,10 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
       const application =
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
       unused = null;
+      await events.onAllocated(application.id);
       return () => runOverHttp(route, application, { ...clients, job, events });
     },
+    attach: (application, options) => attachOverHttp(route, application, clients.hdfs, options),
   };
 }
 
@@ -129,6 +142,18 @@ function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 
         );
       return () => runThroughCommand(route, input, { ...clients, job, events });
     },
+    attach(application, { properties }) {
+      let hasEnded = false;
+      const killed = killIfRunning(route.command, application, properties).then(async () => {
+        hasEnded = true;
+        await deleteUntilGone(
+          clients.hdfs,
+          stagingDirectory(route.cluster, route.user, application),
+        );
+      });
+      const counters = killed.then(() => Promise.reject(killedError(application, '')));
+      return { counters, mayRun: () => !hasEnded, kill: () => killed };
+    },
   };
 }
 
@@ -149,7 +174,10 @@ function runThroughCommand(
     job,
     input,
     fileSystem: cluster.fileSystem,
-    onSubmitted: events.onSubmitted,
+    onSubmitted: (application) => {
+      events.onAllocated(application).catch(() => undefined); // the log's next append fails too
+      events.onSubmitted(application);
+    },
     onTrackingUrl: events.onTrackingUrl,
     onAccepted: (application) => {
       accepted = application;
@@ -264,6 +292,34 @@ function runOverHttp(
   return { counters: runWithToken(), mayRun, kill };
 }
 
+function attachOverHttp(
+  { resourceManager, cluster, user }: HttpRoute,
+  application: string,
+  hdfs: Hdfs,
+  options: AttachOptions,
+): RunningPass {
+  const tracked: TrackedApplication = {
+    resourceManager,
+    application,
+    onProgress: (progress) => reportProgress(progress, options),
+  };
+  let hasEnded = false;
+  const follow = async (): Promise<readonly HadoopCounter[] | null> => {
+    // The other client may have died before it submitted the application.
+    const last = (await fetchStatus(tracked)) && (await waitUntilEnded(tracked));
+    hasEnded = true;
+    if (last?.state === 'KILLED') await waitForMasterExit(resourceManager, application);
+    await deleteUntilGone(hdfs, stagingDirectory(cluster, user, application));
+    if (last === null) throw unknownApplicationError(application);
+    return await outcomeOf(historyServerAt(cluster.historyServer, user), application, last);
+  };
+  return {
+    counters: follow(),
+    mayRun: () => !hasEnded,
+    kill: () => killWithRetry(tracked, () => hasEnded),
+  };
+}
+
 /** A master that is still running would recreate the staging directory to write its history. */
 async function waitForMasterExit(
   resourceManager: ResourceManager,
@@ -289,7 +345,10 @@ async function deleteUntilGone(hdfs: Hdfs, directory: string): Promise<void> {
   }
 }
 
-function reportProgress({ maps, reduces }: JobProgress, { onProgress }: PassEvents): void {
+function reportProgress(
+  { maps, reduces }: JobProgress,
+  { onProgress }: Pick<PassEvents, 'onProgress'>,
+): void {
   const phase = maps.done < maps.total || reduces.total === 0 ? 'map' : 'reduce';
   const { done, total } = phase === 'map' ? maps : reduces;
   onProgress({

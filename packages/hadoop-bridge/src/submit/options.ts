@@ -1,10 +1,11 @@
 // The options of a submission, and the events that it reports.
 import type { PortableBundle } from '@lisping/bundle';
 import type { PassOutline, PassRef } from '@lisping/core';
-import type { InputArgument, Program, RunProgress } from '@lisping/driver';
+import type { Engine, InputArgument, Program, RunProgress } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
 import type { FileSystems, OverwriteOptions } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
+import type { PassPlace } from './submission-engine.ts';
 
 /** Options of `submit()`. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
@@ -12,8 +13,16 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly passes: readonly PassOutline[];
   /** Returns the program of these passes, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
+  /** Absent to run every pass on YARN. */
+  readonly local?: LocalPasses | undefined;
+  /** Continues the run whose data an earlier submission has left. */
+  readonly resume?: boolean | undefined;
+  /** The command line that does so, for hints. */
+  readonly resumeCommand?: string | undefined;
   /** The value of `--reduces`. */
   readonly reduces?: number | undefined;
+  /** The value of `--parts`. */
+  readonly parts?: number | undefined;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
   /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
@@ -45,12 +54,31 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly environment?: NodeJS.ProcessEnv;
 }
 
+/** How the client runs the small passes of a dataset. */
+export interface LocalPasses {
+  /** The most that such a pass reads. */
+  readonly bytes: number;
+  /** Returns an engine whose parts are local files. The caller ends its tasks after `kill`. */
+  readonly engine: (options: {
+    readonly memoryBytes: number;
+    readonly signal: AbortSignal;
+    readonly onNotice: (message: string) => void;
+  }) => Engine;
+}
+
 /** A progress event of a submission. */
 export type SubmitEvent =
   | { readonly kind: 'route'; readonly via: Via; readonly reason: string }
-  | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
+  | {
+      readonly kind: 'pass';
+      readonly pass: PassRef;
+      readonly total: number;
+      readonly ranOn: PassPlace['ranOn'];
+    }
   /** The application is being sent to YARN, and may be running from now on. */
   | { readonly kind: 'submitted'; readonly application: string }
   | { readonly kind: 'accepted'; readonly application: string }
+  /** The application of an earlier client may be running, and is now followed. */
+  | { readonly kind: 'adopted'; readonly application: string }
   | { readonly kind: 'progress'; readonly progress: RunProgress }
   | { readonly kind: 'note'; readonly text: string };

@@ -51,9 +51,10 @@ export async function openFetch(fetch: string | null): Promise<OutputCommitter |
 export async function checkCluster(
   { route, launcher, hdfs, fileSystems, home, program, output }: Context,
   options: SubmitOptions,
+  onNotice: (message: string) => void,
 ): Promise<ResolvedInputs> {
   const { user, nameNodes } = route;
-  const reduces = Math.max(...reducesOf(program.passes, options.reduces));
+  const reduces = options.parts ?? Math.max(...reducesOf(program.passes, options.reduces));
   const staging = `${route.cluster.staging}/${user}`;
   const locate = (list: string): string =>
     splitPathList(list)
@@ -71,7 +72,7 @@ export async function checkCluster(
       checkOutput({ probe, output, staging, reduces }),
       resolveInputs(
         program,
-        { ...options, command: 'submit', locate, outputLocation },
+        { ...options, command: 'submit', locate, outputLocation, onNotice },
         fileSystems,
       ),
       launcher.check(options.queue),

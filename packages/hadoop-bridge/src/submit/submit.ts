@@ -3,11 +3,15 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { jobEnvironment } from '@lisping/bundle/environment';
+import { dataBytesOf } from '@lisping/bundle/load-passes';
 import {
   createWarning,
+  isLispingError,
+  isOptimized,
   lacksDescription,
   LispingError,
   splitPathList,
+  type ErrorCode,
   type Warning,
   type WarningCode,
 } from '@lisping/core';
@@ -15,14 +19,19 @@ import {
   allFilesOf,
   outputLayouts,
   runPasses,
+  stepsMax,
+  type PassSummary,
   type ResolvedInputs,
   type RunProgress,
+  type RunRequest,
   type RunSummary,
 } from '@lisping/driver';
 import {
   defaultAuthority,
   hdfsFileSystem,
+  localConfiguration,
   nameNodeUrls,
+  parentOf,
   temporaryPathIn,
   webHdfs,
   type Hdfs,
@@ -36,30 +45,52 @@ import {
 } from '@lisping/io';
 import type { HdfsSettings } from '../streaming/plan.ts';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
+import { ClientPasses } from './client-passes.ts';
 import type { Context } from './context.ts';
-import { CLUSTER, HadoopEngine } from './engine.ts';
+import { CLUSTER, HadoopEngine, type EngineOptions } from './engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from './hdfs-location.ts';
 import { isKerberized } from './http/application-token.ts';
 import { createLauncher } from './launcher.ts';
-import { taskMemory } from './memory.ts';
+import { mapOutputCompression } from './map-output-compression.ts';
+import { taskMemory, type TaskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitOptions } from './options.ts';
-import { removeQuietly } from './output/directory.ts';
+import { permissionFromUmask, removeQuietly } from './output/directory.ts';
 import { openHdfsOutput } from './output/hdfs-output.ts';
-import type { CommittedOutput, JobOutput, JobProgress, OpenOutput } from './output/job-output.ts';
+import type { CommittedOutput, JobOutput, OpenOutput } from './output/job-output.ts';
 import { findParts, readParts, type HdfsPart } from './output/parts.ts';
 import { openS3Output } from './output/uploaded.ts';
 import { checkCluster, checkOptions, openFetch } from './preflight.ts';
+import { identityOf } from './resume/identity.ts';
+import { createRun, findRun, resumeHint, type ResumeCommands } from './resume/open-run.ts';
+import type { RunLog } from './resume/run-log.ts';
 import { findRoute, type Via } from './route.ts';
 import { assertRouteServesS3, lazyS3 } from './s3.ts';
+import {
+  SubmissionEngine,
+  type PassPlace,
+  type SubmissionEngineOptions,
+} from './submission-engine.ts';
+
+/** A run that fails with one of these would fail again, or be refused, if it were resumed. */
+const FINAL_ERRORS: readonly ErrorCode[] = [
+  'LISPING_E_STRICT',
+  'LISPING_E_ITERATIONS',
+  'LISPING_E_INPUT_CHANGED',
+];
+
+/** One pass of a finished submission. */
+export interface SubmittedPass extends PassSummary, PassPlace {}
 
 /** The result of a successful `submit()`. */
-export interface SubmitResult extends Omit<RunSummary, 'inputRecords'> {
+export interface SubmitResult extends Omit<RunSummary, 'inputRecords' | 'passes'> {
   /** The output directory, as given in the options. */
   readonly output: string;
   /** How the job was submitted. */
   readonly via: Via;
-  /** One YARN application id per pass. */
+  /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
+  readonly passes: readonly SubmittedPass[];
+  /** The application ids of the passes that ran on YARN. */
   readonly applications: readonly string[];
   /** The number of records that were read from the input, or null if Hadoop returned no counters. */
   readonly inputRecords: number | null;
@@ -82,6 +113,8 @@ export interface Submission {
   state(): SubmissionState;
   /** Whether Hadoop commits the output, so that the client need not outlive the job. */
   commitsInPlace(): boolean;
+  /** Says how to resume the run and how to delete its data. Null if it has no data to keep. */
+  resumeHint(): string | null;
 }
 
 /**
@@ -112,6 +145,7 @@ export function submit(options: SubmitOptions): Submission {
     detach: () => submitter.detach(),
     state: () => submitter.state(),
     commitsInPlace: () => submitter.commitsInPlace(),
+    resumeHint: () => submitter.resumeHint(),
   };
 }
 
@@ -123,6 +157,8 @@ class Submitter {
   #hdfs: Hdfs | null = null;
   #fileSystems: FileSystems | null = null;
   #engine: HadoopEngine | null = null;
+  /** The directory of the run, until it is deleted or left to another client. */
+  #run: { readonly log: RunLog; readonly commands: ResumeCommands } | null = null;
   #output: JobOutput | null = null;
   #hasSucceeded = false;
   #isOver = false;
@@ -149,20 +185,20 @@ class Submitter {
     try {
       const context = await this.#createContext(route);
       const opened = await this.#openOutput(context);
-      const inputs = await checkCluster(context, this.#options);
+      const inputs = await checkCluster(context, this.#options, this.#onNote);
       for (const { message } of inputs.warnings ?? []) this.#onNote(message);
-      const { summary, parts, partitions } = await this.#runPasses(context, opened, inputs);
+      const { summary, passes, parts, partitions } = await this.#runPasses(context, opened, inputs);
       this.#hasSucceeded = true;
-      const { applications } = this.#engine!;
       const location = context.bucket === null ? CLUSTER + context.output : output;
       const isCounted = summary.warnings.every(({ code }) => code !== 'LISPING_W_NO_COUNTERS');
       return {
         ...summary,
+        passes,
         inputRecords: isCounted ? summary.inputRecords : null,
-        warnings: summary.warnings.map((warning) => withLogs(warning, applications)),
+        warnings: summary.warnings.map((warning) => withLogs(warning, passes)),
         output,
         via: route.via,
-        applications,
+        applications: applicationsOf(passes),
         parts: await readParts(context.fileSystems, parts, { output: location, fetch, stop }),
         ...(partitions && { partitions }),
       };
@@ -191,6 +227,13 @@ class Submitter {
     return this.#output?.isInPlace ?? false;
   }
 
+  resumeHint(): string | null {
+    if (this.#run === null || this.#hasSucceeded) return null;
+    const { log, commands } = this.#run;
+    const hasData = this.#mayRun() || log.isResumed || log.finishedCount > 0;
+    return hasData && !log.isPublishing ? resumeHint(log, commands) : null;
+  }
+
   /** While a pass may be running, its files must not be deleted. */
   #mayRun(): boolean {
     return this.#engine?.running?.mayRun() ?? false;
@@ -212,7 +255,7 @@ class Submitter {
     const { user, nameNodes, cluster } = route;
     const home = { user, nameNodes, fileSystem: cluster.fileSystem };
     const output = isS3(given)
-      ? `${temporaryPathIn(`${cluster.staging}/${user}`)}/uploads`
+      ? temporaryPathIn(`${cluster.staging}/${user}`)
       : toClusterPath(given, home);
     const hdfsOptions = { ...this.#options.hdfs, nameNodes, user, onWait: this.#onNote };
     const hdfs = (this.#hdfs = webHdfs(hdfsOptions));
@@ -222,11 +265,14 @@ class Submitter {
     ));
     const bucket = isS3(given) ? await connectToS3(splitOrigin(given)[0]) : null;
     const launcher = createLauncher(route, { hdfs, hdfsOptions });
+    const umask = route.configuration.get('fs.permissions.umask-mode');
     return {
       route,
       launcher,
       hdfs,
       fileSystems,
+      createDirectory: (location) =>
+        hdfs.mkdirs(splitOrigin(location)[1], permissionFromUmask(umask)),
       home,
       output,
       bucket,
@@ -245,7 +291,8 @@ class Submitter {
     };
     if (bucket !== null) {
       const location = this.#options.output;
-      return await openS3Output({ bucket, files, location, receipts: output }, options);
+      const runParent = CLUSTER + parentOf(output);
+      return await openS3Output({ bucket, files, location, runParent }, options);
     }
     const { configuration } = route;
     const launcherCreatesOutput = launcher.createsOutput;
@@ -259,18 +306,93 @@ class Submitter {
     context: Context,
     opened: OpenOutput,
     inputs: ResolvedInputs,
-  ): Promise<CommittedOutput & { readonly summary: RunSummary }> {
-    const { route, launcher, hdfs, fileSystems, home, program } = context;
+  ): Promise<Finished> {
+    const { route, launcher, hdfs, fileSystems, program } = context;
     const { reduces, splitBytes, parameters, compress, strict = false, onEvent } = this.#options;
-    const { environment: variables = process.env, recursive = false } = this.#options;
+    const { environment: variables = process.env } = this.#options;
     const environment = jobEnvironment(this.#options.env, variables);
-    const stop = this.#stop.signal;
-    const node = this.#options.shipNode ? await shipNode(hdfs, route.user, stop) : null;
+    const node = this.#options.shipNode
+      ? await shipNode(hdfs, route.user, this.#stop.signal)
+      : null;
     const memory = taskMemory(route.configuration, launcher.memoryMax);
+    const onProgress = (progress: RunProgress): void => onEvent({ kind: 'progress', progress });
+    const request = {
+      inputs,
+      reduces,
+      parts: this.#options.parts,
+      splitBytes,
+      parameters,
+      environment,
+      strict,
+      warnings: this.#warnings,
+      onWarning: ({ message, hint }: Warning) => this.#onNote(`${message}. ${hint}`),
+      onProgress,
+    };
+    try {
+      const output = (this.#output = await this.#setUpOutput(context, opened, request, memory));
+      const engine = this.#createEngine(context, { output, inputs, memory, node });
+      const { summary } = await runPasses(program, request, engine);
+      // Hadoop has committed an output in place, and a later failure must not remove it.
+      this.#hasSucceeded = output.isInPlace;
+      const { outputs, places } = engine;
+      const passes = summary.passes.map((pass, step) => ({ ...pass, ...places[step]! }));
+      const parts = await findParts(fileSystems, CLUSTER + output.directory, outputs, compress);
+      return { summary, passes, ...(await output.commit(parts)) };
+    } catch (error) {
+      throw await this.#keepOrAbort(error);
+    } finally {
+      const [output, engine] = [this.#output, this.#engine];
+      if (output?.isInPlace && engine?.usesWork && !this.#mayRun())
+        await removeQuietly(hdfs, output.work);
+    }
+  }
+
+  /** Resumes or creates the directory of the run, unless Hadoop can commit its only pass in place. */
+  async #setUpOutput(
+    { route, fileSystems, createDirectory, program, output, bucket }: Context,
+    opened: OpenOutput,
+    { inputs, reduces, parts, splitBytes, parameters, environment }: RunRequest,
+    memory: TaskMemory,
+  ): Promise<JobOutput> {
+    const { bundle, compress, resume = false, resumeCommand } = this.#options;
+    const flags = {
+      '--reduces': reduces,
+      '--parts': parts,
+      '--split-bytes': splitBytes,
+      '--compress': compress,
+      '--no-optimize': !program.passes.some(isOptimized),
+    };
+    const variables = environment.passed;
+    const request = {
+      files: fileSystems,
+      createDirectory,
+      output: bucket === null ? CLUSTER + output : this.#options.output,
+      parents: opened.runParents,
+      isShared: overwriteModeOf(this.#options) === 'written',
+      identity: identityOf({ program: bundle.hash, flags, parameters, variables, inputs }),
+      taskMemoryBytes: dataBytesOfTask(memory),
+      resume,
+      resumeCommand,
+      nameNode: route.nameNodes.join(),
+      onNote: this.#onNote,
+    };
     const layouts = outputLayouts(program.passes);
-    const setup = { layouts, inputs: allFilesOf(inputs), skipped: inputs.skipped };
-    const output = (this.#output = await opened.setUp(setup));
-    const engine = (this.#engine = new HadoopEngine({
+    const resumed = await findRun(request);
+    const isSinglePass = resumed === null && stepsMax(program.passes) === 1;
+    const inPlace = isSinglePass ? await opened.setUpInPlace(layouts) : null;
+    if (inPlace !== null) return inPlace;
+    const log = resumed ?? (await createRun(request));
+    this.#run = { log, commands: request };
+    return await opened.setUp(
+      { layouts, inputs: allFilesOf(inputs), skipped: inputs.skipped },
+      log,
+    );
+  }
+
+  #createEngine(context: Context, { output, inputs, memory, node }: EngineSetup): SubmissionEngine {
+    const { route, launcher, hdfs, fileSystems, home, program } = context;
+    const { compress, onEvent, environment = process.env, recursive = false } = this.#options;
+    this.#engine = new HadoopEngine({
       ...this.#options,
       program,
       launcher,
@@ -278,52 +400,95 @@ class Submitter {
       fileSystems,
       patterns: patternsOf(inputs, home),
       recursive,
-      output: output.directory,
       s3Output: output.s3Output,
       marksSuccess: output.isInPlace,
       work: output.work,
       compress,
+      properties: {
+        ...mapOutputCompression([localConfiguration(environment), route.configuration]),
+        ...this.#options.properties,
+      },
       memory,
       node,
-      taskHdfs: taskHdfsOf(route, variables),
-      stop,
-      onPass: ({ name, index, pass = { name, index } }) =>
-        onEvent({ kind: 'pass', pass, total: program.passes.length }),
+      taskHdfs: taskHdfsOf(route, environment),
+      stop: this.#stop.signal,
       onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
       onAccepted: (application) => onEvent({ kind: 'accepted', application }),
+      onAdopted: (application) => onEvent({ kind: 'adopted', application }),
       onTrackingUrl: (url) => this.#onNote(`Tracking URL: ${url}`),
       onNote: this.#onNote,
-    }));
-    const onProgress = (progress: RunProgress): void => onEvent({ kind: 'progress', progress });
-    const request = {
-      inputs,
-      reduces,
-      splitBytes,
-      parameters,
-      environment,
-      strict,
-      warnings: this.#warnings,
-      onProgress,
-    };
-    try {
-      const { summary } = await runPasses(program, request, engine);
-      // Hadoop has committed an output in place, and a later failure must not remove it.
-      this.#hasSucceeded = output.isInPlace;
-      const { outputs } = engine;
-      const parts = await findParts(fileSystems, CLUSTER + output.directory, outputs, compress);
-      return { summary, ...(await output.commit(parts)) };
-    } catch (error) {
-      if (!this.#mayRun() && !this.#hasSucceeded) await output.abort(progressOf(engine));
-      throw error;
-    } finally {
-      if (engine.usesWork && !this.#mayRun()) await removeQuietly(hdfs, output.work);
+    });
+    return new SubmissionEngine({
+      program,
+      files: fileSystems,
+      yarn: this.#engine,
+      client: this.#createClient(context, output, memory),
+      log: this.#run?.log ?? null,
+      output: CLUSTER + output.directory,
+      work: CLUSTER + output.work,
+      taskMemoryBytes: dataBytesOfTask(memory),
+      onPass: ({ name, index, pass = { name, index } }, ranOn) =>
+        onEvent({ kind: 'pass', pass, total: program.passes.length, ranOn }),
+      onNote: this.#onNote,
+    });
+  }
+
+  #createClient(
+    { fileSystems, createDirectory, bucket }: Context,
+    { s3Output, isInPlace }: JobOutput,
+    memory: TaskMemory,
+  ): SubmissionEngineOptions['client'] {
+    const { local, compress } = this.#options;
+    if (local === undefined || isInPlace) return null;
+    const stop = this.#stop.signal;
+    const memoryBytes = dataBytesOfTask(memory);
+    const runner = new ClientPasses({
+      engine: local.engine({ memoryBytes, signal: stop, onNotice: this.#onNote }),
+      files: fileSystems,
+      createDirectory,
+      compress,
+      s3: bucket === null || s3Output === undefined ? null : { bucket, directory: s3Output },
+      stop,
+    });
+    return { runner, localBytes: local.bytes };
+  }
+
+  /** Keeps the data of a failed run if that saves work, and else deletes it. Returns the error to report. */
+  async #keepOrAbort(error: unknown): Promise<unknown> {
+    const log = this.#run?.log;
+    if (log !== undefined && (await log.ownership()) === 'lost') {
+      this.#run = null;
+      return error;
     }
+    const isFinal = isLispingError(error) && FINAL_ERRORS.includes(error.code);
+    // A resumed run may fail at once, as under a new `strict`, while its application is running.
+    const hint = isFinal && !this.#mayRun() && !log?.isResumed ? null : this.resumeHint();
+    if (hint !== null)
+      return isLispingError(error) ? error.replacing({ hint: `${error.hint}\n${hint}` }) : error;
+    if (this.#mayRun() || this.#hasSucceeded) return error;
+    this.#run = null;
+    if (this.#output === null) await log?.delete();
+    else await this.#output.abort(this.#engine?.progress ?? 'not accepted');
+    return error;
   }
 }
 
-function progressOf({ outputs, hasAcceptedOutput }: HadoopEngine): JobProgress {
-  if (outputs.length > 0) return 'succeeded';
-  return hasAcceptedOutput ? 'accepted' : 'not accepted';
+interface EngineSetup extends Pick<EngineOptions, 'memory' | 'node'> {
+  readonly output: JobOutput;
+  readonly inputs: ResolvedInputs;
+}
+
+interface Finished extends CommittedOutput {
+  readonly summary: RunSummary;
+  readonly passes: readonly SubmittedPass[];
+}
+
+function dataBytesOfTask({ nodeHeapMb: { map, reduce } }: TaskMemory): number {
+  return dataBytesOf(Math.min(map, reduce) * 2 ** 20);
+}
+
+function applicationsOf(passes: readonly SubmittedPass[]): string[] {
+  return passes.flatMap(({ application }) => application ?? []);
 }
 
 /** Returns the absolute paths and patterns of each input in HDFS. */
@@ -365,8 +530,17 @@ function taskHdfsOf(
 }
 
 /** A warning whose description did not fit into Hadoop's counters is in the logs of its pass. */
-function withLogs(warning: Warning, applications: readonly string[]): Warning {
-  if (!lacksDescription(warning)) return warning;
-  const command = `yarn logs -applicationId ${applications[warning.pass?.index ?? 0]} | grep ${WARNING_PREFIX}`;
-  return { ...warning, hint: `${warning.hint} For the locations, run \`${command}\`.` };
+function withLogs(warning: Warning, passes: readonly SubmittedPass[]): Warning {
+  // A join shares its name with its trial.
+  const ofPass = passes.filter(
+    ({ index, round, trial }) =>
+      index === (warning.pass?.index ?? 0) &&
+      round === warning.pass?.round &&
+      trial !== 'abandoned',
+  );
+  const commands = applicationsOf(ofPass).map(
+    (application) => `\`yarn logs -applicationId ${application} | grep ${WARNING_PREFIX}\``,
+  );
+  if (!lacksDescription(warning) || commands.length === 0) return warning;
+  return { ...warning, hint: `${warning.hint} For the locations, run ${commands.join(' and ')}.` };
 }

@@ -82,9 +82,16 @@ export async function fetchConfiguration(
   return parseConfiguration(await request(service, { path: '/conf' }));
 }
 
+/** Lisping has its own default for this property, so a configuration has it only if the site sets it. */
+export const COMPRESS_MAP_OUTPUT = 'mapreduce.map.output.compress';
+
 function parseConfiguration(response: RestResponse): ReadonlyMap<string, string> | null {
   const conf = parseResponse(CONFIGURATION, response);
-  return conf === null ? null : new Map(conf.properties.map(({ key, value }) => [key, value]));
+  if (conf === null) return null;
+  const properties = conf.properties.filter(
+    ({ key, resource }) => key !== COMPRESS_MAP_OUTPUT || resource !== 'mapred-default.xml',
+  );
+  return new Map(properties.map(({ key, value }) => [key, value]));
 }
 
 /** `stop` ends a wait for a failover, except in the calls that follow or kill an application. */
@@ -189,7 +196,9 @@ function restSubmissionError({ name, url }: Service): LispingError {
 }
 
 const CONFIGURATION = v.object({
-  properties: listOf(v.object({ key: v.string(), value: v.string() })),
+  properties: listOf(
+    v.object({ key: v.string(), value: v.string(), resource: v.nullish(v.string()) }),
+  ),
 });
 
 const NEW_APPLICATION = v.object({

@@ -17,6 +17,7 @@ const DEPRECATED_NAMES = new Map([
   ['dfs.federation.nameservices', 'dfs.nameservices'],
   ['dfs.http.address', 'dfs.namenode.http-address'],
   ['dfs.https.address', 'dfs.namenode.https-address'],
+  ['mapred.compress.map.output', 'mapreduce.map.output.compress'],
 ]);
 
 /**

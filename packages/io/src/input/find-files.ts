@@ -1,25 +1,46 @@
 // Expands input paths and globs on any file system.
 import { errorCode, isLispingError, isUrl, LispingError, splitPathList } from '@lisping/core';
-import { inputChangedError } from '../errors.ts';
 import { fileAt, type FileRef, type FileSystem, type Listing } from '../file-system.ts';
-import { inParallel } from '../in-parallel.ts';
+import { requestAll } from '../in-parallel.ts';
 import { canonical, isS3, splitOrigin } from '../location.ts';
 import { FileTree } from './file-tree.ts';
+import { ListingCache, type OnNotice } from './listing-cache.ts';
 import { assertReadable } from './readable.ts';
-import { walkInput, type WalkOptions, walkPattern } from './walk.ts';
+import { isPattern, normalizePath, walkInput, type WalkOptions, walkPattern } from './walk.ts';
 
-const CONCURRENCY = 8;
 const ERRORS_OF_LAYOUT = ['LISPING_E_INPUT_MISSING', 'LISPING_E_INPUT_IS_DIRECTORY'];
 
 type Files = Pick<FileSystem, 'status' | 'list' | 'read'>;
 
-/** Finds the files of several inputs, and then checks each directory around them once. */
+/** Finds the files of several inputs, and then checks the directories around them. It lists each once. */
 export class InputFinder {
   readonly #files: Files;
   readonly #treesByOrigin = new Map<string, FileTree>();
+  readonly #cache: ListingCache;
 
-  constructor(files: Files) {
+  /** `onNotice` receives the progress of a long search. */
+  constructor(files: Files, onNotice?: OnNotice) {
     this.#files = files;
+    this.#cache = new ListingCache(files, onNotice);
+  }
+
+  /** Like the function `findPaths`. */
+  findPaths(location: string): Promise<string[]> {
+    return pathsAt(this.#cache, location);
+  }
+
+  /** Examines the literal paths in several arguments of `find` concurrently. Only `find` reports errors. */
+  async prefetch(given: readonly string[]): Promise<void> {
+    const examine = async (location: string): Promise<void> => {
+      const [origin, path] = splitOrigin(location);
+      if (isPattern(path)) return;
+      const normalized = origin + normalizePath(path);
+      const status = await this.#cache.status(normalized);
+      if (status?.kind === 'directory') await this.#cache.list(normalized);
+    };
+    const examineAll = async (): Promise<unknown> =>
+      await requestAll(given.flatMap(splitPathList), examine);
+    await examineAll().catch(() => undefined);
   }
 
   /**
@@ -34,7 +55,7 @@ export class InputFinder {
     // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
     for (const location of list.some(isUrl) ? list : [given]) {
       const [origin] = splitOrigin(location);
-      const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#files, origin);
+      const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#cache, origin);
       this.#treesByOrigin.set(origin, tree);
       try {
         found.push(await filesAt(tree, location, options));
@@ -62,9 +83,10 @@ export class InputFinder {
 export async function findFiles(
   files: Files,
   given: string,
-  options?: WalkOptions,
+  options?: WalkOptions & { readonly onNotice?: OnNotice },
 ): Promise<FileRef[]> {
-  const finder = new InputFinder(files);
+  const finder = new InputFinder(files, options?.onNotice);
+  await finder.prefetch([given]);
   const found = await finder.find(given, options);
   await finder.assertReadable();
   return found;
@@ -94,7 +116,15 @@ function inFileSystem(location: string, error: unknown): unknown {
 }
 
 /** Expands a glob into locations, in Hadoop's order, including hidden files. */
-export async function findPaths(files: Listing, location: string): Promise<string[]> {
+export function findPaths(
+  files: Listing,
+  location: string,
+  onNotice?: OnNotice,
+): Promise<string[]> {
+  return pathsAt(new ListingCache(files, onNotice), location);
+}
+
+async function pathsAt(files: Listing, location: string): Promise<string[]> {
   const [origin, pattern] = splitOrigin(location);
   const paths = await walkPattern(new FileTree(files, origin), pattern);
   return paths.map((path) => origin + path);
@@ -128,12 +158,4 @@ export async function reachesOutput(given: string, output: string): Promise<bool
     },
   );
   return found.length > 0;
-}
-
-/** @throws `LISPING_E_INPUT_CHANGED` if one of the files was modified, replaced or deleted. */
-export async function assertUnchanged(files: Listing, all: readonly FileRef[]): Promise<void> {
-  await inParallel(CONCURRENCY, all, async (file) => {
-    if ((await files.status(file.location))?.version !== file.version)
-      throw inputChangedError(file);
-  });
 }

@@ -6,9 +6,11 @@ import {
   headerOf,
   runParser,
   type ByteRange,
+  type FileSlice,
   type FormatContext,
   type InputFile,
   type InputFormat,
+  type MapFile,
   type MapInput,
   type OnRecord,
   type RecordParser,
@@ -28,6 +30,26 @@ interface ReadSplitOptions {
   readonly split: ByteRange;
   /** Called before each read and at the end, with the number of the split's bytes mapped so far. */
   readonly onRead?: (bytes: number) => void;
+}
+
+export interface SplitFilesOptions extends Omit<ReadSplitOptions, 'file' | 'split'> {
+  readonly slices: readonly FileSlice<FileRef>[];
+  /** Called before each file is opened. */
+  readonly onFile?: ((path: string) => void) | undefined;
+}
+
+/** Returns the input of a map task. `onRead` counts the bytes of all its files. */
+export function splitFiles({ format, open, slices, onRead, onFile }: SplitFilesOptions): MapFile[] {
+  let done = 0;
+  const onFileRead = (bytes: number): void => onRead?.(done + bytes);
+  return slices.map(({ file, range }) => ({
+    path: file.path,
+    read(feed) {
+      onFile?.(file.path);
+      readSplit({ format, open, file, split: range, onRead: onFileRead }, feed);
+      done += range.length;
+    },
+  }));
 }
 
 /** Opens the split, and passes it to `map`. */

@@ -1,12 +1,11 @@
 // Checks that no input lies in a table that Lisping cannot read correctly.
 import { posix } from 'node:path';
+import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
-import { inParallel } from '../in-parallel.ts';
+import { requestAll } from '../in-parallel.ts';
 import { ancestorsOf } from '../location.ts';
 import { assertNoCommit, assertNoTableFormat } from '../output/table-checks.ts';
 import { INTENT } from '../output/table.ts';
-
-const CONCURRENCY = 8;
 
 /** What the walks in one file system have found out, by path. */
 export interface Findings {
@@ -25,15 +24,20 @@ export async function assertReadable(
   origin: string,
   findings: Findings,
 ): Promise<void> {
-  await inParallel(CONCURRENCY, [...findings.listings], async ([path, names]) => {
+  await requestAll(sortedByPath(findings.listings), async ([path, names]) => {
     await assertNoTableFormat(files, origin + path, 'read', names);
     if (names.includes(INTENT)) await assertNoCommit(files, origin + path, [''], INTENT);
   });
-  await inParallel(CONCURRENCY, [...pathsByAncestor(origin, findings)], async (entry) => {
+  await requestAll(sortedByPath(pathsByAncestor(origin, findings)), async (entry) => {
     const [directory, paths] = entry;
     await assertNoTableFormat(files, directory, 'read');
     await assertNoCommit(files, directory, paths, INTENT);
   });
+}
+
+/** The findings are in the order of the responses, on which an error must not depend. */
+function sortedByPath<T>(byPath: ReadonlyMap<string, T>): [string, T][] {
+  return [...byPath].sort(([a], [b]) => compareStrings(a, b));
 }
 
 /** For each directory above a path that no listing has led to, returns those paths, relative to it. */

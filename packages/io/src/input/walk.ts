@@ -2,6 +2,7 @@
 // that start with `_` or `.` are hidden, a directory means the files in it, and a subdirectory is an
 // error unless the walk is recursive. Unlike on Hadoop, `**` matches any depth, and wildcards do not
 // enter hidden directories. As in Spark, `_name=value` is visible and `*._COPYING_` is hidden.
+// The directories at one depth are listed concurrently. Neither results nor errors depend on timing.
 import {
   compressionOf,
   type InputDirectory,
@@ -11,6 +12,7 @@ import {
   splitPathList,
 } from '@lisping/core';
 import type { FileStatus } from '../file-system.ts';
+import { requestAll } from '../in-parallel.ts';
 import { type FileTree, notFoundError } from './file-tree.ts';
 import { expandBraces } from './glob/braces.ts';
 import {
@@ -33,7 +35,7 @@ export interface WalkOptions {
 
 /** Keeps a walk out of some `column=value` directories. */
 export interface PartitionSkipper {
-  /** Returns whether to skip each of the entries of one listing, if it turns out to be a directory. */
+  /** Returns whether to skip each entry, if it turns out to be a directory. Calls do not overlap. */
   rejects(directories: readonly InputDirectory[]): Promise<readonly boolean[]>;
   /** It may be called more than once for a directory. */
   onSkipped(location: string): void;
@@ -130,7 +132,7 @@ async function addEscapingHint(tree: FileTree, given: string, error: unknown): P
 }
 
 /** Normalizes `a//b`, `a/./b`, `c/../a/b` and `a/b/` to `a/b`. Hadoop does this to globs too. */
-function normalizePath(path: string): string {
+export function normalizePath(path: string): string {
   const isAbsolute = path.startsWith('/');
   const names: string[] = [];
   for (const name of path.split('/')) {
@@ -201,31 +203,29 @@ async function matchesBelow(
   let bases: readonly string[] = [root];
   for (const [index, name] of names.entries()) {
     const matcher = name === ANY_DEPTH ? null : namePattern(name);
-    const next = new Set<string>();
-    for (const base of bases) {
-      const matches =
-        name === ANY_DEPTH
-          ? await matchAnyDepth(tree, base, index === names.length - 1, prune)
-          : await childrenMatching(tree, base, name, matcher, mode);
-      for (const match of matches) next.add(match);
-    }
-    bases = await prune([...next]);
+    const matches =
+      name === ANY_DEPTH
+        ? await matchAnyDepth(tree, bases, index === names.length - 1, prune)
+        : await requestAll(bases, (base) => childrenMatching(tree, base, name, matcher, mode));
+    bases = await prune([...new Set(matches.flat())]);
   }
   return bases;
 }
 
-/** `**` matches `base` and the directories below it. At the end of a pattern, it matches files. */
+/** `**` matches each base and the directories below it. At the end of a pattern, it matches files. */
 async function matchAnyDepth(
   tree: FileTree,
-  base: string,
+  bases: readonly string[],
   isLast: boolean,
   prune: Prune,
-): Promise<string[]> {
-  const entry = await tree.status(base === '' ? '.' : base);
-  if (entry?.kind !== 'directory') return [];
-  const found = await descendants(tree, base === '' ? '.' : base, [entry.id], true, prune);
-  const matches = found.filter((each) => (each.entry?.kind === 'directory') !== isLast);
-  return [...(isLast ? [] : [base]), ...matches.map(({ path }) => path)];
+): Promise<string[][]> {
+  const paths = bases.map((base) => (base === '' ? '.' : base));
+  const roots = await walkTrees(tree, paths, true, prune);
+  return roots.map((root, at) => {
+    if (!isDirectory(root)) return [];
+    const matches = descendantsOf(root).filter((each) => isDirectory(each) !== isLast);
+    return [...(isLast ? [] : bases.slice(at, at + 1)), ...matches.map(({ path }) => path)];
+  });
 }
 
 async function childrenMatching(
@@ -256,36 +256,20 @@ async function filesOfMatches(
   prune: Prune,
 ): Promise<InputFile[]> {
   const isDeep = matchesAnyDepth(pattern);
-  const files: InputFile[] = [];
-  for (const match of matches) {
-    for (const file of await filesUnder(tree, match, isDeep || recursive, prune)) files.push(file);
-  }
+  const depth = isDeep || recursive;
+  const roots = await walkTrees(tree, matches, depth, prune);
+  const files = roots.flatMap((root) => filesUnder(root, depth));
   // With `**`, a file and its directories can all match. It is still read only once.
   return isDeep ? [...new Map(files.map((file) => [file.path, file])).values()] : files;
 }
 
-async function filesUnder(
-  tree: FileTree,
-  path: string,
-  recursive: Depth,
-  prune: Prune,
-): Promise<InputFile[]> {
-  const entry = await tree.status(path);
-  if (entry === null) throw notFoundError(path);
-  if (entry.kind !== 'directory') return [inputFile(path, entry)];
-  const files: InputFile[] = [];
-  for (const { path: child, entry: inner } of await descendants(
-    tree,
-    path,
-    [entry.id],
-    recursive,
-    prune,
-  )) {
-    if (inner === null) throw notFoundError(child);
-    if (inner.kind !== 'directory') files.push(inputFile(child, inner));
-    else if (!enters(recursive, child)) throw nestedDirectoryError(path, child);
-  }
-  return files;
+function filesUnder(root: Visited, recursive: Depth): InputFile[] {
+  return [root, ...descendantsOf(root)].flatMap(({ path, entry, parent }) => {
+    if (entry === null) throw notFoundError(path);
+    if (entry.kind !== 'directory') return [inputFile(path, entry)];
+    if (parent !== null && !enters(recursive, path)) throw nestedDirectoryError(root.path, path);
+    return [];
+  });
 }
 
 function enters(recursive: Depth, directory: string): boolean {
@@ -296,31 +280,59 @@ function hasPartitionName(path: string): boolean {
   return /[^/=]=[^/]*$/.test(path);
 }
 
-interface Descendant {
+interface Visited {
   readonly path: string;
   /** Null for a broken link, or a path that was deleted after the listing. */
   readonly entry: FileStatus | null;
+  /** Null for a path at which the walk has started. */
+  readonly parent: Visited | null;
+  /** The visible paths in a directory that the walk has entered, in Hadoop's order. */
+  readonly children: Visited[];
 }
 
-/** Lists the visible paths in a directory, depth first. `ancestors` ends with the directory's id. */
-async function descendants(
+function isDirectory({ entry }: Visited): boolean {
+  return entry?.kind === 'directory';
+}
+
+/** Visits `paths` and what is below them, breadth first. Returns one tree for each path. */
+async function walkTrees(
   tree: FileTree,
-  directory: string,
-  ancestors: readonly (string | undefined)[],
+  paths: readonly string[],
   recursive: Depth,
   prune: Prune,
-): Promise<Descendant[]> {
-  const names = (await tree.names(directory)).filter((name) => !isHidden(name)).sort(compareNames);
-  const found: Descendant[] = [];
-  for (const path of await prune(names.map((name) => childOf(directory, name)))) {
-    const entry = await tree.status(path);
-    found.push({ path, entry });
-    if (!enters(recursive, path) || entry?.kind !== 'directory') continue;
-    if (entry.id !== undefined && ancestors.includes(entry.id)) throw cycleError(path);
-    for (const each of await descendants(tree, path, [...ancestors, entry.id], recursive, prune))
-      found.push(each);
+): Promise<Visited[]> {
+  const visit = async (path: string, parent: Visited | null): Promise<Visited> => {
+    return { path, entry: await tree.status(path), parent, children: [] };
+  };
+  const roots = await requestAll(paths, (path) => visit(path, null));
+  let directories = roots.filter(isDirectory);
+  while (directories.length > 0) {
+    const listings = await requestAll(directories, async (parent) => {
+      const names = (await tree.names(parent.path)).filter((name) => !isHidden(name));
+      return names.sort(compareNames).map((name) => ({ path: childOf(parent.path, name), parent }));
+    });
+    const listed = listings.flat();
+    const kept = new Set(await prune(listed.map(({ path }) => path)));
+    const children = await requestAll(
+      listed.filter(({ path }) => kept.has(path)),
+      ({ path, parent }) => visit(path, parent),
+    );
+    for (const child of children) child.parent?.children.push(child);
+    directories = children.filter((child) => isDirectory(child) && enters(recursive, child.path));
+    directories.forEach(assertNoCycle);
   }
-  return found;
+  return roots;
+}
+
+/** Returns the paths below a directory, depth first. */
+function descendantsOf({ children }: Visited): Visited[] {
+  return children.flatMap((child) => [child, ...descendantsOf(child)]);
+}
+
+function assertNoCycle({ path, entry, parent }: Visited): void {
+  if (entry?.id === undefined) return;
+  for (let ancestor = parent; ancestor !== null; ancestor = ancestor.parent)
+    if (ancestor.entry?.id === entry.id) throw cycleError(path);
 }
 
 function cycleError(path: string): LispingError {

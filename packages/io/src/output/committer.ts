@@ -10,7 +10,7 @@ import {
   type OutputFile,
   type StagingArea,
 } from '../file-system.ts';
-import { assertUnchanged } from '../input/find-files.ts';
+import { assertUnchanged } from '../input/unchanged.ts';
 import { ancestorsOf, canonical, childOf, isS3 } from '../location.ts';
 import {
   planChanges,
@@ -121,12 +121,12 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Creates the staging area, which exists until the job has ended.
+   * Creates the staging area, which exists until the job has ended. A caller may bring its own as `area`.
    *
    * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns, or `LISPING_E_FILE` if
    * the commit would delete an input.
    */
-  async setupJob(setup: JobSetup = {}): Promise<Area> {
+  async setupJob(setup: JobSetup = {}, area?: Area): Promise<Area> {
     const { layouts = [{ directory: '', partitionBy: [] }], protect = [] } = setup;
     const inputs = await this.#inputsAtRisk(setup);
     const [files, location, { mode }] = [this.#files, this.#location, this.#options];
@@ -139,7 +139,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const partitions =
       mode === 'written' ? await asOutputErrors(location, () => this.#checkTable(layouts)) : [];
     const ownInputs = mode === 'written' ? filesWithin(location, inputs) : [];
-    const staging = await files.stage(location);
+    const staging = area ?? (await files.stage(location));
     this.#job = { staging, layouts, ownInputs, partitions: new Set(partitions) };
     return this.#job.staging;
   }

@@ -1,39 +1,21 @@
-// A blocking client for the file systems of another thread.
+// A client for the file systems of another thread. Only the reads of an open file block.
 import { receiveMessageOnPort } from 'node:worker_threads';
 import { LispingError, type ByteRange } from '@lisping/core';
-import type { DirectoryEntry, FileRef, FileStatus, FileSystem } from '../file-system.ts';
+import type { FileRef, FileSystem } from '../file-system.ts';
 import { ringReader, type RingReader } from './byte-ring.ts';
+import { callFiles } from './calls.ts';
 import type { FileResponse, FromServer, FileRequest, FileChannel, ToServer } from './messages.ts';
 import { streamedFile, type RangeSource } from './streamed-file.ts';
 
-const CHUNK_BYTES = 1024 * 1024;
-
-/** Returns a read-only file system that serves one call or open file at a time. */
+/** Returns a read-only file system that can have one open file at a time. */
 export function connectToThread(channel: FileChannel): FileSystem {
   const client = new FileClient(channel);
   const readOnly = (): never => {
     throw new Error('The files of another thread are read-only');
   };
   return {
-    // The kind of a request determines the type of its result.
-    status: async (location) => client.call({ kind: 'status', location }) as FileStatus | null,
-    list: async (location) => client.call({ kind: 'list', location }) as DirectoryEntry[] | null,
+    ...callFiles(channel.calls),
     open: (file, range) => streamedFile(new RemoteFile(client, file), file.size, range),
-    async *read(file, range) {
-      const input = new RemoteFile(client, file);
-      input.request(range);
-      try {
-        for (let done = 0; done < range.length;) {
-          const buffer = new Uint8Array(Math.min(CHUNK_BYTES, range.length - done));
-          const got = input.take(buffer);
-          done += got;
-          yield buffer.subarray(0, got);
-        }
-        input.awaitEnd();
-      } finally {
-        input.close();
-      }
-    },
     create: readOnly,
     createExclusive: readOnly,
     move: readOnly,
@@ -58,11 +40,6 @@ class FileClient {
     const id = ++this.#lastId;
     this.#send({ kind: 'request', id, request });
     return id;
-  }
-
-  call(request: FileRequest): unknown {
-    const response = this.awaitResponse(this.request(request));
-    return response.kind === 'done' ? response.result : undefined;
   }
 
   wakeWriter(): void {
@@ -127,11 +104,6 @@ class RemoteFile implements RangeSource {
       else if (ring.sequence() === sequence)
         throw new Error(`The remote file ${this.#file.path} ended early`);
     }
-  }
-
-  /** Call after the last byte. Throws if the server then found that the file has changed. */
-  awaitEnd(): void {
-    if (!this.#isDone) this.#client.awaitResponse(this.#readId);
   }
 
   close(): void {

@@ -4,15 +4,21 @@ import type { ByteRange, ErrorReport } from '@lisping/core';
 import type { FileRef } from '../file-system.ts';
 import type { RingMemory } from './byte-ring.ts';
 
-/** A port for messages, and a ring buffer for data. */
+/** Blocking reads have a port for messages, and a ring buffer for data. */
 export interface FileChannel {
   readonly port: MessagePort;
   readonly memory: RingMemory;
+  /** The port for all other calls, which do not block. */
+  readonly calls: MessagePort;
+}
+
+/** Returns what must be in the transfer list if this end of a channel goes to another thread. */
+export function portsOf({ port, calls }: FileChannel): MessagePort[] {
+  return [port, calls];
 }
 
 export type FileRequest =
   | { readonly kind: 'read'; readonly file: FileRef; readonly range: ByteRange }
-  | { readonly kind: 'status' | 'list'; readonly location: string }
   /** Cancels the current read. */
   | { readonly kind: 'stop' };
 
@@ -25,6 +31,4 @@ export type ToServer =
 export type FromServer = { readonly id: number } & FileResponse;
 
 export type FileResponse =
-  | { readonly kind: 'started' }
-  | { readonly kind: 'done'; readonly result: unknown }
-  | { readonly kind: 'failed'; readonly error: ErrorReport };
+  { readonly kind: 'started' | 'done' } | { readonly kind: 'failed'; readonly error: ErrorReport };

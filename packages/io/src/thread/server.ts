@@ -3,23 +3,28 @@ import { toLispingError } from '@lisping/core';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { FileSystem } from '../file-system.ts';
 import { createRingMemory, ringWriter, type RingWriter } from './byte-ring.ts';
+import { serveCalls } from './calls.ts';
 import type { FileResponse, FileRequest, FileChannel, ToServer } from './messages.ts';
 
-/**
- * Returns both ends of a channel. The port of an end must be in the transfer list if that goes to
- * another thread.
- */
+/** Returns both ends of a channel. */
 export function createFileChannel(): { client: FileChannel; server: FileChannel } {
   const memory = createRingMemory();
-  const { port1, port2 } = new MessageChannel();
-  return { client: { port: port1, memory }, server: { port: port2, memory } };
+  const [reads, calls] = [new MessageChannel(), new MessageChannel()];
+  return {
+    client: { port: reads.port1, calls: calls.port1, memory },
+    server: { port: reads.port2, calls: calls.port2, memory },
+  };
 }
 
-/** Returns a function that cancels the current read and stops responding. */
-export function serveFiles(files: FileSystem, { port, memory }: FileChannel): () => void {
+/** Returns a function that cancels the reads and stops responding. */
+export function serveFiles(files: FileSystem, { port, calls, memory }: FileChannel): () => void {
   const server = new FileServer(files, port, ringWriter(memory));
   port.on('message', (message: ToServer) => server.onMessage(message));
-  return () => server.close();
+  const stopCalls = serveCalls(files, calls);
+  return () => {
+    server.close();
+    stopCalls();
+  };
 }
 
 class FileServer {
@@ -52,19 +57,14 @@ class FileServer {
 
   async #reply(id: number, request: FileRequest): Promise<void> {
     try {
-      this.#send(id, { kind: 'done', result: await this.#handle(id, request) });
+      if (request.kind === 'read') await this.#read(id, request);
+      this.#send(id, { kind: 'done' });
     } catch (error) {
       this.#send(id, {
         kind: 'failed',
         error: toLispingError(error).toJSON(),
       });
     }
-  }
-
-  async #handle(id: number, request: FileRequest): Promise<unknown> {
-    if (request.kind === 'stop') return undefined;
-    if (request.kind === 'read') return await this.#read(id, request);
-    return await this.#files[request.kind](request.location);
   }
 
   async #read(id: number, request: FileRequest & { kind: 'read' }): Promise<void> {

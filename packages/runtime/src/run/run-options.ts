@@ -19,8 +19,10 @@ export interface RunOptions extends OverwriteOptions {
   readonly output?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. It requires an output directory. */
   readonly compress?: 'gzip' | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB of input] */
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads] */
   readonly reduces?: number | undefined;
+  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 256 MiB of rows] */
+  readonly parts?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB] */
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. */

@@ -1,32 +1,36 @@
-// Answers a request to a worker, on a worker thread or on the calling thread.
-import { programOf } from '@lisping/driver';
+// Answers the requests to a worker, on a worker thread or on the calling thread.
+import { programOf, ReadCache, type Program } from '@lisping/driver';
 import type { FileSystem } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskHost } from '../task/task-host.ts';
 
-export async function handleRequest(
-  host: TaskHost,
-  files: FileSystem,
+type HandleRequest = (
   request: WorkerRequest,
   onEvent: OnTaskEvent,
-): Promise<WorkerResponses[keyof WorkerResponses]> {
-  switch (request.kind) {
-    case 'outline':
-      return programOf(await host.jobs(), files).passes;
-    case 'filter-partitions':
-      return await programOf(await host.jobs(), files).filterPartitions(request);
-    case 'plan-splits':
-      return await programOf(await host.jobs(), files).planSplits(request);
-    case 'read-headers':
-      return await programOf(await host.jobs(), files).readHeaders(request);
-    case 'header-length':
-      return await programOf(await host.jobs(), files).headerLength(request);
-    case 'count-records':
-      return await programOf(await host.jobs(), files).countRecords(request);
-    case 'task':
-      return await host.run(request.settings, request.request, onEvent);
-    case 'final':
-      await host.runFinal(request.index, request.results);
-      return undefined;
-  }
+) => Promise<WorkerResponses[keyof WorkerResponses]>;
+
+export function createRequestHandler(host: TaskHost, files: FileSystem): HandleRequest {
+  const cache = new ReadCache(files);
+  const program = async (): Promise<Program> => programOf(await host.jobs(), files, cache);
+  return async (request, onEvent) => {
+    switch (request.kind) {
+      case 'outline':
+        return (await program()).passes;
+      case 'filter-partitions':
+        return await (await program()).filterPartitions(request);
+      case 'plan-splits':
+        return await (await program()).planSplits(request);
+      case 'read-headers':
+        return await (await program()).readHeaders(request);
+      case 'header-length':
+        return await (await program()).headerLength(request);
+      case 'count-records':
+        return await (await program()).countRecords(request);
+      case 'task':
+        return await host.run(request.settings, request.request, onEvent);
+      case 'final':
+        await host.runFinal(request.index, request.results);
+        return undefined;
+    }
+  };
 }

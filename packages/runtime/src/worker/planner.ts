@@ -1,13 +1,21 @@
-// Loads a job file in a worker thread for the commands that plan its passes but run no task: `submit`,
-// `explain` and `doctor`. The worker is that of a local run, so the job sees its tasks' environment.
+// Loads a job file in a worker thread for the commands that plan its passes: `submit`, `explain` and
+// `doctor`. The worker is that of a local run, so the job sees its tasks' environment, and `submit` can
+// run small passes in it.
+import { rmSync } from 'node:fs';
 import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { createSourceLocator, withJobDirectory, type SourceLocator } from '@lisping/bundle/load';
+import {
+  createSourceLocator,
+  makeJobDirectory,
+  withJobDirectory,
+  type SourceLocator,
+} from '@lisping/bundle/load';
 import { assert, type PassOutline } from '@lisping/core';
-import type { Program } from '@lisping/driver';
+import type { Engine, Program } from '@lisping/driver';
 import { FileSystems, type FileSystem } from '@lisping/io';
-import type { WorkerRequest } from '../task/messages.ts';
-import { startThread, type TaskWorker } from './pool.ts';
+import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
+import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
+import { Pool, startThread, type TaskWorker } from './pool.ts';
 
 export interface PlannerOptions {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
@@ -25,11 +33,15 @@ export interface PlannedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly locator: SourceLocator;
   /** Returns the program, which reads remote files from `files` until the planner is closed. */
   readonly connect: (files: FileSystem) => Program;
+  /** Returns an engine that runs tasks in the planner's worker. Call `connect` first. */
+  readonly localEngine: (options: ClientEngineOptions) => Engine;
 }
 
 /** Owns the worker thread of one job file. Always close it. */
 export class Planner {
   #worker: TaskWorker | undefined;
+  /** Holds the files of the tasks, if any have run. */
+  #workspace: string | undefined;
   #pending = 0;
   #previous: Promise<unknown> = Promise.resolve();
 
@@ -68,6 +80,14 @@ export class Planner {
           connected = remote;
           return programIn(queued, passes);
         },
+        localEngine: (engineOptions) =>
+          clientEngine({
+            ...engineOptions,
+            jobFile: module.file,
+            pool: new Pool(1, () => ({ ...worker, ...queued })),
+            fileSystems: files,
+            workspace: () => (this.#workspace ??= makeJobDirectory()),
+          }),
       };
     });
   }
@@ -78,15 +98,16 @@ export class Planner {
     if (this.#pending === 0) await this.#worker?.finish().catch(() => undefined);
     await this.#worker?.stop();
     this.#worker = undefined;
+    if (this.#workspace !== undefined) rmSync(this.#workspace, { recursive: true, force: true });
   }
 
   /** A worker takes one request at a time. */
   #queue(worker: TaskWorker): Pick<TaskWorker, 'call'> {
     return {
-      call: <R extends WorkerRequest>(request: R) => {
+      call: <R extends WorkerRequest>(request: R, onEvent?: OnTaskEvent) => {
         this.#pending++;
         const response = this.#previous
-          .then(() => worker.call(request))
+          .then(() => worker.call(request, onEvent))
           .finally(() => this.#pending--);
         this.#previous = response;
         return response;

@@ -9,7 +9,7 @@ import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
-import { handleRequest } from './handle-request.ts';
+import { createRequestHandler } from './handle-request.ts';
 import type { JobSettings, ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
 
@@ -144,6 +144,7 @@ export function inCallingThread(jobs: Promise<readonly AnyJob[]>, files: FileSys
     watchers: NO_WATCHERS,
   };
   const host = new TaskHost(factory, files.open);
+  const handleRequest = createRequestHandler(host, files);
   let isStopped = false;
   return {
     async call<R extends WorkerRequest>(request: R, onEvent?: OnTaskEvent) {
@@ -151,7 +152,7 @@ export function inCallingThread(jobs: Promise<readonly AnyJob[]>, files: FileSys
       if (isStopped) throw new Error('The worker has been stopped');
       // The caller's callbacks must not run inside a task: their timers would be blamed on the job.
       const onRetry: OnTaskEvent = (event) => event.kind === 'retry' && onEvent?.(event);
-      return (await handleRequest(host, files, request, onRetry)) as WorkerResponses[R['kind']];
+      return (await handleRequest(request, onRetry)) as WorkerResponses[R['kind']];
     },
     // Uncaught errors are the calling program's business. Only let due callbacks reveal a late emit.
     finish: () => host.finish(() => setImmediate()),

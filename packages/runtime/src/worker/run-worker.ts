@@ -9,7 +9,7 @@ import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createRecordWriter, type SharedRecord } from '@lisping/bundle/current-record';
-import { handleRequest } from './handle-request.ts';
+import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
 import { workerMain } from './worker-main.ts';
@@ -52,13 +52,14 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
+  const handleRequest = createRequestHandler(host, files);
   context.onExit((code) => {
     if (host.isLoading) return null;
     const error = processExitError(code, host.where());
     return error.with({ where: factory.locator.find(error) });
   });
   while (next.request.kind !== 'finish') {
-    const response = await handleRequest(host, files, next.request, send);
+    const response = await handleRequest(next.request, send);
     send({ kind: 'response', response });
     if (next.request.kind === 'task') releaseBuffers(next.request.settings.memoryBytes);
     next = await receive(data);

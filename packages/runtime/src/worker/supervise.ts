@@ -4,7 +4,7 @@
 import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
 import { removeJobDirectories } from '@lisping/bundle/load';
 import { errorCode, LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
-import { createFileChannel, serveFiles, type FileSystem } from '@lisping/io';
+import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/io';
 
 /** A worker sends any number of `progress` messages, then one `done` or `failed`. */
 export type WorkerMessage<Progress, Result> =
@@ -53,7 +53,7 @@ export function supervise<Progress, Result>(
     stdout: true,
     stderr: false,
     resourceLimits,
-    transferList: [...transferred, client.port],
+    transferList: [...transferred, ...portsOf(client)],
   });
   if (files !== undefined) worker.once('exit', serveFiles(files, server));
   const printed = new Promise((resolve) => worker.stdout.once('end', resolve));

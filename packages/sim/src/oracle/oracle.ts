@@ -86,9 +86,9 @@ function mapTask(run: OracleInput, task: number, input: TaskInput): readonly Pai
   const pairs: Pair[] = [];
   const folded = new Map<
     string,
-    { key: Encoded; partition: number; offset: number; total: unknown }
+    { key: Encoded; partition: number; place: Place; total: unknown }
   >();
-  mapRecords(run, task, input, (key, value, offset) => {
+  mapRecords(run, task, input, (key, value, place) => {
     const encodedKey = encode(job.key, key, 'key');
     if (combine.kind !== 'fold') {
       const partition = partitionOf(job, key, encodedKey, reduces);
@@ -98,32 +98,37 @@ function mapTask(run: OracleInput, task: number, input: TaskInput): readonly Pai
     let entry = folded.get(encodedKey.wire);
     if (entry === undefined) {
       const partition = partitionOf(job, key, encodedKey, reduces);
-      entry = { key: encodedKey, partition, offset, total: combine.fold.start() };
+      entry = { key: encodedKey, partition, place, total: combine.fold.start() };
       folded.set(encodedKey.wire, entry);
     }
     entry.total = combine.fold.add(entry.total, value === 0 ? 0 : cloneValue(value));
   });
-  for (const { key, partition, offset, total } of folded.values()) {
-    const at = { input: fileOf(run, task), offset };
+  for (const { key, partition, place, total } of folded.values()) {
+    const at = { input: pathOf(run, place.file), offset: place.offset };
     const value = atRecord(at, () => encode(job.value, total, 'value'));
     pairs.push({ partition, key, value });
   }
   return combine.kind === 'function' ? atRecord(null, () => combineTask(run, task, pairs)) : pairs;
 }
 
-/** The records that emit one key. `file` indexes the inputs. */
-export type KeyGroup = { readonly file: number; readonly offset: number }[];
+/** Where a record is. `file` indexes the inputs. */
+interface Place {
+  readonly file: number;
+  readonly offset: number;
+}
+
+/** The records that emit one key. */
+export type KeyGroup = Place[];
 
 /** Returns, for each key, the records that emit it. A task that fails is cut short. */
 export function recordsByKey(run: OracleInput): KeyGroup[] {
   const groups = new Map<string, KeyGroup>();
   const tasks = readTasks(run.job, run.inputs, run.splits).map((input, task) => () => {
-    const file = run.splits[task]?.file ?? 0;
-    mapRecords(forTask(run, task), task, input, (key, _value, offset) => {
+    mapRecords(forTask(run, task), task, input, (key, _value, place) => {
       const { wire } = encode(run.job.key, key, 'key');
       const group = groups.get(wire);
-      if (group === undefined) groups.set(wire, [{ file, offset }]);
-      else group.push({ file, offset });
+      if (group === undefined) groups.set(wire, [place]);
+      else group.push(place);
     });
   });
   runTasks(tasks);
@@ -134,24 +139,26 @@ function mapRecords(
   run: OracleInput,
   task: number,
   { records, sourceFailure }: TaskInput,
-  emit: (key: unknown, value: unknown, offset: number) => void,
+  emit: (key: unknown, value: unknown, place: Place) => void,
 ): void {
   const { job } = run;
-  const file = fileOf(run, task);
-  const position = { file, offset: 0 };
+  let last: Place = { file: run.splits[task]?.file ?? 0, offset: 0 };
+  const position = { file: pathOf(run, last.file), offset: 0 };
   const context = createContext(run, 'map', task, position);
   const emitAt =
-    (offset: number) =>
+    (place: Place) =>
     (key: unknown, value?: unknown, surplus?: unknown): void => {
       requireAbsent(surplus);
-      emit(key, value, offset);
+      emit(key, value, place);
     };
   inHook(() => job.mapSetup?.(context));
-  for (const { record, offset } of records) {
+  for (const { record, file, offset } of records) {
     run.onProgress?.();
+    last = { file, offset };
+    position.file = pathOf(run, file);
     position.offset = offset;
-    atRecord({ input: file, offset }, () =>
-      requireSynchronous(job.map(record, emitAt(offset), context)),
+    atRecord({ input: position.file, offset }, () =>
+      requireSynchronous(job.map(record, emitAt(last), context)),
     );
   }
   if (sourceFailure !== undefined) {
@@ -159,12 +166,12 @@ function mapRecords(
     const code = isLispingError(thrown) ? thrown.code : 'LISPING_E_JOB_THREW';
     throw new TaskFailure({ record: null, message: messageOf(thrown), code });
   }
-  inHook(() => job.mapCleanup?.(emitAt(position.offset), context));
+  inHook(() => job.mapCleanup?.(emitAt(last), context));
 }
 
-function fileOf({ job, inputs, splits }: OracleInput, task: number): string {
+function pathOf({ job, inputs }: OracleInput, file: number): string {
   if (job.source !== null) return 'source';
-  return inputs[splits[task]?.file ?? 0]?.path ?? '';
+  return inputs[file]?.path ?? '';
 }
 
 /** Applies the job's partition function, or else Hadoop's hash of the encoded key. */

@@ -34,7 +34,8 @@ const FORMAT_CONTEXT: FormatContext = {
 
 /** The input of one map task. */
 export interface TaskInput {
-  readonly records: readonly OracleRecord[];
+  /** `file` indexes the inputs. */
+  readonly records: readonly (OracleRecord & { readonly file: number })[];
   /** Present if the job's `source` threw after it had produced `records`. */
   readonly sourceFailure?: { readonly thrown: unknown };
 }
@@ -50,27 +51,34 @@ export function readTasks(
   splits: readonly Split[],
 ): TaskInput[] {
   if (readsOnlySource(job)) return [drain(job.source!)];
-  const tasks: TaskInput[] = [];
+  const rangesOfTasks = splits.map((split) =>
+    [split, ...(split.rest ?? [])].map((range) => ({ range, records: [] as OracleRecord[] })),
+  );
+  const ranges = rangesOfTasks.flat();
   inputs.forEach((input, file) => {
     const mapper = mapperOf(job, input);
     const format = inputFormatOf(mapper);
-    const own = [...splits.entries()].filter(([, split]) => split.file === file);
-    const records = own.map((): OracleRecord[] => []);
-    own.forEach(
-      ([task], at) =>
-        (tasks[task] = mapper.source === null ? { records: records[at]! } : drain(mapper.source)),
-    );
+    const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
     // A format that plans its splits starts them at records.
     const belongs = format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
       for (const read of readFile(mapper, input))
-        records[
-          own.findIndex(([, split]) => !format.splittable || belongs(split, read.offset))
-        ]?.push(read);
+        own
+          .find(({ range }) => !format.splittable || belongs(range, read.offset))
+          ?.records.push(read);
     });
   });
-  return tasks;
+  return rangesOfTasks.map((own, task) => {
+    const first = splits[task]?.file ?? 0;
+    const { source } = mapperOf(job, inputs[first]);
+    if (source !== null) return drain(source, first);
+    return {
+      records: own.flatMap(({ range: { file }, records }) =>
+        records.map(({ record, offset }) => ({ record, offset, file })),
+      ),
+    };
+  });
 }
 
 /** Returns the job with the format and the mapper of a file's input. */
@@ -95,11 +103,11 @@ export function readRecords(
   );
 }
 
-function drain(source: NonNullable<AnyJob['source']>): TaskInput {
-  const records: OracleRecord[] = [];
+function drain(source: NonNullable<AnyJob['source']>, file = 0): TaskInput {
+  const records: TaskInput['records'][number][] = [];
   try {
     for (const record of typeof source === 'function' ? source() : source) {
-      records.push({ record, offset: records.length });
+      records.push({ record, offset: records.length, file });
     }
     return { records };
   } catch (thrown) {

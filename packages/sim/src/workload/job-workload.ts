@@ -11,14 +11,21 @@ import {
   headerOf,
   isLispingError,
   LispingError,
+  packSplits,
   planSplits,
+  rangesOf,
   runMapTask,
   segmentSource,
+  slicesOf,
   SOURCE_FILE,
+  splitLength,
   withInput,
   type AnyJob,
   type ByteRange,
+  type FileRange,
+  type FileSlice,
   type InputBytes,
+  type MapFile,
   type MapInput,
   type RecordRef,
   type Segment,
@@ -70,9 +77,10 @@ export function splitsOf(
   planned?: readonly Split[],
 ): Split[] {
   if (readsOnlySource(job)) return [{ file: 0, start: 0, length: 0 }];
-  const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length }) => ({
+  const files = inputs.map(({ path, bytes, compressedSize: size = bytes.length, input }) => ({
     path,
     size,
+    input,
   }));
   const splitting = (file: number): boolean | ByteRange[] => {
     const { bytes, input, compressedSize } = inputs[file]!;
@@ -85,21 +93,33 @@ export function splitsOf(
       step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
     return step.value;
   };
-  return (planned ?? planSplits(files, splitBytes, splitting)).map(({ file, start, length }) => {
+  const plan = (): Split[] => {
+    const ranges = planSplits(files, splitBytes, splitting);
+    const packing = { taskBytes: splitBytes, keepsOrder: job.reduce === null };
+    return job.facts.independentOfSplits ? packSplits(ranges, files, packing) : ranges;
+  };
+  const decompressed = ({ file, start, length }: FileRange): FileRange => {
     const input = inputs[file];
     const isWhole = input?.compressedSize !== undefined;
     return { file, start, length: isWhole ? input.bytes.length : length };
-  });
+  };
+  return (planned ?? plan()).map(({ rest, ...first }) => ({
+    ...decompressed(first),
+    ...(rest && { rest: rest.map(decompressed) }),
+  }));
 }
 
-/** Identifies the file of each split by its checksum. */
-function plannedSplits({ job, inputs, splitBytes, splits }: JobWorkloadOptions): PlannedSplit[] {
+/** Identifies the first file of each split by its checksum. */
+function plannedSplits(
+  { job, inputs }: JobWorkloadOptions,
+  splits: readonly Split[],
+): PlannedSplit[] {
   const identities = readsOnlySource(job) ? [] : inputs.map(({ bytes }) => checksum(bytes));
-  return splitsOf(job, inputs, splitBytes, splits).map(({ file, start, length }) => ({
-    file,
-    start,
-    length,
-    identity: identities[file] ?? 0,
+  return splits.map((split) => ({
+    file: split.file,
+    start: split.start,
+    length: splitLength(split),
+    identity: identities[split.file] ?? 0,
   }));
 }
 
@@ -109,6 +129,9 @@ export function planOf(spec: JobSpec, splits: readonly PlannedSplit[]): JobPlan 
 }
 
 export class JobWorkload {
+  /** What each map task reads. */
+  readonly inputSplits: readonly Split[];
+  /** The same, as the protocol sees it. */
   readonly splits: readonly PlannedSplit[];
   /** The paths of the input files. */
   readonly inputs: readonly string[];
@@ -123,7 +146,8 @@ export class JobWorkload {
     this.options = options;
     const { job, inputs } = options;
     this.inputs = readsOnlySource(job) ? [SOURCE_FILE] : inputs.map((input) => input.path);
-    this.splits = plannedSplits(options);
+    this.inputSplits = splitsOf(job, inputs, options.splitBytes, options.splits);
+    this.splits = plannedSplits(options, this.inputSplits);
   }
 
   plan(spec: JobSpec): JobPlan {
@@ -161,12 +185,16 @@ export class JobWorkload {
   private runMap(task: number, attempt: number, isVariant: boolean): MapResult {
     const { reduces } = this.options;
     const varies = isVariant && reduces > 0;
-    const split = this.splits[task];
+    const split = this.inputSplits[task];
     if (split === undefined)
       throw new LispingError('LISPING_E_INTERNAL', `Map ${task} has no split`);
     const probe = new AttemptProbe(attempt);
     const input = this.options.inputs[split.file];
     const file = this.inputs[split.file] ?? '';
+    const fileBytes = rangesOf(split).reduce(
+      (sum, range) => sum + (this.options.inputs[range.file]?.bytes.length ?? 0),
+      0,
+    );
     let where: (() => RecordRef) | undefined;
     try {
       const output = this.watchdog.run((step) => {
@@ -174,7 +202,7 @@ export class JobWorkload {
         const job = withGroupSteps(varies ? withoutCombiner(config.job) : config.job, step);
         const mapTask = createMapTask({ file, ...config, job });
         where = () => mapTask.where();
-        let steps = RECORD_STEPS_MAX + RECORD_STEPS_PER_BYTE * (input?.bytes.length ?? 0);
+        let steps = RECORD_STEPS_MAX + RECORD_STEPS_PER_BYTE * fileBytes;
         const onRecord = (): void => {
           if (steps-- > 0) step();
         };
@@ -258,14 +286,17 @@ export class JobWorkload {
     return { job, task, attempt, onAttempt, reduces, parameters, files, decode, onLate };
   }
 
-  private inputOf(job: AnyJob, split: PlannedSplit): MapInput | null {
-    const { inputs } = this.options;
+  private inputOf(job: AnyJob, split: Split): MapFile[] | null {
     if (job.source !== null) return null;
-    const input = inputs[split.file];
-    if (input === undefined)
-      throw new LispingError('LISPING_E_INTERNAL', `Input ${split.file} is missing`);
-    const { path, basePath, bytes } = input;
-    const { start, length } = split;
+    return slicesOf(split, this.options.inputs).map((slice) => ({
+      path: slice.file.path,
+      read: (feed) => feed(this.bytesOf(job, slice)),
+    }));
+  }
+
+  private bytesOf(job: AnyJob, slice: FileSlice<InputBytes>): MapInput {
+    const { path, basePath, bytes } = slice.file;
+    const { start, length } = slice.range;
     const range = { file: path, fileSize: bytes.length, start, length };
     let at = start;
     return {

@@ -32,6 +32,7 @@ export function recordOf(
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
     reduces: request.reduces,
+    ...(request.parts !== undefined && { parts: request.parts }),
     splitBytes: request.splitBytes,
     parameters: { ...request.parameters },
     ...(request.optimize === false && { optimize: false }),

@@ -2,6 +2,7 @@
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { nameOf, reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
+import { mainPassesOf } from '@lisping/core';
 import { inputsAlone, staysInFile } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
@@ -20,7 +21,10 @@ export function regressionTest(
   const last = passOptions.at(-1);
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
-  const only = hasFaults && loaded.jobs.length > 1 ? last : undefined;
+  const only =
+    hasFaults && (mainPassesOf(loaded.jobs).length > 1 || last?.job !== loaded.jobs[0])
+      ? last
+      : undefined;
   const pass = only && loaded.jobs.indexOf(only.job);
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
@@ -46,6 +50,7 @@ export function regressionTest(
       parameters: request.parameters,
       optimize: request.optimize === false ? false : undefined,
       reduces: isOwnReduces ? undefined : reduces,
+      parts: only ? undefined : loaded.parts,
       splitBytes: loaded.splitBytes ?? undefined,
       replicas: request.replicas,
       faults: hasFaults ? faults : [],

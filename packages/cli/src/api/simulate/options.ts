@@ -30,6 +30,8 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly schedules?: number | undefined;
   /** The size of an input split in bytes. [default: 128 MiB] */
   readonly splitBytes?: number | undefined;
+  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 256 MiB of rows] */
+  readonly parts?: number | undefined;
   /** Runs only the job with this index in a pipeline, with `input` as its input. [default: all] */
   readonly pass?: number | undefined;
   /** The maximum number of threads for a job file. [default: the available cores] */

@@ -150,6 +150,7 @@ function requestOf(
     faults: faultsOf(options),
     knobs: options.knobs,
     reduces: options.reduces ?? null,
+    parts: options.parts,
     splitBytes: options.splitBytes ?? null,
     parameters: options.parameters ?? {},
     optimize: options.optimize,

@@ -32,7 +32,14 @@ export interface SubmitOptions
     OverwriteOptions,
     Pick<
       RunOptions,
-      'recursive' | 'reduces' | 'splitBytes' | 'parameters' | 'files' | 'strict' | 'optimize'
+      | 'recursive'
+      | 'reduces'
+      | 'parts'
+      | 'splitBytes'
+      | 'parameters'
+      | 'files'
+      | 'strict'
+      | 'optimize'
     > {
   /**
    * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
@@ -44,11 +51,21 @@ export interface SubmitOptions
   readonly output: string;
   /** Also downloads the files that the job has written to this local directory, which must not exist. */
   readonly fetch?: string | undefined;
+  /**
+   * A pass of a dataset that reads at most this many bytes runs on this machine, unless it is the first. With 0,
+   * all passes run on YARN. [default: 32 MiB]
+   */
+  readonly localBytes?: number | undefined;
+  /**
+   * Continues a run into the same output that has failed or lost its client, and reuses its finished passes. The
+   * program, the parameters and the input must be unchanged. Without such a run, it starts a new one. [default: false]
+   */
+  readonly resume?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /** Environment variables for the tasks. [default: `{ TZ: 'UTC' }`] */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Kills the application and removes its files. Output that is already complete stays. */
+  /** Kills the application and removes its files. Complete output stays, and so do finished passes, for `resume`. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */
   readonly onProgress?: ((progress: SubmitProgress) => void) | undefined;
@@ -57,12 +74,12 @@ export interface SubmitOptions
 }
 
 /**
- * The progress of a phase on Hadoop, in the shape that `run()` reports.
- * `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
+ * The progress of a phase of a submission, in the shape that `run()` reports.
+ * On YARN, `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
  */
 export interface SubmitProgress extends RunProgress {
   /** The part of the phase that is done, from 0 to 1. */
   readonly fraction: number;
-  /** The id of the YARN application. Each job of a pipeline has its own. */
-  readonly application: string;
+  /** The id of the YARN application. Each pass has its own, and one on this machine has null. */
+  readonly application: string | null;
 }

@@ -4,7 +4,7 @@ import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
-import { bundleForHadoop, type SubmitEvent } from '@lisping/hadoop-bridge';
+import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
 import {
   otherTimeZone,
@@ -17,6 +17,8 @@ import { parseServerUrls } from '../options/server-url.ts';
 import { usageError } from '../../usage-error.ts';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';
+
+const LOCAL_BYTES_DEFAULT = 32 * 1024 * 1024;
 
 /**
  * Combines the cluster options with the environment. Credentials come only from the environment,
@@ -84,6 +86,14 @@ function timeZoneWarnings(env: PlannerOptions['env']): Warning[] {
   return [timeZoneWarning(message)];
 }
 
+/** Returns how small passes run on this machine, unless its time zone could change their output. */
+export function localPasses(
+  { localEngine }: PlannedJob,
+  { localBytes = LOCAL_BYTES_DEFAULT, env }: Pick<SubmitOptions, 'localBytes' | 'env'>,
+): LocalPasses | undefined {
+  return timeZoneWarnings(env).length > 0 ? undefined : { bytes: localBytes, engine: localEngine };
+}
+
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;
 
 /**
@@ -94,21 +104,33 @@ export function reportSubmitEvents({
   onProgress,
   onNotice,
 }: Callbacks): (event: SubmitEvent) => unknown {
-  let application = '';
+  let application: string | null = null;
   return (event) => {
     switch (event.kind) {
       case 'route':
         return onNotice?.(`Submitting via ${event.via}: ${event.reason}`);
       case 'pass':
+        application = null;
         if (event.total === 1) return undefined;
-        return onNotice?.(`Pass ${describePass(event.pass, event.total)}`);
+        return onNotice?.(
+          `Pass ${describePass(event.pass, event.total)}${event.ranOn === 'client' ? ', on the client' : ''}`,
+        );
       case 'submitted':
         return undefined;
       case 'accepted':
         application = event.application;
         return onNotice?.(`YARN accepted ${application}`);
-      case 'progress':
-        return onProgress?.({ fraction: 0, ...event.progress, application });
+      case 'adopted':
+        application = event.application;
+        return onNotice?.(`Checking ${application}, which the earlier client submitted`);
+      case 'progress': {
+        const { done, total } = event.progress.tasks;
+        return onProgress?.({
+          fraction: done / Math.max(1, total),
+          ...event.progress,
+          application,
+        });
+      }
       case 'note':
         return onNotice?.(event.text);
     }

@@ -3,14 +3,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError, LispingError } from '@lisping/core';
+import { describePass, isLispingError, LispingError, type PassRef } from '@lisping/core';
 import { CallerWatch, inputArguments } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { isS3 } from '@lisping/io';
 import { Planner } from '@lisping/runtime';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
-import { clusterOptions, prepareJob, reportSubmitEvents } from './prepare.ts';
+import { clusterOptions, localPasses, prepareJob, reportSubmitEvents } from './prepare.ts';
 
 /** How long an abort waits for cleanup if YARN has not received the job yet. */
 const CLEANUP_TIMEOUT_MS = 10_000;
@@ -22,12 +22,15 @@ const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to 
 export class JobSubmission {
   /** The latest application that was sent to YARN. It may be running even if YARN never replied. */
   application: string | null = null;
-  hasMorePasses = false;
+  /** The command line that resumes this submission, if it has one. */
+  resumeCommand: string | undefined;
   readonly #job: string;
   readonly #options: SubmitOptions;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #planner = new Planner();
   #submission: Submission | null = null;
+  /** The latest pass, if it runs on this machine. */
+  #clientPass: PassRef | null = null;
 
   constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
     validateSubmit(job, options);
@@ -44,6 +47,7 @@ export class JobSubmission {
   /** Call it before the process exits and leaves the job running. */
   async detach(): Promise<void> {
     await this.#submission?.detach();
+    await this.#planner.close();
   }
 
   /** Call it once. See the public `submit`. `jobOutput` receives what the job file prints. */
@@ -64,10 +68,8 @@ export class JobSubmission {
   async #submit(watch: CallerWatch, jobOutput: NodeJS.WritableStream): Promise<SubmitResult> {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
-    const { file, passes, connect, locator, bundle } = await prepareJob(this.#planner, this.#job, {
-      ...options,
-      jobOutput,
-    });
+    const prepared = await prepareJob(this.#planner, this.#job, { ...options, jobOutput });
+    const { file, passes, connect, locator, bundle } = prepared;
     watch.stopped.throwIfAborted();
     const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
@@ -75,7 +77,11 @@ export class JobSubmission {
       environment: this.#environment,
       passes,
       connect,
+      local: localPasses(prepared, options),
+      resume: options.resume,
+      resumeCommand: this.resumeCommand,
       reduces: options.reduces,
+      parts: options.parts,
       bundle,
       inputs: inputArguments(options.input),
       recursive: options.recursive ?? false,
@@ -90,7 +96,7 @@ export class JobSubmission {
       strict: options.strict ?? false,
       fetch: options.fetch ?? null,
       onEvent: (event) => {
-        if (event.kind === 'pass') this.hasMorePasses = event.pass.index < event.total - 1;
+        if (event.kind === 'pass') this.#clientPass = event.ranOn === 'client' ? event.pass : null;
         if ('application' in event) this.application = event.application;
         report(event);
       },
@@ -126,14 +132,16 @@ export class JobSubmission {
         const hint = isS3(output)
           ? `The complete output is in ${output}.`
           : 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
-        return this.#interrupted(`after ${this.application} had succeeded`, hint);
+        const last = this.#clientPass === null ? this.application : null;
+        return this.#interrupted(`after ${last ?? 'the job'} had succeeded`, hint);
       }
       case 'pending':
       case 'ended': {
-        if (this.application === null) {
-          return this.#interrupted(BEFORE_ACCEPTED, isCleanedUp ? undefined : CLEANUP_FAILED);
-        }
-        const hint = isCleanedUp ? 'Its partial output was deleted.' : CLEANUP_FAILED;
+        const remains = this.resumeHint() ?? (isCleanedUp ? undefined : CLEANUP_FAILED);
+        if (this.#clientPass !== null)
+          return this.#interrupted(`during pass ${describePass(this.#clientPass)}`, remains);
+        if (this.application === null) return this.#interrupted(BEFORE_ACCEPTED, remains);
+        const hint = remains ?? 'Its partial output was deleted.';
         return this.#interrupted(`and killed ${this.application}`, hint);
       }
     }
@@ -144,9 +152,15 @@ export class JobSubmission {
     return this.#submission?.commitsInPlace() ?? false;
   }
 
+  /** Says how to resume the run and how to delete its data. Null if it has no data to keep. */
+  resumeHint(): string | null {
+    return this.#submission?.resumeHint() ?? null;
+  }
+
   #killFailed(reason: string): LispingError {
     const hint = `Kill it with \`yarn application -kill ${this.application}\`.`;
-    return this.#interrupted(`but ${this.application} may still be running: ${reason}`, hint);
+    const hints = [hint, this.resumeHint() ?? []].flat().join('\n');
+    return this.#interrupted(`but ${this.application} may still be running: ${reason}`, hints);
   }
 
   #interrupted(detail: string, hint?: string): LispingError {

@@ -37,7 +37,8 @@ interface OperationResult {
 export function ls(paths: readonly string[], flags: HdfsFlags, io: CommandIO): Promise<Outcome> {
   const given = paths.length === 0 ? [''] : paths;
   return withHdfs('ls', given, flags, io, async (resolve, signal) => {
-    const targets = paths.length === 0 ? given : await expandGlobs(paths, resolve);
+    const targets =
+      paths.length === 0 ? given : await expandGlobs(paths, resolve, io.progress.note);
     const { results, error } = await forEachPath(targets, signal, (target) => {
       const { hdfs, path } = resolve(target);
       return hdfs.list(path);
@@ -71,7 +72,7 @@ export function get(
   io: CommandIO,
 ): Promise<Outcome> {
   return withHdfs('get', paths, flags, io, async (resolve, signal) => {
-    const sources = await expandGlobs(paths, resolve);
+    const sources = await expandGlobs(paths, resolve, io.progress.note);
     if (needsDirectory(sources, target)) await requireLocalDirectory(target);
     const { results, error } = await forEachPath(sources, signal, (source) => {
       const { hdfs, path } = resolve(source);
@@ -89,7 +90,7 @@ export function cat(paths: readonly string[], flags: HdfsFlags, io: CommandIO): 
       throw usageError('"lisping hdfs cat" does not support --json', hint);
     }
     let isWritable = true;
-    const sources = await expandGlobs(paths, resolve);
+    const sources = await expandGlobs(paths, resolve, io.progress.note);
     const { error } = await forEachPath(sources, signal, async (source) => {
       if (!isWritable) return;
       const { hdfs, path } = resolve(source);
@@ -108,7 +109,7 @@ export function rm(
   io: CommandIO,
 ): Promise<Outcome> {
   return withHdfs('rm', paths, flags, io, async (resolve, signal) => {
-    const targets = await expandGlobs(paths, resolve);
+    const targets = await expandGlobs(paths, resolve, io.progress.note);
     const { results: deleted, error } = await forEachPath(targets, signal, (target) => {
       const { hdfs, path } = resolve(target);
       return removePath(hdfs, path, { recursive: flags.recursive });

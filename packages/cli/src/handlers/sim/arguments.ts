@@ -41,6 +41,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
       failRate: flags['fail-rate'],
       ...(faults !== 'none' && (faults === 'swarm' ? { faults } : { faultsFile: faults })),
       reduces: flags.reduces,
+      parts: flags.parts,
       splitBytes: flags['split-bytes'],
       ...taskOptions,
       strict: flags.strict,
@@ -99,6 +100,7 @@ export function replayCall(
       replicas,
       failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
       reduces: record.reduces ?? undefined,
+      parts: record.parts,
       splitBytes: record.splitBytes ?? undefined,
       parameters,
       optimize,
@@ -150,6 +152,7 @@ function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   add('replicas', flags.replicas);
   if (flags['fail-rate'] !== 0) add('fail-rate', flags['fail-rate']);
   add('reduces', flags.reduces);
+  add('parts', flags.parts);
   add('split-bytes', flags['split-bytes']);
   for (const flag of ['param', 'file', 'env'] as const)
     for (const { name, value } of flags[flag] ?? []) add(flag, `${name}=${value}`);

@@ -1,6 +1,6 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
 import { describePass, formatCount, plural, type Counters } from '@lisping/core';
-import type { SubmitResult } from '@lisping/hadoop-bridge';
+import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
 import { type JoinSummary } from '@lisping/driver';
@@ -98,9 +98,24 @@ function passRow(index: number, result: JobResult, output: Output): string {
     ...rounds,
     ...records,
     ...time,
+    ...('applications' in result
+      ? placeFacts(result.passes.filter((pass) => pass.index === index))
+      : []),
     ...shownCounters(counters),
   ];
   return row('Pass', [describePass({ index, name }), ...facts], output);
+}
+
+/** Says where the rounds and trials of a pass have run, with their numbers if they differ. */
+function placeFacts(steps: readonly SubmittedPass[]): string[] {
+  const counts = {
+    'on YARN': steps.filter(({ ranOn }) => ranOn === 'yarn').length,
+    'on the client': steps.filter(({ ranOn }) => ranOn === 'client').length,
+    reused: steps.filter(({ reused }) => reused).length,
+  };
+  return Object.entries(counts)
+    .filter(([, count]) => count > 0)
+    .map(([fact, count]) => (count === steps.length ? fact : `${formatCount(count)} ${fact}`));
 }
 
 /** Says once how each join has run, with the rows of its last round. A join that names the pass is not named again. */

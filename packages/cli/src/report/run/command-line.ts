@@ -26,6 +26,7 @@ export function commandOf(jobFile: string, options: RunOptions): string {
     ...flag('overwrite-partitions', options.overwritePartitions),
     ...flag('compress', options.compress),
     ...flag('reduces', options.reduces),
+    ...flag('parts', options.parts),
     ...flag('split-bytes', options.splitBytes),
     ...hidden('param', options.parameters),
     ...hidden('env', options.env),

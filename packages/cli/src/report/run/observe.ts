@@ -64,7 +64,7 @@ export async function withReport<Result extends Finished>(
     outlines: [],
   };
   const observer: RunObserver = {
-    onPass({ index, name, pass = { index, name }, inputs, files: all }, program) {
+    onPass({ index, name, pass = { index, name }, inputs, files: all, splits }, program) {
       const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
@@ -73,7 +73,15 @@ export async function withReport<Result extends Finished>(
       for (const file of files)
         if (inputs[file.input]?.origin?.pass === undefined)
           recording.sizes.set(file.path, file.size);
-      passes.push({ pass, files, start: performance.now(), events: [], notes: [], gaps: [] });
+      passes.push({
+        pass,
+        files,
+        splits,
+        start: performance.now(),
+        events: [],
+        notes: [],
+        gaps: [],
+      });
     },
     onAttempt: (event) => void passes.at(-1)?.events.push(event),
     onGap(reason) {

@@ -3,9 +3,11 @@ import {
   formatCount,
   passWarnings,
   plural,
+  splitLength,
   sumCounters,
   type Counters,
   type PassRef,
+  type Split,
 } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
 import type { FileRef } from '@lisping/io';
@@ -17,6 +19,7 @@ import { withoutCredentials } from './command-line.ts';
 export interface PassLog {
   readonly pass: PassRef;
   readonly files: readonly FileRef[];
+  readonly splits: readonly Split[];
   readonly start: number;
   readonly events: AttemptEvent[];
   readonly notes: { readonly at: number; readonly text: string }[];
@@ -76,7 +79,7 @@ export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'p
       end: Math.max(at, timeOf(ending?.at ?? gap?.at ?? last)),
       outcome,
       reason: outcome === 'superseded' ? 'Its result was not needed' : withoutCredentials(reason),
-      details: detailsOf(event, ending, log.files, partitions),
+      details: detailsOf(event, ending, log, partitions),
     });
   }
   return {
@@ -129,7 +132,7 @@ function shown(counters: Counters): Counters {
 function detailsOf(
   started: AttemptStarted,
   ending: AttemptEnded | undefined,
-  files: readonly FileRef[],
+  { files, splits }: PassLog,
   partitions: RealRun['partitions'],
 ): LabeledText[] {
   const { split, isSpeculative = false } = started;
@@ -140,16 +143,20 @@ function detailsOf(
   const size = (bytes: number | undefined): string[] =>
     bytes === undefined ? [] : [formatBytes(bytes)];
   const path = split === null ? undefined : files[split.file]?.path;
+  const rest = splits[Number(task)]?.rest;
+  const more = rest === undefined ? [] : [`and ${plural(rest.length, 'more file')}`];
   const rows: [string, string[]][] = [
     ['speculative', isSpeculative ? ['another attempt of the task was slow'] : []],
     [
       'split',
-      split && path ? [`${withoutCredentials(path)} from byte ${formatCount(split.start)}`] : [],
+      split && path
+        ? [`${withoutCredentials(path)} from byte ${formatCount(split.start)}`, ...more]
+        : [],
     ],
     [
       'input',
       kind === 'map'
-        ? [...count('input_records'), ...size(path === undefined ? undefined : split?.length)]
+        ? [...count('input_records'), ...size(split && path ? splitLength(split) : undefined)]
         : [
             ...count('input_records'),
             ...count('input_groups', 'key'),

@@ -47,6 +47,8 @@ export class BoundedTable implements FoldTable {
   readonly #fewKeys = new Map<unknown, number>();
   readonly #scratch = new ByteWriter();
   #groups = new Float64Array(0);
+  /** The file of each group's first record. */
+  #inputs: string[] = [];
   #objects: unknown[] = [];
   #objectBytes = 0;
   /** The position, the key and the accumulator of the current group. */
@@ -91,15 +93,17 @@ export class BoundedTable implements FoldTable {
   drain(pairs: EncodedPairs): void {
     this.#close();
     const { position } = this.#task;
-    const { offset, text } = position;
+    const { input, offset, text } = position;
     this.#keys.drain((bytes, start, end, group) => {
       if (group === NONE) return; // the task has failed on this key
+      position.input = this.#inputs[group / this.#groupWidth] ?? input;
       position.offset = this.#groups[group + OFFSET]!;
       position.text = () => keyText(this.#job, bytes, start, end);
       pairs.writeEncoded(bytes, start, end, this.#totalOf(group), this.#groups[group + PARTITION]!);
     });
-    Object.assign(position, { offset, text }); // the task may still be mapping
+    Object.assign(position, { input, offset, text }); // the task may still be mapping
     this.#fewKeys.clear();
+    this.#inputs = [];
     this.#objects = [];
     this.#objectBytes = 0;
   }
@@ -152,6 +156,7 @@ export class BoundedTable implements FoldTable {
     const partition = this.#encoder.partitionOf(key, scratch.bytes, 0, scratch.length);
     this.#groups[group + PARTITION] = partition;
     this.#groups[group + OFFSET] = this.#task.position.offset;
+    this.#inputs[group / this.#groupWidth] = this.#task.position.input;
     this.#groups[group + OBJECT] = NONE;
     if (keys.count < FEW_GROUPS) this.#fewKeys.set(key, group);
     keys.values[index] = group;

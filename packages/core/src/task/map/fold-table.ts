@@ -172,6 +172,7 @@ class AccumulatorTable implements FoldTable {
   #accumulators: unknown[] = [];
   #partitions: number[] = [];
   #offsets: number[] = []; // the first record of each key, for errors during `drain`
+  #inputs: string[] = []; // and the file of that record
   /** Estimated size of the accumulators. It assumes that the fold retains every value. */
   #valueBytes = 0;
   /** Null once it is done, and for a built-in fold. */
@@ -213,7 +214,7 @@ class AccumulatorTable implements FoldTable {
   /** An error reports the key's first record. */
   drain(pairs: EncodedPairs): void {
     const { position } = this.#task;
-    const { offset, text } = position;
+    const { input, offset, text } = position;
     try {
       this.#guard?.verifyAll();
     } catch (cause) {
@@ -221,15 +222,17 @@ class AccumulatorTable implements FoldTable {
     }
     this.#keys.drain((bytes, start, end, number) => {
       if (number === NEW_KEY) return; // the task has failed on this key
+      position.input = this.#inputs[number] ?? input;
       position.offset = this.#offsets[number]!;
       position.text = () => keyText(this.#job, bytes, start, end);
       pairs.writeEncoded(bytes, start, end, this.#accumulators[number], this.#partitions[number]!);
     });
-    Object.assign(position, { offset, text }); // the task may still be mapping
+    Object.assign(position, { input, offset, text }); // the task may still be mapping
     this.#primitives.clear();
     this.#accumulators = [];
     this.#partitions = [];
     this.#offsets = [];
+    this.#inputs = [];
     this.#valueBytes = 0;
   }
 
@@ -265,6 +268,7 @@ class AccumulatorTable implements FoldTable {
     const number = this.#accumulators.length;
     this.#partitions[number] = this.#encoder.partitionOf(key, scratch.bytes, 0, scratch.length);
     this.#offsets[number] = this.#task.position.offset;
+    this.#inputs[number] = this.#task.position.input;
     try {
       this.#accumulators.push(this.#fold.start());
     } catch (cause) {

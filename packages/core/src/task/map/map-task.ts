@@ -37,6 +37,8 @@ export interface MapTask {
   readonly formatContext: FormatContext;
   /** Calls the job's `mapSetup`. */
   start(): void;
+  /** Sets the file of the records that follow. */
+  beginFile(path: string): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
@@ -73,7 +75,8 @@ export function beginMapTask(
   config: MapConfig,
   createCollector: (config: MapConfig, shared: CollectorContext) => Collector,
 ): MapTask {
-  const { job, file, decode = decodeUtf8 } = config;
+  const { job, decode = decodeUtf8 } = config;
+  let { file } = config;
   const counters = new CounterSet();
   let current: unknown;
   const currentText = (): string => recordText(current);
@@ -119,6 +122,11 @@ export function beginMapTask(
     },
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
+    },
+    beginFile(path) {
+      file = position.input = path;
+      position.offset = 0;
+      current = undefined;
     },
     skipsRest: () => skipsRest,
     record(record, offset) {

@@ -107,9 +107,10 @@ function tooLargeError(
 ): Error {
   const problem = `the first ${formatCount(rows)} rows exceed the task's ${formatCount(memoryBytes / 2 ** 20)} MiB`;
   const message = `${operator.name}() cannot broadcast ${describeOrigin(other)}: ${problem}`;
-  const remedy =
-    keys === null ? 'Swap the two datasets' : 'Remove `broadcast: true`, swap the two datasets';
-  const hint = `${remedy}, raise --max-memory or lower --workers.`;
+  const hint =
+    keys === null
+      ? 'Swap the two datasets.'
+      : 'Remove `broadcast: true`, or swap the two datasets.';
   return operator.error('LISPING_E_JOIN_MEMORY', message, hint);
 }
 

@@ -236,28 +236,40 @@ class RunningCommand {
   }
 
   async #killJob(application: string): Promise<void> {
-    const properties = definitions({
-      ...SHORT_TIMEOUTS,
-      ...this.#submission.job.properties,
-      ...ON_YARN,
-    });
-    const args = [
-      'org.apache.hadoop.mapred.JobClient',
-      ...properties,
-      '-kill',
-      jobIdOf(application),
-    ];
-    try {
-      await promisify(execFile)(this.#command, args, { env: await javaEnvironment() });
-    } catch (cause) {
-      const isUnknown =
-        cause instanceof Error &&
-        'stdout' in cause &&
-        /Could not find job/.test(String(cause.stdout));
-      if (isUnknown && this.#application === null) return; // the job never reached YARN
-      const message = `The hadoop command could not kill ${application}`;
-      throw new LispingError('LISPING_E_YARN', message, { cause });
-    }
+    // A job that YARN has not accepted may never have reached it.
+    const harmless = this.#application === null ? /Could not find job/ : null;
+    await killJob(this.#command, application, this.#submission.job.properties, harmless);
+  }
+}
+
+/** Kills an application of another client, unless it has ended or YARN does not know it. */
+export function killIfRunning(
+  command: string,
+  application: string,
+  properties: Properties,
+): Promise<void> {
+  return killJob(command, application, properties, /Could not find job|has already/);
+}
+
+/** The command has not failed if it prints something that matches `harmless`. */
+async function killJob(
+  command: string,
+  application: string,
+  properties: Properties,
+  harmless: RegExp | null,
+): Promise<void> {
+  const args = [
+    'org.apache.hadoop.mapred.JobClient',
+    ...definitions({ ...SHORT_TIMEOUTS, ...properties, ...ON_YARN }),
+    '-kill',
+    jobIdOf(application),
+  ];
+  try {
+    await promisify(execFile)(command, args, { env: await javaEnvironment() });
+  } catch (cause) {
+    if (cause instanceof Error && 'stdout' in cause && harmless?.test(String(cause.stdout))) return;
+    const message = `The hadoop command could not kill ${application}`;
+    throw new LispingError('LISPING_E_YARN', message, { cause });
   }
 }
 

@@ -2,7 +2,7 @@
 // killed attempts are a consequence, not a cause. The evidence, from best to worst, is: the child's
 // error report, Hadoop's diagnostics of the attempt, the application master's log, and YARN's
 // diagnostics.
-import { ERRORS, isLispingError, LispingError } from '@lisping/core';
+import { ERRORS, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { parseFailureLine, POSITION_PREFIX, type TaskFailure } from '../../streaming/reporter.ts';
 import { fetchLog } from '../../yarn/container-log.ts';
 import { endedJob, jobIdOf, pollHistory, type JobSource } from '../../yarn/mapreduce-job.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../yarn/task-attempts.ts';
 import type { ResourceManager } from '../../yarn/resource-manager.ts';
 import type { Service } from '../../yarn/rest.ts';
-import { findSymptom, type SymptomMatch } from './symptoms.ts';
+import { findSymptom, MORE_MEMORY, type SymptomMatch } from './symptoms.ts';
 import { findLastException, summarizeLog } from './log-excerpt.ts';
 
 /** Thousands of tasks may have failed for the same reason, so a few are enough. */
@@ -87,7 +87,9 @@ async function diagnoseTask(
   for (const attempt of attempts) {
     log = await fetchLog(attempt, 'stderr', service);
     const failure = log.map(parseFailureLine).find((each) => each !== undefined);
-    if (failure !== undefined) return fromTaskReport(failure, where);
+    if (failure === undefined) continue;
+    const remedy = `request a larger container, as in ${MORE_MEMORY.replace('KIND', task.kind)}`;
+    return withMemoryRemedy(fromTaskReport(failure, where), remedy);
   }
   const diagnostics = (attempts.at(-1)?.diagnostics ?? '').split('\n');
   const found = findSymptom([...diagnostics, ...log]);

@@ -13,8 +13,9 @@ interface Symptom {
 type Row = readonly [RegExp, Symptom];
 
 const SHIP_NODE = 'Pass --ship-node, or install Node on every cluster node.';
-const USE_LESS_MEMORY =
-  'Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: --property mapreduce.KIND.memory.mb=2048.';
+/** `KIND` is as in a hint. */
+export const MORE_MEMORY = '--property mapreduce.KIND.memory.mb=2048';
+const USE_LESS_MEMORY = `Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: ${MORE_MEMORY}.`;
 
 const ROWS: readonly Row[] = [
   [

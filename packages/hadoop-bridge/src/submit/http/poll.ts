@@ -125,7 +125,7 @@ export async function killWithRetry(
 export function lostContactError(application: string, cause: LispingError): LispingError {
   const message = `Lost contact with ${application}, which may still be running. ${cause.message}`;
   return new LispingError('LISPING_E_NETWORK', message, {
-    hint: 'Check the application when YARN is reachable again. Its files were left in place; if it succeeds, the output will contain _SUCCESS.',
+    hint: 'Check the application when YARN is reachable again. Its files were left in place. The output is complete once it contains _SUCCESS.',
     cause,
   });
 }

@@ -108,8 +108,10 @@ const LOOKUPS = 16;
 /** Converts the planned splits, with the hosts of their data as locality hints. */
 async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Promise<FileSplit[]> {
   const { files, splits, manifest } = input;
+  // A task with several files is placed near the first.
+  const firsts = new Set(splits.map(({ file }) => files[file]));
   const hosts = await inParallel(LOOKUPS, files, async (file) =>
-    file.size > 0 && !isS3(file.path) ? await hostsOf(hdfs, file) : null,
+    firsts.has(file) && file.size > 0 && !isS3(file.path) ? await hostsOf(hdfs, file) : null,
   );
   return splits.map(({ file, start, length }, task) => {
     // A split gets the line that starts just after its first byte, and the first split gets line 0.

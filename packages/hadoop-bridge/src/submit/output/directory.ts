@@ -56,11 +56,15 @@ export async function removeFailedOutput(hdfs: Hdfs, output: string): Promise<vo
   await removeQuietly(hdfs, output);
 }
 
-export async function removeQuietly(hdfs: Hdfs, path: string): Promise<void> {
+export function removeQuietly(hdfs: Hdfs, path: string): Promise<void> {
+  return ignoreFileErrors(hdfs.delete(path, { recursive: true }));
+}
+
+/** An error of a cleanup must not mask the failure that led to it. */
+export async function ignoreFileErrors(cleanup: Promise<unknown>): Promise<void> {
   try {
-    await hdfs.delete(path, { recursive: true });
+    await cleanup;
   } catch (error) {
-    // Ignore HDFS errors, so that they do not mask the failure that led to the cleanup.
     if (!isLispingError(error)) throw error;
   }
 }

@@ -1,4 +1,5 @@
 // Opens an output in HDFS, and chooses how it is committed.
+import { parentOf } from '@lisping/hdfs';
 import { OutputCommitter, type CommitterOptions } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
 import { inHdfs } from './directory.ts';
@@ -13,12 +14,13 @@ export async function openHdfsOutput(
   const location = CLUSTER + output.path;
   const committer = await OutputCommitter.open(output.files, location, options).catch(inHdfs);
   return {
-    async setUp(setup) {
-      const isPlain = setup.layouts.every(
+    runParents: [CLUSTER + parentOf(output.path), location],
+    async setUpInPlace(layouts) {
+      const isPlain = layouts.every(
         ({ directory, partitionBy }) => directory === '' && partitionBy.length === 0,
       );
-      if (isPlain && options.mode === 'nothing') return await setUpInPlace(output);
-      return await setUpStaged(output, committer, setup);
+      return isPlain && options.mode === 'nothing' ? await setUpInPlace(output) : null;
     },
+    setUp: (setup, log) => setUpStaged(output, committer, setup, log),
   };
 }

@@ -1,18 +1,24 @@
 // Where the tasks of a submission write its output, and how that is committed. There are three ways:
 // `in-place.ts` and `staged.ts` for HDFS, between which `hdfs-output.ts` chooses, and `uploaded.ts` for S3.
 import type { Configuration, Hdfs } from '@lisping/hdfs';
-import type { FileSystem, JobSetup, PartitionChanges } from '@lisping/io';
+import type { FileSystem, JobSetup, OutputLayout, PartitionChanges } from '@lisping/io';
+import type { RunLog } from '../resume/run-log.ts';
 import type { FoundParts, StoredPart } from './parts.ts';
 
 /** An output that has passed the committer's checks. Nothing has been written yet. */
 export interface OpenOutput {
-  setUp(setup: Required<Omit<JobSetup, 'protect'>>): Promise<JobOutput>;
+  /** The locations that may hold the directory of a run, in the order of preference. */
+  readonly runParents: readonly [string, ...string[]];
+  /** Lets Hadoop commit the output of a single pass. Returns null if only the client can commit it. */
+  setUpInPlace(layouts: readonly OutputLayout[]): Promise<JobOutput | null>;
+  /** Stages the output in the directory of a run, which `commit` and `abort` delete. */
+  setUp(setup: Required<Omit<JobSetup, 'protect'>>, log: RunLog): Promise<JobOutput>;
 }
 
 export interface JobOutput {
   /** The HDFS path that the last passes write to. */
   readonly directory: string;
-  /** An unused HDFS path for intermediate output. */
+  /** An unused HDFS path for intermediate output and temporary files. */
   readonly work: string;
   /** The output directory in S3, if the tasks upload their files. */
   readonly s3Output?: string;

@@ -1,25 +1,26 @@
-// Commits an output in HDFS that has partitions or several directories, or may replace existing files.
-// Tasks write to the staging area, and the client commits it.
+// Commits an output in HDFS that has partitions or several directories, may replace existing files, or
+// takes several passes. Tasks write to the staging area, and the client commits it.
 import { asOutputFile } from '@lisping/driver';
-import { splitOrigin, type JobSetup, type OutputCommitter } from '@lisping/io';
+import { directoryStaging, splitOrigin, type JobSetup, type OutputCommitter } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
+import type { RunLog } from '../resume/run-log.ts';
+import { loggedStaging } from '../resume/staging.ts';
 import { inHdfs } from './directory.ts';
 import type { HdfsOutput, JobOutput } from './job-output.ts';
 import { locateParts } from './locate-parts.ts';
 
 export async function setUpStaged(
-  { hdfs, files, path }: HdfsOutput,
+  { files, path }: HdfsOutput,
   committer: OutputCommitter,
   setup: JobSetup,
+  log: RunLog,
 ): Promise<JobOutput> {
-  const staging = await committer.setupJob(setup).catch(inHdfs);
-  const [, workspace] = splitOrigin(staging.workspace);
-  const [, directory] = splitOrigin(staging.directory);
-  // The `hadoop` command refuses an output directory that exists.
-  await hdfs.delete(directory);
+  // The staging directory is not created here, since the `hadoop` command refuses one that exists.
+  const staging = loggedStaging(directoryStaging(files, CLUSTER + path, log.staging), log);
+  await committer.setupJob(setup, staging).catch(inHdfs);
   return {
-    directory,
-    work: `${workspace}/work`,
+    directory: splitOrigin(staging.directory)[1],
+    work: splitOrigin(log.work)[1],
     isInPlace: false,
     async commit(parts) {
       await committer.commitTask(parts.empty.map(asOutputFile));

@@ -1,15 +1,16 @@
 // Commits an output in S3. Tasks upload their files and leave receipts in HDFS (ADR 52).
 import { asOutputFile } from '@lisping/driver';
-import { parentOf } from '@lisping/hdfs';
 import {
+  childOf,
   inParallel,
   OutputCommitter,
   readAll,
+  splitOrigin,
   type CommitterOptions,
   type FileSystem,
 } from '@lisping/io';
 import type { PendingUpload, S3FileSystem } from '@lisping/s3';
-import { CLUSTER } from '../engine.ts';
+import { loggedStaging } from '../resume/staging.ts';
 import type { OpenOutput } from './job-output.ts';
 import { locateParts } from './locate-parts.ts';
 
@@ -20,23 +21,24 @@ interface S3Output {
   /** The cluster's HDFS, which holds the receipts. */
   readonly files: FileSystem;
   readonly location: string;
-  /** The HDFS path for the receipts. Its parent is unused. */
-  readonly receipts: string;
+  /** The location in HDFS that holds the directories of the user's runs. */
+  readonly runParent: string;
 }
 
 export async function openS3Output(
-  { bucket, files, location, receipts }: S3Output,
+  { bucket, files, location, runParent }: S3Output,
   options: CommitterOptions,
 ): Promise<OpenOutput> {
   const committer = await OutputCommitter.open(bucket, location, options);
-  const work = parentOf(receipts);
-  const removeWork = (): Promise<void> => files.delete(CLUSTER + work).catch(() => undefined);
   return {
-    async setUp(setup) {
-      const staging = await committer.setupJob(setup);
+    runParents: [runParent],
+    setUpInPlace: async () => null,
+    async setUp(setup, log) {
+      const staging = loggedStaging(await bucket.stage(location), log);
+      await committer.setupJob(setup, staging);
       return {
-        directory: receipts,
-        work,
+        directory: splitOrigin(childOf(log.staging, 'output'))[1],
+        work: splitOrigin(log.work)[1],
         s3Output: staging.directory,
         isInPlace: false,
         async commit(parts) {
@@ -47,14 +49,12 @@ export async function openS3Output(
           });
           await committer.commitTask(parts.empty.map(asOutputFile));
           const partitions = await committer.commitJob();
-          await removeWork();
           return { parts: await locateParts(bucket, staging.directory, parts), partitions };
         },
         async abort() {
           await committer.abortJob();
           // Under `written`, the uploads in the table may be those of another day's run.
           if (options.mode !== 'written') await staging.sweep(() => true);
-          await removeWork();
         },
       };
     },

@@ -1,0 +1,78 @@
+import { graph, job, type InputFormat } from '@lisping/core';
+import { csv, lines } from '@lisping/formats';
+import { FileSystems } from '@lisping/io';
+import { expect, test } from 'vitest';
+import { programOf } from './program.ts';
+import { runPasses } from './run-passes.ts';
+
+const MIB = 1024 * 1024;
+
+interface Case {
+  readonly input?: InputFormat<unknown>;
+  readonly path?: string;
+  readonly size?: number;
+  readonly splitBytes?: number;
+  readonly parallelism?: number;
+  readonly strict?: boolean;
+}
+
+/** Plans two passes that read the same remote file. */
+async function warningsOf(given: Case) {
+  const { input = csv(), path = 't.csv', size = 1024 * MIB, parallelism, strict = false } = given;
+  const pass = { job: job({ input, map() {} }), inputs: [{ origin: { input: '' } }] };
+  const { jobs } = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
+  const file = { path, location: `hdfs:///${path}`, size, version: '' };
+  const { summary } = await runPasses(
+    programOf(jobs, new FileSystems(() => expect.unreachable())),
+    {
+      inputs: { bound: new Map(), files: new Map([['', [file]]]), sideFiles: {} },
+      reduces: undefined,
+      splitBytes: given.splitBytes ?? null,
+      parameters: {},
+      environment: { passed: { TZ: 'UTC' }, unpassed: [] },
+      strict,
+      warnings: [],
+    },
+    {
+      parallelism,
+      async runPass() {
+        expect(strict).toBe(false);
+        return { parts: [], counters: { 'lisping.map_output_records': 1 } };
+      },
+    },
+  );
+  return summary.warnings;
+}
+
+const SPLITTABLE = csv({ quotedNewlines: false });
+
+test.each<[string, Case, string]>([
+  ['a quoted field may contain a line break', {}, '`quotedNewlines: false`'],
+  ['a quoted field', { size: 3 * MIB, splitBytes: MIB }, '`quotedNewlines: false`'],
+  ['it is compressed', { input: SPLITTABLE, path: 't.csv.gz' }, 'Decompress it. Or'],
+  ['it is compressed, and a quoted', { path: 't.csv.gz' }, 'Decompress it. If no field'],
+  ['it is in UTF-16', { input: csv({ quote: false, encoding: 'utf-16le' }) }, 'to UTF-8. Or'],
+])('warns once of one task because %s', async (reason, given, remedy) => {
+  expect(await warningsOf(given)).toEqual([
+    {
+      code: 'LISPING_W_UNDIVIDED_CSV',
+      message: expect.stringContaining(`because ${reason}`),
+      hint: expect.stringContaining(remedy),
+      count: 1,
+    },
+  ]);
+});
+
+test.each<[string, Case]>([
+  ['a file that is divided', { input: SPLITTABLE }],
+  ['a file of less than two splits', { size: 255 * MIB }],
+  ['a small file with tiny splits', { size: MIB, splitBytes: 100 }],
+  ['another format', { input: lines(), path: 't.gz' }],
+  ['an engine with one worker', { parallelism: 1 }],
+])('does not warn of %s', async (_, given) => {
+  expect(await warningsOf(given)).toEqual([]);
+});
+
+test('a strict run fails before the pass', async () => {
+  await expect(warningsOf({ strict: true })).rejects.toMatchObject({ code: 'LISPING_E_STRICT' });
+});

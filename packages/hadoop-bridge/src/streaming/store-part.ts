@@ -1,0 +1,42 @@
+// Stores the part of a task that has not written through Streaming: as files in HDFS, or as uploads to S3.
+import { commitPart } from '@lisping/driver';
+import {
+  contentOf,
+  localFileSystem,
+  type Content,
+  type FileRef,
+  type OutputFile,
+} from '@lisping/io';
+import type { S3FileSystem } from '@lisping/s3';
+
+export interface PartDestination {
+  readonly writesArchives: boolean;
+  readonly compress: 'gzip' | undefined;
+  /** Creates a file in HDFS. `name` is relative to the directory of the pass. */
+  readonly create: (name: string, content: Content) => Promise<void>;
+  /** If set, the files go there, and HDFS gets their pending uploads as JSON (ADR 52). */
+  readonly s3: { readonly bucket: Pick<S3FileSystem, 'upload'>; readonly directory: string } | null;
+  readonly signal?: AbortSignal;
+}
+
+/** `file` is on the local disk. */
+export async function storePart(
+  file: FileRef,
+  task: number,
+  { writesArchives, compress, create, s3, signal }: PartDestination,
+): Promise<void> {
+  const commitTask = async (files: readonly OutputFile[]): Promise<void> => {
+    for (const { name, content } of files) {
+      const pending = await s3?.bucket.upload(`${s3.directory}/${name}`, content);
+      await create(name, pending ? contentOf(JSON.stringify(pending)) : content);
+    }
+  };
+  // The submitter describes the files when it reads them back.
+  const part = { file, summary: { records: 0, sha256: '' } };
+  await commitPart({ directory: '', writesArchives }, part, task, {
+    files: localFileSystem,
+    committer: { commitTask },
+    compress,
+    signal,
+  });
+}

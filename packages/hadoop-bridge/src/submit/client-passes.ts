@@ -1,0 +1,69 @@
+// Runs the small passes of a dataset on the client, and stores their parts as Hadoop would (ADR 69).
+import { assert, LispingError } from '@lisping/core';
+import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
+import { childOf, inParallel, type FileSystem } from '@lisping/io';
+import { storePart, type PartDestination } from '../streaming/store-part.ts';
+import type { ClientRunner, PassOutcome, PassRequest } from './pass-runner.ts';
+
+const CONCURRENCY = 4;
+
+interface ClientOptions {
+  /** Its parts are local files. */
+  readonly engine: Engine;
+  readonly files: Pick<FileSystem, 'create'>;
+  /** Creates the target of a pass, which may write no file. */
+  readonly createDirectory: (location: string) => Promise<void>;
+  readonly compress: 'gzip' | undefined;
+  /** The output of the run, if it is in S3. */
+  readonly s3: PartDestination['s3'];
+  readonly stop: AbortSignal;
+}
+
+/** The first pass runs on YARN, so that a run on a small sample still tests the cluster. */
+export function belongsOnClient(
+  { step, facts, files, sideFiles }: PassPlan,
+  localBytes: number,
+): boolean {
+  const bytes = [...files, ...Object.values(sideFiles)].reduce((sum, { size }) => sum + size, 0);
+  return step > 0 && facts.hasRows && localBytes > 0 && bytes <= localBytes;
+}
+
+export class ClientPasses implements ClientRunner {
+  readonly #options: ClientOptions;
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+  }
+
+  async runPass({ plan, target, onProgress }: PassRequest): Promise<PassOutcome> {
+    const { engine, createDirectory, stop } = this.#options;
+    const watch = new CallerWatch(
+      stop,
+      () => new LispingError('LISPING_E_INTERRUPTED', 'Interrupted during a pass on the client'),
+    );
+    // A task may be in a loop. It writes only local files, and the owner of the engine ends it.
+    const { parts, counters, discard } = await watch
+      .race(engine.runPass(plan, onProgress))
+      .finally(() => watch.close());
+    assert(parts !== null, 'the local engine returns its parts');
+    await createDirectory(target);
+    const destination = this.#destinationOf(plan, target);
+    await inParallel(CONCURRENCY, [...parts.entries()], ([task, { file }]) =>
+      storePart(file, task, destination),
+    );
+    await discard?.();
+    return { application: null, counters };
+  }
+
+  #destinationOf({ directory, writesArchives }: PassPlan, target: string): PartDestination {
+    const { files, compress, s3, stop } = this.#options;
+    const isOutput = directory !== null;
+    return {
+      writesArchives,
+      compress: isOutput ? compress : undefined,
+      create: (name, content) => files.create(childOf(target, name), content),
+      s3: isOutput && s3 !== null ? { ...s3, directory: childOf(s3.directory, directory) } : null,
+      signal: stop,
+    };
+  }
+}

@@ -1,0 +1,18 @@
+// Compresses map output, which Hadoop does not do by default. The shuffled rows are text, and shrink a lot.
+import type { Configuration } from '@lisping/hdfs';
+import { COMPRESS_MAP_OUTPUT } from '../yarn/resource-manager.ts';
+import type { Properties } from './http/job-xml.ts';
+
+const ZLIB_LEVEL = 'zlib.compress.level';
+
+/**
+ * Returns the properties for a job. The first of `sites` that sets one decides it. The codec is left
+ * to the cluster: Hadoop's default is zlib, which needs no native library.
+ */
+export function mapOutputCompression(sites: readonly (Configuration | null)[]): Properties {
+  const configured = (name: string): string | undefined =>
+    sites.find((site) => site?.has(name))?.get(name);
+  const compress = configured(COMPRESS_MAP_OUTPUT);
+  if (compress !== undefined) return { [COMPRESS_MAP_OUTPUT]: compress };
+  return { [COMPRESS_MAP_OUTPUT]: 'true', [ZLIB_LEVEL]: configured(ZLIB_LEVEL) ?? 'BEST_SPEED' };
+}

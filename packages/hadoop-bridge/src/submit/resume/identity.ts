@@ -1,0 +1,65 @@
+// Describes everything that determines the output of a run, so that `--resume` can say what has changed.
+import { sha256Of } from '@lisping/bundle';
+import { formatCount } from '@lisping/core';
+import type { ResolvedInputs } from '@lisping/driver';
+import type { FileRef } from '@lisping/io';
+
+const CHANGES_LISTED = 5;
+const DIGEST_LENGTH = 16;
+
+/** Maps the user's name for each thing to a digest, since a parameter or variable may be a secret. */
+export type RunIdentity = Readonly<Record<string, string>>;
+
+export interface RunDescription {
+  /** The hash of the bundle, which includes the code of Lisping. */
+  readonly program: string;
+  /** The values of the flags that affect the plans or the files, by flag. */
+  readonly flags: Readonly<Record<string, string | number | boolean | null | undefined>>;
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly variables: Readonly<Record<string, string>>;
+  readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles'>;
+}
+
+export function digestOf(value: unknown): string {
+  return sha256Of(JSON.stringify([value])).slice(0, DIGEST_LENGTH);
+}
+
+export function identityOf(run: RunDescription): RunIdentity {
+  const identity: Record<string, string> = { 'the program': digestOf(run.program) };
+  const add = (prefix: string, values: object): void => {
+    for (const [name, value] of Object.entries(values)) identity[prefix + name] = digestOf(value);
+  };
+  add('', run.flags);
+  add('--param ', run.parameters);
+  add('--env ', run.variables);
+  for (const [name, file] of Object.entries(run.inputs.sideFiles))
+    identity[`--file ${name}`] = digestOfFile(file);
+  for (const [name, files] of run.inputs.files) {
+    const suffix = name === '' ? '' : ` of "${name}"`;
+    for (const file of files) {
+      // An input may name a file several times.
+      const key = `the input file ${file.path}${suffix}`;
+      identity[key] = digestOf([identity[key], digestOfFile(file)]);
+    }
+  }
+  return identity;
+}
+
+function digestOfFile({ location, size, version, basePath }: FileRef): string {
+  return digestOf([location, size, version, basePath]);
+}
+
+/** Returns clauses such as `--param day has changed`. It is empty if the runs are the same. */
+export function changesBetween(before: RunIdentity, after: RunIdentity): string[] {
+  return Object.keys({ ...before, ...after }).flatMap((name) => {
+    if (before[name] === after[name]) return [];
+    if (before[name] === undefined) return [`${name} is new`];
+    return [after[name] === undefined ? `${name} is missing` : `${name} has changed`];
+  });
+}
+
+export function describeChanges(changes: readonly string[]): string {
+  const unlisted = changes.length - CHANGES_LISTED;
+  const listed = changes.slice(0, CHANGES_LISTED).join(', ');
+  return unlisted > 0 ? `${listed}, and ${formatCount(unlisted)} more` : listed;
+}

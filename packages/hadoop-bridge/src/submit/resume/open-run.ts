@@ -1,0 +1,145 @@
+// Finds the directory that an earlier run into the same output has left, and decides whether a
+// submission resumes that run, is refused, or starts its own (ADR 70).
+import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
+import { canonical, childOf, splitOrigin, type FileSystem } from '@lisping/io';
+import { changesBetween, describeChanges, digestOf } from './identity.ts';
+import { RunLog, type RunStart } from './run-log.ts';
+
+export interface OpenRequest extends RunStart, ResumeCommands {
+  readonly files: FileSystem;
+  readonly createDirectory: (location: string) => Promise<void>;
+  /** The location of the output. */
+  readonly output: string;
+  /** The directories that may hold the directory of a run. The first that is writable gets a new one. */
+  readonly parents: readonly [string, ...string[]];
+  /** Different runs may write to the output at the same time, as those that add partitions do. */
+  readonly isShared: boolean;
+  readonly resume: boolean;
+  readonly onNote: (text: string) => void;
+}
+
+/** What a hint needs to give commands. */
+export interface ResumeCommands {
+  /** The command line of this submission with `--resume`, if it has one. */
+  readonly resumeCommand?: string | undefined;
+  readonly nameNode: string;
+}
+
+/**
+ * Returns the log of the run to resume, which this client then owns, or null to start a new run.
+ *
+ * @throws `LISPING_E_USAGE` if the run to resume differs, `LISPING_E_HDFS_EXISTS` if another run is in
+ * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit.
+ */
+export async function findRun(request: OpenRequest): Promise<RunLog | null> {
+  const { output, isShared, resume, onNote } = request;
+  const runs = (await readRuns(request))
+    .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
+    .sort((a, b) => a.changes.length - b.changes.length);
+  if (runs[0] === undefined) {
+    if (resume) onNote(`No earlier run into ${nameOf(output)} has left data. Starting a new run`);
+    return null;
+  }
+  const { log, changes } = runs[0];
+  if (!resume && isShared && changes.length > 0) {
+    for (const other of runs)
+      onNote(`${unfinished(output)}. ${resumeHint(other.log, { nameNode: request.nameNode })}`);
+    return null;
+  }
+  if (log.isPublishing) throw publishingError(log, request);
+  const commands = changes.length === 0 ? request : { nameNode: request.nameNode };
+  if (!resume) {
+    const hint = `If its client is still running, wait for it. ${resumeHint(log, commands)}`;
+    throw new LispingError('LISPING_E_HDFS_EXISTS', unfinished(output), { hint });
+  }
+  if (changes.length > 0) {
+    const message = `Cannot resume the run into ${nameOf(output)}: ${describeChanges(changes)}`;
+    const hint = `Undo the change, or start again. ${deleteHint(log, request)}`;
+    throw new LispingError('LISPING_E_USAGE', message, { hint });
+  }
+  await log.takeOver();
+  onNote(`Resuming after ${plural(log.finishedCount, 'finished pass', 'finished passes')}`);
+  return log;
+}
+
+/** @throws `LISPING_E_HDFS_EXISTS` if another client has just done the same. */
+export async function createRun(request: OpenRequest): Promise<RunLog> {
+  const { files, output, identity, taskMemoryBytes, isShared } = request;
+  const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
+  const createIn = async (parent: string): Promise<RunLog | null> => {
+    const directory = childOf(parent, name);
+    await request.createDirectory(directory);
+    return await RunLog.create(files, directory, { identity, taskMemoryBytes });
+  };
+  const [preferred, fallback] = request.parents;
+  const log = await createIn(preferred).catch(async (error: unknown) => {
+    // A user may own a table, but not the directory of its database.
+    if (!isDenied(error) || fallback === undefined || (await files.status(fallback)) === null)
+      throw error;
+    return await createIn(fallback);
+  });
+  if (log !== null) return log;
+  const message = `Another client has just started a run into ${nameOf(output)}`;
+  throw new LispingError('LISPING_E_HDFS_EXISTS', message, {
+    hint: 'Choose another --output, or find out what else writes there.',
+  });
+}
+
+/** Says how to continue a run, and how to delete it. Each command is on a line of its own. */
+export function resumeHint(log: RunLog, commands: ResumeCommands): string {
+  const { resumeCommand } = commands;
+  const resume =
+    resumeCommand === undefined
+      ? 'To continue the run, repeat its `lisping submit` with `--resume`.'
+      : `To continue the run:\n${resumeCommand}`;
+  return `${resume}\n${deleteHint(log, commands)}`;
+}
+
+function deleteHint({ directory, pending }: RunLog, { nameNode }: ResumeCommands): string {
+  const [, path] = splitOrigin(directory);
+  const words = ['lisping', 'hdfs', 'rm', '--recursive', path, '--namenode', nameNode];
+  const when = pending === undefined ? '' : `, once ${pending.application} has ended`;
+  return `To delete the data of the run${when}:\n${words.map(shellQuote).join(' ')}`;
+}
+
+function publishingError(log: RunLog, request: OpenRequest): LispingError {
+  const message = `Another run into ${nameOf(request.output)} has begun its commit, and cannot be resumed`;
+  return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
+    hint: `If its client has died, the output has either all of its files or none. ${deleteHint(log, request)}`,
+  });
+}
+
+async function readRuns({ files, output, parents, isShared }: OpenRequest): Promise<RunLog[]> {
+  const prefix = prefixOf(output);
+  const readIn = async (parent: string): Promise<(RunLog | null)[]> => {
+    const entries = isShared ? ((await files.list(parent)) ?? []) : [{ name: prefix }];
+    const found = entries.filter(({ name }) => name.startsWith(prefix));
+    return await Promise.all(
+      found.map(({ name }) => RunLog.read(files, childOf(parent, name)).catch(noneIfDenied)),
+    );
+  };
+  const logs = await Promise.all(parents.map((parent) => readIn(parent).catch(noneIfDenied)));
+  return logs.flat().filter((log) => log !== null);
+}
+
+/** The runs of other users may be unreadable. */
+function noneIfDenied(error: unknown): null {
+  if (!isDenied(error)) throw error;
+  return null;
+}
+
+function isDenied(error: unknown): boolean {
+  return errorCode(error) === 'LISPING_E_HDFS_DENIED';
+}
+
+function prefixOf(output: string): string {
+  return `.lisping-run-${digestOf(canonical(output))}`;
+}
+
+function unfinished(output: string): string {
+  return `Another run into ${nameOf(output)} has not finished`;
+}
+
+function nameOf(output: string): string {
+  return output.replace(/^hdfs:\/\//, '');
+}

@@ -1,0 +1,158 @@
+// The engine that the driver sees in a submission. It runs each pass on YARN or on the client, unless
+// the log of the run has its result (ADR 69, ADR 70).
+import { createWarning, passName } from '@lisping/core';
+import {
+  emptyFileOf,
+  type Engine,
+  type OnProgress,
+  type PassPlan,
+  type PassResult,
+  type Program,
+} from '@lisping/driver';
+import { childOf, escapeName, findFiles, splitOrigin, type FileSystems } from '@lisping/io';
+import { belongsOnClient } from './client-passes.ts';
+import { ignoreFileErrors } from './output/directory.ts';
+import { assertPartCount, type WrittenOutput } from './output/parts.ts';
+import type { ClientRunner, PassOutcome, YarnRunner } from './pass-runner.ts';
+import type { FinishedStep, RunLog } from './resume/run-log.ts';
+
+const NO_COUNTERS_NOTE =
+  'The history server returned no counters, so Lisping could not verify that every record was read';
+
+/** Where a pass has run. */
+export interface PassPlace {
+  /** `client` is the machine that has submitted the job. */
+  readonly ranOn: 'yarn' | 'client';
+  /** The id of its YARN application, or null on the client. */
+  readonly application: string | null;
+  /** Whether `resume` has taken its result from an earlier submission. */
+  readonly reused: boolean;
+}
+
+export interface SubmissionEngineOptions {
+  readonly program: Program;
+  readonly files: FileSystems;
+  readonly yarn: YarnRunner;
+  /** Null to run every pass on YARN. */
+  readonly client: { readonly runner: ClientRunner; readonly localBytes: number } | null;
+  /** Null for the only pass of a run that Hadoop commits in place. */
+  readonly log: RunLog | null;
+  /** The location that the last passes write to. */
+  readonly output: string;
+  /** An unused location for intermediate output. */
+  readonly work: string;
+  readonly taskMemoryBytes: number;
+  /** A pass starts, or an application of an earlier client is followed. */
+  readonly onPass: (plan: PassPlan, ranOn: PassPlace['ranOn']) => void;
+  readonly onNote: (text: string) => void;
+}
+
+export class SubmissionEngine implements Engine {
+  /** One for each pass that has succeeded, in order. */
+  readonly places: PassPlace[] = [];
+  /** What those passes have written to the output. */
+  readonly outputs: WrittenOutput[] = [];
+  readonly taskMemoryBytes: number;
+  readonly #options: SubmissionEngineOptions;
+
+  constructor(options: SubmissionEngineOptions) {
+    this.#options = options;
+    // The driver chooses its joins by this figure, and must repeat its choices when it resumes.
+    this.taskMemoryBytes = options.log?.start.taskMemoryBytes ?? options.taskMemoryBytes;
+  }
+
+  async runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
+    const { log } = this.#options;
+    try {
+      return await this.#reuseOrRun(plan, onProgress);
+    } catch (error) {
+      // A client that has taken over deletes files and kills applications, which causes other errors.
+      throw log !== null && (await log.ownership()) === 'lost' ? log.takenError() : error;
+    }
+  }
+
+  async #reuseOrRun(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
+    const { files, log, onNote } = this.#options;
+    const earlier = log?.finished(plan) ?? (await this.#adopt(plan, onProgress));
+    const { application, counters, parts, target } = earlier ?? (await this.#run(plan, onProgress));
+    const ranOn = application === null ? 'client' : 'yarn';
+    this.places.push({ ranOn, application, reused: earlier !== undefined });
+    if (plan.directory !== null) this.outputs.push(this.#writtenBy(plan, plan.directory));
+    if (counters === null) onNote(NO_COUNTERS_NOTE);
+    // The driver may have discarded the parts of a reused pass. Only reused passes have then read them.
+    return {
+      parts: parts.map((file) => ({ file })),
+      counters: counters ?? {},
+      isPartial: counters === null,
+      warnings: counters === null ? [createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE)] : [],
+      discard: () => ignoreFileErrors(files.delete(target)),
+    };
+  }
+
+  /** Takes the result of the application that an earlier client has submitted for this pass, if it succeeds. */
+  async #adopt(plan: PassPlan, onProgress: OnProgress): Promise<FinishedStep | undefined> {
+    const { yarn, log, onPass } = this.#options;
+    const submitted = log?.submitted(plan);
+    if (log === null || submitted === undefined) return undefined;
+    onPass(plan, 'yarn');
+    const outcome = await yarn.adopt(submitted.application, onProgress);
+    if (outcome !== null) return await this.#finish(plan, submitted.target, outcome);
+    await log.recordAbandoned();
+    await ignoreFileErrors(this.#options.files.delete(submitted.target));
+    return undefined;
+  }
+
+  async #run(plan: PassPlan, onProgress: OnProgress): Promise<FinishedStep> {
+    const { files, yarn, client, log, output, work, onPass } = this.#options;
+    const { step, directory } = plan;
+    const target = directory === null ? childOf(work, passName(step)) : childOf(output, directory);
+    // An earlier client may have stored some of these files.
+    if (directory !== null && log?.isResumed === true) await files.delete(target);
+    const request = { plan, target, onProgress };
+    if (client !== null && belongsOnClient(plan, client.localBytes)) {
+      onPass(plan, 'client');
+      return await this.#finish(plan, target, await client.runner.runPass(request));
+    }
+    onPass(plan, 'yarn');
+    const outcome = await yarn.runPass(request, async (application) => {
+      await log?.recordSubmitted(plan, { application, target });
+    });
+    return await this.#finish(plan, target, outcome);
+  }
+
+  /** The log has the result before the driver discards the input of the pass. */
+  async #finish(plan: PassPlan, target: string, outcome: PassOutcome): Promise<FinishedStep> {
+    const { files, log } = this.#options;
+    const isIntermediate = plan.directory === null;
+    const parts = isIntermediate ? await findFiles(files, escapeLocation(target)) : [];
+    if (isIntermediate) assertPartCount(splitOrigin(target)[1], parts.length, partCountOf(plan));
+    const finished = { ...outcome, target, parts };
+    await log?.recordFinished(plan, finished);
+    return finished;
+  }
+
+  #writtenBy(plan: PassPlan, directory: string): WrittenOutput {
+    const { program } = this.#options;
+    return {
+      directory,
+      count: plan.writesArchives ? null : partCountOf(plan),
+      emptyFile: emptyFileOf(plan, directory),
+      format:
+        plan.fileFormat.kind === 'text'
+          ? plan.fileFormat
+          : {
+              kind: 'binary',
+              countRecords: (file) => program.countRecords({ pass: plan.index, file }),
+            },
+    };
+  }
+}
+
+function partCountOf({ reduces, splits }: PassPlan): number {
+  return reduces === 0 ? splits.length : reduces;
+}
+
+function escapeLocation(location: string): string {
+  const [origin, path] = splitOrigin(location);
+  return origin + escapeName(path);
+}

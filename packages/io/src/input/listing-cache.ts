@@ -1,0 +1,75 @@
+// Requests each listing and status at most once, and reports the progress of a long search.
+import { plural } from '@lisping/core';
+import type { DirectoryEntry, FileStatus, Listing } from '../file-system.ts';
+
+const NOTICE_INTERVAL_MS = 5000;
+/** One directory can take minutes to list, so the progress is also checked during a request. */
+const POLL_MS = 1000;
+
+export type OnNotice = (message: string) => void;
+
+/** It also remembers failures, so a prefetch does not change which error a walk reports. */
+export class ListingCache implements Listing {
+  readonly #files: Listing;
+  readonly #onNotice: OnNotice | undefined;
+  readonly #statuses = new Map<string, Promise<FileStatus | null>>();
+  readonly #listings = new Map<string, Promise<DirectoryEntry[] | null>>();
+  #directoryCount = 0;
+  #fileCount = 0;
+  /** The clock starts after the first response, since connecting has its own notices. */
+  #nextNoticeAt: number | undefined;
+
+  constructor(files: Listing, onNotice?: OnNotice) {
+    this.#files = files;
+    this.#onNotice = onNotice;
+  }
+
+  status(location: string): Promise<FileStatus | null> {
+    const status = this.#statuses.get(location) ?? this.#requestStatus(location);
+    this.#statuses.set(location, status);
+    return status;
+  }
+
+  list(location: string): Promise<DirectoryEntry[] | null> {
+    const listing = this.#listings.get(location) ?? this.#requestListing(location);
+    this.#listings.set(location, listing);
+    return listing;
+  }
+
+  async #requestStatus(location: string): Promise<FileStatus | null> {
+    const status = await this.#files.status(location);
+    if (status?.kind === 'file') this.#fileCount++;
+    this.#reportIfDue();
+    return status;
+  }
+
+  async #requestListing(location: string): Promise<DirectoryEntry[] | null> {
+    const listing = this.#files.list(location);
+    while (!(await settlesWithin(listing, POLL_MS))) this.#reportIfDue();
+    const entries = await listing;
+    if (entries !== null) this.#directoryCount++;
+    for (const { status } of entries ?? []) if (status?.kind === 'file') this.#fileCount++;
+    this.#reportIfDue();
+    return entries;
+  }
+
+  #reportIfDue(): void {
+    const now = performance.now();
+    this.#nextNoticeAt ??= now + NOTICE_INTERVAL_MS;
+    if (now < this.#nextNoticeAt) return;
+    this.#nextNoticeAt = now + NOTICE_INTERVAL_MS;
+    const directories = plural(this.#directoryCount, 'directory', 'directories');
+    this.#onNotice?.(`Listing: ${plural(this.#fileCount, 'file')} in ${directories} so far`);
+  }
+}
+
+function settlesWithin(promise: Promise<unknown>, timeoutMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, timeoutMs, false);
+    const onSettled = (): void => {
+      clearTimeout(timer);
+      resolve(true);
+    };
+    promise.then(onSettled, onSettled);
+  });
+}

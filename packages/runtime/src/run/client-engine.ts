@@ -1,0 +1,27 @@
+// The local engine as `submit` uses it for small passes, whose input and side files are remote.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LocalCopies, type Engine } from '@lisping/driver';
+import { localEngine, type LocalOptions } from './local-engine.ts';
+
+export type ClientEngineOptions = Pick<LocalOptions, 'memoryBytes' | 'signal' | 'onNotice'>;
+
+interface ClientHost extends Pick<LocalOptions, 'jobFile' | 'pool' | 'fileSystems'> {
+  /** Returns a local directory for temporary files. */
+  readonly workspace: () => string;
+}
+
+/** The parts of a pass are local files. Its `discard` also deletes the copies of its side files. */
+export function clientEngine(options: ClientEngineOptions & ClientHost): Engine {
+  return {
+    async runPass(plan, onProgress) {
+      const workspace = await mkdtemp(join(options.workspace(), 'pass-'));
+      const copies = new LocalCopies(options.fileSystems, () => workspace, options.signal);
+      const sideFiles = await copies.ofSideFiles(plan.sideFiles);
+      const context = { workspace, displayPath: workspace, returnsPairs: false };
+      const engine = localEngine({ ...options, ...context });
+      const result = await engine.runPass({ ...plan, sideFiles }, onProgress);
+      return { ...result, discard: () => rm(workspace, { recursive: true }) };
+    },
+  };
+}
