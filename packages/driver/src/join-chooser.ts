@@ -8,9 +8,9 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import type { PassResult } from './engine.ts';
-import { estimateTasks, withoutEmptyParts } from './packing.ts';
 import { storedOutput, type PassCursor, type Stored } from './pass-cursor.ts';
-import { bytesOf, filesOf, type PlanRequest } from './plan.ts';
+import { filesOf, type PlanRequest } from './plan.ts';
+import { bytesOf, estimateTasks, withoutEmptyParts } from './splits.ts';
 
 /** How one join of a run has run. A join in a loop has one for each round. */
 export interface JoinSummary {

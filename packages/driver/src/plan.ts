@@ -3,12 +3,7 @@ import {
   SAMPLE_PARAMETER,
   ANALYSIS_PARAMETER,
   assert,
-  BLOCK_BYTES_DEFAULT,
-  compressionOf,
-  formatCount,
   LispingError,
-  isUrl,
-  planSplits,
   sideFileOfPart,
   SOURCE_FILE,
   type InputOutline,
@@ -16,12 +11,11 @@ import {
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PassPlan } from './engine.ts';
-import { rangesByFormat } from './format-splits.ts';
 import type { ResolvedInputs } from './inputs.ts';
-import { packPass, TASK_BYTES_MIN, withoutEmptyParts } from './packing.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import { reducesFor, type OutputSizer, type SizeRequest } from './sizes.ts';
+import { bytesOf, planMapTasks, usefulSlots } from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
 export interface PlanRequest
@@ -72,23 +66,6 @@ function reducesOfPass(
   throw new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
-export function bytesOf(files: Iterable<FileRef>): number {
-  return [...files].reduce((sum, { size }) => sum + size, 0);
-}
-
-/** The splits of a pass must fit in memory. */
-const SPLITS_MAX = 10_000_000;
-
-function assertFewEnoughSplits(files: readonly FileRef[], splitBytes: number | null): void {
-  const bytes = files.reduce(
-    (sum, { path, size }) => sum + (compressionOf(path) === null ? size : 0),
-    0,
-  );
-  if (splitBytes === null || bytes / splitBytes <= SPLITS_MAX) return;
-  const message = `--split-bytes ${splitBytes} would create ${formatCount(Math.floor(bytes / splitBytes))} map tasks`;
-  throw new LispingError('LISPING_E_USAGE', message, { hint: 'Raise it, or remove it.' });
-}
-
 /** Returns the files of one input of a pass. */
 export function filesOf(
   input: InputOutline,
@@ -112,76 +89,46 @@ export async function planPass(
   request: PlanRequest,
   parallelism = 1,
 ): Promise<PassPlan> {
-  const { step, pass } = cursor;
   const { inputs, environment } = request;
-  const { index, directory } = outline;
-  const { independentOfSplits } = outline.facts;
   const allFiles = outline.inputs.flatMap((each, input) =>
     filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
-  const files = independentOfSplits ? withoutEmptyParts(allFiles, outline.inputs) : allFiles;
+  const maps = await planMapTasks(program, outline, allFiles, { ...request, parallelism });
 
-  // Splits that change no record can be sized for the engine, unless each becomes a file of the output.
-  const bytes = bytesOf(files);
-  const mapsWriteOutput = !outline.hasReduce && directory !== null;
-  const isElastic = independentOfSplits && !mapsWriteOutput;
-  const hasFixedSplits = independentOfSplits && mapsWriteOutput;
-  const tasks = isElastic
-    ? Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)))
-    : 1;
-  const waves = Math.ceil(bytes / tasks / BLOCK_BYTES_DEFAULT);
-  const sizedSplitBytes = tasks > 1 ? Math.ceil(bytes / tasks / waves) : null;
-  // The files of such an output must not depend on the block size of its input.
-  const fixedSplitBytes = hasFixedSplits ? BLOCK_BYTES_DEFAULT : null;
-  const splitBytes = request.splitBytes ?? fixedSplitBytes ?? sizedSplitBytes;
-  const scans = isElastic && parallelism > 1 && splitBytes !== null;
-  const howOf = ({ input, location }: (typeof files)[number]): InputOutline['splitting'] => {
-    const { splitting } = outline.inputs[input]!;
-    if (splitting !== 'scan') return splitting;
-    return scans && !isUrl(location) ? 'format' : 'none';
+  const isOutput = outline.directory !== null;
+  const wanted = isOutput ? (request.parts ?? request.reduces) : request.reduces;
+  const sized = isOutput
+    ? sizer.partsOf(outline)
+    : Math.max(usefulSlots(bytesOf(maps.files), parallelism), reducesFor(outline, maps.files));
+  return {
+    ...outline,
+    ...maps,
+    inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),
+    step: cursor.step,
+    pass: cursor.pass,
+    reduces: reducesOfPass(outline, program.passes, wanted, sized),
+    parameters: { ...request.parameters, ...ownParametersOf(outline, sizer) },
+    environment,
+    sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },
   };
-  assertFewEnoughSplits(
-    files.filter((file) => howOf(file) !== 'none'),
-    splitBytes,
-  );
-  const asked = files.filter(
-    (file) => howOf(file) === 'format' && compressionOf(file.path) === null,
-  );
-  const ranges = await rangesByFormat(program, index, asked, splitBytes);
-  const splitting = files.map((file) => ranges.get(file) ?? howOf(file) === 'bytes');
-  const unpacked = planSplits(files, splitBytes, (file) => splitting[file]!);
-  const splits = independentOfSplits
-    ? packPass(outline, files, unpacked, request.splitBytes, parallelism)
-    : unpacked;
+}
 
-  const sideFiles = { ...inputs.sideFiles };
-  for (const [sideName, earlier] of Object.entries(outline.sideFiles)) {
-    for (const [part, file] of cursor.outputOf({ pass: earlier })?.files.entries() ?? [])
-      sideFiles[sideFileOfPart(sideName, part)] = file;
-  }
-  const wanted = directory === null ? request.reduces : (request.parts ?? request.reduces);
-  const sized =
-    directory === null ? Math.max(tasks, reducesFor(outline, files)) : sizer.partsOf(outline);
-  const reduces = reducesOfPass(outline, program.passes, wanted, sized);
+/** Returns the parameters by which the driver instructs the tasks of a dataset. */
+function ownParametersOf(outline: PassOutline, sizer: OutputSizer): Record<string, string> {
   const analysis = outline.program?.analysis;
-  const parameters = {
-    ...request.parameters,
+  return {
     ...(analysis && { [ANALYSIS_PARAMETER]: analysis }),
     ...(outline.facts.isSample && {
       [SAMPLE_PARAMETER]: JSON.stringify(sizer.sampleSizeOf(outline)),
     }),
   };
-  return {
-    ...outline,
-    inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),
-    step,
-    pass,
-    files,
-    splits,
-    splitBytes,
-    reduces,
-    parameters,
-    environment,
-    sideFiles,
-  };
+}
+
+/** Returns the parts of earlier passes that every task of a pass reads, by their names as side files. */
+function broadcastFilesOf(outline: PassOutline, cursor: PassCursor): Record<string, FileRef> {
+  const entries = Object.entries(outline.sideFiles).flatMap(([name, pass]) => {
+    const parts = cursor.outputOf({ pass })?.files ?? [];
+    return parts.map((file, part) => [sideFileOfPart(name, part), file] as const);
+  });
+  return Object.fromEntries(entries);
 }

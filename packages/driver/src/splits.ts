@@ -1,0 +1,141 @@
+// Divides the files of a pass among its map tasks. A `job()` gets Hadoop's splits. The tasks of a
+// dataset may be sized for the engine, and share small files (ADR 67).
+import {
+  BLOCK_BYTES_DEFAULT,
+  compressionOf,
+  formatCount,
+  isUrl,
+  LispingError,
+  OPEN_COST_BYTES,
+  packSplits,
+  planSplits,
+  splitLength,
+  type FileRange,
+  type InputFile,
+  type InputOutline,
+  type PassOutline,
+} from '@lisping/core';
+import type { PassPlan } from './engine.ts';
+import type { Program } from './program.ts';
+
+type PassFile = PassPlan['files'][number];
+
+/** A task that reads less costs more to start than it saves. */
+const TASK_BYTES_MIN = 4 * 1024 * 1024;
+/** The splits of a pass must fit in memory. */
+const SPLITS_MAX = 10_000_000;
+
+interface SplitOptions {
+  /** The value of `--split-bytes`. */
+  readonly splitBytes: number | null;
+  /** That of the engine. */
+  readonly parallelism: number;
+}
+
+/** @throws `LISPING_E_USAGE` if `splitBytes` is too small for the input. */
+export async function planMapTasks(
+  program: Pick<Program, 'planSplits'>,
+  outline: PassOutline,
+  allFiles: readonly PassFile[],
+  { splitBytes: requested, parallelism }: SplitOptions,
+): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes'>> {
+  if (!outline.facts.independentOfSplits) {
+    const splits = await divide(program, outline, allFiles, requested, false);
+    return { files: allFiles, splits, splitBytes: requested };
+  }
+  const files = withoutEmptyParts(allFiles, outline.inputs);
+  // Without a shuffle, the rows are then in the order of the input, whatever the size of a split.
+  const keepsOrder = !outline.hasReduce;
+  const mapsWriteOutput = !outline.hasReduce && outline.directory !== null;
+  if (mapsWriteOutput) {
+    // Each task writes a part, which must not depend on the engine or on the block size of the input.
+    const taskBytes = requested ?? BLOCK_BYTES_DEFAULT;
+    const ranges = await divide(program, outline, files, taskBytes, false);
+    const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
+    return { files, splits, splitBytes: taskBytes };
+  }
+  const bytes = bytesOf(files);
+  const splitBytes = requested ?? evenShare(bytes, parallelism);
+  const scans = parallelism > 1 && splitBytes !== null;
+  const ranges = await divide(program, outline, files, splitBytes, scans);
+  const cost = bytes + files.length * OPEN_COST_BYTES;
+  const taskBytes = requested ?? evenShare(cost, parallelism) ?? BLOCK_BYTES_DEFAULT;
+  return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
+}
+
+export function bytesOf(files: readonly InputFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}
+
+/** Returns how many slots of an engine have enough work in `bytes`. */
+export function usefulSlots(bytes: number, parallelism: number): number {
+  return Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)));
+}
+
+/** Returns a size of tasks that keeps the slots busy until the end, or null if one slot is enough. */
+function evenShare(bytes: number, parallelism: number): number | null {
+  const slots = usefulSlots(bytes, parallelism);
+  if (slots === 1) return null;
+  const waves = Math.ceil(bytes / slots / BLOCK_BYTES_DEFAULT);
+  return Math.ceil(bytes / slots / waves);
+}
+
+/** Drops the empty parts of earlier passes. One stays if there is no other file, since a pass needs a part. */
+export function withoutEmptyParts<F extends InputFile>(
+  files: readonly F[],
+  inputs: readonly InputOutline[],
+): readonly F[] {
+  const kept = files.filter(
+    ({ size, input = 0 }) => size > 0 || inputs[input]?.origin?.pass === undefined,
+  );
+  return kept.length > 0 ? kept : files.slice(0, 1);
+}
+
+/** Returns about how many map tasks of a dataset read these files, without asking their formats. */
+export function estimateTasks(files: readonly InputFile[], splitBytes: number | null): number {
+  const taskBytes = splitBytes ?? BLOCK_BYTES_DEFAULT;
+  const whole = files.map(({ size }, file) => ({ file, start: 0, length: size }));
+  return packSplits(whole, files, { taskBytes, keepsOrder: true }).reduce(
+    (sum, split) => sum + Math.max(1, Math.ceil(splitLength(split) / taskBytes)),
+    0,
+  );
+}
+
+/**
+ * Divides each file as its format allows.
+ *
+ * @param scans - Whether to read a local CSV file in order to find the ends of its records.
+ */
+async function divide(
+  program: Pick<Program, 'planSplits'>,
+  { index: pass, inputs }: PassOutline,
+  files: readonly PassFile[],
+  splitBytes: number | null,
+  scans: boolean,
+): Promise<FileRange[]> {
+  const splittingOf = ({ input, location, path }: PassFile): InputOutline['splitting'] => {
+    const { splitting } = inputs[input]!;
+    if (compressionOf(path) !== null) return 'none';
+    if (splitting !== 'scan') return splitting;
+    return scans && !isUrl(location) ? 'format' : 'none';
+  };
+  assertFewEnoughSplits(bytesOf(files.filter((file) => splittingOf(file) !== 'none')), splitBytes);
+
+  // One request has all files, since a program in a worker takes one request at a time.
+  const asked = files.filter((file) => splittingOf(file) === 'format');
+  const requests = asked.map((file) => ({
+    file,
+    splitBytes: splitBytes ?? file.blockSize ?? BLOCK_BYTES_DEFAULT,
+  }));
+  const answers = asked.length === 0 ? [] : await program.planSplits({ pass, files: requests });
+  const ranges = new Map(asked.map((file, at) => [file, answers[at]]));
+
+  const splitting = files.map((file) => ranges.get(file) ?? splittingOf(file) === 'bytes');
+  return planSplits(files, splitBytes, (file) => splitting[file]!);
+}
+
+function assertFewEnoughSplits(bytes: number, splitBytes: number | null): void {
+  if (splitBytes === null || bytes / splitBytes <= SPLITS_MAX) return;
+  const message = `--split-bytes ${splitBytes} would create ${formatCount(Math.floor(bytes / splitBytes))} map tasks`;
+  throw new LispingError('LISPING_E_USAGE', message, { hint: 'Raise it, or remove it.' });
+}
