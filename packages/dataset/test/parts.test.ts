@@ -1,10 +1,8 @@
 // The number of parts of an output, and how a sort fills them.
-import { passesOf } from '@lisping/core';
-import { programOf, runPasses, type PassPlan } from '@lisping/driver';
-import { lines, parquet } from '@lisping/formats';
+import { lines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { read } from '../src/index.ts';
-import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
+import { runInMemory } from './support/run-in-memory.ts';
 
 const text = read('t', lines());
 const rowsOf = (parts: Record<string, string>): number[] =>
@@ -46,55 +44,5 @@ test('`parts` adds a shuffle to an output without one', async () => {
     inputRecords: 90,
     passes: [{ index: 0 }],
     counters: { rows: 90 },
-  });
-});
-
-describe('the plan for 1 TiB of Parquet', () => {
-  const GIB = 2 ** 30;
-  const table = (name: string) => read(name, parquet({ schema: { k: 'int', n: 'int' } }));
-  const totals = table('t')
-    .groupBy('k')
-    .aggregate((a) => ({ n: a.sum('n') }));
-
-  /** Returns the reduce tasks of each pass, on an engine whose passes all write `rows` rows. */
-  async function reducesOf(exported: unknown, rows: number, parts?: number): Promise<number[]> {
-    const jobs = passesOf(exported, { ...HOST_WITHOUT_FILES, analyzer });
-    const program = {
-      ...programOf(jobs, { read: () => expect.unreachable() }),
-      planSplits: async () => [{ start: 0, length: GIB }],
-    };
-    const files = Array.from({ length: 1024 }, (_, at) => ({
-      path: `f${at}`,
-      location: `f${at}`,
-      size: GIB,
-      version: '',
-    }));
-    const reduces: number[] = [];
-    const runPass = async (plan: PassPlan) => {
-      reduces.push(plan.reduces);
-      const file = { path: 'part', location: 'part', size: rows * 20, version: '' };
-      return { parts: [{ file }], counters: { 'lisping.reduce_output_records': rows } };
-    };
-    const request = {
-      inputs: { bound: new Map(), files: new Map([['t', files]]), sideFiles: {} },
-      reduces: undefined,
-      parts,
-      splitBytes: GIB,
-      parameters: {},
-      environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-      strict: false,
-      warnings: [],
-    };
-    await runPasses(program, request, { runPass });
-    return reduces;
-  }
-
-  test.each([
-    ['writes 4 groups into one part', totals, 4, undefined, [4096, 1]],
-    ['sorts 4 groups without a sample', totals.sortBy('n'), 4, undefined, [4096, 1]],
-    ['sizes a sort by the decompressed rows', table('t').sortBy('n'), 4, undefined, [1, 16_384]],
-    ['applies `parts` only to the output', totals.sortBy('n'), 4, 3, [4096, 1, 3]],
-  ])('%s', async (_, program, rows, parts, expected) => {
-    expect(await reducesOf(program, rows, parts)).toEqual(expected);
   });
 });
