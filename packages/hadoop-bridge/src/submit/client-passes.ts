@@ -1,11 +1,14 @@
 // Runs the small passes of a dataset on the client, and stores their parts as Hadoop would (ADR 69).
-import { assert, LispingError } from '@lisping/core';
+import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
 import { childOf, inParallel, type FileSystem } from '@lisping/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
+import { MORE_MEMORY } from './diagnose/symptoms.ts';
 import type { ClientRunner, PassOutcome, PassRequest } from './pass-runner.ts';
 
 const CONCURRENCY = 4;
+/** The client has the memory of the smaller kind of task. */
+const MEMORY_REMEDY = `request larger containers, as in ${['map', 'reduce'].map((kind) => MORE_MEMORY.replace('KIND', kind)).join(' ')}`;
 
 interface ClientOptions {
   /** Its parts are local files. */
@@ -44,6 +47,9 @@ export class ClientPasses implements ClientRunner {
     // A task may be in a loop. It writes only local files, and the owner of the engine ends it.
     const { parts, counters, discard } = await watch
       .race(engine.runPass(plan, onProgress))
+      .catch((error: unknown) => {
+        throw isLispingError(error) ? withMemoryRemedy(error, MEMORY_REMEDY) : error;
+      })
       .finally(() => watch.close());
     assert(parts !== null, 'the local engine returns its parts');
     await createDirectory(target);

@@ -1,6 +1,6 @@
 // The engine that the driver sees in a submission. It runs each pass on YARN or on the client, unless
 // the log of the run has its result (ADR 69, ADR 70).
-import { createWarning, passName } from '@lisping/core';
+import { createWarning, passName, type Warning } from '@lisping/core';
 import {
   emptyFileOf,
   type Engine,
@@ -84,7 +84,7 @@ export class SubmissionEngine implements Engine {
       parts: parts.map((file) => ({ file })),
       counters: counters ?? {},
       isPartial: counters === null,
-      warnings: counters === null ? [createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE)] : [],
+      warnings: counters === null ? [noCountersWarning(plan)] : [],
       discard: () => ignoreFileErrors(files.delete(target)),
     };
   }
@@ -146,6 +146,14 @@ export class SubmissionEngine implements Engine {
             },
     };
   }
+}
+
+/** The driver sizes the output of a dataset by the rows that its earlier passes have counted. */
+function noCountersWarning({ facts, directory }: PassPlan): Warning {
+  const warning = createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE);
+  if (!facts.independentOfSplits || directory !== null) return warning;
+  const remedy = 'Without `--parts`, the rows may be in other parts than on another host.';
+  return { ...warning, hint: `${warning.hint} ${remedy}` };
 }
 
 function partCountOf({ reduces, splits }: PassPlan): number {

@@ -6,7 +6,7 @@
 //
 // A client that resumes the run appends an entry. The next append of the previous client then fails.
 import { randomBytes } from 'node:crypto';
-import { isLispingError, LispingError } from '@lisping/core';
+import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
 import {
   childOf,
@@ -235,7 +235,7 @@ async function readEntry(
 }
 
 function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: PassPlan): string {
-  const sorted = Object.keys(parameters).sort();
+  const sorted = Object.keys(parameters).sort(compareStrings);
   const values = sorted.map((name) => [name, parameters[name]]);
   return digestOf([index, files, splits, reduces, values, sideFiles]);
 }
