@@ -41,35 +41,11 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 0,
   },
   {
-    title: 'compressed input: CSV with a header',
-    job: 'csv-files',
-    files: {
-      'a.gz': gzipSync('x,y\n1,"a\nb"\r\n2,c\r\n'),
-      'b.gz': gzipSync('\ufeffx,y\n3,4'),
-      'c.gz': gzipSync('x,y'),
-      d: 'x,y\n5,6',
-    },
-    splitBytes: 4,
-    reduces: 2,
-  },
-  {
     title: 'compressed input: splittable CSV with a header',
     job: 'dirty-csv',
     files: { 'a.gz': gzipSync('x,y\n1,2\n3,4\n'), 'b.gz': gzipSync('y,x\n5,6') },
     splitBytes: 4,
     reduces: 0,
-  },
-  {
-    title: 'compressed input: whole files with and without a final LF',
-    job: 'whole-files',
-    files: {
-      'a.gz': gzipSync('\ufeffx\r\ny'),
-      'b.gz': gzipSync('z\n\n'),
-      'c.gz': gzipSync(''),
-      d: '\n~',
-    },
-    splitBytes: 3,
-    reduces: 2,
   },
   {
     title: 'CR and CRLF line endings at any split boundary',
@@ -113,7 +89,6 @@ const NAMED_CASES: readonly NamedCase[] = [
     files: { a: 'x,y\n1,"a\nb"\r\n2,"c ""d"""\n', b: '\ufeffx,y\n3,4' },
     splitBytes: 4,
     reduces: 2,
-    children: 'real',
   },
   {
     title: 'setup and cleanup, with splits without records and reducers without input',

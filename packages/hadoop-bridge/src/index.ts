@@ -8,6 +8,7 @@ export type { Check } from './doctor/check.ts';
 
 // For the tools that run Streaming jobs without YARN.
 export { planStreaming, PROGRAM_NAME } from './streaming/plan.ts';
+export { encodeManifest } from './streaming/manifest.ts';
 export { inputModeOf } from './streaming/wire-format.ts';
 export { readHeaders } from './submit/headers.ts';
 export { buildProgram } from './streaming/program.ts';

@@ -65,7 +65,6 @@ function started(script: readonly string[], killExitCode = 0): Started {
         files: [],
         splits: [{ file: 0, start: 0, length: 1 }],
         splitBytes: null,
-        splittable: true,
         paths: null,
         recursive: false,
         manifest: null,

@@ -15,16 +15,19 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { loadJob } from '@lisping/bundle';
 import { programOf } from '@lisping/driver';
-import { localFileSystem } from '@lisping/io';
+import { localFile, localFileSystem } from '@lisping/io';
 import {
-  compressionOf,
   passWarnings,
+  planSplits,
+  slicesOf,
   type AnyJob,
   type Counters,
+  type PassOutline,
   type Warning,
 } from '@lisping/core';
 import {
   bundleForHadoop,
+  encodeManifest,
   inputModeOf,
   jobCounters,
   planStreaming,
@@ -140,10 +143,6 @@ export class CaseRunner {
         createReadStream(path, { end: length - 1 }),
       ),
       reduces,
-      input: inputModeOf(
-        outline,
-        inputs.some(({ path }) => compressionOf(path) !== null),
-      ),
       parameters: PARAMETERS,
       ...(combineBytes === undefined ? {} : { combineBytes }),
     });
@@ -154,9 +153,10 @@ export class CaseRunner {
     } else {
       this.#children.setJob({ job, settings: plan.settings });
     }
+    const { paths, blockBytes } = hadoopInput(outline, input, testCase.splitBytes);
     const answer = await this.#hadoop.run([
-      ...propertyFlags({ ...plan.properties, 'fs.local.block.size': String(testCase.splitBytes) }),
-      ...inputsFor(job.source !== null, input).flatMap((path) => ['-input', path]),
+      ...propertyFlags({ ...plan.properties, 'fs.local.block.size': String(blockBytes) }),
+      ...paths.flatMap((path) => ['-input', path]),
       '-output',
       output,
       '-mapper',
@@ -173,15 +173,34 @@ export class CaseRunner {
   }
 }
 
-/**
- * Lists the files explicitly, because a local directory has no defined order while HDFS sorts by
- * name. A job with a source gets one empty file.
- */
-function inputsFor(isSource: boolean, input: string): string[] {
-  if (!isSource) return filesIn(input);
-  const empty = join(dirname(input), 'empty');
-  writeFileSync(empty, '');
-  return [empty];
+/** The size of each file of a manifest. Hadoop keeps the order of splits that have one size. */
+const MANIFEST_BYTES = 4096;
+
+/** Returns the files that Hadoop reads, in order: a local directory has none, while HDFS sorts by name. */
+function hadoopInput(
+  outline: PassOutline,
+  input: string,
+  splitBytes: number,
+): { paths: string[]; blockBytes: number } {
+  const write = (name: string, content: string): string => {
+    const path = join(dirname(input), name);
+    writeFileSync(path, content);
+    return path;
+  };
+  switch (inputModeOf(outline)) {
+    case 'numbered-lines':
+      return { paths: filesIn(input), blockBytes: splitBytes };
+    case 'source':
+      return { paths: [write('empty', '')], blockBytes: splitBytes };
+    case 'manifest': {
+      const files = filesIn(input).map((path) => localFile(path, path));
+      const paths = planSplits(files, null, () => false).map((split, task) => {
+        const { bytes } = encodeManifest([{ task, slices: slicesOf(split, files) }]);
+        return write(`manifest-${task}`, ' '.repeat(MANIFEST_BYTES - bytes.length) + String(bytes));
+      });
+      return { paths, blockBytes: MANIFEST_BYTES };
+    }
+  }
 }
 
 /** The paths in a directory, sorted bytewise by name. */

@@ -118,8 +118,6 @@ const name = fc.constantFrom('a', 'b', 'c d', 'é', 'e%20f', 'z+', '世');
 
 /** The compression suffix of a file. Most files are uncompressed. */
 const suffix = fc.constantFrom('', '', '', '', '', '', '.gz', '.GZ', '.deflate');
-/** These jobs read whole files. Fixed cases cover their compressed input. */
-const PLAIN_ONLY = new Set(['csv-files', 'whole-files']);
 
 /** Compresses each half separately, which produces a multi-member file. */
 function compressed(bytes: Uint8Array, ending: string): Uint8Array {
@@ -130,8 +128,7 @@ function compressed(bytes: Uint8Array, ending: string): Uint8Array {
 }
 
 /** Compresses the files that have a suffix, and renames them. */
-function packed(files: Case['files'], job: string, suffixes: readonly string[]): Case['files'] {
-  if (PLAIN_ONLY.has(job)) return files;
+function packed(files: Case['files'], suffixes: readonly string[]): Case['files'] {
   const entries = Object.entries(files).map(([file, bytes], i) => {
     const ending = suffixes[i] ?? '';
     return [file + ending, compressed(bytes, ending)] as const;
@@ -156,7 +153,7 @@ export const anyCase: fc.Arbitrary<Case> = fc
     }),
   )
   .map(({ splits, combineBytes, suffixes, files, ...others }) => {
-    const rest = { ...others, files: packed(files, others.job, suffixes) };
+    const rest = { ...others, files: packed(files, suffixes) };
     const total = Object.values(rest.files).reduce((sum, bytes) => sum + bytes.length, 0);
     const splitBytes = Math.max(1, Math.ceil(total / splits));
     return combineBytes === undefined

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { runDelegatedTask, type DelegatedTask } from '@lisping/hadoop-bridge';
+import { localFileSystem, splitFiles } from '@lisping/io';
 
 const SHELL = fileURLToPath(new URL('../stub-child.sh', import.meta.url));
 const { O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY } = constants;
@@ -60,7 +61,13 @@ export class StubChildren {
     try {
       if (this.#job === null) throw new Error('A stub child started before its job was set');
       const env = environmentIn(readFileSync(`/proc/${pid}/environ`, 'utf8'));
-      runDelegatedTask({ ...this.#job, kind: kind === 'map' ? 'map' : 'reduce', env, streams });
+      runDelegatedTask({
+        ...this.#job,
+        kind: kind === 'map' ? 'map' : 'reduce',
+        env,
+        streams,
+        read: (request) => splitFiles({ ...request, open: localFileSystem.open }),
+      });
       return 0;
     } catch (error) {
       writeSync(streams[2], `${error instanceof Error ? error.stack : String(error)}\n`);

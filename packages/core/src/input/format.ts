@@ -103,8 +103,6 @@ interface TextInput<R> {
    * `head`, the first bytes of the file. Parsers receive it as `context.header`.
    */
   headerLength?(head: Uint8Array): number | null;
-  /** A file has the same records with and without a final LF. Only Hadoop needs to know. */
-  readonly ignoresFinalNewline?: boolean;
   /**
    * @internal For line-based formats: creates a parser for lines that Hadoop Streaming has already
    * split, each given as `offset TAB line LF`. It must emit the same records as `open`.

@@ -168,8 +168,6 @@ export interface InputOutline {
   readonly acceptsLines?: boolean;
   /** The format has a `headerLength` function. */
   readonly hasHeader?: boolean;
-  /** As in `InputFormat`. */
-  readonly ignoresFinalNewline?: boolean;
 }
 
 const ONLY_PASS: PassLinks = { index: 0, origins: [{ input: '' }], sideFiles: {}, directory: '' };
@@ -230,7 +228,6 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
         origin.input !== undefined && job.partitionFilters?.has(origin.input) === true,
       acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
       hasHeader: input?.headerLength !== undefined,
-      ignoresFinalNewline: input?.ignoresFinalNewline === true,
     };
   });
   return {

@@ -123,7 +123,6 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
   return {
     ...text,
     ...(scansSplits && { headerLength: (head) => csvHeaderLength(checked, head) }),
-    ignoresFinalNewline: true,
     csv: {
       delimiter,
       hasHeader: header,

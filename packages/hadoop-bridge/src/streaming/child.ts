@@ -25,7 +25,7 @@ import {
 import { taskEnvironment } from './environment.ts';
 import { startHeartbeat, type Heartbeat } from './heartbeat.ts';
 import type * as HdfsAccess from './hdfs-access.ts';
-import { decodeManifestLine } from './manifest.ts';
+import { readManifestLine } from './manifest.ts';
 import type { ChildResult, MapChild } from './map-child.ts';
 import { HDFS_ACCESS_NAME, type ChildSettings } from './plan.ts';
 import { readSettings } from './program.ts';
@@ -116,10 +116,7 @@ async function connectToHdfs() {
   const { compress, s3Output } = settings;
   return {
     async openSplit(): Promise<MapChild['direct']> {
-      const [input, chunks] = [readStream(inputFd), [] as Uint8Array[]];
-      for (let chunk = input.next(); chunk !== null; chunk = input.next())
-        chunks.push(chunk.slice());
-      const line = decodeManifestLine(Buffer.concat(chunks).toString());
+      const line = readManifestLine(readStream(inputFd));
       return { ...line, read: await access.startReader(options, HDFS_ACCESS_URL) };
     },
     upload: (part: { task: number; writesArchives: boolean; onProgress: () => void }) =>

@@ -7,7 +7,6 @@ export interface TaskEnvironment {
   readonly attempt: number;
   /** The path of the split's file, without scheme and host. */
   readonly inputFile: string;
-  readonly inputLength: number;
   /** Hadoop kills a task that reports no progress for this long. 0 means no timeout. */
   readonly timeoutMs: number;
   /** The URL of the directory whose content Hadoop commits if this attempt succeeds. */
@@ -31,7 +30,6 @@ export function taskEnvironment(
     task: numberOf(env['mapreduce_task_partition']) ?? 0,
     attempt: numberOf(env['mapreduce_task_attempt_id']?.split('_').at(-1)) ?? 0,
     inputFile: pathOf(env['mapreduce_map_input_file'] ?? ''),
-    inputLength: numberOf(env['mapreduce_map_input_length']) ?? 0,
     timeoutMs: numberOf(env['mapreduce_task_timeout']) ?? TIMEOUT_MS,
     outputDirectory: env['mapreduce_task_output_dir'] ?? '',
     tokenFile: env['HADOOP_TOKEN_FILE_LOCATION'],

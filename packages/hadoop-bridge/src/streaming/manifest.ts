@@ -2,6 +2,7 @@
 // Hadoop gives each task one line.
 import type { TaskSlices } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
+import type { ByteStream } from './standard-input.ts';
 
 export interface ManifestLine {
   /** The task's number in the plan. The `hadoop` command may number its tasks differently. */
@@ -20,7 +21,10 @@ export function encodeManifest(lines: readonly ManifestLine[]): {
   return { bytes: Buffer.concat(encoded), offsets };
 }
 
-/** Parses all of a mapper's standard input, which is `offset TAB line LF`. */
-export function decodeManifestLine(input: string): ManifestLine {
-  return JSON.parse(input.slice(input.indexOf('\t') + 1)) as ManifestLine; // written by encodeManifest
+/** Reads all of a mapper's standard input, which is `offset TAB line LF`. */
+export function readManifestLine(input: ByteStream): ManifestLine {
+  const chunks: Uint8Array[] = [];
+  for (let chunk = input.next(); chunk !== null; chunk = input.next()) chunks.push(chunk.slice());
+  const text = Buffer.concat(chunks).toString();
+  return JSON.parse(text.slice(text.indexOf('\t') + 1)) as ManifestLine; // written by encodeManifest
 }

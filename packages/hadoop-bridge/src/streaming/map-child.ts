@@ -1,6 +1,5 @@
 // The Streaming mapper: parses standard input into records and writes pairs to standard output.
 import {
-  compressionOf,
   createStreamingMapTask,
   type Counters,
   type FormatContext,
@@ -17,7 +16,6 @@ import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';
 import type { ByteOutput } from './standard-output.ts';
-import { createUndividedFile, createWholeFile, type WholeFile } from './whole-file.ts';
 
 const LF = 0x0a;
 
@@ -25,8 +23,6 @@ const LF = 0x0a;
 export interface MapChild {
   readonly config: MapConfig;
   readonly settings: ChildSettings;
-  /** The length of the split in bytes. */
-  readonly inputLength: number;
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
   /** As in `FormatContext`. */
@@ -64,7 +60,7 @@ export function runMapChild(child: MapChild): ChildResult {
     onProgress();
   };
   const { direct } = child;
-  const split = splitOf(child);
+  const split = settings.input === 'numbered-lines' ? numberedLines(child) : null;
   const bytes =
     direct === undefined || config.job.source !== null
       ? split
@@ -79,19 +75,6 @@ export function runMapChild(child: MapChild): ChildResult {
 interface CountingInput extends MapInput {
   readonly mustBeDrained: true;
   recordsRead(): number;
-}
-
-function splitOf(child: MapChild): CountingInput | null {
-  switch (child.settings.input) {
-    case 'source':
-    case 'manifest':
-      return null;
-    case 'numbered-lines':
-      return numberedLines(child);
-    case 'whole-files':
-    case 'undivided-files':
-      return wholeFile(child);
-  }
 }
 
 function numberedLines({
@@ -131,31 +114,6 @@ function numberedLines({
     next: () => input.next(),
     mustBeDrained: true,
     recordsRead: () => countedByFormat ?? lines,
-  };
-}
-
-function wholeFile({
-  config: { job, file },
-  basePath,
-  input,
-  inputLength,
-  settings,
-}: MapChild): CountingInput {
-  const length = compressionOf(file) === null ? inputLength : Number.POSITIVE_INFINITY;
-  const split = { file, fileSize: length, start: 0, length };
-  let whole: WholeFile | undefined;
-  return {
-    open(record, context) {
-      const parser = inputFormatOf(job).open(split, record, { ...context, basePath });
-      whole =
-        settings.input === 'whole-files'
-          ? createWholeFile(file, length, parser)
-          : createUndividedFile(parser);
-      return whole;
-    },
-    next: () => input.next(),
-    mustBeDrained: true,
-    recordsRead: () => whole?.pieces() ?? 0,
   };
 }
 

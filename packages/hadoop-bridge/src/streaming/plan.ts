@@ -62,7 +62,7 @@ export interface StreamingOptions extends Partial<
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
   readonly reduces: number;
   readonly pass?: number;
-  /** Default: the mode for uncompressed files. */
+  /** Default: the mode that the formats of the inputs allow. */
   readonly input?: InputMode;
   /** The result of `readHeaders`: the input files' headers in base64, by path. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -83,14 +83,12 @@ export interface StreamingPlan {
   readonly reducer: string | null;
   /** Serialized {@link ChildSettings}, to pass to `buildProgram`. */
   readonly settings: string;
-  /** Job properties, for job.xml or `-D`. Do not trim the values: one may be a line break. */
+  /** Job properties, for job.xml or `-D`. */
   readonly properties: Readonly<Record<string, string>>;
 }
 
 const PLAIN_NODE = { map: ['node'], reduce: ['node'] };
 const STUCK_AFTER_MS = 60 * 60 * 1000;
-/** Random text that no input is expected to contain. */
-const NO_DELIMITER = '~lisping-5f0c9be1d7a34e62b8a1c47d903e6f25';
 const TEXT = 'org.apache.hadoop.io.Text';
 const KEY_ONLY_READER = 'org.apache.hadoop.streaming.io.KeyOnlyTextOutputReader';
 
@@ -141,11 +139,12 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
       ...outputProperties(reduces === 0 ? 'map' : 'reduce'),
       // The task's JVM passes non-ASCII file names to the child intact only in a UTF-8 locale.
       'mapreduce.map.env.LC_ALL': 'C.UTF-8',
+      // The mapper gets each line with its offset.
+      'stream.map.input.ignoreKey': 'false',
       'stream.jobconf.truncate.limit': '20000',
       'stream.stderr.reporter.prefix': REPORTER_PREFIX,
       ...LOSSLESS_PROPERTIES,
       ...(writesFiles ? OWN_FILES_PROPERTIES : compress && GZIP_PROPERTIES),
-      ...inputProperties(input),
       ...pairProperties(pairs, outline.shuffle.sortsValues),
     },
   };
@@ -179,24 +178,6 @@ function outputProperties(side: 'map' | 'reduce'): Record<string, string> {
     [`stream.${side}.output`]: 'keyonlytext',
     [`stream.${side}.output.reader.class`]: KEY_ONLY_READER,
   };
-}
-
-function inputProperties(input: InputMode): Record<string, string> {
-  const withOffsets = { 'stream.map.input.ignoreKey': 'false' };
-  switch (input) {
-    case 'numbered-lines':
-    case 'source':
-    case 'manifest':
-      return withOffsets;
-    case 'whole-files':
-    case 'undivided-files':
-      return {
-        ...withOffsets,
-        // By default Hadoop drops the CR of a CRLF, so the file could not be reassembled.
-        'textinputformat.record.delimiter': input === 'whole-files' ? '\n' : NO_DELIMITER,
-        'mapreduce.input.fileinputformat.split.minsize': '9223372036854775807',
-      };
-  }
 }
 
 function pairProperties(pairs: PartitionMode, sortValues: boolean): Record<string, string> {

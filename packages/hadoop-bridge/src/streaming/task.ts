@@ -12,6 +12,8 @@ import {
 } from '@lisping/core';
 import { NATIVE_TEXT } from '@lisping/formats';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
+import type { ReadSplit } from './hdfs-access.ts';
+import { readManifestLine } from './manifest.ts';
 import { runMapChild, type ChildResult, type MapChild } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
 import { runReduceChild } from './reduce-child.ts';
@@ -41,7 +43,7 @@ export interface Task extends Pick<MapChild, 'direct' | 'currentRecord'> {
 /** Runs a task to completion. */
 export function runTask(options: Task): ChildResult {
   const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
-  const { task, attempt, inputFile, inputLength } = environment;
+  const { task, attempt, inputFile } = environment;
   const file = direct?.slices[0].file ??
     settings.aliases[inputFile] ?? { path: inputFile, input: 0 };
   const job = withInput(options.job, file.input);
@@ -78,7 +80,6 @@ export function runTask(options: Task): ChildResult {
         basePath: file.basePath,
         direct,
         config: { ...config, file: path },
-        inputLength,
       });
     }
     case 'reduce':
@@ -112,6 +113,8 @@ export interface DelegatedTask {
   readonly settings: string;
   /** The child's environment. */
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** Reads the split that a line of a manifest describes. */
+  readonly read: ReadSplit;
   /** File descriptors of the child's standard input, output and error. */
   readonly streams: readonly [input: number, output: number, log: number];
 }
@@ -121,14 +124,18 @@ export interface DelegatedTask {
  * starting Node for every task.
  *
  * @example
- * runDelegatedTask({ kind: 'map', job, settings: plan.settings, env, streams: [stdin, stdout, stderr] });
+ * runDelegatedTask({ kind: 'map', job, settings: plan.settings, env, read, streams: [stdin, stdout, stderr] });
  */
-export function runDelegatedTask({ kind, job, settings, env, streams }: DelegatedTask): void {
-  const [input, output, log] = streams;
+export function runDelegatedTask(delegated: DelegatedTask): void {
+  const { kind, job, env, read } = delegated;
+  const [input, output, log] = delegated.streams;
+  const settings = JSON.parse(delegated.settings) as ChildSettings; // written by planStreaming
+  const hasManifest = kind === 'map' && settings.input === 'manifest';
   const { counters, recordsRead } = runTask({
     kind,
     job,
-    settings: JSON.parse(settings) as ChildSettings, // written by planStreaming
+    settings,
+    direct: hasManifest ? { ...readManifestLine(readStream(input)), read } : undefined,
     environment: taskEnvironment(env),
     input: readStream(input),
     output: new ByteOutput(output),

@@ -5,14 +5,10 @@ import type { InputOutline, PassOutline } from '@lisping/core';
 /**
  * How input reaches the mapper.
  * - `numbered-lines`: Hadoop splits the input into lines and sends each with its offset.
- * - `whole-files`: Hadoop splits at LF, and the child reassembles the file byte for byte.
- * - `undivided-files`: Hadoop sends each file as one record. It does not report the decompressed
- *   length of a file, without which `whole-files` cannot tell whether the file ends with LF.
  * - `source`: the job supplies its own records, and the child ignores Hadoop's input.
  * - `manifest`: Hadoop sends a line that describes the split, and the child reads it from HDFS.
  */
-export type InputMode =
-  'numbered-lines' | 'whole-files' | 'undivided-files' | 'source' | 'manifest';
+export type InputMode = 'numbered-lines' | 'source' | 'manifest';
 
 /**
  * How pairs are partitioned.
@@ -23,28 +19,14 @@ export type InputMode =
  */
 export type PartitionMode = 'none' | 'hash' | 'first-field' | 'token';
 
-/** A Hadoop job has one mode, so inputs that need different ones get a manifest. */
-export function inputModeOf(
-  { inputs }: Pick<PassOutline, 'inputs'>,
-  hasCompressedInput = false,
-): InputMode {
-  const [mode, ...others] = inputs.map((each) => modeOf(each, hasCompressedInput));
-  return others.every((other) => other === mode && mode !== 'source') ? mode! : 'manifest';
+/** A Hadoop job has one mode, so Hadoop reads the input only if all of it is lines. */
+export function inputModeOf({ inputs }: Pick<PassOutline, 'inputs'>): InputMode {
+  if (inputs.length === 1 && inputs[0]?.origin === null) return 'source';
+  return inputs.every(isReadAsLines) ? 'numbered-lines' : 'manifest';
 }
 
-function modeOf(input: InputOutline, hasCompressedInput: boolean): InputMode {
-  if (input.origin === null) return 'source';
-  switch (input.splitting) {
-    case 'bytes':
-      return input.acceptsLines === true ? 'numbered-lines' : 'manifest';
-    case 'format':
-      return 'manifest';
-    case 'none':
-    case 'scan':
-      return hasCompressedInput && input.ignoresFinalNewline !== true
-        ? 'undivided-files'
-        : 'whole-files';
-  }
+function isReadAsLines({ origin, splitting, acceptsLines }: InputOutline): boolean {
+  return origin !== null && splitting === 'bytes' && acceptsLines === true;
 }
 
 export function partitionModeOf(shuffle: PassOutline['shuffle'], reduces: number): PartitionMode {

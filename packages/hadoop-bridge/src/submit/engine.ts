@@ -242,7 +242,6 @@ export class HadoopEngine implements YarnRunner {
       files,
       splits,
       splitBytes,
-      splittable: mode === 'numbered-lines',
       // The directory of an earlier pass may have empty parts, which a dataset does not read.
       paths: plan.facts.independentOfSplits && readsParts ? null : paths,
       recursive,
@@ -279,8 +278,7 @@ export class HadoopEngine implements YarnRunner {
   }
 }
 
-function modeOf({ inputs, files, splits }: PassPlan): InputMode {
+function modeOf({ inputs, splits }: PassPlan): InputMode {
   if (splits.some(({ rest }) => rest !== undefined)) return 'manifest';
-  const hasCompressed = files.some(({ path }) => compressionOf(path) !== null);
-  return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) }, hasCompressed);
+  return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) });
 }

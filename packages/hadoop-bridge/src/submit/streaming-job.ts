@@ -21,8 +21,6 @@ export interface StreamingInput {
   readonly splits: readonly Split[];
   /** The size that the user asked for, or null. */
   readonly splitBytes: number | null;
-  /** Whether Hadoop may divide the files. */
-  readonly splittable: boolean;
   /** The paths and patterns that expand to `files`, if there are such. */
   readonly paths: readonly string[] | null;
   readonly recursive: boolean;

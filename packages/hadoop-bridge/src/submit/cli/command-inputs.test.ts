@@ -18,7 +18,6 @@ function inputOf(paths: readonly string[], changes?: Partial<StreamingInput>) {
     files,
     splits,
     splitBytes: null,
-    splittable: true,
     ...given,
     ...changes,
   });

@@ -30,14 +30,14 @@ export async function commandInput(
   hdfs: FileSystem,
   input: StreamingInput,
 ): Promise<CommandInput | null> {
-  const { files, splits, splittable } = input;
+  const { files, splits } = input;
   // Unlike Lisping, Hadoop splits a bzip2 file.
   const asHadoop = files.map((file) =>
     compressionOf(file.path) === 'bzip2' ? { ...file, path: '' } : file,
   );
   const knowsBlocks = files.every(({ blockSize }) => blockSize !== undefined);
   const requested = input.splitBytes ?? (knowsBlocks ? null : BLOCK_BYTES_DEFAULT);
-  const splitBytes = [...(splittable ? [requested] : []), Number.MAX_SAFE_INTEGER].find((size) =>
+  const splitBytes = [requested, Number.MAX_SAFE_INTEGER].find((size) =>
     isDeepStrictEqual(
       planSplits(asHadoop, size, () => true),
       splits,
