@@ -16,14 +16,14 @@ describe('a sort into 8 parts', () => {
 
   test.each([
     ['40 distinct rows', (at: number) => `city${at % 40}`, 500],
+    ['rows with a long common start', (at: number) => 'x'.repeat(600) + at, 700],
     ['distinct rows', (at: number) => `row${(at * 7919) % 4001}`, 700],
   ])('balances %s, whatever the splits', async (_, line, largest) => {
     const inputs = { t: linesOf(4000, line) };
     const { parts } = await runInMemory(sorted, inputs, { parts: 8 });
     expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(largest);
-    expect((await runInMemory(sorted, inputs, { parts: 8, splitBytes: 5000 })).parts).toEqual(
-      parts,
-    );
+    const splitBytes = inputs.t.join('').length >> 3;
+    expect((await runInMemory(sorted, inputs, { parts: 8, splitBytes })).parts).toEqual(parts);
   });
 
   test('gives a frequent row a part of its own, and balances the others', async () => {

@@ -147,7 +147,7 @@ class Run {
     while (!cursor.isAtEnd) {
       if (!(await this.#chooseJoin())) return false;
       const outlines = this.#passesToRun();
-      if (outlines.length === 0) this.#sizer.passed(cursor.outline, undefined);
+      if (outlines.length === 0) this.#sizer.notePass(cursor.outline, undefined);
       let stored: Stored | undefined;
       for (const outline of outlines) {
         const { step } = cursor;
@@ -176,7 +176,7 @@ class Run {
     const main = this.#cursor.outline;
     const isStandIn = outline === main.join?.standIn;
     if (!isStandIn) this.#cursor.store(index, stored);
-    this.#sizer.passed(
+    this.#sizer.notePass(
       isStandIn ? main : outline,
       result.isPartial === true ? undefined : stored.records,
     );

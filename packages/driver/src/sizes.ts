@@ -29,6 +29,8 @@ const ROW_BYTES = { min: 32, typical: 100, max: 4096 } as const;
 const UNCOUNTED_PARTS_MAX = 16;
 /** With these, the largest of some thousand parts has about 1.4 times its share. */
 const SAMPLE_KEYS_PER_PART = 100;
+/** Longer keys tell more rows apart. Every task sends some hundred to one reducer, so a large sort gets shorter ones. */
+const SAMPLE_KEY_LENGTH = { min: 256, max: 4096, ofAllTasks: 2 ** 19 } as const;
 
 /** @throws `LISPING_E_USAGE` if `--parts` is given for a program that is no dataset. */
 export function assertPartsApply(passes: readonly PassOutline[], parts: number | undefined): void {
@@ -51,7 +53,7 @@ function tasksFor(bytes: number): number {
   return Math.max(1, Math.ceil(bytes / PART_BYTES));
 }
 
-/** A pass that combines its rows gives back about what decompressing them has added. */
+/** Decompression makes rows larger. If the pass combines them, the two effects are assumed to cancel out. */
 function shuffledBytes(
   { hasCombine }: PassOutline,
   input: InputOutline | undefined,
@@ -79,7 +81,7 @@ export class OutputSizer {
   }
 
   /** Notes an intermediate pass. `rows` is the number that it has written, if it has run and counted them. */
-  passed(outline: PassOutline, rows: number | undefined): void {
+  notePass(outline: PassOutline, rows: number | undefined): void {
     const received = this.#estimate(outline);
     if (rows === undefined || outline.join !== undefined) {
       this.#stored.set(outline.index, received);
@@ -103,8 +105,12 @@ export class OutputSizer {
   }
 
   sampleSizeOf(sample: PassOutline): SampleSize {
-    const keys = SAMPLE_KEYS_PER_PART * this.partsOf(sample);
-    return { keys, rate: Math.min(1, keys / this.#estimate(sample).rows) };
+    const { bytes, rows } = this.#estimate(sample);
+    const parts = this.partsOf(sample);
+    const keys = SAMPLE_KEYS_PER_PART * parts;
+    const { min, max, ofAllTasks } = SAMPLE_KEY_LENGTH;
+    const share = Math.floor(ofAllTasks / Math.max(parts, tasksFor(bytes)));
+    return { keys, rate: Math.min(1, keys / rows), keyLength: Math.min(Math.max(share, min), max) };
   }
 
   /** Estimates the rows that reach a pass. The rows of a loop count as those of its first round. */

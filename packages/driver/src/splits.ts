@@ -40,7 +40,7 @@ export async function planMapTasks(
   { splitBytes: requested, parallelism }: SplitOptions,
 ): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes'>> {
   if (!outline.facts.independentOfSplits) {
-    const splits = await divide(program, outline, allFiles, requested, false);
+    const splits = await divide(program, outline, allFiles, requested, { scans: false });
     return { files: allFiles, splits, splitBytes: requested };
   }
   const files = withoutEmptyParts(allFiles, outline.inputs);
@@ -50,14 +50,14 @@ export async function planMapTasks(
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
     const taskBytes = requested ?? BLOCK_BYTES_DEFAULT;
-    const ranges = await divide(program, outline, files, taskBytes, false);
+    const ranges = await divide(program, outline, files, taskBytes, { scans: false });
     const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
     return { files, splits, splitBytes: taskBytes };
   }
   const bytes = bytesOf(files);
   const splitBytes = requested ?? evenShare(bytes, parallelism);
   const scans = parallelism > 1 && splitBytes !== null;
-  const ranges = await divide(program, outline, files, splitBytes, scans);
+  const ranges = await divide(program, outline, files, splitBytes, { scans });
   const cost = bytes + files.length * OPEN_COST_BYTES;
   const taskBytes = requested ?? evenShare(cost, parallelism) ?? BLOCK_BYTES_DEFAULT;
   return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
@@ -103,15 +103,14 @@ export function estimateTasks(files: readonly InputFile[], splitBytes: number | 
 
 /**
  * Divides each file as its format allows.
- *
- * @param scans - Whether to read a local CSV file in order to find the ends of its records.
+ With `scans`, it reads a local CSV file to find the ends of its records.
  */
 async function divide(
   program: Pick<Program, 'planSplits'>,
   { index: pass, inputs }: PassOutline,
   files: readonly PassFile[],
   splitBytes: number | null,
-  scans: boolean,
+  { scans }: { readonly scans: boolean },
 ): Promise<FileRange[]> {
   const splittingOf = ({ input, location, path }: PassFile): InputOutline['splitting'] => {
     const { splitting } = inputs[input]!;
@@ -130,8 +129,8 @@ async function divide(
   const answers = asked.length === 0 ? [] : await program.planSplits({ pass, files: requests });
   const ranges = new Map(asked.map((file, at) => [file, answers[at]]));
 
-  const splitting = files.map((file) => ranges.get(file) ?? splittingOf(file) === 'bytes');
-  return planSplits(files, splitBytes, (file) => splitting[file]!);
+  const divisions = files.map((file) => ranges.get(file) ?? splittingOf(file) === 'bytes');
+  return planSplits(files, splitBytes, (file) => divisions[file]!);
 }
 
 function assertFewEnoughSplits(bytes: number, splitBytes: number | null): void {

@@ -153,14 +153,19 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
 /** Selects the passes to run. The replay of a shrunk schedule runs only one. */
 function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
   if (pass === undefined) return jobs;
-  const only = jobs.slice(pass, pass + 1);
-  if (only.length === 1) return only;
+  const only = jobs[pass];
+  if (only !== undefined) return [withoutAuxiliaryPasses(only)];
   if (subject.kind !== 'replay') {
     throw new LispingError('LISPING_E_USAGE', `The job has no pass with the index ${pass}`, {
       hint: `Set "pass" to at most ${jobs.length - 1}, or omit it to run every pass.`,
     });
   }
   throw jobMismatch(`The replay id is for pass ${pass + 1}, but the job has only ${jobs.length}`);
+}
+
+function withoutAuxiliaryPasses(job: AnyJob): AnyJob {
+  if (job.links === undefined) return job;
+  return { ...job, links: { ...job.links, join: undefined, finalShuffle: undefined } };
 }
 
 function jobMismatch(message: string): LispingError {

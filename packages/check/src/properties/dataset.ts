@@ -62,6 +62,7 @@ const customFold = (subject: Subject): Finding => {
 };
 
 const stateless = (subject: Subject): Finding => {
+  if (subject.job.facts.isSample) return skipped('The sort calls the same functions');
   const finding = inRows(state, STATE_HINT)(subject);
   if (finding.counterexample === undefined) return finding;
   const { inputs = [], reduce = [] } = subject.job.links?.operators ?? {};

@@ -95,7 +95,7 @@ function explainReduces(
   const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, reduces, parts });
   const fixed = reducesOf(passes, reduces, -1);
   return passes.map((pass) => {
-    if (pass.directory === null) sizer.passed(pass, undefined);
+    if (pass.directory === null) sizer.notePass(pass, undefined);
     const isSized = pass.reduces === null && pass.facts.independentOfSplits;
     if (parts !== undefined && (isSized || !pass.hasReduce)) return parts;
     if (!isSized || inputs === null) return fixed[pass.index] ?? -1;

@@ -31,9 +31,10 @@ export async function submitJob(
   return (await interruption) ?? ended;
 }
 
-/** Adds `--resume` to the arguments of this process. */
-function resumeCommand(argv: readonly string[]): string {
+/** Adds `--resume` to the arguments of this process. Returns undefined if they have `--env`, which may be a secret. */
+function resumeCommand(argv: readonly string[]): string | undefined {
   const flags = beforeDoubleDash(argv);
+  if (flags.some((flag) => /^--env(=|$)/.test(flag))) return undefined;
   const added = flags.includes('--resume') ? [] : ['--resume'];
   return ['lisping', ...flags, ...added, ...argv.slice(flags.length)].map(shellQuote).join(' ');
 }

@@ -2,6 +2,7 @@
 // checked against answers that were worked out by hand.
 // @module-tag long
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
@@ -199,7 +200,7 @@ describe.each([
         HADOOP_HOME: cluster.command.split('/bin/')[0]!,
         ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
       };
-      const home = `engines-${process.pid}-${via}-${plan}`;
+      const home = `engines-${randomUUID()}`;
       const hdfs = async (...args: string[]): Promise<void> =>
         expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
       await hdfs('mkdir', home);

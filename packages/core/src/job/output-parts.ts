@@ -12,6 +12,8 @@ export interface FinalShuffle<Pass = number> {
 export interface SampleSize {
   readonly keys: number;
   readonly rate: number;
+  /** The number of characters that it keeps of each key. */
+  readonly keyLength: number;
 }
 
 /** The parameter of a sample that has its `SampleSize`, as JSON. */

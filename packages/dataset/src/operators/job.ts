@@ -264,7 +264,7 @@ class JobBuilder {
       warmUpSpread: this.#options.host.warmUpSpread,
       quotaBytes: Number(context.parameter(QUOTA_PARAMETER, 'Infinity')),
       sampleSize: JSON.parse(
-        context.parameter(SAMPLE_PARAMETER, '{"keys":0,"rate":0}'),
+        context.parameter(SAMPLE_PARAMETER, '{"keys":0,"rate":0,"keyLength":0}'),
       ) as SampleSize,
       atEnd: (action) => void this.#endActions.push(action),
       count: context.count ?? (() => {}),

@@ -5,15 +5,13 @@ import { detached } from './key-cache.ts';
 import { compareUtf8, hashOf, rowOf, sortable, type SortKeyOf } from './keys.ts';
 import type { Shuffle } from './task.ts';
 
-/** A range needs only the start of a key. */
-const SAMPLED_LENGTH = 256;
 /** A sample has at least these keys, even if a filter has left far fewer rows than were expected. */
 const SAMPLE_KEYS_MIN = 500;
 /** A sample stops at this many times the keys that it wants, if there are more rows than were expected. */
 const SAMPLE_EXCESS = 4;
 const HASH_DIGITS = 8;
 
-/** The start of a key of `sortRows`, and the number of rows that have that whole key. */
+/** The start of a key of `sortRows`, which includes the row, and the number of rows that have that whole key. */
 type Sampled = readonly [start: string, rows: number];
 
 /** The keys of this shuffle are whole rows, after their sort keys. It gives the rows in that order. */
@@ -77,7 +75,7 @@ class BottomK {
   add(whole: string): void {
     const hash = hashOf(whole);
     if (hash > this.#hashMax) return;
-    const start = whole.slice(0, SAMPLED_LENGTH).replace(/[\ud800-\udbff]$/, '');
+    const start = whole.slice(0, this.#size.keyLength).replace(/[\ud800-\udbff]$/, '');
     const key = hash.toString(16).padStart(HASH_DIGITS, '0') + start;
     const count = this.#counts.get(key);
     this.#counts.set(count === undefined ? detached(key) : key, (count ?? 0) + 1);
@@ -117,8 +115,11 @@ export function createRangePartitioner(
 }
 
 /** Returns the first key of each part that gets rows. Each gets about the same share of the sample. */
-function startsOfParts(sample: Sampled[], parts: number): string[] {
-  sample.sort(([a], [b]) => compareUtf8(a, b));
+function startsOfParts(sampled: readonly Sampled[], parts: number): string[] {
+  // No boundary can divide the keys that have the same start.
+  const counts = new Map<string, number>();
+  for (const [start, rows] of sampled) counts.set(start, (counts.get(start) ?? 0) + rows);
+  const sample = [...counts].sort(([a], [b]) => compareUtf8(a, b));
   const limit = fairShare(
     sample.map(([, rows]) => rows),
     parts,

@@ -111,7 +111,7 @@ export class HadoopEngine implements YarnRunner {
       onNote(`The history server has no counters of ${application}. Running its pass again`);
     } catch (error) {
       if (!isLispingError(error) || running.mayRun() || stop.aborted) throw error;
-      onNote(`${application} has not succeeded. Running its pass again`);
+      onNote(`${application} has failed or was killed. Running its pass again`);
     }
     this.running = null;
     return null;

@@ -273,6 +273,11 @@ describe('a fresh run into the same output', () => {
     const { notes, started } = await submit(otherDay);
     expect(started).toEqual(STEPS);
     expect(notes.join()).toMatch(/--resume.*lisping hdfs rm/s);
+    const thirdDay = { isShared: true, run: { parameters: { day: '3' } } };
+    await expect(submit({ ...thirdDay, resume: true })).rejects.toMatchObject({
+      hint: expect.stringContaining('remove `--resume`') as unknown,
+    });
+    await expect(submit({ run: otherDay.run })).rejects.toThrow('has not finished');
     expect(await submit({ isShared: true, resume: true })).toMatchObject({ started: [3, 4, 5] });
   });
 });

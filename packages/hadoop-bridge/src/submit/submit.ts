@@ -79,6 +79,9 @@ const FINAL_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_INPUT_CHANGED',
 ];
 
+const KEPT_NOTE =
+  'The finished passes were kept. If you change the program or its input, delete them and start again.';
+
 /** One pass of a finished submission. */
 export interface SubmittedPass extends PassSummary, PassPlace {}
 
@@ -184,7 +187,9 @@ class Submitter {
     if (route.warning !== null) this.#warn('LISPING_W_CLUSTER_MISMATCH', route.warning);
     try {
       const context = await this.#createContext(route);
-      const opened = await this.#openOutput(context);
+      const opened = await this.#openOutput(context).catch((error: unknown) => {
+        throw this.#options.resume === true ? withSinglePassHint(error) : error;
+      });
       const inputs = await checkCluster(context, this.#options, this.#onNote);
       for (const { message } of inputs.warnings ?? []) this.#onNote(message);
       const { summary, passes, parts, partitions } = await this.#runPasses(context, opened, inputs);
@@ -355,12 +360,14 @@ class Submitter {
     memory: TaskMemory,
   ): Promise<JobOutput> {
     const { bundle, compress, resume = false, resumeCommand } = this.#options;
+    const isShared = overwriteModeOf(this.#options) === 'written';
     const flags = {
       '--reduces': reduces,
       '--parts': parts,
       '--split-bytes': splitBytes,
       '--compress': compress,
       '--no-optimize': !program.passes.some(isOptimized),
+      '--overwrite-partitions': isShared,
     };
     const variables = environment.passed;
     const request = {
@@ -368,7 +375,7 @@ class Submitter {
       createDirectory,
       output: bucket === null ? CLUSTER + output : this.#options.output,
       parents: opened.runParents,
-      isShared: overwriteModeOf(this.#options) === 'written',
+      isShared,
       identity: identityOf({ program: bundle.hash, flags, parameters, variables, inputs }),
       taskMemoryBytes: dataBytesOfTask(memory),
       resume,
@@ -460,16 +467,25 @@ class Submitter {
       this.#run = null;
       return error;
     }
-    const isFinal = isLispingError(error) && FINAL_ERRORS.includes(error.code);
-    // A resumed run may fail at once, as under a new `strict`, while its application is running.
-    const hint = isFinal && !this.#mayRun() && !log?.isResumed ? null : this.resumeHint();
-    if (hint !== null)
-      return isLispingError(error) ? error.replacing({ hint: `${error.hint}\n${hint}` }) : error;
+    const hint = this.#isWorthResuming(error) ? this.resumeHint() : null;
+    if (hint !== null) {
+      if (!isLispingError(error)) return error;
+      const isOfProgram = error.exit === 1;
+      const lines = [error.hint, ...(isOfProgram ? [KEPT_NOTE] : []), hint];
+      return error.replacing({ hint: lines.join('\n') });
+    }
     if (this.#mayRun() || this.#hasSucceeded) return error;
     this.#run = null;
     if (this.#output === null) await log?.delete();
     else await this.#output.abort(this.#engine?.progress ?? 'not accepted');
     return error;
+  }
+
+  #isWorthResuming(error: unknown): boolean {
+    if (this.#mayRun()) return true;
+    // A resumed run may fail at once, as under a new `strict`, before it has adopted its application.
+    if (this.#run?.log.isResumed === true) return true;
+    return !isLispingError(error) || !FINAL_ERRORS.includes(error.code);
   }
 }
 
@@ -481,6 +497,14 @@ interface EngineSetup extends Pick<EngineOptions, 'memory' | 'node'> {
 interface Finished extends CommittedOutput {
   readonly summary: RunSummary;
   readonly passes: readonly SubmittedPass[];
+}
+
+/** A run that keeps data creates its output only when it commits. */
+function withSinglePassHint(error: unknown): unknown {
+  if (!isLispingError(error) || error.code !== 'LISPING_E_HDFS_EXISTS') return error;
+  const cause =
+    'There is nothing to resume if the run has succeeded, or has a single pass: Hadoop finishes that without a client, and then writes _SUCCESS.';
+  return error.replacing({ hint: `${cause} ${error.hint}` });
 }
 
 function dataBytesOfTask({ nodeHeapMb: { map, reduce } }: TaskMemory): number {

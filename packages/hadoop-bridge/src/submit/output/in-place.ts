@@ -8,8 +8,10 @@ import { locateParts } from './locate-parts.ts';
 
 export async function setUpInPlace(output: HdfsOutput): Promise<JobOutput> {
   const { hdfs, files, path, configuration, launcherCreatesOutput } = output;
-  const work = temporaryPathIn(parentOf(path));
-  if (!launcherCreatesOutput) await claimOutput(hdfs, path, `${work}-output`, configuration);
+  const sibling = temporaryPathIn(parentOf(path));
+  if (!launcherCreatesOutput) await claimOutput(hdfs, path, sibling, configuration);
+  // Hadoop deletes `_temporary` when the job ends, even if the client has died.
+  const work = launcherCreatesOutput ? sibling : `${path}/_temporary/lisping`;
   return {
     directory: path,
     work,

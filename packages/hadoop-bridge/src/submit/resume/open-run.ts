@@ -32,34 +32,59 @@ export interface ResumeCommands {
  * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit.
  */
 export async function findRun(request: OpenRequest): Promise<RunLog | null> {
-  const { output, isShared, resume, onNote } = request;
   const runs = (await readRuns(request))
     .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
     .sort((a, b) => a.changes.length - b.changes.length);
-  if (runs[0] === undefined) {
-    if (resume) onNote(`No earlier run into ${nameOf(output)} has left data. Starting a new run`);
+  if (request.resume) return await resumeClosest(runs[0], request);
+  for (const run of runs) assertNotInTheWay(run, request);
+  return null;
+}
+
+interface EarlierRun {
+  readonly log: RunLog;
+  /** How this submission differs from it. */
+  readonly changes: readonly string[];
+}
+
+async function resumeClosest(
+  closest: EarlierRun | undefined,
+  request: OpenRequest,
+): Promise<RunLog | null> {
+  const { output, isShared, onNote } = request;
+  if (closest === undefined) {
+    onNote(`No earlier run into ${nameOf(output)} has left data. Starting a new run`);
     return null;
   }
-  const { log, changes } = runs[0];
-  if (!resume && isShared && changes.length > 0) {
-    for (const other of runs)
-      onNote(`${unfinished(output)}. ${resumeHint(other.log, { nameNode: request.nameNode })}`);
-    return null;
-  }
+  const { log, changes } = closest;
   if (log.isPublishing) throw publishingError(log, request);
-  const commands = changes.length === 0 ? request : { nameNode: request.nameNode };
-  if (!resume) {
-    const hint = `If its client is still running, wait for it. ${resumeHint(log, commands)}`;
-    throw new LispingError('LISPING_E_HDFS_EXISTS', unfinished(output), { hint });
-  }
   if (changes.length > 0) {
     const message = `Cannot resume the run into ${nameOf(output)}: ${describeChanges(changes)}`;
-    const hint = `Undo the change, or start again. ${deleteHint(log, request)}`;
-    throw new LispingError('LISPING_E_USAGE', message, { hint });
+    const remedy = isShared
+      ? 'If this is another load into the same table, remove `--resume`, which leaves that run as it is. Otherwise, undo the change or start again.'
+      : 'Undo the change, or start again.';
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: `${remedy} ${deleteHint(log, request)}`,
+    });
   }
   await log.takeOver();
   onNote(`Resuming after ${plural(log.finishedCount, 'finished pass', 'finished passes')}`);
   return log;
+}
+
+/** A new run may only start beside a different one, and only if it adds partitions. */
+function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): void {
+  const { output, isShared, nameNode, onNote } = request;
+  const isSame = changes.length === 0;
+  // The command line of this submission would not resume a different run.
+  const hint = resumeHint(log, isSame ? request : { nameNode });
+  if (isShared && !isSame) {
+    onNote(`${unfinished(output)}. Since it started, ${describeChanges(changes)}. ${hint}`);
+    return;
+  }
+  if (log.isPublishing) throw publishingError(log, request);
+  throw new LispingError('LISPING_E_HDFS_EXISTS', unfinished(output), {
+    hint: `If its client is still running, wait for it. ${hint}`,
+  });
 }
 
 /** @throws `LISPING_E_HDFS_EXISTS` if another client has just done the same. */
@@ -109,10 +134,10 @@ function publishingError(log: RunLog, request: OpenRequest): LispingError {
   });
 }
 
-async function readRuns({ files, output, parents, isShared }: OpenRequest): Promise<RunLog[]> {
+async function readRuns({ files, output, parents }: OpenRequest): Promise<RunLog[]> {
   const prefix = prefixOf(output);
   const readIn = async (parent: string): Promise<(RunLog | null)[]> => {
-    const entries = isShared ? ((await files.list(parent)) ?? []) : [{ name: prefix }];
+    const entries = (await files.list(parent)) ?? [];
     const found = entries.filter(({ name }) => name.startsWith(prefix));
     return await Promise.all(
       found.map(({ name }) => RunLog.read(files, childOf(parent, name)).catch(noneIfDenied)),

@@ -75,7 +75,8 @@ export class RunLog {
   /** Returns null if `directory` has no log. Call `takeOver` before any other change. */
   static async read(files: FileSystem, directory: string): Promise<RunLog | null> {
     const listed = (await files.list(childOf(directory, 'log'))) ?? [];
-    const indexes = [...listed.filter(({ name }) => /^\d+$/.test(name)).keys()];
+    const count = listed.filter(({ name }) => /^\d+$/.test(name)).length;
+    const indexes = Array.from({ length: count }, (_, index) => index);
     const entries = await inParallel(CONCURRENCY, indexes, (index) =>
       readEntry(files, directory, index),
     );
