@@ -319,7 +319,7 @@ function summarize(
     );
     addWarnings(plan, [...compared, ...(result.warnings ?? [])]);
     return {
-      index: plan.index,
+      index: plan.auxiliaryOf ?? plan.index,
       name: plan.name,
       ...plan.pass,
       counters,
