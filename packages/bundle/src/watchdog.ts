@@ -107,7 +107,7 @@ export function withGroupSteps(job: AnyJob, step: Step): AnyJob {
 }
 
 /** Changes the engine's iterator in place, so that it keeps its checks against misuse. */
-function withValueSteps(values: Iterable<unknown>, step: Step): Iterable<unknown> {
+export function withValueSteps(values: Iterable<unknown>, step: Step): IterableIterator<unknown> {
   const iterator = values as IterableIterator<unknown>; // the values are their own iterator
   const next = iterator.next.bind(iterator);
   iterator.next = () => {

@@ -8,6 +8,7 @@ import {
   graph,
   type AdaptiveJoin,
   type AnyJob,
+  type Auditor,
   type InputAlternative,
   type JoinRef,
   type OperatorRef,
@@ -19,6 +20,8 @@ import {
   type Pipeline,
   type ProgramFacts,
   type ProgramHost,
+  type Recompiled,
+  type RecompileOptions,
   type Warning,
 } from '@lisping/core';
 import { analysisOf } from './analysis.ts';
@@ -26,7 +29,8 @@ import { describeNode, nameOfJoin } from './logical/describe.ts';
 import { findIgnoredSorts } from './logical/ignored-sorts.ts';
 import { assertNoVariableEscapes } from './logical/loop-variables.ts';
 import type { Node, Plan } from './logical/nodes.ts';
-import { callsUserCode, isOneToOne } from './logical/properties.ts';
+import { isOneToOne } from './logical/properties.ts';
+import { FunctionRegistry } from './operators/function-registry.ts';
 import { createJob, type JobOptions } from './operators/job.ts';
 import { partitionColumnsOf } from './operators/output.ts';
 import { createPartitionFilters } from './partition-filters.ts';
@@ -35,6 +39,7 @@ import {
   mainNodeOf,
   auxiliaryPassesOf,
   branchesOf,
+  branchReading,
   isDefault,
   visibleSteps,
   listLoops,
@@ -57,6 +62,15 @@ export function compile(
   declaredInputs: readonly string[],
 ): Pipeline {
   assertNoVariableEscapes(plan);
+  const linker = createLinker(plan, host, declaredInputs);
+  const recompile = ({ auditor, isPlain }: RecompileOptions): Recompiled => {
+    const plainHost = { ...host, analyzer: undefined, analysis: undefined };
+    return (isPlain ? createLinker(plan, plainHost, declaredInputs) : linker).audit(auditor);
+  };
+  return linker.link({ recompile });
+}
+
+function createLinker(plan: Plan, host: ProgramHost, declaredInputs: readonly string[]): Linker {
   const analysis = analysisOf(plan, host);
   const context = { projectionOf: analysis?.projectionOf, analyzer: host.analyzer };
   const block = planPasses(applyRules(plan, context));
@@ -68,7 +82,7 @@ export function compile(
     analysis: analysis?.toText() ?? null,
     joins: joinsOf(listPasses(block)),
   };
-  return new Linker(block, host, program).link({ isAudited: false });
+  return new Linker(block, host, program);
 }
 
 function warningsOf(plan: Plan): Warning[] {
@@ -96,6 +110,11 @@ function joinsOf(passes: readonly Pass[]): JoinRef[] {
   return [...joins.values()];
 }
 
+interface LinkOptions {
+  readonly registry?: FunctionRegistry;
+  readonly recompile?: AnyJob['recompile'];
+}
+
 /** Replaces the references between passes by their indexes. */
 class Linker {
   readonly #passes: readonly Pass[];
@@ -118,13 +137,30 @@ class Linker {
     this.#partitionFilters = createPartitionFilters(this.#passes, host);
   }
 
-  link({ isAudited }: Pick<JobOptions, 'isAudited'>): Pipeline {
+  link({ registry, recompile }: LinkOptions): Pipeline {
+    const options = this.#jobOptions(registry);
+    return graph(this.#passes.map((pass) => this.#define(pass, options, recompile)));
+  }
+
+  audit(auditor: Auditor): Recompiled {
+    const registry = new FunctionRegistry(auditor);
+    const { jobs } = this.link({ registry });
+    return { jobs, functions: registry.functions, groupingOf: (pass) => this.#groupingOf(pass) };
+  }
+
+  #groupingOf(index: number): AnyJob {
+    const pass = this.#passes[index];
+    assert(pass?.kind === 'shuffle', 'a pass that groups rows has a shuffle');
+    const alone = { ...pass, inputs: [[branchReading(pass)]] };
+    return createJob(alone, this.#jobOptions(undefined)).job;
+  }
+
+  #jobOptions(registry: JobOptions['registry']): JobOptions {
     const sideFileOf = (side: Pass): string => this.#sideFileOf(side);
     const measured = this.#findMeasured();
     const isMeasured = (pass: Pass): boolean =>
       measured.has(this.#indexOf(this.#owners.get(pass) ?? pass));
-    const options = { host: this.#host, sideFileOf, isMeasured, isAudited };
-    return graph(this.#passes.map((pass) => this.#define(pass, options)));
+    return { host: this.#host, sideFileOf, isMeasured, registry };
   }
 
   /** Returns the passes that must measure their output, because it is a side of a join as it is. */
@@ -138,13 +174,7 @@ class Linker {
     );
   }
 
-  #audited(pass: Pass): AnyJob {
-    const job = this.link({ isAudited: true }).jobs[this.#indexOf(pass)];
-    assert(job !== undefined, 'each pass has a job');
-    return job;
-  }
-
-  #define(pass: Pass, options: JobOptions): PassDefinition {
+  #define(pass: Pass, options: JobOptions, recompile: AnyJob['recompile']): PassDefinition {
     const { job, mappers } = createJob(pass, options);
     const branches = branchesOf(pass);
     const owner = this.#owners.get(pass);
@@ -152,7 +182,7 @@ class Linker {
       (side) => [this.#sideFileOf(side), this.#indexOf(side)] as const,
     );
     return {
-      job: { ...job, audited: () => this.#audited(pass), partitionFilters: this.#partitionFilters },
+      job: { ...job, ...(recompile && { recompile }), partitionFilters: this.#partitionFilters },
       inputs: mappers.map((mapper, at) => ({
         mapper,
         origin: this.#originOf(branches[at]?.source),
@@ -245,7 +275,6 @@ class Linker {
     return {
       text: describeNode(node),
       site: node.call.site,
-      callsUserCode: callsUserCode(node),
       side: side ? this.#indexOf(side) : undefined,
       needsAllColumns: cause && {
         text: cause.kind === 'write' ? 'the output' : `${cause.call.method}()`,

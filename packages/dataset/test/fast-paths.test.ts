@@ -83,7 +83,7 @@ test('a cached key equals one that is encoded afresh', () => {
     fc.array(fc.oneof(scalar, fc.array(scalar, { maxLength: 1 })), { maxLength: 2 }),
   );
   const key = fc.oneof(part, fc.dictionary(fc.constantFrom('a', '1', 'b'), part, { maxKeys: 2 }));
-  const operator = new Operator(currentCall('groupBy'), { isAudited: false });
+  const operator = new Operator(currentCall('groupBy'));
   const rows = fc.array(fc.record({ a: key, b: part }), { minLength: 10 });
   const selectors = fc.constantFrom<GroupKey['by']>(['a', 'b'], ({ a }: { a: unknown }) => a);
   const property = fc.property(selectors, rows, (by, all) => {

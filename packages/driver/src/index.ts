@@ -19,7 +19,7 @@ export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './input
 export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
 export { LocalCopies } from './local-copies.ts';
 export type { JoinSummary } from './join-chooser.ts';
-export { stepsMax } from './pass-cursor.ts';
+export { type EndsLoop, stepsMax } from './pass-cursor.ts';
 export { isSource, reducesOf } from './plan.ts';
 export { assertPartsApply, OutputSizer } from './sizes.ts';
 export {

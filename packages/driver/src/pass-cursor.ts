@@ -49,6 +49,9 @@ export function storedOutput(outline: PassOutline, step: number, result: PassRes
   };
 }
 
+/** Called after each round that has not completed its loop. True ends the loop all the same, without an error. */
+export type EndsLoop = (after: { readonly round: number; readonly isLast: boolean }) => boolean;
+
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
 /** Returns the most passes that a run can take. */
@@ -133,16 +136,15 @@ export class PassCursor {
    * Moves on after the current pass, and deletes the output that no later pass reads.
    *
    * @param output - That of an intermediate pass that has run.
-   * @param roundsMax - Ends each loop after this many rounds, without an error.
    * @throws `LISPING_E_ITERATIONS` if a loop has not converged in its last round.
    */
-  async advance(output: Stored | undefined, roundsMax: number = Infinity): Promise<void> {
+  async advance(output: Stored | undefined, endsLoop: EndsLoop = () => false): Promise<void> {
     const { index, loops = [] } = this.outline;
     this.store(index, output);
     if (output === undefined) this.#skipped.add(index);
     else this.#skipped.delete(index);
     this.#runs.set(index, (this.#runs.get(index) ?? 0) + 1);
-    this.#index = loops.find((loop) => this.#repeats(loop, roundsMax))?.first ?? this.#index + 1;
+    this.#index = loops.find((loop) => this.#repeats(loop, endsLoop))?.first ?? this.#index + 1;
 
     const around = loopsAround(this.#passes, this.#index);
     const remaining = this.#passes.slice(
@@ -165,18 +167,20 @@ export class PassCursor {
   }
 
   /** Ends a round, and returns whether another follows. */
-  #repeats(loop: PassLoop, roundsMax: number): boolean {
+  #repeats(loop: PassLoop, endsLoop: EndsLoop): boolean {
     const rounds = (this.#rounds.get(loop) ?? 0) + 1;
     const changes = loop.changes === null ? null : this.#latest.get(loop.changes)!;
-    const hasConverged = changes?.files.every(({ size }) => size === 0) ?? false;
-    if (!hasConverged && rounds < Math.min(loop.rounds, roundsMax)) {
+    const isLast = rounds === loop.rounds;
+    const isDone = changes === null ? isLast : changes.files.every(({ size }) => size === 0);
+    const ends = isDone || endsLoop({ round: rounds, isLast });
+    if (!ends && !isLast) {
       this.#rounds.set(loop, rounds);
       this.#carried.set(loop.next, this.#latest.get(loop.next)!);
       return true;
     }
     this.#rounds.delete(loop);
     this.#carried.delete(loop.next);
-    if (changes === null || hasConverged || roundsMax < Infinity) return false;
+    if (ends || changes === null) return false;
     const message = `iterate() has not converged after ${plural(rounds, 'round')}: the last one had ${plural(changes.records, 'change')}`;
     throw withSite(new LispingError('LISPING_E_ITERATIONS', message), loop.site);
   }

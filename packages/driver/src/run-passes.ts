@@ -21,7 +21,7 @@ import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engi
 import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
 import { JoinChooser, quotaOf, type JoinSummary } from './join-chooser.ts';
 import { planPass, type PlanRequest } from './plan.ts';
-import { PassCursor, recordsOut, storedOutput, type Stored } from './pass-cursor.ts';
+import { PassCursor, recordsOut, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
 import type { Header, Program } from './program.ts';
 import { assertPartsApply, OutputSizer } from './sizes.ts';
 import { undividedCsvWarning } from './undivided-csv.ts';
@@ -31,8 +31,7 @@ export interface RunRequest extends PlanRequest {
   readonly strict: boolean;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
-  /** Ends each loop after this many rounds. */
-  readonly roundsMax?: number;
+  readonly endsLoop?: EndsLoop | undefined;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** Receives a warning about the plan of a pass before that runs. The summary has it too. */
   readonly onWarning?: (warning: Warning) => void;
@@ -155,7 +154,7 @@ class Run {
         if (result.parts === null) return false;
         stored = this.#keep(outline, step, { ...result, parts: result.parts });
       }
-      await cursor.advance(stored, this.#request.roundsMax);
+      await cursor.advance(stored, this.#request.endsLoop);
     }
     return true;
   }

@@ -32,6 +32,11 @@ export const ERRORS = {
     title: 'The job file does not compile',
     hint: 'Fix the syntax error or the import at the reported location.',
   },
+  LISPING_E_TYPES: {
+    exit: 1,
+    title: 'The compiler found a type error in the job file',
+    hint: 'Correct the code, or pass `--no-types` to skip the compiler.',
+  },
   LISPING_E_JOB_LOAD: {
     exit: 2,
     title: 'The job file threw while loading',
@@ -66,8 +71,8 @@ export const ERRORS = {
   },
   LISPING_E_INCONCLUSIVE: {
     exit: 1,
-    title: 'A check stopped at an error that its sample may have caused',
-    hint: 'Pass `--sample all` to test the whole input, or check a smaller input that is complete.',
+    title: 'A check could not decide on the part of the input that it read',
+    hint: 'Raise `--time-limit`, pass `--sample all` to test the whole input, or check a smaller input that is complete.',
   },
   LISPING_E_JOIN_MEMORY: {
     exit: 1,

@@ -124,8 +124,12 @@ export const WARNINGS = {
     summary: 'A single task reads a large CSV file',
     hint: 'If no field contains a line break, set `quotedNewlines: false` in csv(). Or divide the file into several.',
   },
+  LISPING_W_UNTESTED_FUNCTION: {
+    summary: 'No row reached a function, so it was not tested',
+    hint: 'Check an input with rows that reach this function. If this input should have some, check the filters and joins before it.',
+  },
   LISPING_W_UNTESTED_PASS: {
-    summary: 'A pass received no rows, so it was not tested',
+    summary: 'A pass received no records, so it was not tested',
     hint: 'Check an input with records that reach this pass.',
   },
   LISPING_W_UNUSED_OPTION: {

@@ -5,6 +5,7 @@ import type { Warning } from '../errors/warnings.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputDirectory, InputFormat } from '../input/format.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
+import type { Recompiled, RecompileOptions } from './audit.ts';
 import type { Context, MapContext } from './context.ts';
 import type {
   CleanupFunction,
@@ -65,7 +66,6 @@ export interface OperatorRef {
   readonly text: string;
   /** The stack trace of its definition. */
   readonly site: string;
-  readonly callsUserCode: boolean;
   /** The pass whose output it loads into memory. */
   readonly side?: number | undefined;
   /** For a `read` whose unused columns could be skipped: the call that needs all columns, if there is one. */
@@ -227,8 +227,8 @@ export interface AnyJob {
   readonly facts: PassFacts;
   /** Present if the keys are an encoding: converts one to the form in which the user knows it. */
   readonly showKey?: (key: string) => string;
-  /** Present if `facts.isPure`: returns a copy in which a function that is impure, or modifies its row, is an error. */
-  readonly audited?: () => AnyJob;
+  /** Present for a dataset: compiles this instance of the whole program again, for an audit. */
+  readonly recompile?: (options: RecompileOptions) => Recompiled;
   /** The filters of the whole program, by the name of their input. They exist only where a run is planned. */
   readonly partitionFilters?: ReadonlyMap<string, PartitionFilter>;
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */

@@ -1,5 +1,4 @@
 // What rules and the planner need to know about each kind of node.
-import type { Aggregation, JoinKey, Order } from './expressions.ts';
 import type { BroadcastJoinNode, Join, JoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
 
 interface StepProperties {
@@ -86,54 +85,4 @@ export function hasOneReduce(node: ShuffleNode): boolean {
 
 export function groupsByKey({ kind }: ShuffleNode): boolean {
   return SHUFFLES[kind].groupsByKey;
-}
-
-/** Whether a task calls a function of the user's for this node. */
-export function callsUserCode(node: Node): boolean {
-  switch (node.kind) {
-    case 'map':
-    case 'flatMap':
-    case 'filter':
-    case 'flatMapGroups':
-      return true;
-    case 'aggregate':
-      return (
-        typeof node.key?.by === 'function' || Object.values(node.columns).some(aggregatesWithCode)
-      );
-    case 'join':
-    case 'broadcastJoin':
-    case 'trial':
-      return node.keys !== null && hasFunction([node.keys.left, node.keys.other]);
-    case 'sort':
-    case 'top':
-    case 'totalSort':
-    case 'sample':
-      return sortsWithCode(node.order);
-    case 'read':
-    case 'rows':
-    case 'select':
-    case 'copy':
-    case 'union':
-    case 'distinct':
-    case 'limit':
-    case 'loop':
-    case 'variable':
-    case 'write':
-    case 'byteOrder':
-      return false;
-  }
-}
-
-function aggregatesWithCode(aggregation: Aggregation): boolean {
-  if (aggregation.kind === 'count') return aggregation.where !== null;
-  if (aggregation.kind === 'first') return sortsWithCode(aggregation.order);
-  return aggregation.kind === 'fold' || hasFunction([aggregation.value]);
-}
-
-function sortsWithCode({ columns }: Order): boolean {
-  return hasFunction(columns.map(({ selector }) => selector));
-}
-
-function hasFunction(keys: readonly JoinKey[]): boolean {
-  return keys.flat().some((selector) => typeof selector === 'function');
 }

@@ -175,10 +175,17 @@ function custom(operator: Operator, { start, add, merge }: CustomFold): Aggregat
       'Return the accumulator from start(), add() and merge().',
     );
   };
+  const startTotal = (): unknown => checked(operator.call(() => start()));
+  const addRow = (total: unknown, row: unknown): unknown =>
+    checked(operator.call(() => add(total, row), row));
+  // `add` may modify its accumulator, so a probe needs a new one.
+  const watch = operator.audit(add, 'row', ({ row }, onResult) =>
+    onResult(addRow(startTotal(), row)),
+  );
   return {
-    start: () => checked(operator.callOnce(() => start())),
-    add: (total, row) => checked(operator.callOnce(() => add(total, row), row)),
-    merge: (left, right) => checked(operator.callOnce(() => merge(left, right))),
+    start: startTotal,
+    add: watch === undefined ? addRow : (total, row) => watch({ row }, () => addRow(total, row)),
+    merge: (left, right) => checked(operator.call(() => merge(left, right))),
     result: (total) => total,
     isBounded: false,
     isCustom: true,

@@ -1,9 +1,10 @@
 // Streams the rows of each group, in order, through a function of the user's.
 import { recordText, rejectArrayUse } from '@lisping/core';
+import type { RowContext } from '../api/types.ts';
 import type { FlatMapGroupsNode } from '../logical/nodes.ts';
 import type { Grouping } from './grouping.ts';
 import { rowOf, SEPARATOR, sortable, type SortKeyOf } from './keys.ts';
-import type { Operator } from './operator.ts';
+import type { Operator, Push } from './operator.ts';
 import type { Shuffle } from './task.ts';
 
 /** A shuffled value is a sortable row, followed by the form of its key. */
@@ -13,6 +14,7 @@ export function flatMapGroups(
   sortKeyOf: SortKeyOf,
   f: FlatMapGroupsNode['f'],
 ): Shuffle {
+  const callOnGroup = bindToGroups(operator, f);
   return {
     openMap: [
       (emit) => (row) => {
@@ -27,15 +29,53 @@ export function flatMapGroups(
         const iterator = values[Symbol.iterator]();
         const head = String(iterator.next().value); // a key has at least one value
         const key = grouping.decode(encoded, head.slice(head.lastIndexOf(SEPARATOR) + 1));
-        const rows = new Rows(operator, head, iterator);
-        if (!operator.isAudited)
-          return operator.each((_, each) => f(key, rows, each), key, context, push);
-        // An audit calls the function twice, so it needs the rows in memory.
-        const group = { key, rows: [...rows] };
-        operator.each((_, each) => f(key, group.rows.values(), each), group, context, push);
+        callOnGroup({ key, head, rest: iterator }, context, push);
       },
     showKey: (key) => recordText(grouping.decode(key)),
   };
+}
+
+/** A key with its shuffled values. */
+interface Group {
+  readonly key: unknown;
+  readonly head: string;
+  readonly rest: Iterator<string>;
+}
+
+type CallOnGroup = (group: Group, context: RowContext, push: Push) => void;
+
+/** An audit holds at most this many rows of a group, to call the function on them again. */
+const PROBED_ROWS_MAX = 10_000;
+
+function bindToGroups(operator: Operator, f: FlatMapGroupsNode['f']): CallOnGroup {
+  const call: CallOnGroup = ({ key, head, rest }, context, push) =>
+    operator.each(() => f(key, new Rows(operator, head, rest), context), key, context, push);
+  const watch = operator.audit(f, 'group', ({ row: key, context, group = [] }, onResult) => {
+    const [head = '', ...rest] = group;
+    call({ key, head, rest: rest.values() }, context as RowContext, onResult);
+  });
+  if (watch === undefined) return call;
+  return ({ key, head, rest }, context, push) => {
+    const held = take(rest, PROBED_ROWS_MAX - 1);
+    watch({ row: key, context, group: [head, ...held] }, () =>
+      call({ key, head, rest: concat(held, rest) }, context, operator.unwatched(push)),
+    );
+  };
+}
+
+function take(values: Iterator<string>, count: number): string[] {
+  const taken: string[] = [];
+  while (taken.length < count) {
+    const next = values.next();
+    if (next.done === true) break;
+    taken.push(next.value);
+  }
+  return taken;
+}
+
+function* concat(first: readonly string[], rest: Iterator<string>): Generator<string> {
+  yield* first;
+  for (let next = rest.next(); next.done !== true; next = rest.next()) yield next.value;
 }
 
 /** The rows of a group. Unlike a generator, it does not look empty when it is iterated again. */

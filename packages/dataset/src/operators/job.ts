@@ -15,6 +15,7 @@ import {
   TABLE_BYTES,
   text,
   type AnyJob,
+  type Auditor,
   type Codec,
   type Context,
   type InputFormat,
@@ -27,6 +28,7 @@ import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import { describeNode } from '../logical/describe.ts';
 import { groupsByKey, hasOneReduce, isGlobalAggregate } from '../logical/properties.ts';
 import {
+  branchesOf,
   mainNodeOf,
   type Branch,
   type FusedStep,
@@ -35,6 +37,7 @@ import {
   type ShufflePass,
   type Source,
 } from '../planner/pass.ts';
+import type { FunctionRegistry } from './function-registry.ts';
 import { createShuffle, createStep } from './index.ts';
 import { tableBytesOf } from './joins/broadcast.ts';
 import { hashOf } from './keys.ts';
@@ -51,8 +54,8 @@ export interface JobOptions {
   readonly sideFileOf: (pass: Pass) => string;
   /** Whether a join may load the output of a pass as it is. That pass then measures its rows. */
   readonly isMeasured: (pass: Pass) => boolean;
-  /** As in `Operator`. */
-  readonly isAudited: boolean;
+  /** Present in an audit. */
+  readonly registry: FunctionRegistry | undefined;
 }
 
 /** The mappers are those of the pass's branches, in order. A source may follow them. */
@@ -102,7 +105,7 @@ class JobBuilder {
   constructor(pass: Pass, options: JobOptions) {
     this.#pass = pass;
     this.#options = options;
-    this.#createOperator = (call) => new Operator(call, options);
+    this.#createOperator = (call) => new Operator(call, options.registry);
   }
 
   build(): PassJob {
@@ -111,6 +114,7 @@ class JobBuilder {
       pass.kind === 'shuffle' ? this.#withShuffle(pass) : this.#mapOnly(pass);
     const [firstMapper] = mappers;
     assert(firstMapper !== undefined, 'a pass has a branch');
+    if (this.#options.registry !== undefined) this.#registerSteps();
     const { output } = pass;
     const job = asJob({
       ...firstMapper,
@@ -130,6 +134,14 @@ class JobBuilder {
       },
     });
     return { job, mappers };
+  }
+
+  /** A task creates its steps when it starts, but an audit must know their functions before. */
+  #registerSteps(): void {
+    const pass = this.#pass;
+    const inMap = branchesOf(pass).flatMap(({ steps }) => steps);
+    const inReduce = pass.kind === 'shuffle' ? pass.steps : [];
+    for (const { node } of [...inMap, ...inReduce]) createStep(node, this.#createOperator);
   }
 
   #mapOnly({ branches }: MapOnlyPass): Phases {
@@ -155,7 +167,11 @@ class JobBuilder {
       (inputs[parent] ?? []).map((branch) =>
         this.#mapper(branch, (emit, context) => {
           if (sample !== null) partOf = createRangePartitioner(() => this.#read(sample, context));
-          return openMap(emit, this.#task(node.call, context));
+          const task = this.#task(node.call, context);
+          const auditor = groupsByKey(node) ? this.#options.registry?.auditor : undefined;
+          return auditor
+            ? reportingRows(auditor, (to) => openMap(to, task), emit)
+            : openMap(emit, task);
         }),
       ),
     );
@@ -301,6 +317,16 @@ class RunningTask<C extends Context, Entry> {
     this.#emit = emit;
     return this.#entry;
   }
+}
+
+/** Opens the map side of a shuffle, so that the auditor gets each row with its key. */
+function reportingRows(auditor: Auditor, open: (emit: Emit) => Push, emit: Emit): Push {
+  let current: unknown;
+  const push = open((key, value) => {
+    auditor.onGrouped(key, current);
+    emit(key, value);
+  });
+  return (row) => push((current = row));
 }
 
 function nameOf(pass: Pass): string {

@@ -10,28 +10,32 @@ import {
   shorten,
   type ErrorCode,
   type LispingError,
+  type UserFunction,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { RowFunction } from '../logical/expressions.ts';
+import type { FunctionRegistry, Watch } from './function-registry.ts';
 
 export type Call = (row: unknown, context?: RowContext) => unknown;
 export type Push = (row: unknown) => void;
 
 const SHOWN_LENGTH = 200;
 
-/** Creates the operator for a call. All operators of a job are audited, or none. */
 export type CreateOperator = (call: MethodCall) => Operator;
 
-export class Operator {
-  /** For `lisping check`: each function runs twice, and must not modify its row. */
-  readonly isAudited: boolean;
-  readonly #call: MethodCall;
+/** Calls a function that returns rows, and passes them on. */
+export type CallEach = (row: unknown, context: RowContext, push: Push) => void;
 
-  constructor(call: MethodCall, { isAudited }: { readonly isAudited: boolean }) {
+export class Operator {
+  readonly #call: MethodCall;
+  readonly #registry: FunctionRegistry | undefined;
+
+  /** `registry` is given in an audit. */
+  constructor(call: MethodCall, registry?: FunctionRegistry) {
     this.#call = call;
-    this.isAudited = isAudited;
+    this.#registry = registry;
   }
 
   /** The method, such as `filter`. */
@@ -43,9 +47,40 @@ export class Operator {
     return callError(this.#call, code, message, { hint, cause });
   }
 
-  /** Returns `call` for one function, as code into which V8 can inline that function. */
+  /** Returns the way to call a function that gives one result for a row. */
   bind(f: RowFunction): Call {
-    if (this.isAudited) return (row, context) => this.call(f, row, context);
+    const call = this.#specialize(f);
+    const watch = this.audit(f, 'row', ({ row, context }, onResult) =>
+      onResult(call(row, context as RowContext | undefined)),
+    );
+    return watch === undefined
+      ? call
+      : (row, context) => watch({ row, context }, () => call(row, context));
+  }
+
+  /** Like `bind`, for a function that returns an iterable of rows. */
+  bindEach(f: RowFunction): CallEach {
+    const watch = this.audit(f, 'row', ({ row, context }, onResult) =>
+      this.each(f, row, context as RowContext, onResult),
+    );
+    if (watch === undefined) return (row, context, push) => this.each(f, row, context, push);
+    return (row, context, push) =>
+      watch({ row, context }, () => this.each(f, row, context, this.unwatched(push)));
+  }
+
+  /** Registers a function, if the program is audited. A probe gets the context of an invocation, or a copy of it. */
+  audit(f: object, unit: UserFunction['unit'], probe: UserFunction['probe']): Watch | undefined {
+    return this.#registry?.add(this.#call, f, { unit, probe });
+  }
+
+  /** Returns the `push` for the rows that a watched function yields. */
+  unwatched(push: Push): Push {
+    const auditor = this.#registry?.auditor;
+    return auditor === undefined ? push : (row) => auditor.pass(row, push);
+  }
+
+  /** Returns `call` for one function, as code into which V8 can inline that function. */
+  #specialize(f: RowFunction): Call {
     const createCall = specialize(
       String(f),
       (operator: Operator, own: RowFunction): Call =>
@@ -68,20 +103,8 @@ export class Operator {
       throw this.#asyncError('a Promise');
   }
 
-  /** Calls a function of the user's that must be pure. */
-  call(f: RowFunction, row: unknown, context?: RowContext): unknown {
-    const result = this.callOnce(f, row, context);
-    if (!this.isAudited) return result;
-    const silent: unknown = context && Object.create(context, { counter: { value() {} } });
-    const [first, again] = [result, this.callOnce(f, row, silent as RowContext)];
-    if (snapshotOf(first) === snapshotOf(again)) return result;
-    const message = `${this.name}() gave ${show(first)} and then ${show(again)} for the same row, ${show(row)}`;
-    throw this.error('LISPING_E_IMPURE', message);
-  }
-
-  /** Calls a function of the user's that may change something other than the row, if it has one. */
-  callOnce(f: RowFunction, row?: unknown, context?: RowContext): unknown {
-    const before = this.isAudited && { snapshot: snapshotOf(row), text: recordText(row) };
+  /** Calls a function of the user's. An audit does not see this call by itself. */
+  call(f: RowFunction, row?: unknown, context?: RowContext): unknown {
     let result: unknown;
     try {
       result = f(row as never, context as never);
@@ -89,18 +112,12 @@ export class Operator {
       throw this.threw(cause, row);
     }
     if (typeof result === 'object') this.rejectPromise(result);
-    if (before && before.snapshot !== snapshotOf(row))
-      throw this.error(
-        'LISPING_E_ROW_MODIFIED',
-        `${this.name}() changed the row ${showChange(before.text, recordText(row))}`,
-      );
     return result;
   }
 
-  /** Passes on each row of the iterable that a function returns. */
+  /** Like `call`, but passes on each row of the iterable that the function returns. */
   each(f: RowFunction, row: unknown, context: RowContext, push: Push): void {
-    const listed: RowFunction = (...args) => [...this.#iterable(f(...args))];
-    const rows = this.#iterable(this.call(this.isAudited ? listed : f, row, context));
+    const rows = this.#iterable(this.call(f, row, context));
     try {
       for (const result of rows) this.pass(result, push);
     } catch (cause) {
@@ -150,22 +167,4 @@ export class Operator {
 
 function show(row: unknown): string {
   return shorten(typeof row === 'string' ? JSON.stringify(row) : recordText(row), SHOWN_LENGTH);
-}
-
-/** Leaves out a long common start, which would hide the change. */
-function showChange(before: string, after: string): string {
-  let same = 0;
-  while (same < before.length && before[same] === after[same]) same++;
-  const start = same < SHOWN_LENGTH / 2 ? 0 : same - SHOWN_LENGTH / 4;
-  return [before, after]
-    .map((text) => (start > 0 ? '…' : '') + shorten(text.slice(start), SHOWN_LENGTH))
-    .join(' to ');
-}
-
-function snapshotOf(value: unknown): string {
-  try {
-    return encodeRow(value);
-  } catch {
-    return recordText(value);
-  }
 }

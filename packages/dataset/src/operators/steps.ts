@@ -18,7 +18,8 @@ export function map(operator: Operator, f: RowFunction): Step {
 }
 
 export function flatMap(operator: Operator, f: RowFunction): Step {
-  return (push, task) => withWarmUp(f, task, (row) => operator.each(f, row, task.context, push));
+  const each = operator.bindEach(f);
+  return (push, task) => withWarmUp(f, task, (row) => each(row, task.context, push));
 }
 
 function withWarmUp(f: RowFunction, { warmUpSpread }: Task, step: Push): Push {

@@ -11,7 +11,7 @@ import {
 } from '@lisping/core';
 import type { BroadcastJoinNode, Join, Node } from '../../logical/nodes.ts';
 import { isStep, streamedParent, usesOnlyKeys } from '../../logical/properties.ts';
-import { canonicalScalar } from '../keys.ts';
+import { canonicalScalar, type Getter } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
 import type { Emit, Shuffle, Step, Task } from '../task.ts';
 import type { JoinKeyTypes } from './key-types.ts';
@@ -45,10 +45,11 @@ function lookupKey(operator: Operator, key: unknown): LookupKey {
 export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step {
   const streamed = oppositeOf(join.measured ?? 'other');
   const keyOf = keyGetter(operator, join, streamed);
+  const keyOfLoaded = keyGetter(operator, join, oppositeOf(streamed));
   const isSwapped = streamed === 'other' && join.type === 'inner';
   return (push, task) => {
     const types = keyTypesOf(join);
-    const table = loadTable(operator, join, types, task);
+    const table = loadTable(operator, join, { keyOf: keyOfLoaded, types }, task);
     const lookUp = (key: unknown): unknown[] | null => {
       const encoded = lookupKey(operator, key);
       if (encoded !== null && types.add(streamed, key)) warnOfMismatch(operator, types, task);
@@ -71,11 +72,10 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
 function loadTable(
   operator: Operator,
   join: BroadcastJoinNode,
-  types: JoinKeyTypes,
+  { keyOf, types }: { readonly keyOf: Getter; readonly types: JoinKeyTypes },
   { sideRows, memoryBytes }: Task,
 ): Table {
   const side = join.measured ?? 'other';
-  const keyOf = keyGetter(operator, join, side);
   const holdsRows = !usesOnlyKeys(join);
   const table: Table = new Map();
   let count = 0;

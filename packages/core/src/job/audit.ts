@@ -1,0 +1,49 @@
+// How `lisping check` observes the user's functions in a dataset program. The program stays pure: it only
+// passes each call to an auditor, which has the rules (ADR 72).
+import type { AnyJob } from './any-job.ts';
+
+/** The arguments of one call of a user's function. */
+export interface Invocation {
+  /** For a function of a group, this is the key. */
+  readonly row: unknown;
+  readonly context?: object | undefined;
+  /** The first rows of the group, still encoded. */
+  readonly group?: readonly string[] | undefined;
+}
+
+/** A function that the user has passed to a method of a dataset. */
+export interface UserFunction {
+  /** The method, such as `filter`. */
+  readonly method: string;
+  /** The stack trace of the method's call. */
+  readonly site: string;
+  readonly source: string;
+  readonly unit: 'row' | 'group';
+  /** Calls the function apart from the run. `onResult` gets its result, or each row that it yields. */
+  readonly probe: (invocation: Invocation, onResult: (result: unknown) => void) => void;
+}
+
+/** A function is identified by its index in `Recompiled.functions`, which is the same in every instance of a program. */
+export interface Auditor {
+  /** Returns the result of `call`, which is the run's own call of a function. */
+  watch<T>(id: number, invocation: Invocation, call: () => T): T;
+  /** Passes on a row that a watched function has yielded. What happens to that row is not that function's doing. */
+  pass(row: unknown, push: (row: unknown) => void): void;
+  /** Receives each row that is grouped by a key of the user's, with the encoding of that key. */
+  onGrouped(key: string, row: unknown): void;
+}
+
+export interface RecompileOptions {
+  readonly auditor: Auditor;
+  /** Turns the optimizer off. */
+  readonly isPlain?: boolean | undefined;
+}
+
+/** A dataset program whose operators report to an auditor. */
+export interface Recompiled {
+  readonly jobs: readonly AnyJob[];
+  /** The functions that any of the jobs may call. */
+  readonly functions: readonly UserFunction[];
+  /** Returns a pass that groups rows, without the steps before its shuffle. Its records are the rows of `onGrouped`. */
+  readonly groupingOf: (pass: number) => AnyJob;
+}
