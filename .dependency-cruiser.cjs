@@ -218,7 +218,7 @@ module.exports = {
       instruments,
       built('runtime'),
       builtin,
-      npm('fast-check'),
+      npm('fast-check', 'get-tsconfig'),
     ),
     only(
       'testing',

@@ -1,7 +1,7 @@
 // Starts the thread of `lisping check`.
 import type { RunningCopy } from '@lisping/bundle';
 import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
-import type { CheckSettings } from './check-jobs.ts';
+import type { CheckSettings } from './request.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 
 /** A job file, and what to check it on. */

@@ -47,7 +47,10 @@ export function shrinkable(subject: Subject): Shrinkable<InputRecord> {
   return {
     records: subject.records,
     keysOf: (record) => subject.pairsOf(record).map(({ keyBytes }) => keyBytes),
-    onProgress: (records) => subject.progress({ kind: 'shrinking', records }),
+    onProgress(records) {
+      subject.history.budget = undefined; // a failure is worth more than the limit
+      subject.progress({ kind: 'shrinking', records });
+    },
   };
 }
 

@@ -10,9 +10,7 @@ import {
   isOutputFormat,
   recordText,
   segmentSource,
-  SOURCE_FILE,
   sumCounters,
-  withInput,
   type AnyJob,
   type Codec,
   type Context,
@@ -22,6 +20,7 @@ import {
   type SourceRef,
   type TaskConfig,
 } from '@lisping/core';
+import { isOutOfBudget, outOfBudgetError, type Budget } from './budget.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from './guard.ts';
 import { blockSideEffects, type SideEffect } from './instrument/side-effects.ts';
 import { snapshot, type InputRecord } from './records.ts';
@@ -47,7 +46,7 @@ export interface Plan {
   /** One instance of the job for all tasks. [default: `subject.instantiate()` for each task] */
   readonly instance?: AnyJob;
   /** Changes the job of each task, for example to observe its functions. */
-  readonly adapt?: (job: AnyJob, input: number | undefined) => AnyJob;
+  readonly adapt?: (job: AnyJob) => AnyJob;
   /** Called before each record is mapped. */
   readonly onRecord?: (record: InputRecord) => void;
   /** Called when a slow run starts over with more time. */
@@ -82,6 +81,8 @@ interface History {
   readonly firstPairs: Map<InputRecord, number>;
   /** The slowest of the largest runs so far, from which the next run's duration is estimated. */
   slowest?: { readonly records: number; readonly ms: number };
+  /** While it is set, a run that begins or continues after its end throws an error that `isOutOfBudget`. */
+  budget?: Budget | undefined;
   /** The first side effect, and the run that had it. */
   blocked?: { readonly plan: Plan; readonly effect: SideEffect };
 }
@@ -98,7 +99,7 @@ export interface SubjectOptions extends Pick<TaskConfig, 'parameters' | 'files' 
   /** Shared by the subjects of one pass. */
   readonly history?: History;
   /** Lets the job write files and open sockets, as it may in a simulation. */
-  readonly allowsSideEffects?: boolean;
+  readonly allowsSideEffects?: boolean | undefined;
   /** The variables of `--env`. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Finds the place in the job's source at which an error was created. */
@@ -137,9 +138,8 @@ export function createSubject(options: SubjectOptions): Subject {
   return subject;
 }
 
-/** Setup and cleanup functions exist to keep state for the duration of a task, unless the job must be pure. */
+/** Setup and cleanup functions exist to keep state for the duration of a task. */
 export function keepsTaskState(job: AnyJob): boolean {
-  if (job.facts.isPure) return false;
   return (job.mapSetup ?? job.mapCleanup ?? job.reduceSetup ?? job.reduceCleanup) !== null;
 }
 
@@ -166,8 +166,8 @@ export function watchingReduce<P extends Plan>(
   plan: P,
   keeps: (group: Pick<Pair, 'key' | 'keyBytes'>, pair: readonly [unknown, unknown]) => boolean,
 ): P {
-  const adapt = (task: AnyJob, input: number | undefined): AnyJob => {
-    const job = plan.adapt?.(task, input) ?? task;
+  const adapt = (task: AnyJob): AnyJob => {
+    const job = plan.adapt?.(task) ?? task;
     // A dataset keeps the first `emit` of a task, so the key cannot be bound to it.
     let group: Pick<Pair, 'key' | 'keyBytes'>;
     return {
@@ -218,9 +218,8 @@ export function collectPairs(
 
 function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
   const effects: SideEffect[] = [];
-  const outcome = blockSideEffects(
-    (effect) => (effects[0] ??= effect),
-    () => runPass(subject, plan),
+  const outcome = blockSideEffects({ onBlocked: (effect) => void (effects[0] ??= effect) }, () =>
+    runPass(subject, plan),
   );
   const [effect] = effects;
   if (effect === undefined) return outcome;
@@ -233,12 +232,12 @@ function runWithoutSideEffects(subject: Subject, plan: Plan): Outcome {
 
 function runPass(subject: Subject, plan: Plan): Outcome {
   let usesTaskContext = keepsTaskState(subject.job);
-  const jobOfTask = (tracker: Tracker, input?: number): AnyJob => {
+  const jobOfTask = (tracker: Tracker): AnyJob => {
     tracker.where = () => undefined;
     tracker.step();
-    const job = withInput(plan.instance ?? subject.instantiate(), input);
+    const job = plan.instance ?? subject.instantiate();
     const adapted = withCombining(
-      withGroupSteps(unarchived(plan.adapt?.(job, input) ?? job), tracker.step),
+      withGroupSteps(unarchived(plan.adapt?.(job) ?? job), tracker.step),
       plan.combine ?? 'once',
     );
     return observed(adapted, () => (usesTaskContext = true));
@@ -252,7 +251,8 @@ function runPass(subject: Subject, plan: Plan): Outcome {
       (tracker) => {
         if (began !== undefined) plan.onRestart?.();
         began = performance.now();
-        return runTasks(subject, plan, tracker, (input) => jobOfTask(tracker, input));
+        const limited = withinBudget(tracker, history.budget);
+        return runTasks(subject, plan, limited, () => jobOfTask(limited));
       },
       plan.timeoutMs ?? CALL_TIMEOUT_MS,
       slowest.ms * Math.min(1, records / slowest.records),
@@ -261,17 +261,28 @@ function runPass(subject: Subject, plan: Plan): Outcome {
     if (ms > slowest.ms && records >= slowest.records) history.slowest = { records, ms };
     return { lines: parts.flatMap(linesOf), parts, counters, error: null, usesTaskContext };
   } catch (thrown) {
-    if (!isLispingError(thrown)) throw thrown;
+    if (!isLispingError(thrown) || isOutOfBudget(thrown)) throw thrown;
     const error = thrown.with({ where: subject.locate(thrown) });
     return { lines: [], parts: [], counters: {}, error, usesTaskContext };
   }
+}
+
+function withinBudget(tracker: Tracker, budget: Budget | undefined): Tracker {
+  const { step } = tracker;
+  if (budget === undefined) return tracker;
+  return Object.assign(tracker, {
+    step() {
+      step();
+      if (budget.isSpent()) throw outOfBudgetError();
+    },
+  });
 }
 
 function runTasks(
   subject: Subject,
   plan: Plan,
   tracker: Tracker,
-  jobOfTask: (input?: number) => AnyJob,
+  jobOfTask: () => AnyJob,
 ): Pick<Outcome, 'parts' | 'counters'> {
   const { parameters, files, onLate } = subject;
   const reduces = subject.reduces === 0 ? 0 : (plan.reduces ?? subject.reduces);
@@ -279,20 +290,12 @@ function runTasks(
   const parts: Uint8Array[] = [];
   const counters: Counters[] = [];
   const segments: (readonly Segment[])[] = [];
-  // As in a run, a task of a dataset may read several files.
-  const cut = subject.job.facts.independentOfSplits ? byInput : byFile;
-  const tasks = plan.splits.flatMap(cut).map((records) => ({ ...records[0]!, records }));
-  // A source has a task even without records, whose cleanup may emit.
-  for (const [input, { source, mapCleanup }] of subject.job.mappers?.entries() ?? []) {
-    if (source !== null && mapCleanup !== null && tasks.every((task) => task.input !== input))
-      tasks.push({ file: SOURCE_FILE, offset: 0, value: null, input, records: [] });
-  }
-  for (const [task, { file, input, records }] of tasks.entries()) {
-    const mapTask = createMapTask({ ...shared, job: jobOfTask(input), task, file });
+  for (const [task, records] of plan.splits.flatMap(byFile).entries()) {
+    const file = records[0]?.file ?? '';
+    const mapTask = createMapTask({ ...shared, job: jobOfTask(), task, file });
     mapTask.start();
     tracker.where = () => mapTask.where();
-    for (const [at, record] of records.entries()) {
-      if (record.file !== records[at - 1]?.file) mapTask.beginFile(record.file);
+    for (const record of records) {
       plan.onRecord?.(record);
       tracker.step();
       mapTask.record(snapshot(record.value), record.offset);
@@ -326,21 +329,10 @@ function runTasks(
 
 /** Cuts a split wherever the file changes. */
 export function byFile(records: readonly InputRecord[]): InputRecord[][] {
-  return runsOf(records, (a, b) => a.file === b.file && a.input === b.input);
-}
-
-function byInput(records: readonly InputRecord[]): InputRecord[][] {
-  return runsOf(records, (a, b) => a.input === b.input);
-}
-
-function runsOf(
-  records: readonly InputRecord[],
-  belongTogether: (a: InputRecord, b: InputRecord) => boolean,
-): InputRecord[][] {
   const runs: InputRecord[][] = [];
   for (const record of records) {
     const last = runs.at(-1);
-    if (last?.[0] !== undefined && belongTogether(last[0], record)) last.push(record);
+    if (last !== undefined && last[0]?.file === record.file) last.push(record);
     else runs.push([record]);
   }
   return runs;
@@ -368,7 +360,7 @@ function withValueOrder(job: AnyJob, order: Plan['valueOrder']): AnyJob {
 }
 
 /** The index of an archive depends on the division of work, and is not part of the output. */
-function unarchived(job: AnyJob): AnyJob {
+export function unarchived(job: AnyJob): AnyJob {
   const { output } = job;
   const inner = isOutputFormat(output) ? output.archived : undefined;
   return inner ? { ...job, output: inner.binary?.asText ?? inner } : job;
@@ -417,7 +409,7 @@ function observed(job: AnyJob, onTaskContext: () => void): AnyJob {
   };
 }
 
-function linesOf(part: Uint8Array): string[] {
+export function linesOf(part: Uint8Array): string[] {
   const lines = Buffer.from(part.buffer, part.byteOffset, part.length).toString().split('\n');
   if (lines.at(-1) === '') lines.pop();
   return lines;

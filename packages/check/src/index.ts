@@ -1,6 +1,5 @@
 // The public API of @lisping/check.
-
-// Testing every property, for `lisping check`.
+export { SIM_ROW_LIMIT, TIME_LIMIT_DEFAULT } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
 export { checkJobs } from './check-jobs.ts';
 export type {
@@ -10,11 +9,6 @@ export type {
   PropertyName,
   PropertyResult,
 } from './result.ts';
-
-// Testing single properties, for `lisping sim`.
-export type { Subject } from './harness.ts';
-export { hasCustomFold } from './properties/dataset.ts';
-export { propertiesOf } from './properties/index.ts';
-export { samplePass, selectsAll, type Sample, type SampleOptions } from './sample/sample.ts';
+export { checkTypes } from './types/check-types.ts';
 export { sharedStateWarnings } from './shared-state.ts';
 export { propertyError, propertyWarnings } from './verdict.ts';

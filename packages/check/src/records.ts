@@ -7,8 +7,6 @@ export interface InputRecord {
   readonly file: string;
   readonly offset: number;
   readonly value: unknown;
-  /** The index of its input, if the job has several. */
-  readonly input?: number | undefined;
 }
 
 /** A counterexample that may still be large shows at most this many records. */

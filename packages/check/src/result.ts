@@ -3,6 +3,7 @@ import type { ErrorCode, ErrorReport, PassRef, SourceRef, Warning } from '@lispi
 
 /** A property that a correct job has. */
 export type PropertyName =
+  | 'types'
   | 'runs'
   | 'purity'
   | 'value-order'
@@ -18,7 +19,8 @@ export type PropertyName =
   | 'string-order'
   | 'unusual-records'
   | 'group-memory'
-  | 'side-effects';
+  | 'side-effects'
+  | 'optimizer';
 
 /** The smallest input that was found to violate a property. */
 export interface Counterexample {
@@ -75,7 +77,7 @@ export interface Skew {
   readonly keys: number;
   /** The keys with the most pairs before combining, heaviest first. */
   readonly heaviest: readonly { readonly key: string; readonly pairs: number }[];
-  /** The number of pairs left by the combiner, with one map task per file, or per input of a dataset. Null without one. */
+  /** The number of pairs left by the combiner, with one map task per file. Null without one. */
   readonly combined: number | null;
   /** The pairs that reach the reduce tasks. Null if the job must have a single reduce task. */
   readonly partitions: {
@@ -95,6 +97,19 @@ export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
   readonly recordsOut: number;
 }
 
+/** A function that a dataset program has passed to a method such as `filter`. */
+export interface CheckedFunction {
+  /** The method. */
+  readonly name: string;
+  /** The start of its code. */
+  readonly source: string;
+  /** The place of the method's call. */
+  readonly where?: SourceRef;
+  /** The number of rows or groups that reached it, in all rounds of a loop. If it is 0, it was not tested. */
+  readonly rows: number;
+  readonly unit: 'row' | 'group';
+}
+
 /** The outcome of `lisping check`. */
 export interface CheckResult {
   /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
@@ -104,8 +119,8 @@ export interface CheckResult {
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
   /**
-   * `failed` if any property failed. Otherwise `inconclusive` if the check stopped at an error that
-   * its sample may have caused, which `sample: 'all'` decides.
+   * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of the input, and
+   * has stopped at an error that this may have caused, or has left a function or a property untested.
    */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */
@@ -113,6 +128,8 @@ export interface CheckResult {
     readonly records: number;
     readonly bytes: number;
     readonly inputBytes: number;
+    /** About how much of the input that is, from 0 to 1. */
+    readonly share: number;
     /** Whether every pass was tested on its whole input. */
     readonly isWhole: boolean;
     /** Present if a loop was ended early: the number of its rounds that ran. */
@@ -120,7 +137,9 @@ export interface CheckResult {
   };
   /** The passes that have run. */
   readonly passes: readonly CheckedPass[];
-  /** One result for each property of each pass that was tested. */
+  /** The functions of a dataset program. Empty for a job. */
+  readonly functions: readonly CheckedFunction[];
+  /** One result for each property of a dataset program, or of each job that was tested. */
   readonly properties: readonly PropertyResult[];
   /** One for each pass that shuffles pairs. In a dataset, only for those that hold groups of rows. */
   readonly skew: readonly Skew[];
@@ -130,11 +149,12 @@ export interface CheckResult {
   readonly error?: ErrorReport;
 }
 
-/** What a check is doing. While `sampling`, `share` goes from 0 to 1. */
+/** What a check is doing. `share` goes from 0 to 1. */
 export type CheckProgress =
   /** A message for the user, such as the progress of a long listing. */
   | { readonly kind: 'notice'; readonly message: string }
   | { readonly kind: 'sampling'; readonly share: number }
+  | { readonly kind: 'auditing'; readonly pass: PassRef | undefined; readonly share: number }
   | { readonly kind: 'testing'; readonly pass: number; readonly name: PropertyName }
   /** `records` is the size of the smallest counterexample so far. */
   | { readonly kind: 'shrinking'; readonly records: number }

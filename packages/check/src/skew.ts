@@ -3,16 +3,14 @@ import { recordText } from '@lisping/core';
 import { encodedText, type Subject } from './harness.ts';
 import type { Skew } from './result.ts';
 
-const HEAVIEST_KEYS = 5;
+export const HEAVIEST_KEYS = 5;
 /** Stands in for the default of one reduce task, which cannot be unbalanced. */
-const TYPICAL_REDUCES = 8;
+export const TYPICAL_REDUCES = 8;
 
 /** Returns null if the pass shuffles nothing, or fails. */
 export function measureSkew(subject: Subject): Skew | null {
   const { job, records, pass } = subject;
-  // A shuffle of rows that does not sort its values combines them, or has whole rows as keys,
-  // so a heavy key does no harm.
-  if (subject.reduces === 0 || (job.facts.hasRows && !job.sortValues)) return null;
+  if (subject.reduces === 0) return null;
   const isFree = subject.reduces === 1 && job.reduces === null && job.partition === null;
   const reduces = isFree ? TYPICAL_REDUCES : subject.reduces;
   const emitted = groupsOf(subject, reduces, false);
@@ -55,7 +53,7 @@ function groupsOf(subject: Subject, reduces: number, combines: boolean): Group[]
       reduce: (key, values, _emit, { task }) => {
         let pairs = 0;
         for (const _ of values) pairs++;
-        const shown = job.showKey?.(String(key)) ?? recordText(key);
+        const shown = recordText(key);
         groups.set(encodedText(job.key, key), { key: shown, task, pairs });
       },
     }),

@@ -11,9 +11,18 @@ export function propertyWarnings(properties: readonly PropertyResult[]): Warning
     );
 }
 
+export function noRecordsError(
+  job: string,
+  { hasSource }: { readonly hasSource: boolean },
+): LispingError {
+  const message = `Nothing was tested: the ${hasSource ? 'source' : 'input'} of job "${job}" has no records`;
+  const hint = hasSource ? 'Return some records from `source`.' : 'Check the --input paths.';
+  return new LispingError('LISPING_E_USAGE', message, { hint });
+}
+
 /** Returns the error of a check that has stopped at the warning of `runs`. */
 export function inconclusiveError(stopped: PropertyResult): LispingError {
-  const message = `The check stopped at an error that its sample may have caused: ${stopped.message}`;
+  const message = `The check stopped at an error that may come from reading only a part of the input: ${stopped.message}`;
   const { hint: _, ...rest } = stopped;
   return propertyError({ ...rest, code: 'LISPING_E_INCONCLUSIVE', message });
 }

@@ -14,8 +14,8 @@ export interface Conditions {
   readonly locale: string;
 }
 
-/** The results of `crypto` are observed, but not controlled. */
-export type Source = keyof Conditions | 'crypto';
+/** The results of `crypto` and of timers such as `performance.now()` are observed, but not controlled. */
+export type Source = keyof Conditions | 'crypto' | 'timer';
 
 const CRYPTO_FUNCTIONS = [
   'randomUUID',
@@ -26,33 +26,87 @@ const CRYPTO_FUNCTIONS = [
 ];
 const RANDOM_STEPS = 2 ** 30;
 
+export function usualConditions(): Conditions {
+  return { random: 0.5, now: Date.now(), locale: 'en-US' };
+}
+
+/** The values that some conditions give, in order. */
+class Readings {
+  readonly conditions: Conditions;
+  #draws: Draws | undefined;
+  #drawn = 0;
+  #ticks = 0;
+
+  constructor(conditions: Conditions) {
+    this.conditions = conditions;
+  }
+
+  random(): number {
+    const { random } = this.conditions;
+    if (this.#drawn++ === 0) return random;
+    this.#draws ??= new Draws(String(random), 'Math.random');
+    return this.#draws.below(RANDOM_STEPS, this.#drawn) / RANDOM_STEPS;
+  }
+
+  now(): number {
+    return this.conditions.now + this.#ticks++;
+  }
+}
+
+/** A job may keep a reference such as `const { now } = Date`, which then follows the same control. */
+export class ConditionControl {
+  readonly #onUse: (source: Source) => void;
+  #readings = new Readings(usualConditions());
+
+  constructor(onUse: (source: Source) => void) {
+    this.#onUse = onUse;
+  }
+
+  /** Calls `work` with the built-in functions replaced. */
+  install<T>(work: () => T): T {
+    const use = this.#onUse;
+    const original = Math.random;
+    Math.random = () => (use('random'), this.#readings.random());
+    const undo = [
+      replaceClock(() => (use('now'), this.#readings.now())),
+      replaceDefaultLocale(() => (use('locale'), this.#readings.conditions.locale)),
+      ...[crypto, crypto.webcrypto].flatMap((owner) =>
+        CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),
+      ),
+      intercept(performance, 'now', () => use('timer')),
+      intercept(process.hrtime, 'bigint', () => use('timer')),
+      intercept(process, 'hrtime', () => use('timer')),
+    ];
+    syncBuiltinESMExports();
+    try {
+      return work();
+    } finally {
+      Math.random = original;
+      undo.forEach((restore) => restore());
+      syncBuiltinESMExports();
+    }
+  }
+
+  /** Within `install`: calls `work` under these conditions. It is cheap enough for a single row. */
+  under<T>(conditions: Conditions, work: () => T): T {
+    const outer = this.#readings;
+    this.#readings = new Readings(conditions);
+    try {
+      return work();
+    } finally {
+      this.#readings = outer;
+    }
+  }
+}
+
 /** Calls `work` under the conditions. `uses` has the stack of the first use of each source. */
 export function withConditions<T>(
-  { random, now, locale }: Conditions,
+  conditions: Conditions,
   work: () => T,
 ): { readonly result: T; readonly uses: ReadonlyMap<Source, Error> } {
   const uses = new Map<Source, Error>();
-  const use = (source: Source): void => void (uses.has(source) || uses.set(source, new Error()));
-  const draws = new Draws(String(random), 'Math.random');
-  const original = Math.random;
-  let [drawn, ticks] = [0, 0];
-  Math.random = () => {
-    use('random');
-    return drawn++ === 0 ? random : draws.below(RANDOM_STEPS, drawn) / RANDOM_STEPS;
-  };
-  const undo = [
-    replaceClock(() => (use('now'), now + ticks++)),
-    replaceDefaultLocale(() => (use('locale'), locale)),
-    ...[crypto, crypto.webcrypto].flatMap((owner) =>
-      CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),
-    ),
-  ];
-  syncBuiltinESMExports();
-  try {
-    return { result: work(), uses };
-  } finally {
-    Math.random = original;
-    undo.forEach((restore) => restore());
-    syncBuiltinESMExports();
-  }
+  const control = new ConditionControl((source) => {
+    if (!uses.has(source)) uses.set(source, new Error());
+  });
+  return { result: control.install(() => control.under(conditions, work)), uses };
 }

@@ -77,8 +77,15 @@ const INTERCEPTIONS: readonly Interception[] = [
   },
 ];
 
-/** Receives the blocked calls. While it is null, all calls are performed. */
-let observer: ((effect: SideEffect) => void) | null = null;
+interface Blocker {
+  /** Whether a call at this moment is blocked. [default: always] */
+  readonly applies?: () => boolean;
+  /** Receives a blocked call, even if the job catches the error. */
+  readonly onBlocked: (effect: SideEffect) => void;
+}
+
+/** While it is null, all calls are performed. */
+let blocker: Blocker | null = null;
 let isIntercepting = false;
 
 /**
@@ -91,9 +98,10 @@ export function interceptSideEffects(): () => void {
   const undo = INTERCEPTIONS.flatMap(({ action, owner, prefix, names, isHarmless }) =>
     names.map((name) =>
       intercept(owner, name, (args) => {
-        if (observer === null || isHarmless?.(args) === true) return;
+        if (blocker === null || blocker.applies?.() === false || isHarmless?.(args) === true)
+          return;
         const effect = new SideEffect(action, prefix + name, args);
-        observer(effect);
+        blocker.onBlocked(effect);
         throw effect;
       }),
     ),
@@ -107,17 +115,17 @@ export function interceptSideEffects(): () => void {
 }
 
 /**
- * Calls `work`, and passes its side effects to `onBlocked`, even if the job catches the error. Null
- * allows them. Call it outside the watchdog: a terminated call skips its `finally` blocks.
+ * Calls `work`, and blocks its side effects. Null allows them. Call it outside the watchdog: a terminated call
+ * skips its `finally` blocks.
  */
-export function blockSideEffects<T>(onBlocked: typeof observer, work: () => T): T {
+export function blockSideEffects<T>(own: Blocker | null, work: () => T): T {
   const restore = interceptSideEffects();
-  const outer = observer;
-  observer = onBlocked;
+  const outer = blocker;
+  blocker = own;
   try {
     return work();
   } finally {
-    observer = outer;
+    blocker = outer;
     restore();
   }
 }

@@ -2,6 +2,7 @@
 // change the output. Otherwise the variable may only control logging, which is a warning.
 import { syncBuiltinESMExports } from 'node:module';
 import { readerOf, watchReads } from '@lisping/bundle/environment';
+import type { SourceRef } from '@lisping/core';
 import type { Outcome, Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import { differing, findCounterexample } from './counterexample.ts';
@@ -15,25 +16,47 @@ const COMMON_VALUES = ['1', '0', '1000000', 'true'];
 
 export const environment: Property = property('environment', test, [retry, state]);
 
+/** The first read of a variable. */
+interface VariableRead {
+  readonly name: string;
+  readonly where: SourceRef | undefined;
+}
+
+/** Leaves out libraries, which look for DEBUG, NO_COLOR and the like. The user need not pass those. */
+export function userReads(
+  reads: ReadonlyMap<string, Error>,
+  locate: Subject['locate'],
+): VariableRead[] {
+  return [...reads]
+    .map(([name, read]) => ({ name, where: locate(read), reader: readerOf(read) }))
+    .filter(({ where, reader }) => !(where?.file ?? reader).includes('node_modules'))
+    .slice(0, MAX_NAMES);
+}
+
+/** Returns values to try for a variable. The code may compare it with one of its strings. */
+export function probeValues(code: string): string[] {
+  const strings = code.match(/(?<=["'])[\w.-]+(?=["'])/g) ?? [];
+  return [...new Set([...COMMON_VALUES, ...strings])].slice(0, MAX_VALUES);
+}
+
+export function passVariableHint(name: string): string {
+  return `Pass it with --env ${name}=VALUE, or use --param and context.parameter(). Tasks on a cluster do not get this machine's variables.`;
+}
+
+export function unpassedVariableWarning({ name, where }: VariableRead): Finding {
+  const message = `The job reads the environment variable ${name}, which was not passed`;
+  return { status: 'warning', message, hint: passVariableHint(name), ...(where && { where }) };
+}
+
 function test(subject: Subject): Finding {
   const { records, job } = subject;
   const unset = runWith(subject, records, {});
-  const reads = [...unset.reads]
-    .map(([name, read]) => ({ name, where: subject.locate(read), reader: readerOf(read) }))
-    // Libraries look for DEBUG, NO_COLOR and the like, which the user need not pass.
-    .filter(({ where, reader }) => !(where?.file ?? reader).includes('node_modules'))
-    .slice(0, MAX_NAMES);
-  const describe = ({ name, where }: (typeof reads)[number]) => ({
-    hint: `Pass it with --env ${name}=VALUE, or use --param and context.parameter(). Tasks on a cluster do not get this machine's variables.`,
-    ...(where && { where }),
-  });
-  // The job may compare the variable with a string in its code.
-  const strings = [job.map, job.reduce].join().matchAll(/["']([\w.-]+)["']/g);
-  const values = [...new Set([...COMMON_VALUES, ...[...strings].map((match) => match[1]!)])];
+  const reads = userReads(unset.reads, subject.locate);
+  const values = probeValues([job.map, job.reduce].join());
   for (const read of reads) {
     const { name } = read;
     const local = process.env[name];
-    for (const value of [...(local === undefined ? [] : [local]), ...values.slice(0, MAX_VALUES)]) {
+    for (const value of [...(local === undefined ? [] : [local]), ...values]) {
       // The local value may be a secret.
       const label = value === local ? `with this machine's ${name}` : `with ${name}=${value}`;
       const counterexample = findCounterexample(subject, (some) =>
@@ -45,7 +68,7 @@ function test(subject: Subject): Finding {
       );
       if (counterexample === null) continue;
       const message = `The output depends on the environment variable ${name}, which was not passed`;
-      return { ...describe(read), status: 'failed', message, counterexample };
+      return { ...unpassedVariableWarning(read), status: 'failed', message, counterexample };
     }
   }
   const [first] = reads;
@@ -55,13 +78,7 @@ function test(subject: Subject): Finding {
   const counterexample = findCounterexample(subject, (some) =>
     runWith(subject, some, {}).reads.has(first.name) ? [] : null,
   );
-  const message = `The job reads the environment variable ${first.name}, which was not passed`;
-  return {
-    ...describe(first),
-    status: 'warning',
-    message,
-    ...(counterexample && { counterexample }),
-  };
+  return { ...unpassedVariableWarning(first), ...(counterexample && { counterexample }) };
 }
 
 /** Runs the pass with only the passed variables and `extra`. */

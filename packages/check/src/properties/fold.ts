@@ -48,6 +48,22 @@ export const fold: Property = property('fold', (subject) => {
   return warning ?? holds;
 });
 
+/** Returns a quick test of whether the values of one key give another accumulator in some order or grouping. */
+export function screenFor(
+  subject: Subject,
+  fold: AnyFold,
+): (values: readonly unknown[]) => boolean {
+  const evaluations = lawsOf(subject).flatMap((law) => Object.values(law.evaluations));
+  return (values) => {
+    try {
+      const total = addAll(fold, values);
+      return evaluations.some((evaluate) => !isDeepStrictEqual(total, evaluate(fold, values)));
+    } catch {
+      return true;
+    }
+  };
+}
+
 function lawsOf(subject: Subject): Law[] {
   const cuts = randomCuts(subject, 4);
   const totals = (fold: AnyFold, values: readonly unknown[], at: readonly number[]): unknown[] =>

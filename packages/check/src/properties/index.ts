@@ -1,8 +1,6 @@
-// The properties that `lisping check` tests on each pass.
-import type { AnyJob } from '@lisping/core';
+// The properties that `lisping check` tests on each job of a pipeline.
 import type { PropertyName } from '../result.ts';
 import { combiner, combinerTypes } from './combiner.ts';
-import { DATASET_PROPERTIES } from './dataset.ts';
 import { environment } from './environment.ts';
 import { fold } from './fold.ts';
 import { groupMemory } from './group-memory.ts';
@@ -24,14 +22,8 @@ export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>>
   'value-order': ['partition', 'retry', 'state'],
 };
 
-type Properties = readonly (readonly [PropertyName, Property])[];
-
 /** In the order in which they are tested. The job runs without an error on `subject.records`. */
-export function propertiesOf({ facts }: AnyJob): Properties {
-  return facts.independentOfSplits ? DATASET_PROPERTIES : JOB_PROPERTIES;
-}
-
-const JOB_PROPERTIES: Properties = [
+export const JOB_PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   // Tasks depend on nothing but their input.
   ['partition', partition],
   ['retry', retry],

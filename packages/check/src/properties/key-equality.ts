@@ -82,10 +82,14 @@ export const keyEquality: Property = property('key-equality', (subject) => {
   return passed('No two keys look like spellings of the same key');
 });
 
+/** Returns text without its case and its whitespace. */
+export function loosely(text: string): string {
+  return text.toLowerCase().replaceAll(/\s/g, '');
+}
+
 /** Finds two keys that differ in case or whitespace, and for which `reduce` emits the same spelling. */
 export function mergedByReduce(subject: Subject): Finding | null {
   const { job, records, later = [] } = subject;
-  const loosely = (text: string): string => text.toLowerCase().replaceAll(/\s/g, '');
   const plan = { splits: [records], reduces: 1 };
   /** The first key that was emitted with each spelling. */
   const seen = new Map<string, { readonly text: string; readonly keyBytes: string }>();

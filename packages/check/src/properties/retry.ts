@@ -1,6 +1,11 @@
 // A retried task gives the same output, whatever the time, the locale and the random numbers.
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
-import { withConditions, type Conditions, type Source } from '../instrument/conditions.ts';
+import {
+  usualConditions,
+  withConditions,
+  type Conditions,
+  type Source,
+} from '../instrument/conditions.ts';
 import type { InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
@@ -8,7 +13,7 @@ import { oncePerSubject, passed, property, skipped, type Property } from './inva
 
 const YEAR_MS = 365 * 86_400_000;
 /** Changes the year, month, day, weekday, hour, minute and second. */
-const NEXT_YEAR_MS = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
+export const NEXT_YEAR_MS: number = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
 
 /** A retry that differs from the first attempt in one respect. */
 interface Retry {
@@ -31,7 +36,7 @@ const UNCHANGED: Retry = {
   hint: 'Compute the output from the record, --param and --file alone: not from performance.now(), process.hrtime(), memory usage or properties of globalThis.',
 };
 
-function retriesAt(now: number): Retry[] {
+export function retriesAt(now: number): Retry[] {
   const dateOf = (time: number): string => `on ${new Date(time).toISOString().slice(0, 10)}`;
   return [
     {
@@ -96,7 +101,7 @@ export function stateSeenOnRetry(subject: Subject): Counterexample | null {
 
 /** Returns the first retry that changes the output. */
 const firstChange = oncePerSubject((subject) => {
-  const usual: Conditions = { random: 0.5, now: Date.now(), locale: 'en-US' };
+  const usual = usualConditions();
   const run = (records: readonly InputRecord[], change: Retry['change']) =>
     withConditions({ ...usual, ...change }, (): Outcome =>
       subject.run({ splits: [records], attempt: change.attempt ?? 0 }),

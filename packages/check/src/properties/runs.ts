@@ -3,9 +3,10 @@ import type { LispingError } from '@lisping/core';
 import { isFromPartition, isFromReduce } from '../error-origin.ts';
 import type { Pair, Subject } from '../harness.ts';
 import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records.ts';
-import type { PropertyName, PropertyResult } from '../result.ts';
+import type { Counterexample, PropertyName, PropertyResult } from '../result.ts';
 import type { Sample } from '../sample/sample.ts';
 import { shrink } from '../shrink.ts';
+import type { Finding } from './invariance.ts';
 
 /** Some errors violate a more specific property. */
 function propertyOf(error: LispingError): PropertyName {
@@ -24,19 +25,25 @@ export function runs({
   const base = { name: 'runs', pass: scanned.pass } as const;
   const error = outcome.error ?? rejected;
   if (error === null) {
-    const message = scanned.job.facts.hasRows
-      ? 'The passes run without an error'
-      : `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
+    const message = `The job runs on ${isWhole ? 'all' : 'a sample'} of its input without an error`;
     return { ...base, status: 'passed', message };
   }
   if (error.exit !== 1) throw error;
-  const { code, message, hint, where } = error;
   const records = describeRecords(causeOf(error, scanned));
   // The input of a later pass is then not what a real run would give it: its totals are too low.
   const mayBeIncomplete = !isInputWhole || (!isWhole && isFromReduce(error));
+  return { ...base, name: propertyOf(error), ...errorFinding(error, records, { mayBeIncomplete }) };
+}
+
+/** An error that may come from reading only a part of the input is a warning. @throws As `runs` does. */
+export function errorFinding(
+  error: LispingError,
+  records: Counterexample['records'],
+  { mayBeIncomplete }: { readonly mayBeIncomplete: boolean },
+): Finding {
+  if (error.exit !== 1) throw error;
+  const { code, message, hint, where } = error;
   return {
-    ...base,
-    name: propertyOf(error),
     status: mayBeIncomplete ? 'warning' : 'failed',
     code,
     message,
@@ -55,10 +62,8 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
   const found = subject.records.filter(
     ({ file, offset }) => file === at.input && offset === at.offset,
   );
-  const { showKey } = subject.job;
   const bytes = Buffer.from(at.text).toString('latin1');
-  const hasKey = ({ key, keyBytes }: Pair): boolean =>
-    showKey && subject.reduces > 0 ? showKey(String(key)) === at.text : keyBytes === bytes;
+  const hasKey = ({ keyBytes }: Pair): boolean => keyBytes === bytes;
   const suspects =
     found.length > 0 ? found : subject.records.filter((each) => subject.pairsOf(each).some(hasKey));
   // Each candidate would wait for the timeout.

@@ -1,6 +1,7 @@
 // Tasks write no files, open no sockets and start no processes. The harness blocks these in every
 // run, so this property reports what the runs of all others have observed.
 import type { Subject } from '../harness.ts';
+import type { SideEffect } from '../instrument/side-effects.ts';
 import { findCounterexample } from './counterexample.ts';
 import { passed, property, type Finding, type Property } from './invariance.ts';
 
@@ -27,14 +28,18 @@ function test(subject: Subject): Finding {
       subject.run({ splits: [records] }).error?.code === 'LISPING_E_SIDE_EFFECT' ? [] : null,
     blocked.plan.splits.flat(),
   );
-  const { action, call } = blocked.effect;
-  const where = subject.locate(blocked.effect);
+  const finding = sideEffectFinding(blocked.effect, subject.locate);
+  return { ...finding, ...(counterexample && { counterexample }) };
+}
+
+export function sideEffectFinding(effect: SideEffect, locate: Subject['locate']): Finding {
+  const { action, call } = effect;
+  const where = locate(effect);
   return {
     status: 'failed',
     code: 'LISPING_E_SIDE_EFFECT',
     message: `The job ${action} with ${call}, which every retry and speculative attempt would repeat`,
     hint: HINTS[action],
     ...(where && { where }),
-    ...(counterexample && { counterexample }),
   };
 }

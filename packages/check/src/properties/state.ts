@@ -1,5 +1,5 @@
 // No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
-import { withInput, type AnyJob } from '@lisping/core';
+import type { AnyJob } from '@lisping/core';
 import { byFile, keepsTaskState, type Outcome, type Plan, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
@@ -65,11 +65,11 @@ function betweenCalls(subject: Subject): Counterexample | null {
   const keysMax = reduceKeepsState(subject) ? FRESH_KEYS : FRESH_CALLS;
   let isSuspect = false;
   const onRecord = (record: InputRecord): void => void (isSuspect = suspects.has(record));
-  const adapt = (job: AnyJob, input?: number): AnyJob => {
+  const adapt = (job: AnyJob): AnyJob => {
     let [current, calls] = [job, 0];
     const fresh = (isDue: boolean, setUp: (instance: AnyJob) => void): AnyJob => {
       if (calls++ >= FRESH_CALLS && !isDue) return current;
-      current = withInput(subject.instantiate(), input);
+      current = subject.instantiate();
       setUp(current);
       return current;
     };
@@ -108,8 +108,7 @@ function betweenPhases(subject: Subject): Counterexample | null {
   return findCounterexample(subject, (records) => {
     const [mapper, shared] = [subject.instantiate(), subject.instantiate()];
     // In both runs all map tasks share their variables, so that only `reduce` makes a difference.
-    const adapt = (job: AnyJob, input?: number): AnyJob =>
-      withReduceOf(job, withInput(mapper, input));
+    const adapt = (job: AnyJob): AnyJob => withReduceOf(job, mapper);
     return differing(
       ['with fresh variables for reduce()', 'with the variables of map()'],
       subject.run({ splits: [records], reduces: 1, adapt }),
@@ -128,8 +127,7 @@ function betweenMapTasks(subject: Subject): Counterexample | null {
     findCounterexample(subject, (records) => {
       const splits = arrange(records);
       const mapper = subject.instantiate();
-      const adapt = (job: AnyJob, input?: number): AnyJob =>
-        withMapOf(withInput(mapper, input), job);
+      const adapt = (job: AnyJob): AnyJob => withMapOf(mapper, job);
       const [fresh, shared] = [subject.run({ splits }), subject.run({ splits, adapt })];
       // State that only rejects input, such as a repeated id, changes no output.
       if (fresh.error !== null || shared.error !== null) return null;
@@ -164,8 +162,7 @@ function sinceFirstRun(subject: Subject): Counterexample | null {
   for (const record of records) {
     const counts = [history.firstPairs.get(record), subject.pairsOf(record).length];
     if (counts[0] === undefined || counts[0] === counts[1]) continue;
-    const what = subject.job.facts.hasRows ? 'rows' : 'pairs emitted';
-    const outputs = RUNS.map((label, run) => ({ label, lines: [`${what}: ${counts[run]}`] }));
+    const outputs = RUNS.map((label, run) => ({ label, lines: [`pairs emitted: ${counts[run]}`] }));
     return { records: describeRecords([record]), outputs };
   }
   return null;

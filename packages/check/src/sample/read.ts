@@ -12,7 +12,6 @@ import {
   SOURCE_FILE,
   sumCounters,
   warningKindOf,
-  withInput,
   type AnyJob,
   type Counters,
   type MapInput,
@@ -26,7 +25,7 @@ import { snapshot, type InputRecord } from '../records.ts';
 /** A file, or the input of a simulation, which is already decompressed. */
 export type SampledFile = FileRef | InputBytes;
 
-/** A job with the mapper of one input, and the way to open that input's files. */
+/** A job, and the way to open its files. */
 interface Reader {
   readonly job: AnyJob;
   readonly open: OpenFile;
@@ -41,7 +40,7 @@ interface Budget {
 type Quota = Budget & { readonly strideMax?: number };
 
 /** The records that were read, in input order. */
-interface Reading {
+export interface Reading {
   readonly records: readonly InputRecord[];
   readonly isWhole: boolean;
   /** The counters and warnings of the input format. */
@@ -75,7 +74,7 @@ export function readRecords(
   budget: Budget & { readonly files: number },
   onShare: (share: number) => void,
 ): Reading {
-  if (job.source !== null && job.mappers === undefined)
+  if (job.source !== null)
     return readFile({ job, open }, { path: SOURCE_FILE, bytes: new Uint8Array(0) }, budget);
   const bySize = spread(
     files.toSorted((a, b) => fileSize(a) - fileSize(b)),
@@ -84,7 +83,7 @@ export function readRecords(
   const readings = new Map<SampledFile, Reading>();
   divide(budget, bySize, (file, share) => {
     onShare(readings.size / bySize.length);
-    readings.set(file, readFile({ job: withInput(job, file.input), open }, file, share));
+    readings.set(file, readFile({ job, open }, file, share));
     return readings.get(file)!;
   });
   const all = concatenate(files.flatMap((file) => readings.get(file) ?? []));
@@ -241,7 +240,7 @@ function lineByLine(
  * block in `strideMax`, it then drops every other block and continues.
  */
 function collect(
-  { path: file, input }: SampledFile,
+  { path: file }: SampledFile,
   quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
 ): Reading {
@@ -262,7 +261,7 @@ function collect(
         bytes = bytesOf(records);
       }
       if (blockOf(seen++) % stride !== 0) return;
-      records.push({ file, offset, value: snapshot(value), ...(input && { input }) });
+      records.push({ file, offset, value: snapshot(value) });
       bytes += sizeOf(value);
     };
     try {

@@ -2,6 +2,7 @@
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
 import type { OpenFile } from '@lisping/io';
+import { isOutOfBudget, type Budget } from '../budget.ts';
 import { isFromReduce } from '../error-origin.ts';
 import {
   createSubject,
@@ -10,8 +11,8 @@ import {
   type Subject,
   type SubjectOptions,
 } from '../harness.ts';
-import { readRecords, spread, type SampledFile } from './read.ts';
-import { select, survey, type Survey } from './select.ts';
+import { readRecords, spread, type Reading, type SampledFile } from './read.ts';
+import { RECORDS_MIN, select, survey, type Survey } from './select.ts';
 
 const scanLimits = (scale: number) => ({
   files: 1000 * scale,
@@ -21,12 +22,21 @@ const scanLimits = (scale: number) => ({
 });
 /** How often records are removed from a selection on which `reduce` throws. */
 const PRUNINGS_MAX = 4;
+/** A scan that takes more than this share of the time is repeated on far fewer records. */
+const SCAN_SHARE = 1 / 4;
+const SLOW_JOB_DIVISOR = 32;
+/** The properties run a job about half this many times. */
+const RUNS_PER_PASS = 100;
+const SLOW_RUN_MS = 20;
+const SLOW_RECORD_MS = 0.1;
 
 export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
   /** `all` scans and selects every record. */
   readonly sample?: 'all' | undefined;
   /** Multiplies the limits of the scan. [default: 1] */
   readonly scale?: number;
+  /** The time for the pass. A slow job gets a smaller sample. [default: no limit] */
+  readonly budget?: Budget | undefined;
   /** Opens the input files. [default: on the local disk] */
   readonly open?: OpenFile;
 }
@@ -62,7 +72,27 @@ export function samplePass(
   files: readonly SampledFile[],
   isInputWhole: boolean,
 ): Sample {
-  const scan = scanFiles(options, files);
+  const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
+  const onShare = (share: number): void => options.progress({ kind: 'sampling', share });
+  let reading = readRecords(options, files, limits, onShare);
+  for (;;) {
+    const canShrink = reading.records.length > RECORDS_MIN;
+    const budget = canShrink ? options.budget?.part(SCAN_SHARE) : undefined;
+    const subject = createSubject({ ...options, records: reading.records });
+    subject.history.budget = budget;
+    try {
+      return sampleOf(options, surveyed(subject, reading, limits.pairs), isInputWhole);
+    } catch (error) {
+      if (!isOutOfBudget(error)) throw error;
+    } finally {
+      subject.history.budget = undefined;
+    }
+    const count = Math.max(RECORDS_MIN, Math.floor(reading.records.length / SLOW_JOB_DIVISOR));
+    reading = { ...reading, records: spread(reading.records, count), isWhole: false };
+  }
+}
+
+function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sample {
   const scanned = scan.subject;
   const isWhole = isInputWhole && !scan.hasGaps;
   const failed = (error: LispingError): Sample => {
@@ -71,10 +101,13 @@ export function samplePass(
   };
   if (scan.survey.error !== null) return failed(scan.survey.error);
 
+  const run = options.budget?.part(1);
   const { outcome, rejected } = runScanned(scanned, isWhole);
   if (outcome.error !== null) return failed(outcome.error);
 
-  const records = options.sample === 'all' ? scanned.records : select(scanned.records, scan.survey);
+  const affordable = run === undefined ? 1 : affordableShare(run, scanned.records.length);
+  const records =
+    options.sample === 'all' ? scanned.records : select(scanned.records, scan.survey, affordable);
   const isRunnable = records === scanned.records && rejected === null;
   const selected = isRunnable ? scanned : prune(createSubject({ ...scanned, records }));
   // If `reduce` rejects every key, nothing is left to test.
@@ -90,24 +123,31 @@ export function samplePass(
   };
 }
 
+/** Returns the share of the records that the properties have time for, given what one run on them has spent. */
+function affordableShare(budget: Budget, records: number): number {
+  budget.meter.read();
+  // For any other job, the seed fixes the sample.
+  const isSlow = budget.spent > SLOW_RUN_MS && budget.spent / records > SLOW_RECORD_MS;
+  return isSlow ? budget.left / (RUNS_PER_PASS * budget.spent) : 1;
+}
+
 /** Whether the properties get every record that the pass would get in a real run. */
 export function selectsAll({ isWhole, scanned, selected }: Sample): boolean {
   return isWhole && selected.records === scanned.records;
 }
 
-/** Reads records within the limits of the scan, and thins them out if they give too many pairs. */
-function scanFiles(options: SampleOptions, files: readonly SampledFile[]): Scan {
-  const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
-  const { records, counters, isWhole } = readRecords(options, files, limits, (share) =>
-    options.progress({ kind: 'sampling', share }),
-  );
-  const subject = createSubject({ ...options, records });
-  const first = survey(subject, limits.pairs);
+/** Maps the records that were read, and thins them out if they give too many pairs. */
+function surveyed(
+  subject: Subject,
+  { records, counters, isWhole }: Reading,
+  pairsMax: number,
+): Scan {
+  const first = survey(subject, pairsMax);
   // This was the job's first run, with which the property `state` compares later ones.
   for (const { record, pairs } of first.mapped) subject.history.firstPairs.set(record, pairs);
-  if (first.error !== null || first.pairs <= limits.pairs)
+  if (first.error !== null || first.pairs <= pairsMax)
     return { subject, survey: first, counters, hasGaps: !isWhole };
-  const count = Math.ceil((records.length * limits.pairs) / first.pairs);
+  const count = Math.ceil((records.length * pairsMax) / first.pairs);
   const thinned = createSubject({ ...subject, records: spread(records, count) });
   const hasGaps = !isWhole || count < records.length;
   return { subject: thinned, survey: survey(thinned, Infinity), counters, hasGaps };

@@ -9,7 +9,7 @@ import { bytesOf, spread } from './read.ts';
 /** The limits of a sample. Input within them is used whole. */
 const SAMPLE = { records: 5000, bytes: 256 * 1024, pairs: 20_000 };
 /** The sample has at least this many records, however large they are. */
-const RECORDS_MIN = 8;
+export const RECORDS_MIN = 8;
 /** A key may take this share of the sample, or more if there are few keys. */
 const GROUP_SHARE = 1 / 10;
 /** Only this many of a record's keys are considered. */
@@ -74,13 +74,15 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
 export function select(
   records: readonly InputRecord[],
   { groups, pairs }: Survey,
+  shareMax: number,
 ): readonly InputRecord[] {
   const share = Math.min(
+    shareMax,
     SAMPLE.records / records.length,
     SAMPLE.bytes / bytesOf(records),
     SAMPLE.pairs / pairs,
   );
-  if (share >= 1) return records;
+  if (share >= 1 || records.length <= RECORDS_MIN) return records;
   const count = Math.max(RECORDS_MIN, Math.floor(share * records.length));
   const groupMax = Math.max(2, Math.ceil(count * Math.max(GROUP_SHARE, 1 / groups.size)));
   const ranked = [...groups].sort(([a], [b]) => a - b).map(([, group]) => group);

@@ -8,9 +8,11 @@ import type { Outcome } from '../outcome.ts';
 export class CheckCommand extends BaseCommand {
   static override summary = 'Find bugs in a job that would only show on a cluster';
   static override usage = 'check JOB [--input PATH]... [FLAGS]';
-  static override description = `Runs the job many times on a sample of its input, which may have any size. The output must not depend on the order of values, the splits, how often the combiner runs, or a retry. The job must not keep state between records, have side effects, or hang on unusual records. A failure is minimized to the fewest records that show it.
+  static override description = `Runs the TypeScript compiler on the job file, and then tests the program on its input. No output is written.
 
-Also reports skew: the heaviest keys, the largest partition, and what the combiner saves.
+A dataset program runs once while its functions are audited. They must give one result for a row, leave it unchanged, keep no state, have no side effects, and not depend on the clock or on random numbers. The summary lists the rows that reached each function.
+
+A job() runs many times on a sample. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
 
 Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, job file or path, 130 interrupted.`;
 
@@ -19,6 +21,10 @@ Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, job file or pat
     {
       description: 'Pass a parameter, and see the balance of 32 reduce tasks',
       command: 'lisping check grep.ts --input logs --param pattern=GET --reduces 32',
+    },
+    {
+      description: 'Allow more time, so that more of a large input is read',
+      command: 'lisping check job.ts --input warehouse --time-limit 5m',
     },
     {
       description: 'In CI, use a fixed seed and fail on warnings',

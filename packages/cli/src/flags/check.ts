@@ -1,7 +1,7 @@
 // The flags of `lisping check`.
 import { Flags, type Interfaces } from '@oclif/core';
 import { inputFlag, jobFlags, namenodeFlag, recursiveFlag, sampleFlag } from './common.ts';
-import { nonEmptyFlag } from './types.ts';
+import { durationFlag, nonEmptyFlag } from './types.ts';
 
 export const checkFlags = {
   input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
@@ -12,11 +12,16 @@ export const checkFlags = {
   file: jobFlags.file,
   env: jobFlags.env,
   'no-optimize': jobFlags['no-optimize'],
-  sample: sampleFlag(),
+  'time-limit': durationFlag({
+    summary: 'End within about this time, by reading less of the input [default: 30s]',
+  }),
+  sample: sampleFlag({ summary: 'Test the whole input, without a time limit' }),
+  'no-types': Flags.boolean({ summary: 'Do not run the TypeScript compiler on the job file' }),
   strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
   seed: Flags.string({
     helpValue: 'S',
-    summary: 'Any string; the same seed repeats the same sample and tests [default: random]',
+    summary:
+      'Any string; the same seed repeats the same tests, unless the time limit cuts them short [default: random]',
   }),
   'as-test': nonEmptyFlag({
     helpValue: 'FILE',

@@ -46,6 +46,18 @@ export const sizeOrZeroFlag = Flags.custom<number>({
   ),
 });
 
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600 };
+
+/** A positive duration in seconds, given as a plain number of seconds or with a unit. */
+export const durationFlag = Flags.custom<number>({
+  helpValue: 'TIME',
+  parse: parser('a duration such as 30s or 5m', (input) => {
+    const [, amount, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(input) ?? [];
+    const seconds = Number(amount) * (SECONDS_PER_UNIT[unit] ?? 1);
+    return seconds > 0 ? seconds : undefined;
+  }),
+});
+
 const MIB = 1024 * 1024;
 
 /** An amount of memory in MiB, given as a plain number of MiB or as a size with a unit. */

@@ -1,13 +1,12 @@
 // The public `check()`, which checking.ts implements.
-import type { CheckProgress, CheckResult } from '@lisping/check';
+import type { CheckResult } from '@lisping/check';
 import type { Program } from '../job-path.ts';
-import type { TestOptions } from '../test-options.ts';
+import type { CheckOptions } from './options.ts';
 
-/** The options of `check()`. They have the defaults of `lisping check`. */
-export type CheckOptions = TestOptions<CheckProgress>;
+export type { CheckOptions };
 
 /**
- * Tests the properties of a job, a pipeline or a dataset on a sample of its input as `lisping
+ * Tests the properties of a job, a pipeline or a dataset on its input as `lisping
  * check` does, and resolves to what `--json` reports. A job that fails resolves too, with its
  * `verdict` and `error`.
  *

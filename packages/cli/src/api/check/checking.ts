@@ -1,46 +1,45 @@
 // Implements `check()`, and through it `lisping check`.
+import { basename } from 'node:path';
 import { loadOptimizedPasses } from '@lisping/bundle/load-analyzer';
-import { checkInWorker, checkJobs, type CheckProgress, type CheckResult } from '@lisping/check';
+import {
+  checkInWorker,
+  checkJobs,
+  checkTypes,
+  propertyError,
+  propertyWarnings,
+  TIME_LIMIT_DEFAULT,
+  type CheckProgress,
+  type CheckResult,
+  type PropertyResult,
+} from '@lisping/check';
 import { rejectWarnings } from '@lisping/core';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import {
-  inputsOf,
-  randomSeed,
-  untilStopped,
-  withFileSystems,
-  type TestOptions,
-} from '../test-options.ts';
+import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import type { CheckOptions } from './options.ts';
+
+/** The compiler may take this share of the time limit. */
+const TYPES_SHARE = 1 / 2;
 
 export async function checkJob(
   given: Program | string | URL,
-  options: TestOptions<CheckProgress>,
+  options: CheckOptions,
 ): Promise<CheckResult> {
+  const startedAt = Date.now();
   const job = toJobPath(given);
   validateCheck(job, options);
-  const {
-    recursive,
-    reduces,
-    parameters,
-    optimize,
-    files,
-    env,
-    sample,
-    seed = randomSeed(),
-  } = options;
+  const { seed = randomSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
+  const types = await typesOf(job, { ...options, timeLimit });
+  if (types?.status === 'failed') return typesFailure(String(job), seed, types);
+  const ofTypes = types === null ? [] : [types];
+  const { recursive, reduces, parameters, optimize, files, env, sample } = options;
   const settings = {
+    ...{ recursive, reduces, parameters, optimize, files, env, sample, seed, startedAt },
     inputs: inputsOf(options.input),
-    recursive,
-    reduces,
-    parameters,
-    optimize,
-    files,
-    env,
-    sample,
-    seed,
-    warnings: processWarnings(job, { env }),
+    limit: { seconds: timeLimit },
+    warnings: [...processWarnings(job, { env }), ...propertyWarnings(ofTypes)],
   };
   const isInThread = typeof job !== 'string';
   const result = await withFileSystems(options, (fileSystems) =>
@@ -60,5 +59,39 @@ export async function checkJob(
     ),
   );
   if (options.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
-  return result;
+  return { ...result, properties: [...ofTypes, ...result.properties] };
+}
+
+/** Returns null if there is no TypeScript file to check. */
+async function typesOf(
+  job: Program | string,
+  options: CheckOptions & { readonly timeLimit: number },
+): Promise<PropertyResult | null> {
+  const { types = true, sample, timeLimit, signal } = options;
+  if (!types || typeof job !== 'string') return null;
+  const timeoutMs = sample === 'all' ? Infinity : TYPES_SHARE * timeLimit * 1000;
+  return await untilStopped<CheckProgress, PropertyResult | null>(
+    options,
+    true,
+    async (progress) => {
+      progress({ kind: 'testing', pass: 0, name: 'types' });
+      return await checkTypes(job, { running: RUNNING_COPY, timeoutMs, signal });
+    },
+  );
+}
+
+/** A job with a type error is not run. */
+function typesFailure(job: string, seed: string, types: PropertyResult): CheckResult {
+  return {
+    job: basename(job),
+    seed,
+    verdict: 'failed',
+    sample: { records: 0, bytes: 0, inputBytes: 0, share: 0, isWhole: false },
+    passes: [],
+    functions: [],
+    properties: [types],
+    skew: [],
+    warnings: [],
+    error: propertyError(types).toJSON(),
+  };
 }

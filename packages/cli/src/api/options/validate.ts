@@ -6,9 +6,9 @@ import { assertKnownOptions, isProgram, LispingError, shorten } from '@lisping/c
 import type { RunOptions } from '@lisping/runtime';
 import * as v from 'valibot';
 import { usageError } from '../../usage-error.ts';
+import type { CheckOptions } from '../check/options.ts';
 import type { SimulateOptions } from '../simulate/options.ts';
 import type { SubmitOptions } from '../submit/options.ts';
-import type { TestOptions } from '../test-options.ts';
 import { CHECK, RUN, SIMULATE, SUBMIT, type Option } from './schema.ts';
 
 /** The options that apply only to the local engine, and what to do instead. */
@@ -80,8 +80,13 @@ export function validateSubmit(job: unknown, options: SubmitOptions | undefined)
   );
 }
 
-export function validateCheck(job: unknown, options: TestOptions<never>): void {
+export function validateCheck(job: unknown, options: CheckOptions): void {
   validateCall('check', job, options, CHECK);
+  if (options.sample === undefined || options.timeLimit === undefined) return;
+  throw usageError(
+    'Cannot use --time-limit with --sample all',
+    'Remove one of the two: `--sample all` reads the whole input, however long that takes.',
+  );
 }
 
 export function validateSimulate(job: unknown, options: SimulateOptions): void {

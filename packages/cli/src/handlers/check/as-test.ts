@@ -37,6 +37,8 @@ export async function checkTest(
       reduces,
       parameters,
       sample: options.sample,
+      timeLimit: options.timeLimit,
+      types: options.types === false ? false : undefined,
       // A few records can cause warnings that the whole input does not.
       strict: (strict && embedded === null) || undefined,
       seed,
@@ -56,10 +58,12 @@ async function failingFiles(
     name: path,
     lines: records.filter(({ file }) => file === path).map(({ text }) => text),
   }));
-  const again = await check(job, { ...options, input, strict: false }).catch((error: unknown) => {
-    if (isLispingError(error) && error.code !== 'LISPING_E_INTERRUPTED') return null;
-    throw error;
-  });
+  const again = await check(job, { ...options, input, strict: false, types: false }).catch(
+    (error: unknown) => {
+      if (isLispingError(error) && error.code !== 'LISPING_E_INTERRUPTED') return null;
+      throw error;
+    },
+  );
   const failed = again?.properties.find(({ status }) => status === 'failed');
   const isAlike =
     failed?.name === name &&

@@ -8,6 +8,7 @@ import { escapeLine } from '../terminal/escape.ts';
 import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
+import { functionLines } from './functions.ts';
 import { skewLines } from './skew.ts';
 
 type CheckedPass = CheckResult['passes'][number];
@@ -32,35 +33,12 @@ export function formatCheckSummary(
   },
   output: Output,
 ): string {
-  const { properties, warnings, sample, skew, hasRows = false } = result;
+  const { properties, warnings } = result;
   const shown = distinctFindings(result);
-  const linesOf = (some: readonly PropertyResult[]): string[] =>
-    some.map((property) => propertyLine(property, shown.includes(property), output));
-  const passes = result.passes.map((pass) => {
-    const title = `  ${output.style('bold', passTitle(pass))}`;
-    const skewed = skew
-      .filter((entry) => entry.pass === pass.index)
-      .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows, output));
-    if (hasRows) return [title + rowCounts(pass, output), ...skewed].join('\n');
-    const lines = linesOf(properties.filter((property) => property.pass === pass.index));
-    return sections([hasSeveralPasses(result) ? [title, ...lines] : lines, skewed]);
-  });
-  const size = sample.isWhole ? ['the whole input'] : [];
-  // Parsed records can be larger than their files.
-  if (!sample.isWhole && sample.bytes < sample.inputBytes)
-    size.push(`${formatBytes(sample.bytes)} of ${formatBytes(sample.inputBytes)}`);
-  if (sample.rounds !== undefined) size.push(`the first ${sample.rounds} rounds of a loop`);
+  const statuses = properties.map(({ status }) => status);
   const totals = [
-    row('Sample', [plural(sample.records, 'record'), ...size], output),
-    row(
-      'Properties',
-      statusCounts(
-        properties.map(({ status }) => status),
-        output,
-      ),
-      output,
-    ),
-    ...untestedRows(result, output),
+    ...sampleRows(result, output),
+    row('Properties', statusCounts(statuses, output), output),
     row('Duration', formatDuration(wallMilliseconds), output),
   ];
   // The failures come last, where the reader looks first.
@@ -68,10 +46,11 @@ export function formatCheckSummary(
     shown.filter((property) => property.status === status),
   );
   return `${sections([
-    ...(hasRows ? [passes, linesOf(worstByName(properties))] : passes.map((text) => [text])),
+    ...(result.hasRows ? datasetSections : jobSections)(result, shown, output),
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
+    untestedLines(result, output),
     [
       ...verdictRows(result, rerunCommand, output),
       ...testRows(result, rerunCommand, asTest, output),
@@ -79,14 +58,85 @@ export function formatCheckSummary(
   ])}\n`;
 }
 
-/** A dataset has many passes, so each property gets one line, with its worst result. */
-function worstByName(properties: readonly PropertyResult[]): PropertyResult[] {
-  const rank = ({ status }: PropertyResult): number =>
-    ['failed', 'warning', 'passed', 'skipped'].indexOf(status);
-  const ranked = properties.toSorted((a, b) => rank(a) - rank(b));
-  return [...new Set(properties.map(({ name }) => name))].map((name) =>
-    ranked.find((property) => property.name === name)!,
-  );
+type Sections = (readonly string[])[];
+
+/** Lists the passes, the functions and the properties of the whole program. */
+function datasetSections(
+  result: CheckResult,
+  shown: readonly PropertyResult[],
+  output: Output,
+): Sections {
+  const passes = result.passes.flatMap((pass) => [
+    titleLine(pass, output) + rowCounts(pass, output),
+    ...skewOf(pass, result, output),
+  ]);
+  // After a failure, the counts would only say how far the run had come.
+  const functions = stoppedAt(result) || result.verdict === 'failed' ? [] : result.functions;
+  return [
+    passes,
+    functionLines(functions, output),
+    propertyLines(result.properties, shown, output),
+  ];
+}
+
+/** Lists the properties of each job. */
+function jobSections(
+  result: CheckResult,
+  shown: readonly PropertyResult[],
+  output: Output,
+): Sections {
+  const { properties, passes } = result;
+  const linesOf = (isListed: (property: PropertyResult) => boolean): string[] =>
+    propertyLines(properties.filter(isListed), shown, output);
+  if (!hasSeveralPasses(result))
+    return [linesOf(() => true), passes.flatMap((pass) => skewOf(pass, result, output))];
+  return [
+    linesOf(({ name }) => name === 'types'),
+    ...passes.flatMap((pass) => [
+      [
+        titleLine(pass, output),
+        ...linesOf((each) => each.pass === pass.index && each.name !== 'types'),
+      ],
+      skewOf(pass, result, output),
+    ]),
+  ];
+}
+
+function propertyLines(
+  properties: readonly PropertyResult[],
+  shown: readonly PropertyResult[],
+  output: Output,
+): string[] {
+  return properties.map((property) => propertyLine(property, shown.includes(property), output));
+}
+
+function skewOf(
+  { index }: CheckedPass,
+  { skew, sample, hasRows = false }: CheckResult,
+  output: Output,
+): string[] {
+  return skew
+    .filter(({ pass }) => pass === index)
+    .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows, output));
+}
+
+/** Says how much of the input was tested. */
+function sampleRows({ sample, hasRows, passes, verdict }: CheckResult, output: Output): string[] {
+  if (passes.length === 0 || (hasRows && verdict === 'failed' && !sample.isWhole)) return [];
+  const { records, share, inputBytes, isWhole, rounds } = sample;
+  const items = [plural(records, 'record')];
+  if (isWhole) items.push('the whole input');
+  else if (share < 1) items.push(`${formatShare(share)} of ${formatBytes(inputBytes)}`);
+  else if (hasRows && rounds === undefined)
+    items.push('the whole input, but only a part of what later passes got');
+  if (rounds !== undefined) items.push(`the first ${plural(rounds, 'round')} of a loop`);
+  return [row('Sample', items, output)];
+}
+
+/** Rounds down, so that a part is never shown as the whole. */
+function formatShare(share: number): string {
+  if (share < 0.001) return 'less than 0.1%';
+  return `${share < 0.1 ? Math.floor(1000 * share) / 10 : Math.floor(100 * share)}%`;
 }
 
 function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Output): string {
@@ -94,24 +144,21 @@ function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Out
   return style('dim', `  ${place}${plural(recordsIn, 'row')} in, ${formatCount(recordsOut)} out`);
 }
 
-/** Names the passes of a dataset in which some functions may not have run. */
-function untestedRows({ hasRows, passes, verdict }: CheckResult, output: Output): string[] {
-  if (!hasRows || verdict !== 'passed') return [];
-  const problem = 'gave no rows, so its last operators may not have run';
-  return passes
-    .filter(({ recordsIn, recordsOut }) => recordsIn > 0 && recordsOut === 0)
-    .map((pass) =>
-      row('Note', `Pass ${pass.index + 1} (${escapeLine(pass.name)}) ${problem}`, output),
-    );
+/** Returns the warning at which an inconclusive check has stopped, if an error was the cause. */
+function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
+  const last = properties.at(-1);
+  return verdict === 'inconclusive' && last?.status === 'warning' && last.code ? last : undefined;
 }
 
-/** Returns the warning at which an inconclusive check has stopped. */
-function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
-  return verdict === 'inconclusive' ? properties.at(-1) : undefined;
+/** Explains a check that is inconclusive because it has left something untested. */
+function untestedLines(result: CheckResult, output: Output): string[] {
+  const { verdict, error } = result;
+  if (verdict !== 'inconclusive' || error === undefined || stoppedAt(result)) return [];
+  return [formatFailure({ ...error, verdict: 'INCONCLUSIVE' }, output)];
 }
 
 function verdictRows(
-  { verdict, warnings, sample }: CheckResult,
+  { verdict, warnings, sample, hasRows }: CheckResult,
   rerunCommand: string,
   output: Output,
 ): string[] {
@@ -119,7 +166,8 @@ function verdictRows(
   if (verdict !== 'passed') return [rerun];
   const badge = successBadge('PASSED', warnings, output);
   if (sample.isWhole) return [`${badge} Rerun with: ${rerunCommand}`];
-  return [`${badge} On a sample only. To test every record, add --sample all.`, rerun];
+  const remedy = hasRows ? 'raise --time-limit' : 'add --sample all';
+  return [`${badge} On a sample only. To test every record, ${remedy}.`, rerun];
 }
 
 function testRows(
@@ -130,7 +178,7 @@ function testRows(
 ): string[] {
   if (asTest !== undefined) return [unwrappedRow('Wrote', asTest, output)];
   const failed = properties.find(({ status }) => status === 'failed');
-  if (failed === undefined) return [];
+  if (failed === undefined || failed.name === 'types') return [];
   return [unwrappedRow('Save test', `${rerunCommand} --as-test ${failed.name}.test.ts`, output)];
 }
 
@@ -139,7 +187,10 @@ export function formatCheckFailures(result: CheckResult, output: Output): string
   const failures = distinctFindings(result).filter(
     (property) => property.status === 'failed' || property === stoppedAt(result),
   );
-  return sections(failures.map((property) => [formatFinding(property, result, output)]));
+  return sections([
+    ...failures.map((property) => [formatFinding(property, result, output)]),
+    untestedLines(result, output),
+  ]);
 }
 
 /** Formats a property that failed or gave a warning, with its counterexample. */
@@ -154,10 +205,10 @@ function formatFinding(property: PropertyResult, result: CheckResult, output: Ou
 
 /** One bug often violates several properties that have the same fix. Only the first is shown. */
 function distinctFindings(result: CheckResult): PropertyResult[] {
-  const { hasRows, properties } = result;
+  const { properties } = result;
   const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');
-  const causeOf = ({ pass, where, status, hint, message }: PropertyResult): string =>
-    `${hasRows && where ? JSON.stringify(where) : pass} ${status} ${hint ?? message}`;
+  const causeOf = ({ pass, status, hint, message }: PropertyResult): string =>
+    `${pass} ${status} ${hint ?? message}`;
   return findings.filter(
     (finding) =>
       finding === stoppedAt(result) ||
@@ -186,6 +237,6 @@ function hasSeveralPasses({ properties }: CheckResult): boolean {
   return properties.some(({ pass }) => pass > 0);
 }
 
-function passTitle(pass: CheckedPass): string {
-  return escapeLine(`Pass ${describePass(pass)}`);
+function titleLine(pass: CheckedPass, { style }: Output): string {
+  return `  ${style('bold', escapeLine(`Pass ${describePass(pass)}`))}`;
 }

@@ -1,0 +1,136 @@
+// Keeps some of the groups that reach a shuffle, to test what no single call shows: the laws of a custom fold,
+// and keys that are grouped apart but written alike.
+import { assert, decodeRow, recordText, type AnyJob } from '@lisping/core';
+import type { Budget } from '../budget.ts';
+import { guarded } from '../guard.ts';
+import { createSubject, type Subject, type SubjectOptions } from '../harness.ts';
+import { fold, screenFor } from '../properties/fold.ts';
+import { passed, type Finding } from '../properties/invariance.ts';
+import { loosely, mergedByReduce } from '../properties/key-equality.ts';
+import { snapshot, type InputRecord } from '../records.ts';
+import type { Monitor } from './monitor.ts';
+
+const KEYS_MAX = 4096;
+const ROWS_PER_KEY_MAX = 1000;
+const ROWS_MAX = 50_000;
+const BYTES_MAX = 16 * 2 ** 20;
+/** The test of the laws runs on at most this many rows, and costs about this many times their screening. */
+const SUSPECT_ROWS_MAX = 5000;
+const TEST_COST_FACTOR = 4;
+
+const FOLD_HINT =
+  'Tasks add rows in any order and grouping. merge(a, b) must return what add() returns for the rows of both, and start() must return a new accumulator that changes nothing. Divide or sort in a map() directly after aggregate(), and add fractions with a.sum().';
+
+export function hasCustomFold({ combine }: AnyJob): boolean {
+  return combine.kind === 'fold' && combine.isBuiltIn !== true;
+}
+
+/** The first keys that reach a shuffle, with their rows. Whole groups show a rare tie, where single rows would not. */
+export class GroupSample {
+  readonly #monitor: Monitor;
+  readonly #rowsPerKey: number;
+  readonly #groups = new Map<string, InputRecord[]>();
+  #rows = 0;
+  #bytes = 0;
+  #isFull = false;
+
+  constructor(job: AnyJob, monitor: Monitor) {
+    this.#monitor = monitor;
+    this.#rowsPerKey = hasCustomFold(job) ? ROWS_PER_KEY_MAX : 1;
+  }
+
+  get isEmpty(): boolean {
+    return this.#rows === 0;
+  }
+
+  add(key: string, row: unknown): void {
+    if (this.#isFull) return;
+    const group = this.#groups.get(key) ?? (this.#groups.size < KEYS_MAX ? [] : undefined);
+    if (group === undefined || group.length >= this.#rowsPerKey) return;
+    const { input: file = '', offset = 0 } = this.#monitor.where() ?? {};
+    group.push({ file, offset, value: snapshot(row) });
+    this.#groups.set(key, group);
+    this.#bytes += recordText(row).length;
+    this.#rows++;
+    this.#isFull =
+      this.#rows >= Math.min(ROWS_MAX, KEYS_MAX * this.#rowsPerKey) || this.#bytes >= BYTES_MAX;
+  }
+
+  /**
+   * The laws are judged by the output of the pass, which may sort a list that the fold has collected in any order.
+   * That is slow, so it gets only groups whose accumulators differ.
+   */
+  testFold(options: Omit<SubjectOptions, 'records'>, budget: Budget): Finding {
+    const suspects = guarded(() => this.#findSuspects(options, budget), Infinity);
+    const holds = passed('The fold is associative, commutative and starts neutral');
+    if (suspects.length === 0) return holds;
+    const { counterexample, ...finding } = fold(subjectOf(options, suspects));
+    if (finding.status === 'skipped')
+      return {
+        status: 'failed',
+        message: 'The fold gives another result each time',
+        hint: FOLD_HINT,
+      };
+    // The order of intermediate rows has no meaning.
+    const isIntermediate = options.job.links?.directory === null;
+    if (counterexample === undefined || (finding.isLineOrder && isIntermediate)) return holds;
+    const outputs = counterexample.outputs.map(({ label, lines }) => ({
+      label,
+      lines: isIntermediate ? lines.map(showEncodedRow) : lines,
+    }));
+    return { ...finding, hint: FOLD_HINT, counterexample: { ...counterexample, outputs } };
+  }
+
+  #findSuspects(options: Omit<SubjectOptions, 'records'>, budget: Budget): InputRecord[] {
+    const { combine } = options.job;
+    assert(combine.kind === 'fold', 'the pass has a fold');
+    const subject = subjectOf(options, [...this.#groups.values()].flat());
+    const isSuspect = screenFor(subject, combine.fold);
+    const suspects: InputRecord[] = [];
+    let costOfSuspects = 0;
+    for (const group of this.#groups.values()) {
+      const values = group.flatMap((record) => subject.pairsOf(record).map(({ value }) => value));
+      const began = budget.meter.read();
+      if (isSuspect(values)) {
+        suspects.push(...group);
+        costOfSuspects += budget.meter.read() - began;
+      }
+      const isOutOfTime = budget.meter.read() + TEST_COST_FACTOR * costOfSuspects >= budget.end;
+      if (isOutOfTime || suspects.length >= SUSPECT_ROWS_MAX) break;
+    }
+    return suspects;
+  }
+
+  /** Returns a warning if two keys that differ in case or whitespace are written alike. */
+  testKeys(options: Omit<SubjectOptions, 'records'>): Finding | null {
+    const { showKey = String } = options.job;
+    const alike = new Map<string, InputRecord[]>();
+    for (const [key, group] of this.#groups) {
+      const form = loosely(showKey(key));
+      alike.set(form, [...(alike.get(form) ?? []), ...group.slice(0, 1)]);
+    }
+    const records = [...alike.values()]
+      .filter(({ length }) => length > 1)
+      .slice(0, ALIKE_KEYS_MAX)
+      .flat();
+    return records.length === 0 ? null : mergedByReduce(subjectOf(options, records));
+  }
+}
+
+const ALIKE_KEYS_MAX = 16;
+
+function subjectOf(
+  options: Omit<SubjectOptions, 'records'>,
+  records: readonly InputRecord[],
+): Subject {
+  return createSubject({ ...options, records });
+}
+
+/** Returns any other line, such as an error message, unchanged. */
+function showEncodedRow(line: string): string {
+  try {
+    return recordText(decodeRow(line));
+  } catch {
+    return line;
+  }
+}

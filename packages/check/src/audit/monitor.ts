@@ -1,0 +1,166 @@
+// Runs the tasks of a dataset program under control, and knows at each moment whether the user's code is
+// running. It notes what that code reads besides its row, and blocks its side effects.
+import { syncBuiltinESMExports } from 'node:module';
+import { watchReads } from '@lisping/bundle/environment';
+import type { Auditor, Invocation, RecordRef } from '@lisping/core';
+import type { Budget, Meter } from '../budget.ts';
+import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
+import {
+  ConditionControl,
+  usualConditions,
+  type Conditions,
+  type Source,
+} from '../instrument/conditions.ts';
+import { blockSideEffects, type SideEffect } from '../instrument/side-effects.ts';
+import type { CheckSettings } from '../request.ts';
+
+/** How a call differs from a usual one. */
+export interface Change extends Partial<Conditions> {
+  readonly variable?: readonly [name: string, value: string];
+}
+
+/** The sources that some of the user's code has read. */
+export class Uses {
+  /** The stack of the first use of each source. */
+  readonly first: Map<Source, Error> = new Map();
+  /** The owner clears it. */
+  readonly recent: Set<Source> = new Set();
+  /** The stack trace of the method that has received the code, if it is a function. */
+  readonly site: string | undefined;
+
+  constructor(site?: string) {
+    this.site = site;
+  }
+
+  add(source: Source): void {
+    this.recent.add(source);
+    if (!this.first.has(source)) this.first.set(source, new Error());
+  }
+}
+
+/** The watchdog notices a hang only when the expected time has passed, and restarts a task that outlasts it. */
+const EXPECTED_MS_MAX = 60_000;
+
+export class Monitor implements Auditor {
+  readonly meter: Meter;
+  readonly usual: Conditions = usualConditions();
+  /** What the top-level code of the job file has read. */
+  readonly usesOfLoad: Uses = new Uses();
+  /** The stack of the first read of each environment variable that was not passed. */
+  readonly variablesRead: ReadonlyMap<string, Error>;
+  /** Whether a task has read a source whose results can be changed, anywhere. */
+  hasReadSource = false;
+  /** The first call that was blocked, even if the function has caught the error. */
+  sideEffect: { readonly effect: SideEffect; readonly record: RecordRef | undefined } | undefined;
+  /** The code that is running. After a hang, it is the code that was stopped. */
+  running: Uses | null = null;
+  readonly #allowsSideEffects: boolean;
+  readonly #variables = { ...process.env };
+  readonly #watchedVariables: NodeJS.ProcessEnv;
+  readonly #unaudited = new Uses('');
+  #tracker: Tracker | undefined;
+  readonly #control = new ConditionControl((source) => {
+    this.hasReadSource ||= source !== 'timer';
+    this.running?.add(source);
+  });
+
+  constructor(meter: Meter, { env = {}, allowsSideEffects = false }: CheckSettings) {
+    this.meter = meter;
+    this.#allowsSideEffects = allowsSideEffects;
+    const isWatched = (name: string): boolean =>
+      this.running !== null && name !== 'TZ' && !Object.hasOwn(env, name);
+    const { watched, reads } = watchReads(this.#variables, isWatched);
+    this.#watchedVariables = watched;
+    this.variablesRead = reads;
+  }
+
+  /**
+   * Runs one task, which may be started again if it outlasts its budget.
+   *
+   * @throws As `guarded` does.
+   */
+  runTask<T>(budget: Budget, change: Change, task: (tracker: Tracker) => T): T {
+    const { countsRows } = this.meter;
+    const expectedMs = countsRows ? 0 : Math.min(budget.left, EXPECTED_MS_MAX);
+    const start = (tracker: Tracker): T => {
+      this.running = null;
+      this.#tracker = tracker;
+      this.meter.onStep = tracker.step;
+      return this.under(change, () => task(tracker));
+    };
+    // The watchdog allows three times as long as it is told.
+    const run = (): T => guarded(start, countsRows ? Infinity : CALL_TIMEOUT_MS, expectedMs / 3);
+    return this.#withVariables(() => this.#control.install(() => this.#withoutSideEffects(run)));
+  }
+
+  hasVariable(name: string): boolean {
+    return this.#variables[name] !== undefined;
+  }
+
+  /** Returns the record or key that the running task has reached. */
+  where(): RecordRef | undefined {
+    return this.#tracker?.where();
+  }
+
+  under<T>({ variable, ...changed }: Change, work: () => T): T {
+    const run = (): T => this.#control.under({ ...this.usual, ...changed }, work);
+    if (variable === undefined) return run();
+    const [name, value] = variable;
+    const before = this.#variables[name];
+    this.#variables[name] = value;
+    try {
+      return run();
+    } finally {
+      if (before === undefined) delete this.#variables[name];
+      else this.#variables[name] = before;
+    }
+  }
+
+  /** Calls `work` as the user's code, or with null as Lisping's own. */
+  as<T>(uses: Uses | null, work: () => T): T {
+    const outer = this.running;
+    this.running = uses;
+    try {
+      return work();
+    } finally {
+      this.running = outer;
+    }
+  }
+
+  // By itself, the monitor is an auditor without rules.
+
+  watch<T>(_id: number, _invocation: Invocation, call: () => T): T {
+    this.meter.tick();
+    return this.as(this.#unaudited, call);
+  }
+
+  pass(row: unknown, push: (row: unknown) => void): void {
+    this.meter.tick();
+    this.as(null, () => push(row));
+  }
+
+  onGrouped(): void {}
+
+  #withVariables<T>(work: () => T): T {
+    const original = process.env;
+    process.env = this.#watchedVariables;
+    try {
+      return work();
+    } finally {
+      process.env = original;
+      syncBuiltinESMExports(); // for `import { env } from 'node:process'`
+    }
+  }
+
+  /** The engine writes files between the calls, and the top level of a job file may have side effects. */
+  #withoutSideEffects<T>(work: () => T): T {
+    if (this.#allowsSideEffects) return work();
+    return blockSideEffects(
+      {
+        applies: () => this.running?.site !== undefined,
+        onBlocked: (effect) => void (this.sideEffect ??= { effect, record: this.where() }),
+      },
+      work,
+    );
+  }
+}

@@ -1,0 +1,92 @@
+// Calls a function of the user's apart from the run, and describes what it gave.
+import { mixKey, textKey } from '@lisping/bundle/random';
+import {
+  encodeRow,
+  errorMessage,
+  recordText,
+  shorten,
+  type Invocation,
+  type UserFunction,
+} from '@lisping/core';
+import { isOutOfBudget } from '../budget.ts';
+
+/** A function may yield any number of rows, so only the first few are kept. */
+export interface Outcome {
+  readonly hash: number;
+  readonly lines: readonly string[];
+  readonly hasThrown: boolean;
+}
+
+const LINES_MAX = 8;
+const SHOWN_LENGTH = 200;
+
+/** `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
+export function outcomeOf(
+  { probe }: UserFunction,
+  invocation: Invocation,
+  onResult: () => void = () => {},
+): Outcome {
+  const lines: string[] = [];
+  let hash = 0;
+  try {
+    probe(invocation, (result) => {
+      onResult();
+      hash = mixKey(hash, textKey(fingerprintOf(result)));
+      if (lines.length < LINES_MAX) lines.push(show(result));
+    });
+    return { hash, lines, hasThrown: false };
+  } catch (error) {
+    if (isOutOfBudget(error)) throw error;
+    return { hash: 0, lines: [`error: ${errorMessage(error)}`], hasThrown: true };
+  }
+}
+
+export function differ(a: Outcome, b: Outcome): boolean {
+  return a.hash !== b.hash || a.hasThrown !== b.hasThrown;
+}
+
+/** Returns text that differs for different values. A key or the result of a filter need not be a valid row. */
+export function fingerprintOf(value: unknown): string {
+  try {
+    return encodeRow(value);
+  } catch {
+    return recordText(value);
+  }
+}
+
+export function show(value: unknown): string {
+  return shorten(
+    typeof value === 'string' ? JSON.stringify(value) : recordText(value),
+    SHOWN_LENGTH,
+  );
+}
+
+/** Leaves out a long common start, which would hide the change. */
+export function showChange(before: string, after: string): string {
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same++;
+  const start = same < SHOWN_LENGTH / 2 ? 0 : same - SHOWN_LENGTH / 4;
+  return [before, after]
+    .map((text) => (start > 0 ? '…' : '') + shorten(text.slice(start), SHOWN_LENGTH))
+    .join(' to ');
+}
+
+/** Returns a copy that counts nothing, and keeps the file of its row when the task moves on. */
+export function detach({ context, ...invocation }: Invocation): Invocation {
+  if (context === undefined) return invocation;
+  return {
+    ...invocation,
+    context: Object.create(context, { counter: SILENT, input: inputOf(context) }) as object,
+  };
+}
+
+const SILENT: PropertyDescriptor = { value() {} };
+
+function inputOf(context: object): PropertyDescriptor {
+  const input = (): unknown => Reflect.get(context, 'input');
+  try {
+    return { value: input() };
+  } catch {
+    return { get: input }; // the row has no file
+  }
+}

@@ -1,0 +1,160 @@
+// Audits one pass of a run: it gives each task a fresh instance of the program whose functions are watched, and
+// tests the groups of the pass when it has ended.
+import {
+  assert,
+  errorAt,
+  LispingError,
+  mainPassesOf,
+  type AnyJob,
+  type Auditor,
+  type Recompiled,
+  type RecompileOptions,
+} from '@lisping/core';
+import type { PassPlan } from '@lisping/driver';
+import type { Budget } from '../budget.ts';
+import type { Finding } from '../properties/invariance.ts';
+import { isWanted, type Check } from '../request.ts';
+import type { PropertyName } from '../result.ts';
+import type { PassObserver } from './engine.ts';
+import { GroupSample, hasCustomFold } from './groups.ts';
+import type { Monitor } from './monitor.ts';
+import { FunctionAudit, type RuleContext } from './rules.ts';
+import { SkewCounter } from './skew.ts';
+import type { Twins } from './twins.ts';
+
+/** What the passes of an audit share. */
+export interface AuditContext {
+  readonly check: Check;
+  readonly monitor: Monitor;
+  readonly twins: Twins;
+  readonly budget: Budget;
+  /** Compiles a fresh instance of the program. */
+  readonly instantiate: (options: RecompileOptions) => Recompiled;
+  readonly report: (name: PropertyName, finding: Finding, plan: PassPlan) => void;
+}
+
+const GROUP_TEST_SHARE = 0.3;
+
+export class PassAudit implements PassObserver {
+  readonly skew: SkewCounter = new SkewCounter();
+  readonly #context: AuditContext;
+  readonly #plan: PassPlan;
+  readonly #job: AnyJob;
+  readonly #rules: RuleContext;
+  readonly #groups: GroupSample;
+  /** The rows of each function, in the attempts that have ended. */
+  readonly #rows: number[] = [];
+  /** Every task loads the same table of a broadcast, so those rows are not added up. */
+  readonly #rowsInSetup: number[] = [];
+
+  constructor(context: AuditContext, plan: PassPlan) {
+    const { check, monitor, twins, report } = context;
+    const job = check.jobs[plan.index];
+    assert(job !== undefined, 'a plan has a job');
+    this.#context = context;
+    this.#plan = plan;
+    this.#job = job;
+    this.#groups = new GroupSample(job, monitor);
+    const fail = (name: PropertyName, finding: Finding): never => {
+      report(name, finding, plan);
+      throw new LispingError('LISPING_E_NONDETERMINISTIC', finding.message);
+    };
+    this.#rules = { monitor, twins, locate: check.locate, calls: [], fail };
+  }
+
+  /** Returns the rows that a function has had in this pass. */
+  rowsOf(id: number): number {
+    return Math.max(this.#rows[id] ?? 0, this.#rowsInSetup[id] ?? 0);
+  }
+
+  createJob(): AnyJob {
+    const { monitor, instantiate } = this.#context;
+    const auditor: Auditor = {
+      watch(id, invocation, call) {
+        const audit = audits[id];
+        assert(audit !== undefined, 'every function is registered when its program is compiled');
+        return audit.watch(invocation, call);
+      },
+      pass: (row, push) => monitor.pass(row, push),
+      onGrouped: (key, row) => this.#groups.add(key, row),
+    };
+    const { jobs, functions } = instantiate({ auditor });
+    const audits = functions.map((each, id) => new FunctionAudit(id, each, this.#rules));
+    const job = jobs[this.#plan.index];
+    assert(job !== undefined, 'every instance has the same passes');
+    return this.#withHooks(this.skew.observe(job, monitor.meter), audits);
+  }
+
+  /** Counts the rows of an attempt, and replays its first rows once more at its end. */
+  #withHooks(job: AnyJob, audits: readonly FunctionAudit[]): AnyJob {
+    let inSetup: readonly number[] = [];
+    const afterSetup = (): void => {
+      inSetup = audits.map(({ rows }) => rows);
+      for (const [id, rows] of inSetup.entries())
+        this.#rowsInSetup[id] = Math.max(rows, this.#rowsInSetup[id] ?? 0);
+    };
+    const atEnd = (): void => {
+      const { stopAt } = this.#context.monitor.meter;
+      for (const [id, audit] of audits.entries()) {
+        this.#rows[id] = (this.#rows[id] ?? 0) + audit.rows - (inSetup[id] ?? 0);
+        if (stopAt < Infinity || !this.#context.budget.isSpent()) audit.replay();
+      }
+    };
+    const withMapHooks = (mapper: Pick<AnyJob, 'mapSetup' | 'mapCleanup'>) => ({
+      mapSetup: andThen(mapper.mapSetup, afterSetup),
+      mapCleanup: andThen(mapper.mapCleanup, atEnd),
+    });
+    return {
+      ...job,
+      ...withMapHooks(job),
+      mappers: job.mappers?.map((mapper) => ({ ...mapper, ...withMapHooks(mapper) })),
+      reduceSetup: andThen(job.reduceSetup, afterSetup),
+      reduceCleanup: andThen(job.reduceCleanup, atEnd),
+    };
+  }
+
+  finish(files: Readonly<Record<string, string>>): boolean {
+    if (this.#groups.isEmpty) return true;
+    const { check, monitor, budget, instantiate, report } = this.#context;
+    const { jobs, settings, locate, progress, onLate } = check;
+    const plan = this.#plan;
+    const pass = plan.auxiliaryOf ?? plan.index;
+    const testsFold = hasCustomFold(this.#job) && isWanted(settings, 'fold');
+    const { links } = this.#job;
+    const options = {
+      ...settings,
+      job: { ...instantiate({ auditor: monitor }).groupingOf(plan.index), ...(links && { links }) },
+      later: mainPassesOf(jobs).slice(pass + 1),
+      pass,
+      reduces: 1,
+      parameters: plan.parameters,
+      files,
+      locate,
+      progress,
+      onLate,
+    };
+    if (isWanted(settings, 'key-equality')) {
+      const holds = {
+        status: 'passed',
+        message: 'No two groups are written with the same key',
+      } as const;
+      report('key-equality', this.#groups.testKeys(options) ?? holds, plan);
+    }
+    if (!testsFold) return true;
+    const finding = this.#groups.testFold(options, budget.part(GROUP_TEST_SHARE));
+    const shuffle = plan.operators?.reduce[0];
+    const where = finding.status !== 'passed' && shuffle && locate(errorAt(shuffle.site));
+    report('fold', { ...(where && { where }), ...finding }, plan);
+    return finding.status !== 'failed';
+  }
+}
+
+function andThen<A extends unknown[]>(
+  hook: ((...args: A) => unknown) | null,
+  after: () => void,
+): (...args: A) => undefined {
+  return (...args) => {
+    hook?.(...args);
+    after();
+  };
+}

@@ -1,0 +1,189 @@
+// The rules of an audit, for one function in one task (ADR 72). Each rule makes calls of its own, which are
+// called probes, so the run gets exactly the results that it would get without an audit.
+import {
+  errorAt,
+  recordText,
+  type Invocation,
+  type RecordRef,
+  type UserFunction,
+} from '@lisping/core';
+import type { Finding } from '../properties/invariance.ts';
+import { snapshot } from '../records.ts';
+import type { Check } from '../request.ts';
+import type { Counterexample, PropertyName } from '../result.ts';
+import { Uses, type Monitor } from './monitor.ts';
+import {
+  detach,
+  differ,
+  fingerprintOf,
+  outcomeOf,
+  show,
+  showChange,
+  type Outcome,
+} from './outcome.ts';
+import type { Dependence, Twins } from './twins.ts';
+
+/** In each pass, a function is probed twice on this many rows. */
+const REPEATED_ROWS = 1000;
+/** In each task, this many of them are probed again later. */
+const REPLAYED_ROWS = 16;
+
+export const STATE_HINT =
+  'Keep no variables between the calls of a function: each task has its own, and sees only some of the rows. Use distinct(), aggregate() or flatMapGroups() for what spans rows.';
+
+/** What the functions of a pass share. */
+export interface RuleContext extends Pick<Check, 'locate'> {
+  readonly monitor: Monitor;
+  readonly twins: Twins;
+  /** The number of rows that each function has had in this pass. */
+  readonly calls: number[];
+  /** Notes the failure of a property, and ends the task. */
+  readonly fail: (name: PropertyName, finding: Finding) => never;
+}
+
+interface Remembered {
+  readonly invocation: Invocation;
+  readonly outcome: Outcome;
+  readonly record: RecordRef | undefined;
+}
+
+export class FunctionAudit {
+  /** The rows that the function has had in this task. */
+  rows = 0;
+  readonly #id: number;
+  readonly #function: UserFunction;
+  readonly #context: RuleContext;
+  readonly #uses: Uses;
+  readonly #remembered: Remembered[] = [];
+  #nextReplay = 2;
+
+  constructor(id: number, userFunction: UserFunction, context: RuleContext) {
+    this.#id = id;
+    this.#function = userFunction;
+    this.#context = context;
+    this.#uses = new Uses(userFunction.site);
+  }
+
+  /** Applies the rules around one of the run's calls. */
+  watch<T>(invocation: Invocation, call: () => T): T {
+    const { monitor, calls } = this.#context;
+    const callsInPass = calls[this.#id] ?? 0;
+    calls[this.#id] = callsInPass + 1;
+    monitor.meter.tick();
+    if (this.rows++ < REPLAYED_ROWS || callsInPass < REPEATED_ROWS)
+      this.#repeat(detach(invocation));
+    const result = monitor.as(this.#uses, call);
+    if (this.#uses.recent.size > 0 || monitor.usesOfLoad.recent.size > 0)
+      this.#varySources(detach(invocation));
+    if (this.rows === this.#nextReplay) {
+      this.#nextReplay *= 2;
+      this.replay();
+    }
+    return result;
+  }
+
+  /** A function that keeps state may give the same result twice in a row, but another after other rows. */
+  replay(): void {
+    for (const { invocation, outcome, record } of this.#remembered) {
+      const again = this.#probe(invocation);
+      if (!differ(outcome, again)) continue;
+      this.#varySources(invocation, record);
+      this.#fail('state', record, {
+        message: `${this.#name} keeps state between calls: it gave another result for ${this.#describe(invocation)} after other ${this.#function.unit}s`,
+        hint: STATE_HINT,
+        outputs: [
+          { label: 'at first', lines: outcome.lines },
+          { label: 'later', lines: again.lines },
+        ],
+      });
+    }
+    this.#uses.recent.clear();
+  }
+
+  /** A function gives the same result twice, and leaves its row as it was. */
+  #repeat(invocation: Invocation): void {
+    const { monitor, twins } = this.#context;
+    const { row } = invocation;
+    const [before, copy] = [fingerprintOf(row), snapshot(row)];
+    const first = this.#probe(invocation);
+    // The run's own call throws too, unless the probe had only the start of a group.
+    if (first.hasThrown) return;
+    if (fingerprintOf(row) !== before) {
+      const message = `${this.#name} changed the row ${showChange(recordText(copy), recordText(row))}`;
+      this.#fail('purity', monitor.where(), { code: 'LISPING_E_ROW_MODIFIED', message });
+    }
+    const second = this.#probe(invocation);
+    if (differ(first, second)) {
+      this.#varySources(invocation);
+      this.#fail('purity', monitor.where(), {
+        code: 'LISPING_E_IMPURE',
+        message: `${this.#name} gave two results for ${this.#describe(invocation)}`,
+        outputs: [
+          { label: 'first call', lines: first.lines },
+          { label: 'second call', lines: second.lines },
+        ],
+      });
+    }
+    this.#reject(twins.varyVariables(this.#id, invocation, this.#function), invocation);
+    if (this.#remembered.length < REPLAYED_ROWS) {
+      const kept = { ...invocation, row: copy };
+      this.#remembered.push({ invocation: kept, outcome: first, record: monitor.where() });
+    }
+  }
+
+  /** A function may read the clock or a random source, as for a log, but its result must not depend on it. */
+  #varySources(invocation: Invocation, record?: RecordRef): void {
+    const { monitor, twins } = this.#context;
+    const sources = new Set([...this.#uses.recent, ...monitor.usesOfLoad.recent]);
+    this.#uses.recent.clear();
+    this.#reject(twins.varySources(this.#id, invocation, sources, this.#uses), invocation, record);
+  }
+
+  #reject(dependence: Dependence | null, invocation: Invocation, record?: RecordRef): void {
+    if (dependence === null) return;
+    const { property, cause, hint, where, outputs } = dependence;
+    const message = `The result of ${this.#name} depends on ${cause}, for ${this.#describe(invocation)}`;
+    const finding = { message, hint, outputs, ...(where && { where }) };
+    this.#fail(property, record ?? this.#context.monitor.where(), finding);
+  }
+
+  #probe(invocation: Invocation): Outcome {
+    const { monitor } = this.#context;
+    const tick = (): void => monitor.as(null, () => monitor.meter.tick());
+    tick();
+    return monitor.as(this.#uses, () => outcomeOf(this.#function, invocation, tick));
+  }
+
+  #fail(
+    name: PropertyName,
+    record: RecordRef | undefined,
+    {
+      outputs = [],
+      ...finding
+    }: Omit<Finding, 'status'> & Partial<Pick<Counterexample, 'outputs'>>,
+  ): never {
+    const where = this.#context.locate(errorAt(this.#function.site));
+    const counterexample = { records: recordsAt(record), outputs };
+    return this.#context.fail(name, {
+      status: 'failed',
+      ...(where && { where }),
+      ...finding,
+      counterexample,
+    });
+  }
+
+  get #name(): string {
+    return `${this.#function.method}()`;
+  }
+
+  #describe({ row }: Invocation): string {
+    return `the ${this.#function.unit} ${show(row)}`;
+  }
+}
+
+/** Returns the position of a task as the records of a counterexample. */
+export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
+  return record === undefined
+    ? []
+    : [{ file: record.input, offset: record.offset, text: record.text }];
+}

@@ -1,0 +1,239 @@
+// Runs the tasks of one pass on this thread, each within a budget. They are those of `lisping run`: they stream
+// their input, and keep their output in temporary files.
+import { join } from 'node:path';
+import {
+  partName,
+  sumCounters,
+  withInput,
+  type AnyJob,
+  type Counters,
+  type TaskSlices,
+} from '@lisping/core';
+import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
+import {
+  runMapAttempt,
+  runReduceAttempt,
+  type Attempt,
+  type TaskResult,
+  type TaskSettings,
+} from '@lisping/runtime';
+import { isOutOfBudget, type Budget } from '../budget.ts';
+import type { Tracker } from '../guard.ts';
+import type { Check } from '../request.ts';
+import type { Change, Monitor } from './monitor.ts';
+import { Pacer, type Pace } from './pacer.ts';
+
+export type Task =
+  | { readonly kind: 'map'; readonly slices: TaskSlices<FileRef>; readonly bytes: number }
+  | { readonly kind: 'reduce'; readonly partition: number; readonly bytes: number };
+
+/** How much of its input a task has processed. */
+export interface Coverage {
+  readonly rows: number;
+  /** From 0 to 1. It is an estimate unless the task is whole. */
+  readonly share: number;
+  readonly isWhole: boolean;
+}
+
+export interface TaskOptions extends Pick<Check, 'fileSystems' | 'onLate'> {
+  readonly monitor: Monitor;
+  readonly change: Change;
+  /** Returns the job for one attempt. It is called under the monitor. */
+  readonly createJob: () => AnyJob;
+  readonly settings: Omit<TaskSettings, 'maps'>;
+  /** Without it, parts are encoded and then discarded. */
+  readonly keepsParts: boolean;
+}
+
+/** A row that has begun may take this share of the whole limit beyond the budget of its task. */
+const GRACE_SHARE = 0.05;
+const COUNTING_SHARE = 1 / 4;
+
+const DISCARD: FileWriter = { write() {}, finish() {}, close() {} };
+
+export class TaskRunner {
+  /** The size of the map output for each reduce task. */
+  readonly partitionBytes: number[];
+  readonly #options: TaskOptions;
+  readonly #counters: Counters[] = [];
+  readonly #parts = new Map<Task, FileRef[]>();
+  /** The attempts that have stored map output or a part. Their files have these numbers. */
+  #maps = 0;
+  #files = 0;
+  /** The bytes that the latest attempt had read at its latest row. */
+  #bytesRead = 0;
+  #pacer: Pacer | undefined;
+
+  constructor(options: TaskOptions) {
+    this.#options = options;
+    this.partitionBytes = Array.from({ length: options.settings.reduces }, () => 0);
+  }
+
+  get counters(): Counters {
+    return sumCounters(this.#counters);
+  }
+
+  /** Returns the parts in the order of these tasks. There is at least one, as the driver expects. */
+  partsOf(tasks: readonly Task[]): FileRef[] {
+    const parts = tasks.flatMap((task) => this.#parts.get(task) ?? []);
+    if (parts.length > 0) return parts;
+    const path = join(this.#options.settings.directory, 'empty');
+    createFileWriter(path, path).finish();
+    return [localFile(path, partName(0))];
+  }
+
+  /** Runs a task. With `rowsMax`, it processes only that many rows. */
+  run(task: Task, budget: Budget, rowsMax?: number): Coverage {
+    const pace: Pace =
+      rowsMax === undefined ? { kind: 'first-attempt' } : { kind: 'head', rows: rowsMax };
+    const first = this.#attempt(task, budget, pace);
+    if (first.stop !== 'slow') return this.#coverageOf(task, first, 0, null);
+    const total = this.#count(task, budget.part(COUNTING_SHARE));
+    const from = first.taken;
+    const second = this.#attempt(task, budget, { kind: 'second-attempt', from, total });
+    return this.#coverageOf(task, second, from, total);
+  }
+
+  #coverageOf(task: Task, last: Pacer, from: number, total: number | null): Coverage {
+    const rows = from + last.taken;
+    if (last.stop !== 'spent' && last.skipped === 0) return { rows, share: 1, isWhole: true };
+    const share = total === null ? this.#bytesRead / Math.max(1, task.bytes) : rows / total;
+    return { rows, share: Math.min(1, share), isWhole: false };
+  }
+
+  #attempt(task: Task, budget: Budget, pace: Pace): Pacer {
+    const { monitor, change, createJob, keepsParts, settings } = this.#options;
+    const { meter } = budget;
+    const path = join(settings.directory, `part-${this.#files++}`);
+    const openPart = (): FileWriter => (keepsParts ? createTemporaryFile(path) : DISCARD);
+    const storesSegments = task.kind === 'map' && settings.reduces > 0;
+    let pacer = new Pacer(budget, pace);
+    try {
+      const result = monitor.runTask(budget, change, (tracker) => {
+        meter.stopAt = Infinity;
+        const job = withInput(createJob(), task.kind === 'map' ? task.slices[0].file.input : 0);
+        this.#pacer = pacer = new Pacer(budget, pace);
+        meter.stopAt = Math.max(budget.end, meter.read()) + GRACE_SHARE * meter.limit;
+        const output = storesSegments ? undefined : openPart;
+        return this.#execute(task, paced(job, pacer, budget), settings, output, tracker);
+      });
+      this.#keep(task, result, pacer, path);
+    } catch (error) {
+      if (!isOutOfBudget(error)) throw error;
+      pacer.end('spent'); // its output is lost
+    }
+    meter.stopAt = Infinity;
+    return pacer;
+  }
+
+  #keep(task: Task, result: TaskResult, { taken }: Pacer, path: string): void {
+    const ofInput = task.kind === 'map' && { 'lisping.map_input_records': taken };
+    this.#counters.push({ ...result.counters, ...ofInput });
+    if (result.kind === 'mapped') {
+      this.#maps++;
+      for (const [partition, bytes] of result.lengths.entries())
+        this.partitionBytes[partition] = bytes + (this.partitionBytes[partition] ?? 0);
+    } else if (this.#options.keepsParts) {
+      const part = localFile(path, result.part.name);
+      this.#parts.set(task, [...(this.#parts.get(task) ?? []), part]);
+    }
+  }
+
+  /** Returns the number of a task's rows or keys, or null if the budget does not suffice. */
+  #count(task: Task, budget: Budget): number | null {
+    const { monitor, change, createJob, settings } = this.#options;
+    const { meter } = budget;
+    const isMap = task.kind === 'map';
+    try {
+      return monitor.runTask(budget, change, (tracker) => {
+        let count = 0;
+        const add = (): void => {
+          count++;
+          meter.tick(0);
+        };
+        const job = withInput(createJob(), isMap ? task.slices[0].file.input : 0);
+        const counting = { ...job, ...WITHOUT_HOOKS, map: add, reduce: isMap ? null : add };
+        const unshuffled = isMap ? { ...settings, reduces: 0 } : settings;
+        meter.stopAt = budget.end;
+        this.#execute(task, counting, unshuffled, () => DISCARD, tracker);
+        return count;
+      });
+    } catch (error) {
+      if (isOutOfBudget(error)) return null;
+      throw error;
+    } finally {
+      meter.stopAt = Infinity;
+    }
+  }
+
+  /** Without `openPart`, the output goes to the segment store. */
+  #execute(
+    task: Task,
+    job: AnyJob,
+    settings: TaskOptions['settings'],
+    openPart: (() => FileWriter) | undefined,
+    tracker: Tracker,
+  ): TaskResult {
+    const { fileSystems, onLate = () => {} } = this.#options;
+    const attempt: Attempt = {
+      job,
+      settings: { ...settings, maps: this.#maps },
+      task: task.kind === 'map' ? this.#maps : task.partition,
+      number: 0,
+      sink: openPart && { open: openPart, writeIndex() {} },
+      onAttempt() {},
+      onLate,
+      onRead: (bytes) => {
+        tracker.step();
+        if (this.#pacer?.stop === null) this.#bytesRead = bytes;
+      },
+    };
+    const trackPosition = (where: Tracker['where']): void => void (tracker.where = where);
+    if (task.kind === 'reduce')
+      return runReduceAttempt(attempt, { kind: 'reduce', task: task.partition }, { trackPosition });
+    const reading = { open: fileSystems.open, currentRecord: undefined, trackPosition };
+    return runMapAttempt(attempt, { slices: task.slices, ...reading });
+  }
+}
+
+const WITHOUT_HOOKS = { mapSetup: null, mapCleanup: null, reduceSetup: null, reduceCleanup: null };
+
+/** It is not worth a flush to the disk. */
+function createTemporaryFile(path: string): FileWriter {
+  const writer = createFileWriter(path, path);
+  return { ...writer, finish: () => writer.finish() };
+}
+
+/** Returns a job that processes the rows and keys that the pacer takes. One that outlasts the budget ends early. */
+function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
+  const { map, reduce } = job;
+  const endIfOutOfBudget = (error: unknown): void => {
+    if (!isOutOfBudget(error)) throw error;
+    pacer.end('spent');
+  };
+  return {
+    ...job,
+    map(row, emit, context) {
+      try {
+        if (pacer.takesNext()) map(row, emit, context);
+      } catch (error) {
+        endIfOutOfBudget(error);
+      }
+      if (pacer.stop !== null) context.skipRest?.();
+    },
+    reduce:
+      reduce &&
+      ((key, values, emit, context) => {
+        // One key of a join can give any number of rows.
+        const metered: typeof emit = (row, value) => {
+          meter.tick();
+          emit(row, value);
+        };
+        try {
+          if (pacer.takesNext()) reduce(key, values, metered, context);
+        } catch (error) {
+          endIfOutOfBudget(error);
+        }
+      }),
+  };
+}

@@ -1,0 +1,158 @@
+// Repeats a call on other instances of the program, each loaded and run under changed conditions. The instance
+// of the task would not do: it may have cached the time, or read it when it was loaded.
+import {
+  isLispingError,
+  type Invocation,
+  type Recompiled,
+  type SourceRef,
+  type UserFunction,
+} from '@lisping/core';
+import type { Source } from '../instrument/conditions.ts';
+import { passVariableHint, probeValues, userReads } from '../properties/environment.ts';
+import { retriesAt } from '../properties/retry.ts';
+import { isWanted, type Check } from '../request.ts';
+import type { Counterexample } from '../result.ts';
+import { Uses, type Change, type Monitor } from './monitor.ts';
+import { differ, outcomeOf, type Outcome } from './outcome.ts';
+
+/** One way in which the conditions of a real task may differ. */
+interface Variation {
+  readonly property: 'retry' | 'environment';
+  /** Completes "depends on". */
+  readonly cause: string;
+  readonly change: Change;
+  readonly labels: readonly [string, string];
+  readonly hint: string;
+  readonly where: SourceRef | undefined;
+}
+
+export interface Dependence extends Variation {
+  readonly outputs: Counterexample['outputs'];
+}
+
+export const RETRY_HINT =
+  "Compute the result only from the row and parameters. Pass the time with --param, derive random choices from a hash of the row, and name the locale, as in a.localeCompare(b, 'en-US').";
+
+const CAUSES: Readonly<Record<Source, string>> = {
+  random: 'Math.random()',
+  crypto: 'random numbers from crypto',
+  now: 'the clock',
+  timer: 'a timer such as performance.now()',
+  locale: 'the default locale',
+};
+
+const UNCHANGED = { change: {}, labels: ['first attempt', 'retry'] } as const;
+
+export class Twins {
+  readonly #check: Check;
+  readonly #monitor: Monitor;
+  readonly #instantiate: () => Recompiled;
+  /** By the text of their change. The list is empty if the job file does not load under it. */
+  readonly #instances = new Map<string, readonly UserFunction[]>();
+  readonly #bySource = new Map<Source, readonly Variation[]>();
+  readonly #byVariable = new Map<string, readonly Variation[]>();
+  readonly #uses = new Uses('');
+
+  constructor(check: Check, monitor: Monitor, instantiate: () => Recompiled) {
+    this.#check = check;
+    this.#monitor = monitor;
+    this.#instantiate = instantiate;
+  }
+
+  /** Tests whether a result depends on one of the sources. `uses` knows where they were read. */
+  varySources(
+    id: number,
+    invocation: Invocation,
+    sources: Iterable<Source>,
+    uses: Uses,
+  ): Dependence | null {
+    const variations = [...sources].flatMap((source) => this.#variationsOf(source));
+    const found = this.#find(id, invocation, variations);
+    if (found === null) return null;
+    const source = [...sources].find((each) => CAUSES[each] === found.cause);
+    const use = source && (uses.first.get(source) ?? this.#monitor.usesOfLoad.first.get(source));
+    return { ...found, where: this.#check.locate(use) };
+  }
+
+  /** Tests whether a result depends on an environment variable that the program has read. */
+  varyVariables(id: number, invocation: Invocation, { source }: UserFunction): Dependence | null {
+    const { variablesRead } = this.#monitor;
+    if (variablesRead.size === 0 || !isWanted(this.#check.settings, 'environment')) return null;
+    const key = `${variablesRead.size} ${id}`;
+    const variations = this.#byVariable.get(key) ?? this.#variationsOfVariables(source);
+    this.#byVariable.set(key, variations);
+    return this.#find(id, invocation, variations);
+  }
+
+  #find(id: number, invocation: Invocation, variations: readonly Variation[]): Dependence | null {
+    if (variations.length === 0) return null;
+    const usual = this.#call('usual', {}, id, invocation);
+    if (usual === null || usual.hasThrown) return null;
+    for (const variation of variations) {
+      const { change, labels, property } = variation;
+      const changed = this.#call(JSON.stringify(change), change, id, invocation);
+      if (changed === null || !differ(usual, changed)) continue;
+      // The value of a variable is a guess, which the program may reject.
+      if (changed.hasThrown && property === 'environment') continue;
+      const outputs = [
+        { label: labels[0], lines: usual.lines },
+        { label: labels[1], lines: changed.lines },
+      ];
+      return { ...variation, outputs };
+    }
+    return null;
+  }
+
+  #call(name: string, change: Change, id: number, invocation: Invocation): Outcome | null {
+    const monitor = this.#monitor;
+    const functions = this.#instances.get(name) ?? monitor.under(change, () => this.#load());
+    this.#instances.set(name, functions);
+    const twin = functions[id];
+    if (twin === undefined) return null;
+    return monitor.under(change, () => monitor.as(this.#uses, () => outcomeOf(twin, invocation)));
+  }
+
+  #load(): readonly UserFunction[] {
+    try {
+      return this.#instantiate().functions;
+    } catch (error) {
+      if (isLispingError(error)) return [];
+      throw error;
+    }
+  }
+
+  #variationsOf(source: Source): readonly Variation[] {
+    const known = this.#bySource.get(source);
+    if (known !== undefined) return known;
+    const retries = retriesAt(this.#monitor.usual.now).filter((retry) => retry.source === source);
+    const variations = (retries.length > 0 ? retries : [UNCHANGED]).map(
+      ({ change, labels }): Variation => ({
+        property: 'retry',
+        cause: CAUSES[source],
+        change,
+        labels,
+        hint: RETRY_HINT,
+        where: undefined,
+      }),
+    );
+    this.#bySource.set(source, variations);
+    return variations;
+  }
+
+  #variationsOfVariables(code: string): Variation[] {
+    return userReads(this.#monitor.variablesRead, this.#check.locate).flatMap(({ name, where }) => {
+      // The local value may be a secret.
+      const usual = this.#monitor.hasVariable(name)
+        ? `with this machine's ${name}`
+        : `without ${name}`;
+      return probeValues(code).map((value): Variation => ({
+        property: 'environment',
+        cause: `the environment variable ${name}, which was not passed`,
+        change: { variable: [name, value] },
+        labels: [usual, `with ${name}=${value}`],
+        hint: passVariableHint(name),
+        where,
+      }));
+    });
+  }
+}

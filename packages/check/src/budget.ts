@@ -1,0 +1,110 @@
+// Bounds the work of a check. The unit is the millisecond, or the row if the result must not depend on the
+// machine. A budget is a part of the limit, and can be divided again.
+import { errorCode, LispingError } from '@lisping/core';
+
+/** `rows` counts a row once for each task and each function that takes it. */
+export type Limit = { readonly seconds: number } | { readonly rows: number };
+
+export const TIME_LIMIT_DEFAULT = 30;
+/** The limit of the check that `lisping sim` runs. */
+export const SIM_ROW_LIMIT = 2_000_000;
+
+/** An audit watches `performance.now`, and must not see these readings. */
+const now = performance.now.bind(performance);
+
+/** Fast rows read the clock only once in this many ticks. */
+const TICKS_PER_READING = 16;
+const STEP_INTERVAL_MS = 10;
+
+/** Measures how much of a limit has been spent. */
+export class Meter {
+  readonly limit: number;
+  readonly countsRows: boolean;
+  /** `tick` throws once more than this is spent. */
+  stopAt: number = Infinity;
+  /** Tells a watchdog of progress. */
+  onStep: () => void = () => {};
+  readonly #began: number;
+  #rows = 0;
+  #readAt = now();
+  #steppedAt = 0;
+  #ticksUntilReading = 0;
+
+  /** Without a limit, the meter never runs out. `spentMs` has passed before it was created. */
+  constructor(limit: Limit | null, spentMs = 0) {
+    this.countsRows = limit !== null && 'rows' in limit;
+    if (limit === null) this.limit = Infinity;
+    else this.limit = 'rows' in limit ? limit.rows : limit.seconds * 1000;
+    this.#began = this.#readAt - spentMs;
+  }
+
+  /** What had been spent at the last reading. It is cheap enough to ask for each row. */
+  get spent(): number {
+    return this.countsRows ? this.#rows : this.#readAt - this.#began;
+  }
+
+  read(): number {
+    this.#readAt = now();
+    return this.spent;
+  }
+
+  /**
+   * Reports that `rows` rows were processed, or with 0 that one was skipped.
+   *
+   * @throws An error that `isOutOfBudget`, after `stopAt`.
+   */
+  tick(rows = 1): void {
+    this.#rows += rows;
+    if (this.#ticksUntilReading-- <= 0) {
+      const before = this.#readAt;
+      this.read();
+      this.#ticksUntilReading = this.#readAt - before < 1 ? TICKS_PER_READING : 0;
+      if (this.#readAt - this.#steppedAt > STEP_INTERVAL_MS) {
+        this.#steppedAt = this.#readAt;
+        this.onStep();
+      }
+    }
+    if (this.spent > this.stopAt) throw outOfBudgetError();
+  }
+}
+
+export function outOfBudgetError(): LispingError {
+  return new LispingError('LISPING_E_INCONCLUSIVE', 'The check has reached its time limit');
+}
+
+export function isOutOfBudget(error: unknown): boolean {
+  return errorCode(error) === 'LISPING_E_INCONCLUSIVE';
+}
+
+/** What may be spent from now on. */
+export class Budget {
+  readonly meter: Meter;
+  readonly end: number;
+  readonly #start: number;
+
+  /** [default: all that the meter has left] */
+  constructor(meter: Meter, end: number = meter.limit) {
+    this.meter = meter;
+    this.end = end;
+    this.#start = meter.read();
+  }
+
+  get spent(): number {
+    return this.meter.spent - this.#start;
+  }
+
+  get left(): number {
+    return Math.max(0, this.end - this.meter.spent);
+  }
+
+  /** Reads the meter, which `left` does not. */
+  isSpent(): boolean {
+    return this.meter.read() >= this.end;
+  }
+
+  /** Returns a share of what is left. What that part does not spend remains in this budget. */
+  part(share: number): Budget {
+    const start = this.meter.read();
+    return new Budget(this.meter, start + share * this.left);
+  }
+}

@@ -1,0 +1,70 @@
+// What a check is asked to do, and what it has to work with.
+import type { Watchers } from '@lisping/bundle/host';
+import type { AnyJob, Warning } from '@lisping/core';
+import type {
+  InputArgument,
+  LocalCopies,
+  Program,
+  ResolvedInputs,
+  RunRequest,
+} from '@lisping/driver';
+import type { FileSystems } from '@lisping/io';
+import type { Budget, Limit } from './budget.ts';
+import type { SubjectOptions } from './harness.ts';
+import type { PropertyName } from './result.ts';
+
+/** What to check a job on. It is plain data. */
+export interface CheckSettings {
+  /** Paths and globs, as for `lisping run`, and files in memory. */
+  readonly inputs: readonly InputArgument[];
+  readonly recursive?: boolean | undefined;
+  readonly seed: string;
+  /** With `rows`, the seed fixes the result. [default: 30 seconds] */
+  readonly limit?: Limit | undefined;
+  /** The time at which the limit began to run, as from `Date.now()`. [default: now] */
+  readonly startedAt?: number | undefined;
+  /** `all` tests the whole input, whatever the limit. */
+  readonly sample?: 'all' | undefined;
+  /** The properties to test, besides `runs`. [default: all] */
+  readonly only?: readonly PropertyName[] | undefined;
+  /** Lets the job write files and open sockets, as it may in a simulation. */
+  readonly allowsSideEffects?: boolean | undefined;
+  readonly reduces?: number | null | undefined;
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** [default: true] */
+  readonly optimize?: boolean | undefined;
+  /** The variables of `--env`. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** The warnings from before the check, such as those about the job file. */
+  readonly warnings?: readonly Warning[] | undefined;
+  /** The paths of the side files, by name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The thread on which a check runs. An exception from `progress` stops the check. */
+export interface CheckHost extends Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'> {
+  readonly fileSystems: FileSystems;
+  /** Those of the thread that has loaded the job file. */
+  readonly watchers: Watchers;
+}
+
+/** A program with its resolved inputs. */
+export interface Check extends CheckHost {
+  readonly jobs: readonly AnyJob[];
+  readonly program: Program;
+  readonly settings: CheckSettings;
+  /** For the driver. Its inputs can all be opened on this thread. */
+  readonly request: RunRequest;
+  readonly budget: Budget;
+  readonly copies: LocalCopies;
+  /** Returns a local directory for temporary files. */
+  readonly directory: () => string;
+}
+
+export function isWanted({ only }: CheckSettings, name: PropertyName): boolean {
+  return only?.includes(name) ?? true;
+}
+
+export function totalBytes({ files }: Pick<ResolvedInputs, 'files'>): number {
+  return [...files.values()].flat().reduce((sum, { size }) => sum + size, 0);
+}

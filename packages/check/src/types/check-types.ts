@@ -1,0 +1,120 @@
+// The property `types`: the compiler accepts the job file. It runs as a process, since TypeScript 7 has no
+// stable API, and so that it can be stopped.
+import { execFile } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { bundleJob, findJobFile, type RunningCopy } from '@lisping/bundle';
+import { displayPath, withJobDirectory } from '@lisping/bundle/load';
+import { errorMessage, plural } from '@lisping/core';
+import { passed, skipped, type Finding } from '../properties/invariance.ts';
+import type { PropertyResult } from '../result.ts';
+import { writeConfig } from './config.ts';
+import { parseDiagnostics, stopsCompiler, userErrors, type Diagnostic } from './diagnostics.ts';
+
+interface TypesOptions {
+  readonly running: RunningCopy;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Compiler {
+  readonly script: string;
+  readonly version: string;
+}
+
+const ERRORS_LISTED_MAX = 5;
+const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
+
+/** Returns null if the job file is not TypeScript. @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`. */
+export async function checkTypes(
+  path: string,
+  options: TypesOptions,
+): Promise<PropertyResult | null> {
+  const job = findJobFile(path);
+  if (!/\.[cm]?tsx?$/.test(job)) return null;
+  const compiler = findCompiler(job) ?? findCompiler(options.running.lisping);
+  const finding =
+    compiler === null
+      ? skipped('Not tested: TypeScript is not installed. Run `npm install --save-dev typescript`')
+      : await withJobDirectory((directory) => compile(compiler, job, directory(), options));
+  // A file that does not compile has the same error in every command.
+  if (finding.status === 'failed') await bundleJob(job, options.running);
+  return { ...finding, name: 'types', pass: 0 };
+}
+
+/** Returns the TypeScript that a module would import. */
+function findCompiler(importer: string): Compiler | null {
+  try {
+    const require = createRequire(importer);
+    const path = require.resolve('typescript/package.json');
+    const { bin, version } = require(path) as { bin: { tsc: string }; version: string }; // as npm publishes it
+    return { script: join(dirname(path), bin.tsc), version };
+  } catch {
+    return null;
+  }
+}
+
+async function compile(
+  { script, version }: Compiler,
+  job: string,
+  directory: string,
+  { running, timeoutMs, signal }: TypesOptions,
+): Promise<Finding> {
+  let config: string;
+  try {
+    config = writeConfig(job, running, directory);
+  } catch (error) {
+    return notChecked(`tsconfig.json cannot be read: ${errorMessage(error)}`, 'Correct it');
+  }
+  const args = [script, '--project', config, '--pretty', 'false'];
+  const timeout = timeoutMs === Infinity ? 0 : Math.ceil(timeoutMs);
+  const { error, printed } = await new Promise<{ error: Error | null; printed: string }>(
+    (resolve) => {
+      const settings = { cwd: directory, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
+      execFile(process.execPath, args, settings, (failure, stdout) =>
+        resolve({ error: failure, printed: stdout }),
+      );
+    },
+  );
+  if (error !== null && 'killed' in error && error.killed === true)
+    return notChecked(
+      'the compiler did not finish within half of the time limit',
+      'Raise `--time-limit`',
+    );
+  const diagnostics = parseDiagnostics(printed, directory);
+  const [first, ...others] = userErrors(diagnostics);
+  if (first !== undefined) return failure(first, others);
+  const rejected = diagnostics.find(stopsCompiler);
+  if (rejected !== undefined)
+    return notChecked(
+      `TypeScript ${version} stopped at its options or at a library: ${rejected.message}`,
+      'Correct tsconfig.json or update TypeScript',
+    );
+  if (error !== null && diagnostics.length === 0)
+    return notChecked(
+      `TypeScript ${version} did not run: ${errorMessage(error)}`,
+      'Install it again',
+    );
+  return passed(`TypeScript ${version} finds no error`);
+}
+
+function notChecked(reason: string, remedy: string): Finding {
+  const message = `The types were not checked, since ${reason}`;
+  return { status: 'warning', message, hint: `${remedy}, or pass \`--no-types\`.` };
+}
+
+function failure({ at, code, message }: Diagnostic, others: readonly Diagnostic[]): Finding {
+  const listed = others.slice(0, ERRORS_LISTED_MAX - 1).map((each) => {
+    const place = each.at ? `${displayPath(each.at.file)}:${each.at.line}:${each.at.column}: ` : '';
+    return `\n${place}${each.message}`;
+  });
+  const rest =
+    others.length === 0 ? '' : ` The compiler reports ${plural(others.length, 'more error')}:`;
+  return {
+    status: 'failed',
+    code: 'LISPING_E_TYPES',
+    message: `${message.replace(/\.$/, '')} (TS${code})`,
+    hint: `Correct the code, or pass \`--no-types\` to skip the compiler.${rest}${listed.join('')}`,
+    ...(at && { where: { ...at, file: displayPath(at.file) } }),
+  };
+}

@@ -1,0 +1,111 @@
+// Writes the tsconfig.json with which the compiler checks one job file.
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { RunningCopy } from '@lisping/bundle';
+import { getTsconfig, type TsConfigResult } from 'get-tsconfig';
+
+/** Without a tsconfig.json. They accept what the bundler accepts, and any library without declarations. */
+const DEFAULTS = {
+  strict: true,
+  target: 'esnext',
+  lib: ['esnext'],
+  module: 'preserve',
+  moduleResolution: 'bundler',
+  allowImportingTsExtensions: true,
+  resolveJsonModule: true,
+  allowJs: true,
+  erasableSyntaxOnly: false,
+};
+
+/** The compiler writes nothing, and leaves the style of the code to the project's own checks. */
+const OVERRIDES = {
+  noEmit: true,
+  skipLibCheck: true,
+  composite: false,
+  incremental: false,
+  tsBuildInfoFile: null,
+  declaration: false,
+  declarationMap: false,
+  declarationDir: null,
+  emitDeclarationOnly: false,
+  outDir: null,
+  outFile: null,
+  noUnusedLocals: false,
+  noUnusedParameters: false,
+};
+
+/** Writes the file into `directory`, and returns its path. */
+export function writeConfig(job: string, running: RunningCopy, directory: string): string {
+  const project = getTsconfig(dirname(job));
+  const home = dirname(project?.path ?? job);
+  const own = project?.config.compilerOptions ?? {};
+  const modules = ancestorsOf(home)
+    .map((each) => join(each, 'node_modules'))
+    .filter((each) => existsSync(each));
+  const typeRoots =
+    own.typeRoots?.map((root) => resolve(home, root)) ??
+    modules.map((each) => join(each, '@types'));
+  // The compiler looks for the packages of `types` beside the configuration.
+  if (modules[0] !== undefined)
+    symlinkSync(modules[0], join(directory, 'node_modules'), 'junction');
+  const isInstalled = (name: string): boolean =>
+    [...typeRoots, ...modules].some((root) => existsSync(join(root, name.split('/')[0] ?? name)));
+  const types = project === null ? ['node'] : own.types;
+  const compilerOptions = {
+    ...(project === null && DEFAULTS),
+    ...OVERRIDES,
+    rootDir: ancestorsOf(job).at(-1),
+    ...(own.isolatedDeclarations && { isolatedDeclarations: false }),
+    typeRoots,
+    // The compiler would check nothing if one of them were missing.
+    types: types?.filter(isInstalled),
+    paths: { ...pathsOf(project), ...declarationsOf(running) },
+  };
+  const config = {
+    extends: project?.path,
+    compilerOptions,
+    files: [job],
+    include: declarationPatterns(project),
+  };
+  const path = join(directory, 'tsconfig.json');
+  writeFileSync(path, JSON.stringify(config));
+  return path;
+}
+
+function ancestorsOf(path: string): string[] {
+  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
+}
+
+/** Returns the project's aliases with absolute targets. */
+function pathsOf(project: TsConfigResult | null): Record<string, string[]> {
+  if (project === null) return {};
+  const { paths = {}, baseUrl = '.' } = project.config.compilerOptions ?? {};
+  const absolute = (target: string): string => resolve(dirname(project.path), baseUrl, target);
+  return Object.fromEntries(
+    Object.entries(paths).map(([alias, targets]) => [alias, targets.map(absolute)]),
+  );
+}
+
+/** The job runs with this copy of Lisping, whether or not its project has installed one. */
+function declarationsOf(running: RunningCopy): Record<string, string[]> {
+  return Object.fromEntries(
+    Object.entries(running).map(([name, url]) => [
+      name,
+      [fileURLToPath(url).replace(/\.js$/, '.d.ts')],
+    ]),
+  );
+}
+
+/** No file imports a project's global declarations, so they are found by its `include`. */
+function declarationPatterns(project: TsConfigResult | null): string[] {
+  if (project === null) return [];
+  const { files = [], include = files.length === 0 ? ['**/*'] : [] } = project.config;
+  return [...files, ...include].flatMap((pattern) => {
+    const path = resolve(dirname(project.path), pattern);
+    if (path.endsWith('.d.ts')) return [path];
+    if (/\*(\.ts)?$/.test(path))
+      return [path.replace(/(\.ts)?$/, path.endsWith('**') ? '/*.d.ts' : '.d.ts')];
+    return /\.\w+$/.test(path) ? [] : [join(path, '**/*.d.ts')];
+  });
+}
