@@ -70,6 +70,8 @@ export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
 export interface Engine {
   /** The number of tasks that run at once, if small tasks are cheap and the input is close by. */
   readonly parallelism?: number | undefined;
+  /** A task that reads less costs more to start than it saves. [default: 4 MiB] */
+  readonly taskBytesMin?: number | undefined;
   /** The memory that each task has for data. Without it, the driver chooses no broadcast. */
   readonly taskMemoryBytes?: number | undefined;
   /**

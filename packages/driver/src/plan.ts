@@ -15,7 +15,7 @@ import type { ResolvedInputs } from './inputs.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import { reducesFor, type OutputSizer, type SizeRequest } from './sizes.ts';
-import { bytesOf, planMapTasks, usefulSlots } from './splits.ts';
+import { bytesOf, planMapTasks, usefulSlots, type Capacity } from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
 export interface PlanRequest
@@ -81,25 +81,25 @@ export function filesOf(
   return output.files;
 }
 
-/** `outline` is the cursor's pass, or one of its auxiliary passes. `parallelism` is that of the engine. */
+/** `outline` is the cursor's pass, or one of its auxiliary passes. */
 export async function planPass(
   program: Program,
   outline: PassOutline,
   { cursor, sizer }: { readonly cursor: PassCursor; readonly sizer: OutputSizer },
   request: PlanRequest,
-  parallelism = 1,
+  capacity: Capacity,
 ): Promise<PassPlan> {
   const { inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
     filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
-  const maps = await planMapTasks(program, outline, allFiles, { ...request, parallelism });
+  const maps = await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
 
   const isOutput = outline.directory !== null;
   const wanted = isOutput ? (request.parts ?? request.reduces) : request.reduces;
   const sized = isOutput
     ? sizer.partsOf(outline)
-    : Math.max(usefulSlots(bytesOf(maps.files), parallelism), reducesFor(outline, maps.files));
+    : Math.max(usefulSlots(bytesOf(maps.files), capacity), reducesFor(outline, maps.files));
   return {
     ...outline,
     ...maps,

@@ -225,7 +225,7 @@ class Run {
         outline,
         { cursor, sizer: this.#sizer },
         request,
-        this.#engine.parallelism,
+        this.#engine,
       );
       const plan = limitBytes === undefined ? planned : withQuota(planned, limitBytes);
       this.#warnOfPlan(plan);

@@ -15,29 +15,29 @@ import {
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
-import type { PassPlan } from './engine.ts';
+import { MEMORY } from '@lisping/io';
+import type { Engine, PassPlan } from './engine.ts';
 import type { Program } from './program.ts';
 
 type PassFile = PassPlan['files'][number];
 
-/** A task that reads less costs more to start than it saves. */
+/** What decides how many tasks an engine can use. */
+export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
+
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
 /** The splits of a pass must fit in memory. */
 const SPLITS_MAX = 10_000_000;
 
-interface SplitOptions {
-  /** The value of `--split-bytes`. */
-  readonly splitBytes: number | null;
-  /** That of the engine. */
-  readonly parallelism: number;
-}
-
-/** @throws `LISPING_E_USAGE` if `splitBytes` is too small for the input. */
+/**
+ * @param requested - The value of `--split-bytes`.
+ * @throws `LISPING_E_USAGE` if that is too small for the input.
+ */
 export async function planMapTasks(
   program: Pick<Program, 'planSplits'>,
   outline: PassOutline,
   allFiles: readonly PassFile[],
-  { splitBytes: requested, parallelism }: SplitOptions,
+  requested: number | null,
+  capacity: Capacity,
 ): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes'>> {
   if (!outline.facts.independentOfSplits) {
     const splits = await divide(program, outline, allFiles, requested, { scans: false });
@@ -55,11 +55,11 @@ export async function planMapTasks(
     return { files, splits, splitBytes: taskBytes };
   }
   const bytes = bytesOf(files);
-  const splitBytes = requested ?? evenShare(bytes, parallelism);
-  const scans = parallelism > 1 && splitBytes !== null;
+  const splitBytes = requested ?? evenShare(bytes, capacity);
+  const scans = (capacity.parallelism ?? 1) > 1 && splitBytes !== null;
   const ranges = await divide(program, outline, files, splitBytes, { scans });
   const cost = bytes + files.length * OPEN_COST_BYTES;
-  const taskBytes = requested ?? evenShare(cost, parallelism) ?? BLOCK_BYTES_DEFAULT;
+  const taskBytes = requested ?? evenShare(cost, capacity) ?? BLOCK_BYTES_DEFAULT;
   return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
 }
 
@@ -68,13 +68,13 @@ export function bytesOf(files: readonly InputFile[]): number {
 }
 
 /** Returns how many slots of an engine have enough work in `bytes`. */
-export function usefulSlots(bytes: number, parallelism: number): number {
-  return Math.max(1, Math.min(parallelism, Math.floor(bytes / TASK_BYTES_MIN)));
+export function usefulSlots(bytes: number, { parallelism = 1, taskBytesMin = TASK_BYTES_MIN }: Capacity): number {
+  return Math.max(1, Math.min(parallelism, Math.floor(bytes / taskBytesMin)));
 }
 
 /** Returns a size of tasks that keeps the slots busy until the end, or null if one slot is enough. */
-function evenShare(bytes: number, parallelism: number): number | null {
-  const slots = usefulSlots(bytes, parallelism);
+function evenShare(bytes: number, capacity: Capacity): number | null {
+  const slots = usefulSlots(bytes, capacity);
   if (slots === 1) return null;
   const waves = Math.ceil(bytes / slots / BLOCK_BYTES_DEFAULT);
   return Math.ceil(bytes / slots / waves);
@@ -103,7 +103,7 @@ export function estimateTasks(files: readonly InputFile[], splitBytes: number | 
 
 /**
  * Divides each file as its format allows.
- With `scans`, it reads a local CSV file to find the ends of its records.
+ * With `scans`, it reads a local CSV file to find the ends of its records.
  */
 async function divide(
   program: Pick<Program, 'planSplits'>,
@@ -116,7 +116,8 @@ async function divide(
     const { splitting } = inputs[input]!;
     if (compressionOf(path) !== null) return 'none';
     if (splitting !== 'scan') return splitting;
-    return scans && !isUrl(location) ? 'format' : 'none';
+    const isLocal = !isUrl(location) || location.startsWith(MEMORY);
+    return scans && isLocal ? 'format' : 'none';
   };
   assertFewEnoughSplits(bytesOf(files.filter((file) => splittingOf(file) !== 'none')), splitBytes);
 

@@ -27,6 +27,8 @@ export const hyparquetConvert = (): typeof import('hyparquet/src/convert.js') =>
   require('hyparquet/src/convert.js');
 export const hyparquetDataPage = (): typeof import('hyparquet/src/datapage.js') =>
   require('hyparquet/src/datapage.js');
+export const hyparquetThrift = (): typeof import('hyparquet/src/thrift.js') =>
+  require('hyparquet/src/thrift.js');
 export const hyparquetWriter = (): typeof import('hyparquet-writer/src/index.js') =>
   require('hyparquet-writer/src/index.js');
 

@@ -41,7 +41,6 @@ export type { TaskProgress } from './trace/progress.ts';
 export type { TraceEvent } from './trace/tracer.ts';
 
 // Shrinking a failure.
-export { InputPieces } from './search/shrink/input-pieces.ts';
 export { shrink, type ShrinkOptions, type ShrinkResult } from './search/shrink/shrink.ts';
 
 // Finding nondeterminism in a job.

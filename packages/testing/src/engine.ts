@@ -1,274 +1,189 @@
-// The simulator as an engine. It runs the schedules of each pass that the driver plans, and sums the
-// results.
-import { propertyWarnings, type PropertyResult } from '@lisping/check';
-import { BLOCK_BYTES_DEFAULT, type AnyJob, type InputBytes } from '@lisping/core';
+// The simulator as an engine. A schedule is one run of the whole program, with its faults. The engine runs
+// all schedules of a pass before the next pass, since they share its input and the results of its tasks.
+import { assert, BLOCK_BYTES_DEFAULT, type Counters } from '@lisping/core';
 import {
-  isSource,
   LocalCopies,
   pathsOf,
   runPasses,
   type Engine,
   type PassOutput,
+  type PassPlan,
+  type PassResult,
   type RunRequest,
   type RunSummary,
 } from '@lisping/driver';
-import type { FileRef } from '@lisping/io';
-import { simulate, type Check, type SimulationOptions, type SimulationResult } from '@lisping/sim';
-import { contentHash } from './files/content-hash.ts';
-import { SIDE_FILE_PREFIX } from './inputs.ts';
-import { failedProperty, withProperties, type TestedPass } from './job-properties.ts';
+import { simulate, type SimulationOptions, type SimulationResult } from '@lisping/sim';
+import { faultOptions, type SimFaults } from './faults.ts';
+import { FileStore } from './file-store.ts';
 import type { LoadedSimulation } from './load.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
 /** A simulated task has no limit. The driver chooses its broadcasts as for a typical real one. */
 const TASK_MEMORY_BYTES = 256 * 2 ** 20;
+/** A simulated task takes seconds, however little it reads, so a few rows are enough for one. */
+const TASK_BYTES_MIN = 64;
+/** The events of a shuffle grow with the square of its tasks. */
+const PARALLELISM_MAX = 200;
 
-/** The simulator's options that all passes share, the driver's, and the sources of the others. */
-interface PassesOptions
-  extends
-    Pick<RunRequest, 'environment' | 'strict' | 'warnings'>,
-    Omit<
-      SimulationOptions,
-      | 'job'
-      | 'jobName'
-      | 'inputs'
-      | 'reduces'
-      | 'splitBytes'
-      | 'splits'
-      | 'files'
-      | 'makespan'
-      | 'trace'
-      | 'faults'
-      | 'knobs'
-    > {
-  readonly faultsOf: (pass: number) => SimulationOptions['faults'];
-  readonly knobsOf: (pass: number) => NonNullable<SimulationOptions['knobs']>;
-  readonly traceOf: TraceOfPass;
-  /** The fault-free makespan of each pass, if it is known. */
-  readonly makespans: readonly number[];
+export interface EngineOptions extends Pick<RunRequest, 'environment' | 'strict' | 'warnings'> {
+  /** The simulator's options that all passes share. */
+  readonly shared: Pick<
+    SimulationOptions,
+    | 'replicas'
+    | 'slots'
+    | 'seed'
+    | 'schedules'
+    | 'keepGoing'
+    | 'parameters'
+    | 'memo'
+    | 'taskTimeoutMs'
+    | 'onLate'
+    | 'onTasks'
+  >;
+  readonly faults: SimFaults;
   /** Returns a local directory for side files, which must outlive the result. */
   readonly directory: () => string;
+  /** Returns the listener for the next pass of the reported schedule. [default: no trace] */
+  readonly nextTrace?: (() => NonNullable<SimulationOptions['trace']>) | undefined;
+  /** `done` counts the schedules of the current pass. */
+  readonly onSchedule?: (done: number, plan: PassPlan) => void;
   /** [default: one thread] */
   readonly withPool?: WithPool;
-  /** Tests the job's own properties on the input of a pass. [default: none] */
-  readonly propertiesOf?: (options: SimulationOptions, pass: number, round?: number) => TestedPass;
 }
 
-/** Returns the trace listener for a pass (counted from 0 as they run), or `null` to skip tracing. */
-export type TraceOfPass = (pass: number) => SimulationOptions['trace'] | null;
+interface SimulatedPass {
+  readonly plan: PassPlan;
+  readonly options: SimulationOptions;
+  /** Of all its schedules. */
+  readonly result: SimulationResult;
+}
+
+export interface ReportedPass extends SimulatedPass {
+  /** A result whose `resolved` is the pass's part of the reported schedule. */
+  readonly reported: SimulationResult;
+}
 
 export interface PassesResult {
-  /** One result per pass that ran. A pipeline stops at the first pass that fails. */
-  readonly results: readonly SimulationResult[];
-  /** The sum of `results`. */
-  readonly total: SimulationResult;
-  /** The properties of all passes. */
-  readonly properties: readonly PropertyResult[];
-  /** The sample of the first pass whose properties were not tested on its whole input. */
-  readonly sample?: TestedPass['sample'];
-  /** The options of each pass. */
-  readonly passOptions: readonly SimulationOptions[];
+  /** In the order in which they ran. The first pass that fails is the last. */
+  readonly passes: readonly ReportedPass[];
+  readonly last: ReportedPass;
+  /** The index of the reported schedule: the first that failed, or else the last to reach the last pass. */
+  readonly schedule: number;
   readonly summary: Pick<RunSummary, 'passes' | 'counters' | 'warnings'>;
   /** Null unless every pass has passed and produced output. */
   readonly outputs: readonly PassOutput[] | null;
 }
 
-/** Whether any schedule produced output. Canceled and failed jobs produce none. */
-function hasOutput({ schedules, cancelled, failedJobs }: SimulationResult): boolean {
-  return cancelled + failedJobs < schedules;
-}
-
-/** Simulates the passes in order, until one fails or produces no output. */
+/** Simulates the passes in order, until one fails or produces no output in any schedule. */
 export async function simulatePasses(
   loaded: LoadedSimulation,
-  {
-    faultsOf,
-    knobsOf,
-    traceOf,
-    makespans,
-    directory,
-    withPool = withoutPool,
-    propertiesOf,
-    environment,
-    strict,
-    warnings,
-    ...shared
-  }: PassesOptions,
+  options: EngineOptions,
 ): Promise<PassesResult> {
-  const { jobs, program, fileSystems, reduces, splitBytes, locator } = loaded;
-  const results: SimulationResult[] = [];
-  const passOptions: SimulationOptions[] = [];
-  const properties: PropertyResult[] = [];
-  let sample: TestedPass['sample'];
-  const copies = new LocalCopies(fileSystems, directory);
-  const contents = new Map<string, Omit<InputBytes, 'path'>>();
-  /** The driver plans with the size that a compressed file has on disk. */
-  const store = ({ path, basePath, bytes, compressedSize }: InputBytes): FileRef => {
-    const file = fileSystems.memory.add(path, bytes);
-    contents.set(file.location, { bytes, ...(compressedSize !== undefined && { compressedSize }) });
-    return { ...file, ...(basePath && { basePath }), size: compressedSize ?? file.size };
-  };
-  const files = new Map<string, FileRef[]>();
-  const ofPasses: Record<string, FileRef> = {};
-  for (const { name, blockSize, ...input } of loaded.inputs) {
-    const file = { ...store(input), ...(blockSize !== undefined && { blockSize }) };
-    if (name.startsWith(SIDE_FILE_PREFIX)) ofPasses[name.slice(SIDE_FILE_PREFIX.length)] = file;
-    else
-      files
-        .set(name, files.get(name) ?? [])
-        .get(name)!
-        .push(file);
-  }
-  const sideFiles = Object.fromEntries(
-    Object.entries(loaded.sideFiles).map(([name, { file }]) => [name, file]),
+  const { program, reduces, parts, splitBytes } = loaded;
+  const { environment, strict, warnings, shared } = options;
+  const store = new FileStore(loaded);
+  const engine = new SimEngine(loaded, options, store);
+  const sizes = { reduces, parts, splitBytes };
+  const { summary, outputs } = await runPasses(
+    program,
+    { environment, strict, warnings, inputs: store.inputs, parameters: shared.parameters, ...sizes },
+    engine,
   );
+  return { ...engine.reportSchedule(), summary, outputs };
+}
 
-  const runPass: Engine['runPass'] = async (plan) => {
-    const pass = plan.step;
-    const job = jobs[plan.index]!;
-    const hasSeveral = plan.inputs.length > 1;
-    const inputs = plan.files
-      .filter((file) => hasSeveral || !isSource(file))
-      .map(({ path, basePath, location, input }) => ({
-        path,
-        basePath,
-        bytes: new Uint8Array(0),
-        ...contents.get(location),
-        ...(hasSeveral && { input }),
-      }));
-    const makespan = makespans[pass];
-    const trace = traceOf(pass) ?? null;
-    const options = {
-      ...shared,
-      parameters: plan.parameters,
-      faults: faultsOf(pass),
-      knobs: knobsOf(pass),
+class SimEngine implements Engine {
+  readonly taskMemoryBytes = TASK_MEMORY_BYTES;
+  readonly taskBytesMin = TASK_BYTES_MIN;
+  readonly parallelism: number | undefined;
+  readonly #loaded: LoadedSimulation;
+  readonly #options: EngineOptions;
+  readonly #store: FileStore;
+  readonly #copies: LocalCopies;
+  readonly #passes: SimulatedPass[] = [];
+  /** The schedules that have ended, because a pass was canceled or failed as its faults demand. */
+  readonly #ended = new Set<number>();
+  #lastSchedule = 0;
+
+  constructor(loaded: LoadedSimulation, options: EngineOptions, store: FileStore) {
+    this.#loaded = loaded;
+    this.#options = options;
+    this.#store = store;
+    this.#copies = new LocalCopies(loaded.fileSystems, options.directory);
+    // A pass that runs alone repeats a minimized failure, so it keeps the splits of that.
+    const { replicas, slots } = options.shared;
+    this.parallelism = loaded.isAlone ? undefined : Math.min(replicas * slots, PARALLELISM_MAX);
+  }
+
+  async runPass(plan: PassPlan): Promise<PassResult> {
+    const { withPool = withoutPool, nextTrace } = this.#options;
+    const options = await this.#optionsFor(plan);
+    const onSchedule = (done: number, _hasFailed: boolean, hasOutput: boolean): boolean => {
+      this.#lastSchedule = done - 1;
+      if (!hasOutput) this.#ended.add(done - 1);
+      this.#options.onSchedule?.(done, plan);
+      return true; // On Ctrl-C the main thread terminates this worker.
+    };
+    const tracing = nextTrace && this.#tracesAtOnce && { trace: nextTrace() };
+    const result = withPool(plan.index, options, (pool) =>
+      simulate({ ...options, ...tracing, onSchedule }, pool),
+    );
+    this.#passes.push({ plan, options, result });
+    const goesOn = result.verdict === 'passed' && this.#ended.size < options.schedules;
+    return {
+      parts: goesOn ? result.output.parts.map(({ bytes }) => this.#store.addPart(bytes)) : null,
+      counters: this.#withWatchedReads(result.counters, options),
+    };
+  }
+
+  /** Selects the schedule to report. A pass that has reported another one, or needs a trace, runs it again. */
+  reportSchedule(): Pick<PassesResult, 'passes' | 'last' | 'schedule'> {
+    const { nextTrace } = this.#options;
+    const { resolved, failing } = lastOf(this.#passes).result;
+    const passes = this.#passes.map((pass) => {
+      const { options, result } = pass;
+      const tracing = nextTrace && !this.#tracesAtOnce && { trace: nextTrace() };
+      if (!tracing && result.resolved.seed === resolved.seed) return { ...pass, reported: result };
+      const only = { seed: resolved.seed, schedules: 1, skipped: new Set<number>() };
+      return { ...pass, reported: simulate({ ...options, ...only, makespan: result.makespan, ...tracing }) };
+    });
+    return { passes, last: lastOf(passes), schedule: failing?.schedule ?? this.#lastSchedule };
+  }
+
+  /** Otherwise, the schedule to trace is known only after the last pass. */
+  get #tracesAtOnce(): boolean {
+    return this.#options.shared.schedules === 1 || this.#loaded.jobs.length === 1;
+  }
+
+  async #optionsFor(plan: PassPlan): Promise<SimulationOptions> {
+    const job = this.#loaded.jobs[plan.index];
+    assert(job !== undefined, 'a plan has a job');
+    const sideFiles = { ...plan.sideFiles, ...this.#store.earlierOutputs };
+    return {
+      ...this.#options.shared,
+      ...faultOptions(this.#options.faults, plan.step),
+      skipped: new Set(this.#ended),
       job,
       jobName: job.name,
-      inputs,
+      parameters: plan.parameters,
+      inputs: this.#store.contentsFor(plan),
       splits: plan.splits,
       splitBytes: plan.splitBytes ?? plan.files[0]?.blockSize ?? BLOCK_BYTES_DEFAULT,
       reduces: plan.reduces,
-      files: pathsOf(await copies.ofSideFiles({ ...plan.sideFiles, ...ofPasses })),
-      ...(makespan === undefined ? {} : { makespan }),
-      ...(trace === null ? {} : { trace }),
+      files: pathsOf(await this.#copies.ofSideFiles(sideFiles)),
     };
-    passOptions.push(options);
-    let tested: TestedPass = { properties: [] };
-    // The first schedule shows that the job runs. The others are pointless if a property fails.
-    const onSchedule = (done: number, hasFailed: boolean): boolean => {
-      if (done === 1 && !hasFailed && propertiesOf)
-        tested = propertiesOf(options, plan.index, plan.pass?.round);
-      return (
-        failedProperty(tested.properties) === undefined &&
-        (shared.onSchedule?.(done, hasFailed) ?? true)
-      );
-    };
-    const simulated = withPool(plan.index, options, (pool) =>
-      simulate({ ...options, onSchedule }, pool),
-    );
-    const result = withProperties(simulated, tested.properties);
-    properties.push(...tested.properties);
-    sample ??= tested.sample;
-    results.push(
-      result.error && plan.pass
-        ? { ...result, error: result.error.with({ pass: plan.pass }) }
-        : result,
-    );
+  }
+
+  /** Adds the warnings about the variables and files that the job has read on this thread. */
+  #withWatchedReads(counters: Counters, { files }: SimulationOptions): Counters {
+    const { watchers, locator } = this.#loaded;
     const locate = (read: Error) => locator?.find(read);
-    const { reportReads, reportUnbundled } = loaded.watchers;
-    const goesOn = result.verdict === 'passed' && hasOutput(result);
-    return {
-      parts: goesOn
-        ? result.output.parts.map(({ bytes }) => ({ file: store({ path: '', bytes }) }))
-        : null,
-      counters: reportUnbundled(reportReads(result.counters, locate), locate, options.files),
-      warnings: propertyWarnings(tested.properties),
-    };
-  };
-
-  const inputs = { bound: new Map(), files, sideFiles };
-  const { parameters } = shared;
-  const outcome = await runPasses(
-    program,
-    { environment, strict, warnings, inputs, reduces, parts: loaded.parts, splitBytes, parameters },
-    { runPass, taskMemoryBytes: TASK_MEMORY_BYTES },
-  );
-  return {
-    ...outcome,
-    results,
-    total: sumResults(
-      results,
-      passOptions.map(({ job }) => job),
-    ),
-    properties,
-    sample,
-    passOptions,
-  };
-}
-
-function sumResults(
-  results: readonly SimulationResult[],
-  jobs: readonly AnyJob[],
-): SimulationResult {
-  const last = results.at(-1);
-  if (last === undefined) throw new Error('A pipeline must have at least one pass');
-  if (results.length === 1) return last;
-  return {
-    ...last,
-    events: sum(results, (result) => result.events),
-    simulatedMicroseconds: sum(results, (result) => result.simulatedMicroseconds),
-    faults: sumCounts(results.map((result) => result.faults)),
-    ineffectiveFaults: sum(results, (result) => result.ineffectiveFaults),
-    forcedRestarts: sum(results, (result) => result.forcedRestarts),
-    cancelled: sum(results, (result) => result.cancelled),
-    failedJobs: sum(results, (result) => result.failedJobs),
-    tasks: { map: sumTasks(results, 'map'), reduce: sumTasks(results, 'reduce') },
-    traceHash: hashOfHashes(results.map((result) => result.traceHash)),
-    checks: jobs.some(({ links }) => links?.program)
-      ? mergeChecks(results)
-      : results.flatMap((result, pass) =>
-          result.checks.map((check) => ({
-            ...check,
-            title: `${jobs[pass]?.name ?? ''}: ${check.title}`,
-          })),
-        ),
-  };
-}
-
-/** A dataset has many passes, so each check is listed once, with its worst result. */
-function mergeChecks(results: readonly SimulationResult[]): Check[] {
-  const merged = new Map<string, Check>();
-  for (const check of results.flatMap(({ checks }) => checks)) {
-    const known = merged.get(check.name);
-    if (known === undefined || known.skipped === true || !check.ok) merged.set(check.name, check);
+    return watchers.reportUnbundled(watchers.reportReads(counters, locate), locate, files ?? {});
   }
-  return [...merged.values()];
 }
 
-function sumTasks(
-  results: readonly SimulationResult[],
-  kind: 'map' | 'reduce',
-): SimulationResult['tasks']['map'] {
-  return {
-    total: sum(results, (result) => result.tasks[kind].total),
-    attempts: sum(results, (result) => result.tasks[kind].attempts),
-    lost: sum(results, (result) => result.tasks[kind].lost),
-  };
-}
-
-function sumCounts(all: readonly Readonly<Record<string, number>>[]): Record<string, number> {
-  const totals: Record<string, number> = {};
-  for (const counts of all) {
-    for (const [kind, count] of Object.entries(counts)) totals[kind] = (totals[kind] ?? 0) + count;
-  }
-  return totals;
-}
-
-function sum<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((total, item) => total + of(item), 0);
-}
-
-function hashOfHashes(hashes: readonly string[]): string {
-  return contentHash(hashes.join(''));
+function lastOf<Pass>(passes: readonly Pass[]): Pass {
+  const last = passes.at(-1);
+  assert(last !== undefined, 'a program has a pass');
+  return last;
 }

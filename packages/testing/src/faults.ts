@@ -8,7 +8,6 @@ import {
   swarmFaults,
   swarmKnobs,
   type Fault,
-  type KnobGenerator,
   type Knobs,
   type SimulationOptions,
   type WorkloadSize,
@@ -16,31 +15,59 @@ import {
 import { readFaultsFile } from './files/faults.ts';
 import type { LoadedSimulation } from './load.ts';
 import type { SimRequest } from './messages.ts';
-import { parseKnobs } from './replay/record.ts';
+import { parseKnobs, type FaultList, type ReplayRecord } from './replay/record.ts';
 import { replayOf } from './subject.ts';
 
-/** An explicit list, the swarm, generated faults for one pass or all, or `null` for the fail rate. */
+interface ParsedList {
+  readonly faults: readonly Fault[];
+  readonly knobs: Knobs;
+}
+
+/** The source of the faults. It is a record's `generator`, or one that has yet to draw its faults. */
 export type SimFaults =
-  readonly Fault[] | 'swarm' | { readonly pass?: number; readonly drawn: readonly Fault[] } | null;
+  | { readonly kind: 'swarm' }
+  /** The makespans are known only in a replay. */
+  | {
+      readonly kind: 'fail-rate';
+      readonly rate: number;
+      readonly makespans: readonly number[];
+      readonly knobs: Knobs;
+    }
+  /** The same in every pass. With `mayBeFatal`, a failure of the job that they explain is no violation. */
+  | ({ readonly kind: 'list'; readonly mayBeFatal: boolean } & ParsedList)
+  | { readonly kind: 'drawn'; readonly passes: readonly ParsedList[] };
 
 export function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaults {
-  const generator = replayOf(request.subject)?.record.generator;
-  if (generator?.kind === 'list') {
-    const faults = parseFaults(generator.faults, request.replicas);
-    return generator.drawnFor === undefined ? faults : { pass: generator.drawnFor, drawn: faults };
-  }
-  switch (request.faults.kind) {
+  const { faults, failRate, replicas, subject } = request;
+  const recorded = replayOf(subject)?.record.generator;
+  if (recorded !== undefined) return recordedFaults(recorded, replicas);
+  const knobs = request.knobs === undefined ? NO_KNOBS : parseKnobs(request.knobs);
+  switch (faults.kind) {
     case 'rate':
-      return null;
+      return { kind: 'fail-rate', rate: failRate, makespans: [], knobs };
     case 'swarm':
-      return 'swarm';
-    case 'list': {
-      const { faults, mayBeFatal } = request.faults;
-      const parsed = parseFaults(faults, request.replicas);
-      return mayBeFatal ? { drawn: parsed } : parsed;
+      return faults;
+    case 'list':
+      return { ...faults, faults: parseFaults(faults.faults, replicas), knobs };
+    case 'file': {
+      const parsed = parseFaults(readFaultsFile(faults.path), replicas, numberedIn(loaded));
+      return { kind: 'list', faults: parsed, knobs, mayBeFatal: false };
     }
-    case 'file':
-      return parseFaults(readFaultsFile(request.faults.path), request.replicas, numberedIn(loaded));
+  }
+}
+
+function recordedFaults(generator: ReplayRecord['generator'], replicas: number): SimFaults {
+  const parse = ({ faults, knobs = NO_KNOBS }: FaultList): ParsedList => ({
+    faults: parseFaults(faults, replicas),
+    knobs,
+  });
+  switch (generator.kind) {
+    case 'fail-rate':
+      return { ...generator, knobs: NO_KNOBS };
+    case 'list':
+      return { kind: 'list', ...parse(generator), mayBeFatal: false };
+    case 'drawn':
+      return { kind: 'drawn', passes: generator.passes.map(parse) };
   }
 }
 
@@ -52,39 +79,41 @@ function numberedIn({
   splitBytes,
   reduces,
 }: LoadedSimulation): WorkloadSize {
-  const most = (counts: number[]): number => counts.reduce((a, b) => Math.max(a, b), 0);
+  // The driver has yet to size the passes of a dataset.
+  if (job === undefined || job.facts.independentOfSplits)
+    return { jobs: 1, maps: Infinity, reduces: Infinity };
   return {
     jobs: 1,
     // The input of later passes does not exist yet, so their map count is unknown.
     maps:
-      other === undefined && job!.mappers === undefined
-        ? splitsOf(job!, inputs, splitBytes ?? inputs[0]?.blockSize ?? BLOCK_BYTES_DEFAULT).length
+      other === undefined && job.mappers === undefined
+        ? splitsOf(job, inputs, splitBytes ?? inputs[0]?.blockSize ?? BLOCK_BYTES_DEFAULT).length
         : Infinity,
-    reduces: most(reducesOf(program.passes, reduces)),
+    reduces: Math.max(0, ...reducesOf(program.passes, reduces)),
   };
 }
 
-export function faultsOfPass(faults: SimFaults, pass: number): SimulationOptions['faults'] {
-  if (faults === 'swarm') return swarmFaults;
-  if (faults === null || !('drawn' in faults)) return faults;
-  return () => (pass === (faults.pass ?? pass) ? faults.drawn : []);
-}
-
-/** Returns the knobs of a pass. They come from the same source as its faults. */
-export function knobsOfPass(
-  { subject, knobs }: SimRequest,
-  faults: SimFaults,
-  pass: number,
-): Knobs | KnobGenerator {
-  if (faults === 'swarm') return swarmKnobs;
-  if (knobs !== undefined) return parseKnobs(knobs);
-  const generator = replayOf(subject)?.record.generator;
-  if (generator?.kind !== 'list' || (generator.drawnFor ?? pass) !== pass) return NO_KNOBS;
-  return generator.knobs ?? NO_KNOBS;
-}
-
-/** Returns the fault-free makespans that a replay has recorded, one per pass. */
-export function makespansOf({ subject }: SimRequest): readonly number[] {
-  const generator = replayOf(subject)?.record.generator;
-  return generator?.kind === 'fail-rate' ? generator.makespans : [];
+/** Returns the simulator's options for the pass that runs after `step` others. */
+export function faultOptions(
+  source: SimFaults,
+  step: number,
+): Pick<SimulationOptions, 'failRate' | 'faults' | 'knobs' | 'makespan'> {
+  switch (source.kind) {
+    case 'swarm':
+      return { failRate: 0, faults: swarmFaults, knobs: swarmKnobs };
+    case 'fail-rate': {
+      const { rate, knobs, makespans } = source;
+      const makespan = makespans[step];
+      return { failRate: rate, faults: null, knobs, ...(makespan !== undefined && { makespan }) };
+    }
+    case 'list': {
+      // The simulator allows fatal faults only from a generator.
+      const { faults, knobs, mayBeFatal } = source;
+      return { failRate: 0, faults: mayBeFatal ? () => faults : faults, knobs };
+    }
+    case 'drawn': {
+      const { faults = [], knobs = NO_KNOBS } = source.passes[step] ?? {};
+      return { failRate: 0, faults: () => faults, knobs };
+    }
+  }
 }

@@ -15,4 +15,3 @@ export { assertTestFileIsNew, writeTest, type JobTest } from './replay/test-file
 export { simulateInThread } from './simulate-in-thread.ts';
 export { simulateInWorker } from './simulate-in-worker.ts';
 export { programOf, replayOf, type SimProgram, type SimSubject } from './subject.ts';
-export { describeStep } from './files/recording.ts';

@@ -1,6 +1,6 @@
 // Reads the input and the side files of a simulation. A replay id is untrusted, so the files that it
 // names must be local, and must have the recorded content.
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import {
   isSideFileOfPass,
   type InputAlternative,
@@ -9,6 +9,7 @@ import {
   LispingError,
   NO_FACTS,
   withInput,
+  type AnyJob,
   type InputBytes,
   type PassOutline,
 } from '@lisping/core';
@@ -20,6 +21,7 @@ import {
 } from '@lisping/driver';
 import { decompressAll } from '@lisping/formats/decompress';
 import {
+  localFile,
   readAll,
   withReadErrors,
   type FileRef,
@@ -30,6 +32,7 @@ import type { SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';
 import type { SimRequest } from './messages.ts';
+import { bytesOf, formatOfInput, readStart, readWithinBudget, type ReadFile } from './partial-input.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { embedsInput, replayOf, type Replay } from './subject.ts';
 
@@ -39,10 +42,16 @@ export interface SimInput extends InputBytes {
   /** It is in no file: the caller or a replay id has supplied its content. */
   readonly isEmbedded: boolean;
   readonly blockSize?: number | undefined;
+  /** As in `ReadFile`. */
+  readonly limit?: number | undefined;
 }
 
 export interface LoadedInputs {
   readonly inputs: readonly SimInput[];
+  /** The share of the input's bytes that `inputs` have, from 0 to 1. */
+  readonly share: number;
+  /** The files of the whole input, for `check`. */
+  readonly wholeInput: readonly InputArgument[];
   readonly inputWarnings?: ResolvedInputs['warnings'];
   /** The side files by name, with their paths as given. */
   readonly sideFiles: Readonly<Record<string, HashedFile & { readonly file: FileRef }>>;
@@ -83,6 +92,7 @@ export const SIDE_FILE_PREFIX = 'file:';
 
 export async function loadInputs(
   request: SimRequest,
+  jobs: readonly AnyJob[],
   program: Program,
   fileSystems: FileSystems,
   onNotice?: OnNotice,
@@ -126,21 +136,10 @@ export async function loadInputs(
     given,
     fileSystems,
   );
-  const inputs = recorded?.map(recordedInput) ?? [];
-  for (const [name, files] of resolved.files) {
-    for (const file of files) {
-      const isEmbedded = fileSystems.memory.holds(file);
-      const bytes = await readAll(fileSystems, file);
-      const { path, basePath, blockSize } = file;
-      inputs.push({
-        ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)),
-        basePath,
-        name,
-        isEmbedded,
-        blockSize,
-      });
-    }
-  }
+  const isLimited = request.sample !== 'all' && program.passes.some(({ facts }) => facts.hasRows);
+  const { inputs, share: readShare } = await readInputs(resolved.files, isLimited ? jobs : null, fileSystems);
+  for (const input of recorded ?? []) inputs.push(await recordedInput(input, jobs, fileSystems));
+  const share = recorded === undefined ? readShare : (replay?.record.share ?? 1);
   // Without input nothing would be tested. A shrunk failure may have none left.
   const isInputMissing =
     inputs.length === 0 && resolved.files.size > 0 && !resolved.skipped?.length;
@@ -161,7 +160,56 @@ export async function loadInputs(
     };
     if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
   }
-  return { inputs, sideFiles, inputWarnings: resolved.warnings };
+  if (request.withOutput && share < 1) {
+    throw new LispingError('LISPING_E_USAGE', 'Cannot use --output: the input is too large, so only a part of it would be simulated', {
+      hint: 'Add `--sample all` to simulate all of it in memory, or write the output with `lisping run`.',
+    });
+  }
+  const wholeInput = [...resolved.files].flatMap(([name, files]) => {
+    const found = files.map((file) => asChecked(file, fileSystems));
+    // An input without files must still be bound.
+    const sources = found.length > 0 ? found : (resolved.bound.get(name) ?? []);
+    return sources.map((source) => ({ name, source }));
+  });
+  return { inputs, share, wholeInput, sideFiles, inputWarnings: resolved.warnings };
+}
+
+/** Reads the input files. With `jobs`, it reads no more of them than fits in memory. */
+async function readInputs(
+  resolved: ResolvedInputs['files'],
+  jobs: readonly AnyJob[] | null,
+  fileSystems: FileSystems,
+): Promise<{ inputs: SimInput[]; share: number }> {
+  const starts = jobs && (await readWithinBudget(jobs, resolved, fileSystems));
+  const inputs: SimInput[] = [];
+  let missingBytes = 0;
+  for (const [name, files] of resolved) {
+    for (const file of files) {
+      const { path, basePath, blockSize, size } = file;
+      const isEmbedded = fileSystems.memory.holds(file);
+      const place = { basePath, name, isEmbedded, blockSize };
+      if (starts === null || isEmbedded) {
+        const bytes = await readAll(fileSystems, file);
+        inputs.push({ ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)), ...place });
+        continue;
+      }
+      const start = starts.get(file);
+      if (start !== undefined) inputs.push({ ...contentOf(path, start), ...place });
+      missingBytes += size - (start?.storedBytes ?? 0);
+    }
+  }
+  const allBytes = bytesOf([...resolved.values()].flat());
+  return { inputs, share: missingBytes === 0 ? 1 : 1 - missingBytes / allBytes };
+}
+
+function contentOf(path: string, { bytes, storedBytes, limit }: ReadFile): InputBytes & Pick<SimInput, 'limit'> {
+  return { path, bytes, limit, ...(compressionOf(path) !== null && { compressedSize: storedBytes }) };
+}
+
+/** A file in memory, such as the minimized input of a test, is not compressed, whatever its name says. */
+function asChecked(file: FileRef, { memory }: FileSystems): FileRef {
+  const isMisnamed = memory.holds(file) && compressionOf(file.path) !== null;
+  return isMisnamed ? { ...file, path: `${file.path} (decompressed)` } : file;
 }
 
 const EMBEDDED_BYTES_MAX = 65_536;
@@ -172,7 +220,7 @@ const EMBEDDED_BYTES_MAX = 65_536;
  */
 export function staysInFile({ path, bytes, compressedSize }: InputBytes): boolean {
   if (bytes.length <= EMBEDDED_BYTES_MAX && compressedSize === undefined) return false;
-  if (!isRegularFile(path)) return false;
+  if (!isRegularFile(path) || statSync(path).size !== (compressedSize ?? bytes.length)) return false;
   const stored = readWhole(path);
   return stored.compressedSize === compressedSize && Buffer.compare(stored.bytes, bytes) === 0;
 }
@@ -191,13 +239,11 @@ function decompressed(path: string, bytes: Uint8Array): InputBytes {
   return { path, bytes: decompressAll(path, compression, bytes), compressedSize: bytes.length };
 }
 
-function recordedInput({
-  path,
-  basePath,
-  hash,
-  content,
-  name = '',
-}: ReplayRecord['inputs'][number]): SimInput {
+async function recordedInput(
+  { path, basePath, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
+  jobs: readonly AnyJob[],
+  fileSystems: FileSystems,
+): Promise<SimInput> {
   if (content !== undefined) {
     const bytes = new Uint8Array(Buffer.from(content, 'base64'));
     return { path, basePath, name, isEmbedded: true, bytes };
@@ -208,7 +254,11 @@ function recordedInput({
       hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS or S3, pass its URL.',
     });
   }
-  const input = readWhole(path);
+  const file = { ...localFile(path, path), ...(basePath && { basePath }) };
+  const input =
+    limit === undefined
+      ? readWhole(path)
+      : contentOf(path, await readStart(formatOfInput(jobs, name), file, limit, fileSystems));
   if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
   return { ...input, basePath, name, isEmbedded: false };
 }

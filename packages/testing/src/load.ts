@@ -26,6 +26,8 @@ export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
   /** The number of reduces that was requested. */
   readonly reduces: number | undefined;
   readonly parts?: number | undefined;
+  /** Whether one pass runs without the rest of its program. */
+  readonly isAlone: boolean;
 }
 
 export interface LoadedProgram {
@@ -39,12 +41,7 @@ export interface LoadedProgram {
   readonly fingerprint: string;
   readonly watchers: Watchers;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
-  readonly loadAnew: (() => Promise<FreshJobs>) | null;
-}
-
-interface FreshJobs {
-  readonly jobs: readonly AnyJob[];
-  readonly locator: SourceLocator | null;
+  readonly loadAnew: (() => Promise<readonly AnyJob[]>) | null;
 }
 
 /** Loads what a request names. The calling thread becomes the host of a job file. */
@@ -62,7 +59,7 @@ export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): 
     jobs,
     jobHash: null,
     locator: null,
-    loadAnew: async () => ({ jobs, locator: null }),
+    loadAnew: async () => jobs,
     fingerprint: protocolFingerprint(),
     watchers: NO_WATCHERS,
   };
@@ -87,6 +84,7 @@ export async function withInputs(
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
   const files = await loadInputs(
     { ...request, inputs: defaults?.inputs ?? request.inputs },
+    loaded.jobs,
     program,
     fileSystems,
     (message) => onProgress?.({ kind: 'notice', message }),
@@ -101,6 +99,7 @@ export async function withInputs(
     program,
     splitBytes,
     reduces: request.reduces ?? reference?.reduces,
+    isAlone: request.pass !== undefined,
     // A pass that runs alone has its number of parts in `reduces`.
     parts: request.pass === undefined ? request.parts : undefined,
   };
@@ -136,10 +135,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   });
   const { jobs: passes, hash, locator, watchers, isIsolated } = loaded;
   const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, passes))];
-  const loadAnew = async (): Promise<FreshJobs> => ({
-    jobs: passesOf(request, isIsolated ? passes : await loaded.instantiate()),
-    locator,
-  });
+  const loadAnew = async (): Promise<readonly AnyJob[]> => (isIsolated ? passes : await loaded.instantiate());
   return {
     jobs: passesOf(request, passes),
     jobHash: hash.slice(0, 16),

@@ -1,8 +1,8 @@
 // The messages between the main thread and the simulation worker.
-import type { PropertyResult } from '@lisping/check';
+import type { CheckResult, PropertyResult } from '@lisping/check';
 import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
 import type { RunningCopy } from '@lisping/bundle';
-import type { ErrorReport, InputBytes, PassOutline, Warning } from '@lisping/core';
+import type { ErrorReport, InputBytes, PassOutline, PassRef, Warning } from '@lisping/core';
 import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
 import type { EncodedRun } from '@lisping/report';
 import type { SimSubject } from './subject.ts';
@@ -41,7 +41,7 @@ export interface SimRequest {
   readonly workers: number;
   readonly keepGoing: boolean;
   readonly memo: boolean;
-  /** `all` tests the job's properties on the whole input. */
+  /** `all` simulates and checks the whole input, however large it is. */
   readonly sample?: 'all' | undefined;
   /** Whether to shrink a failing schedule. */
   readonly shrink: boolean;
@@ -69,14 +69,15 @@ export type SimProgress =
   /** A message for the user, such as the progress of a long listing. */
   | { readonly kind: 'notice'; readonly message: string }
   | { readonly kind: 'started'; readonly title: SimHeader }
-  | { readonly kind: 'schedules'; readonly done: number }
+  /** All schedules run one pass before any runs the next. `pass` is absent if there is only one. */
+  | { readonly kind: 'schedules'; readonly done: number; readonly pass: PassRef | undefined }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */
   | ({ readonly kind: 'tasks' } & TaskProgress)
   /** A long fault-free run has ended, and the sequential run follows. */
   | { readonly kind: 'oracle' }
   /** The job's own properties are being tested. */
-  | { readonly kind: 'properties'; readonly done: number; readonly total: number }
-  /** The job or a schedule is being repeated, to see whether it gives the same result. */
+  | { readonly kind: 'properties' }
+  /** A schedule is being repeated, to see whether it gives the same result. */
   | { readonly kind: 'determinism'; readonly done: number; readonly total: number }
   /** A schedule failed and is being shrunk. `reply` is the best result so far. */
   | { readonly kind: 'failed'; readonly reply: SimReply }
@@ -104,11 +105,13 @@ export interface SimHeader {
 }
 
 /** The result of a simulation, in a form that can cross threads. */
-export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'resolved'> {
+export interface SimReply extends Omit<SimulationResult, 'verdict' | 'output' | 'error' | 'resolved'> {
+  /** `inconclusive`: the job failed with an error that may come from reading only a part of the input. */
+  readonly verdict: SimulationResult['verdict'] | 'inconclusive';
   readonly title: SimHeader;
   /** In the order in which they ran. A loop repeats its passes. */
   readonly passes: readonly (PassSummary &
-    Readonly<Record<'maps' | 'reduces' | 'schedules', number>>)[];
+    Readonly<Record<'maps' | 'reduces', number>>)[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */
@@ -120,14 +123,15 @@ export interface SimReply extends Omit<SimulationResult, 'output' | 'error' | 'r
   readonly written: readonly string[];
   /**
    * The job's own properties. Those that apply are also in `checks`. If one has failed, `error`
-   * is made from it, `failing` is absent, and `shrunk` replays its counterexample without faults.
+   * is made from it, and there is no failing schedule.
    */
   readonly properties: readonly PropertyResult[];
-  /**
-   * Present if the properties were tested on a sample: the index of the first pass for which that
-   * holds, and the number of records in its sample. Schedules always run on the whole input.
-   */
-  readonly sample?: { readonly pass: number; readonly records: number } | undefined;
+  /** The share of the input's bytes on which the schedules ran, from 0 to 1. */
+  readonly inputShare: number;
+  /** Present if the properties were tested: on how much of the input, and the functions that no row reached. */
+  readonly checked?:
+    | (Pick<CheckResult['sample'], 'share' | 'isWhole'> & { readonly unreached: CheckResult['functions'] })
+    | undefined;
   /** Problems that may have made the output wrong, one per code. */
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;

@@ -1,37 +1,40 @@
 // Turns the simulator's callbacks into progress messages.
 import type { SimulationOptions } from '@lisping/sim';
+import type { EngineOptions } from './engine.ts';
 import type { SimProgress } from './messages.ts';
 
 const PROGRESS_INTERVAL_MS = 50;
 const LONG_SCHEDULE_MS = 1_000;
 
+interface Reporters {
+  readonly onSchedule: NonNullable<EngineOptions['onSchedule']>;
+  readonly onTasks: NonNullable<SimulationOptions['onTasks']>;
+  readonly onProperties: () => void;
+}
+
 /** Throttles progress messages, and adds task counts when a single schedule runs for long. */
-export function progressReporters(progress: (progress: SimProgress) => void): Required<
-  Pick<SimulationOptions, 'onSchedule' | 'onTasks'>
-> & {
-  readonly onProperty: (progress: SimProgress) => void;
-} {
+export function progressReporters(progress: (progress: SimProgress) => void): Reporters {
   let lastSent = Number.NEGATIVE_INFINITY;
+  let lastKind: SimProgress['kind'] | undefined;
   let scheduleBegan = performance.now();
-  const send = (now: number, what: SimProgress): void => {
-    if (now - lastSent < PROGRESS_INTERVAL_MS) return;
-    lastSent = now;
+  const send = (what: SimProgress): void => {
+    const now = performance.now();
+    // The start of the properties, which may take long, is never dropped.
+    const isStart = what.kind === 'properties' && lastKind !== what.kind;
+    if (now - lastSent < PROGRESS_INTERVAL_MS && !isStart) return;
+    [lastSent, lastKind] = [now, what.kind];
     progress(what);
   };
   return {
-    onSchedule: (done) => {
+    onSchedule: (done, { pass }) => {
       scheduleBegan = performance.now();
-      send(scheduleBegan, { kind: 'schedules', done });
-      return true; // On Ctrl-C the main thread terminates this worker.
+      send({ kind: 'schedules', done, pass });
     },
-    // The start of a long step is never dropped.
-    onProperty: (what) =>
-      what.kind === 'shrinking' ? send(performance.now(), what) : progress(what),
+    onProperties: () => send({ kind: 'properties' }),
     onTasks: (tasks) => {
-      const now = performance.now();
-      if (now - scheduleBegan < LONG_SCHEDULE_MS) return;
+      if (performance.now() - scheduleBegan < LONG_SCHEDULE_MS) return;
       if (tasks.schedule === null && tasks.done === tasks.total) progress({ kind: 'oracle' });
-      else send(now, { kind: 'tasks', ...tasks });
+      else send({ kind: 'tasks', ...tasks });
     },
   };
 }

@@ -7,9 +7,11 @@ import type { SimFaults } from './faults.ts';
 import type { LoadedProgram, LoadedSimulation } from './load.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
 import type { PassesResult } from './engine.ts';
+import { inconclusiveError, isCertain, needsWholeInput } from './partial-input.ts';
 import { encodeReplayId } from './replay/id.ts';
 import { recordOf } from './replay/record-run.ts';
 import { embedsInput, replayOf } from './subject.ts';
+import { sumResults } from './totals.ts';
 
 export function titleOf(
   request: SimRequest,
@@ -30,44 +32,59 @@ export function titleOf(
   };
 }
 
-function titleFaults(faults: SimFaults): SimHeader['faults'] {
-  if (faults === 'swarm' || faults === null) return faults;
-  return 'drawn' in faults ? faults.drawn.length : faults.length;
+function titleFaults(source: SimFaults): SimHeader['faults'] {
+  switch (source.kind) {
+    case 'swarm':
+      return 'swarm';
+    case 'fail-rate':
+      return null;
+    case 'list':
+      return source.faults.length;
+    case 'drawn':
+      return source.passes.reduce((sum, { faults }) => sum + faults.length, 0);
+  }
 }
 
+/** Returns the reply about the schedules. It has no properties yet. */
 export function replyOf(
   request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  { results, total, properties, sample, summary, outputs, passOptions }: PassesResult,
+  run: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
-  const { output, error, resolved: _, ...figures } = total;
+  const { passes, last, summary, outputs } = run;
+  const { output, error, resolved: _, ...figures } = sumResults(run);
+  const outputAt = (step: number): SimulationResult['output'] => passes[step]?.result.output ?? output;
   const named = error === undefined ? null : located(error, loaded);
+  const report = named && reportOf(named, request);
+  const isPartial = loaded.share < 1;
+  const isInconclusive =
+    isPartial && figures.verdict === 'failed' && report !== null && !isCertain(report, last.plan, last.options.job);
   return {
     ...figures,
+    verdict: isInconclusive ? 'inconclusive' : figures.verdict,
     title: titleOf(request, loaded, faults),
     counters: summary.counters,
-    passes: results.map(({ tasks, schedules }, pass) => ({
-      ...summary.passes[pass]!,
-      maps: tasks.map.total / Math.max(1, schedules),
-      reduces: passOptions[pass]?.reduces ?? 0,
-      schedules,
+    passes: passes.map(({ plan }, step) => ({
+      ...summary.passes[step]!,
+      maps: plan.splits.length,
+      reduces: plan.reduces,
     })),
-    output: summarize(outputs?.map(({ step }) => results[step]!.output) ?? [output]),
+    output: summarize(outputs?.map(({ step }) => outputAt(step)) ?? [output]),
     outputs: (request.withOutput ? outputs : null)?.map((each) => ({
       ...each,
-      parts: results[each.step]!.output.parts,
+      parts: outputAt(each.step).parts,
     })),
     written: [request.trace, replayOf(request.subject)?.asTest].filter(
       (path) => path !== undefined,
     ),
-    error: named === null ? null : reportOf(named, request),
+    error: isInconclusive ? inconclusiveError(report).toJSON() : report,
     stack: named?.stack ?? '',
     shrunk: null,
-    replay: encodeReplayId(recordOf(request, loaded, faults, results)),
-    properties,
-    sample,
-    warnings: summary.warnings,
+    replay: encodeReplayId(recordOf(request, loaded, faults, run)),
+    properties: [],
+    inputShare: loaded.share,
+    warnings: summary.warnings.filter((warning) => !(isPartial && needsWholeInput(warning))),
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
 }

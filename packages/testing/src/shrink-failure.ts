@@ -1,28 +1,11 @@
-// Shrinks a failing schedule, reporting progress and intermediate results as it goes. For a failed
-// property, it builds the schedule that runs the counterexample.
-import type { Counterexample } from '@lisping/check';
-import {
-  BLOCK_BYTES_DEFAULT,
-  isLispingError,
-  recordText,
-  type AnyJob,
-  type InputBytes,
-} from '@lisping/core';
-import {
-  NO_KNOBS,
-  readRecords,
-  shrink,
-  type ShrinkResult,
-  simulate,
-  type SimulationOptions,
-  type SimulationResult,
-} from '@lisping/sim';
+// Shrinks a failing schedule, reporting progress and intermediate results as it goes.
+import { recordText, type AnyJob, type InputBytes } from '@lisping/core';
+import { readRecords, shrink, type ShrinkResult, simulate, type SimulationOptions } from '@lisping/sim';
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PassesResult } from './engine.ts';
 import { inputsAlone, staysInFile } from './inputs.ts';
-import { inputRecord } from './replay/record-run.ts';
-import { failedProperty, inputsOf, testProperties, withProperties } from './job-properties.ts';
+import { faultList, inputRecord } from './replay/record-run.ts';
 import type { ShrunkReply } from './messages.ts';
 
 interface ShrinkRun {
@@ -41,17 +24,10 @@ export function shrinkFailure(
   request: ShrinkRun,
 ): { readonly shrunk: ShrinkResult; readonly reply: ShrunkReply } | null {
   const { run, onShare, onSmaller } = request;
-  const failed = run.results.at(-1);
-  const last = run.passOptions.at(-1);
-  if (failed === undefined || last === undefined) return null;
-  const { trace: _, observe: __, onSchedule: ___, onTasks: ____, splits: _____, ...rest } = last;
-  const { failing } = failed;
-  if (failing === undefined) {
-    const counterexample = failedProperty(run.properties)?.counterexample;
-    const shrunk = smallestSchedule(rest, request.record.sample, failed, counterexample);
-    return shrunk === null ? null : { shrunk, reply: replyOf(shrunk, request) };
-  }
-  const isStuck = failed.error?.code === 'LISPING_E_TASK_STUCK';
+  const { onTasks: _, splits: __, skipped: ___, ...rest } = run.last.options;
+  const { failing, error } = run.last.result;
+  if (failing === undefined) return null;
+  const isStuck = error?.code === 'LISPING_E_TASK_STUCK';
   const options = isStuck ? { ...rest, taskTimeoutMs: SHRINK_TIMEOUT_MS } : rest;
   const shares = throttle();
   const smaller = throttle();
@@ -67,59 +43,6 @@ export function shrinkFailure(
   });
   const found = shrunk === null || !isStuck ? shrunk : confirmStuck(rest, shrunk);
   return found === null ? null : { shrunk: found, reply: replyOf(found, request) };
-}
-
-/**
- * Returns a schedule without faults whose replay fails a property. Its input is the counterexample,
- * unless that does not fail on its own, as when the job depends on the offsets of its records.
- */
-function smallestSchedule(
-  options: SimulationOptions,
-  sample: ReplayRecord['sample'],
-  original: SimulationResult,
-  counterexample: Counterexample | undefined,
-): ShrinkResult | null {
-  const cut = counterexample?.records.length ? inputsOf(counterexample, options) : options.inputs;
-  for (const inputs of new Set([cut, options.inputs])) {
-    const { seed, reduces } = options;
-    const splitBytes = BLOCK_BYTES_DEFAULT;
-    const small = { seed, faults: [], knobs: NO_KNOBS, replicas: 1, reduces, splitBytes, inputs };
-    const result = replayed({ ...options, ...small, schedules: 1, makespan: 0 }, sample);
-    if (result === null) continue;
-    return {
-      ...small,
-      verdict: 'failed',
-      maps: result.tasks.map.total,
-      events: result.events,
-      checks: result.checks,
-      error: result.error ?? null,
-      timeline: [],
-      traceHash: result.resolved.traceHash,
-      minimal: true,
-      without: [],
-      inputReduced: inputs !== options.inputs,
-      from: { events: original.events, faults: original.resolved.faults.length },
-      runs: 1,
-    };
-  }
-  return null;
-}
-
-/** Runs a pass as its replay would. Returns `null` unless a property fails. */
-function replayed(
-  options: SimulationOptions,
-  sample: ReplayRecord['sample'],
-): SimulationResult | null {
-  try {
-    const result = simulate(options);
-    if (result.verdict !== 'passed') return null;
-    const tested = withProperties(result, testProperties(options, { pass: 0, sample }).properties);
-    return tested.verdict === 'passed' ? null : tested;
-  } catch (error) {
-    // A job's own format may need a record that was removed.
-    if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return null;
-    throw error;
-  }
 }
 
 /** The task timeout while shrinking an infinite loop. The full timeout would make every run slow. */
@@ -149,7 +72,7 @@ function throttle(): { passed(milliseconds: number): boolean } {
 function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply {
   const { faults, knobs, events, minimal, without, from, runs } = shrunk;
   const { replicas, reduces, maps, timeline } = shrunk;
-  const options = run.passOptions.at(-1)!;
+  const options = run.last.options;
   const broken = shrunk.checks
     .filter((check) => !check.ok)
     .sort((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity))
@@ -200,14 +123,10 @@ function recordOf(
     reduces: shrunk.reduces,
     splitBytes: shrunk.splitBytes,
     seed: shrunk.seed,
-    generator: {
-      kind: 'list',
-      faults: [...shrunk.faults],
-      ...(record.generator.kind === 'list' && record.generator.drawnFor !== undefined
-        ? { drawnFor: 0 }
-        : {}),
-      ...(Object.keys(shrunk.knobs).length === 0 ? {} : { knobs: shrunk.knobs }),
-    },
+    generator:
+      record.generator.kind === 'drawn'
+        ? { kind: 'drawn', passes: [faultList(shrunk)] }
+        : { kind: 'list', ...faultList(shrunk) },
     traceHash: shrunk.traceHash,
   };
 }

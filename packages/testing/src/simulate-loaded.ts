@@ -3,17 +3,18 @@
 import { withJobDirectory } from '@lisping/bundle/load';
 import type { MessagePort } from 'node:worker_threads';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { errorCode, isLispingError, type LispingError } from '@lisping/core';
+import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import { processExitError, watchForAsyncWork } from '@lisping/runtime';
-import { faultsOf, faultsOfPass, knobsOfPass, makespansOf, type SimFaults } from './faults.ts';
+import { faultsOf, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';
-import { testProperties } from './job-properties.ts';
 import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
-import { findNondeterminism } from './nondeterminism.ts';
-import { simulatePasses } from './engine.ts';
+import { findDivergence } from './nondeterminism.ts';
+import { simulatePasses, type PassesResult } from './engine.ts';
+import { inconclusiveError } from './partial-input.ts';
+import { checkProperties, withProperties } from './properties.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -23,9 +24,6 @@ import { located, replyOf, titleOf } from './reply.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { notMinimized } from './not-minimized.ts';
 import { replayOf } from './subject.ts';
-
-/** The properties of a loop are tested on this many rounds, unless on the whole input. */
-const ROUNDS_TESTED = 3;
 
 /** What the simulation needs from the thread that it runs on. */
 interface Thread {
@@ -64,6 +62,9 @@ export async function simulateLoaded(
       return reply;
     });
   } catch (error) {
+    // A loop may need the missing rows to converge.
+    if (loaded.share < 1 && isLispingError(error) && error.code === 'LISPING_E_ITERATIONS')
+      throw inconclusiveError(located(error, loaded).toJSON());
     return rethrow(error);
   }
 }
@@ -76,42 +77,35 @@ async function runSimulation(
   directory: () => string,
 ): Promise<SimReply> {
   const began = performance.now();
-  const { sample } = request;
+  const { replicas, seed, schedules, keepGoing, parameters, memo, taskTimeoutMs } = request;
   const asTest = replayOf(request.subject)?.asTest;
-  const locate = (error: unknown) => loaded.locator?.find(error);
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
-  const { onSchedule, onTasks, onProperty } = progressReporters(progress);
+  const { onSchedule, onTasks, onProperties } = progressReporters(progress);
   const run = await simulatePasses(loaded, {
-    replicas: request.replicas,
-    slots: SLOTS,
-    failRate: request.failRate,
-    seed: request.seed,
-    schedules: request.schedules,
-    keepGoing: request.keepGoing,
-    faultsOf: (pass) => faultsOfPass(faults, pass),
-    knobsOf: (pass) => knobsOfPass(request, faults, pass),
+    shared: {
+      replicas,
+      slots: SLOTS,
+      seed,
+      schedules,
+      keepGoing,
+      parameters,
+      memo,
+      ...(taskTimeoutMs !== undefined && { taskTimeoutMs }),
+      onLate: late.onLate,
+      onTasks,
+    },
+    faults,
     withPool: poolOf({
       ports,
       jobHash: loaded.jobHash,
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
-    parameters: request.parameters,
-    memo: request.memo,
-    ...(request.taskTimeoutMs !== undefined && { taskTimeoutMs: request.taskTimeoutMs }),
-    onLate: late.onLate,
     onSchedule,
-    onTasks,
-    ...(loaded.isBuiltIn !== true && {
-      propertiesOf: (options, pass, round = 1) =>
-        round > ROUNDS_TESTED && sample !== 'all'
-          ? { properties: [] }
-          : testProperties(options, { pass, sample, locate }, onProperty),
-    }),
-    makespans: makespansOf(request),
-    traceOf: recorder.traceOf,
+    nextTrace: recorder.nextTrace,
     environment: jobEnvironment(request.env, {}),
-    strict: request.strict,
+    // The reply drops the warnings that a part of the input has caused.
+    strict: request.strict && loaded.share === 1,
     warnings: [...request.warnings, ...(loaded.warnings ?? []), ...(loaded.inputWarnings ?? [])],
     directory,
   });
@@ -120,50 +114,58 @@ async function runSimulation(
   if (asTest === undefined) assertSameTrace(request, run);
   // Detect timers and promises left behind by the job before writing any output.
   await late.check(settled);
-  const hasFailed = run.total.verdict !== 'passed';
+
+  let reply: SimReply = { ...replyOf(request, loaded, faults, run), simulationMilliseconds };
+  // `check` would stop at the same error of the job.
+  const hasJobFailed = reply.verdict !== 'passed' && reply.error !== null;
+  const checked = hasJobFailed ? null : await checkProperties(request, loaded, onProperties);
+  if (checked !== null) reply = withProperties(reply, checked, loaded.jobs);
   // A failed property has already repeated its own runs.
-  const shouldRerun = request.checkDeterminism || run.total.failing !== undefined;
-  const onRerun = (done: number, total: number): void =>
-    progress({ kind: 'determinism', done, total });
-  const nondeterminism = await findNondeterminism(run, loaded, sample, shouldRerun, onRerun);
-  const withOutput = request.withOutput && nondeterminism === null;
-  const reply = {
-    ...replyOf({ ...request, withOutput }, loaded, faults, run),
-    simulationMilliseconds,
-  };
+  if (checked?.verdict !== 'failed') reply = await withDeterminism(reply, request, run, progress);
+  const isDeterministic = reply.divergence === undefined;
   if (asTest !== undefined) {
     // The replay of a nondeterministic job diverges, but still makes a test.
-    if (nondeterminism === null) assertSameTrace(request, run);
-    writeTest(asTest, regressionTest(request, loaded, run, nondeterminism !== null));
+    if (isDeterministic) assertSameTrace(request, run);
+    writeTest(asTest, regressionTest(request, loaded, run, !isDeterministic));
   }
+  if (request.strict && reply.verdict === 'passed' && run.outputs !== null)
+    rejectWarnings(reply.warnings);
+
   const finished = (last: SimReply): SimReply =>
     recorder.withRecording(last, run, loaded.program.passes);
   // A nondeterministic failure can be neither replayed nor shrunk.
-  // It also voids the properties, which compare one run with another.
-  if (nondeterminism !== null) {
-    const checks = reply.checks.filter(({ name }) => !run.properties.some((p) => p.name === name));
-    // State that earlier runs have left can empty the output.
-    const kept = reply.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT');
-    return finished({ ...reply, ...nondeterminism, checks, warnings: kept });
-  }
-  if (!request.shrink || !hasFailed) return finished(reply);
+  const canShrink = reply.failing !== undefined && isDeterministic && reply.verdict !== 'inconclusive';
   const verdict = finished(reply);
+  if (!request.shrink || !canShrink) return verdict;
   progress({ kind: 'verdict', reply: verdict });
   progress({ kind: 'failed', reply });
   try {
     const found = shrinkFailure({
       run,
-      record: recordOf(request, loaded, faults, run.results),
+      record: recordOf(request, loaded, faults, run),
       onShare: (share) => progress({ kind: 'shrinking', share }),
       onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
     });
-    const last = run.passOptions.at(-1);
-    // A property fails without any schedule, so there is no minimal one to draw.
-    if (found !== null && last !== undefined && reply.failing !== undefined) {
-      recorder.addMinimal(last, found.shrunk, found.reply.replay);
-    }
+    if (found !== null) recorder.addMinimal(run.last.options, found.shrunk, found.reply.replay);
     return finished({ ...reply, shrunk: found?.reply ?? null });
   } catch (error) {
     return notMinimized(verdict, error);
   }
+}
+
+/** Reruns the last pass if the user asks for it, if it has failed, or if it is to become a test. */
+async function withDeterminism(
+  reply: SimReply,
+  { checkDeterminism, subject }: SimRequest,
+  { last }: PassesResult,
+  progress: Thread['progress'],
+): Promise<SimReply> {
+  const isDue = checkDeterminism || reply.failing !== undefined || replayOf(subject)?.asTest !== undefined;
+  const found = isDue
+    ? await findDivergence(last, (done, total) => progress({ kind: 'determinism', done, total }))
+    : null;
+  if (found === null) return reply;
+  const { error, divergence } = found;
+  const stack = error.stack ?? '';
+  return { ...reply, verdict: 'failed', error: error.toJSON(), stack, divergence, outputs: undefined };
 }

@@ -10,9 +10,11 @@ import type { Outcome } from '../outcome.ts';
 export class SimCommand extends BaseCommand {
   static override summary = 'Test a job on a simulated cluster with injected faults';
   static override usage = 'sim [JOB] [FLAGS]';
-  static override description = `Runs the job on a deterministic simulation of a cluster, compares its output with a sequential run, and checks the protocol's invariants. One such run is called a schedule. The job's output must also not depend on the order of values, the splits or the combiner. These three properties are tested on a sample of a large input. A failing schedule is minimized and printed with an ID for "lisping replay".
+  static override description = `Runs the job on a deterministic simulation of a cluster, compares its output with a sequential run, and checks the protocol's invariants. One such run, with all its passes, is called a schedule. A failing schedule is minimized and printed with an ID for "lisping replay". Of a dataset's input that is too large for memory, only the start is simulated.
 
-Exit codes: 0 passed, 1 the job failed or an invariant was violated, 2 invalid usage, job file or path, 3 the job did not finish in time, 130 interrupted.`;
+It then tests, as "lisping check" does, that the output does not depend on the order of values, the splits, the combiner, retries or state.
+
+Exit codes: 0 passed, 1 the job failed, an invariant was violated or the result is inconclusive, 2 invalid usage, job file or path, 3 the job did not finish in time, 130 interrupted.`;
 
   static override examples = [
     {

@@ -48,7 +48,7 @@ export const simFlags = {
     max: 1_000_000_000,
     default: 1,
     helpValue: 'K',
-    summary: 'Number of schedules to run, each with different faults [default: 1]',
+    summary: 'Number of schedules: runs of the whole program, each with other faults [default: 1]',
   }),
   workers: integerFlag({
     ...SIMULATION,
@@ -58,7 +58,10 @@ export const simFlags = {
     summary:
       'Maximum number of threads; the result is the same for any N [default: the available cores]',
   }),
-  sample: sampleFlag(SIMULATION),
+  sample: sampleFlag({
+    ...SIMULATION,
+    summary: 'Simulate and check the whole input, in memory [default: a part of a large input]',
+  }),
   'keep-going': Flags.boolean({ ...SIMULATION, summary: 'Continue after a schedule fails' }),
   'no-shrink': Flags.boolean({
     ...SIMULATION,
@@ -76,7 +79,7 @@ export const simFlags = {
   output: nonEmptyFlag({
     helpGroup: 'OUTPUT',
     helpValue: 'DIR',
-    summary: "Write the last schedule's part files to this new directory",
+    summary: "Write the part files to this new directory. A large input needs --sample all",
   }),
   compress: compressFlag({ helpGroup: 'OUTPUT' }),
   ...reportFlags,

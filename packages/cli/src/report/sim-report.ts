@@ -1,13 +1,13 @@
 // Builds the HTML report of `lisping sim` and `lisping replay`.
-import { type PassRef } from '@lisping/core';
+import { describePass, type PassRef } from '@lisping/core';
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
-import { describeStep, programOf, type Recording, type SimReply } from '@lisping/testing';
+import { programOf, type Recording, type SimReply } from '@lisping/testing';
 import { simError } from '../api/simulate/result.ts';
 import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
 import { statusOf } from '../render/sim/checks.ts';
-import { reproduceCommands, simFailure } from '../render/sim/failure.ts';
+import { failedProperty, reproduceCommands, simFailure } from '../render/sim/failure.ts';
 import type { Invocation } from '../render/sim/invocation.ts';
 import { lispingVersion } from '../version.ts';
 import { passGraph } from './pass-graph.ts';
@@ -22,7 +22,8 @@ export function simulationReport(
   const { title, verdict, checks, properties, warnings } = reply;
   const commands = reproduceCommands(reply, replayCommands.minimal, invocation);
   // Only a replay id can select one schedule out of many.
-  const isOnlySchedule = verdict === 'passed' && invocation.schedules === 1;
+  const hasPassed = verdict === 'passed' || failedProperty(reply) !== undefined;
+  const isOnlySchedule = hasPassed && invocation.schedules === 1;
   return renderReport({
     version: lispingVersion(),
     job: title.job,
@@ -49,9 +50,12 @@ export function simulationReport(
   });
 }
 
-/** A pipeline stops at the pass that fails, but nondeterminism is looked for afterwards. */
-function failedPass({ verdict, divergence, passes }: SimReply): PassRef | undefined {
-  return verdict === 'passed' || divergence !== undefined ? undefined : passes.at(-1);
+/** A program stops at the pass that fails, but its properties and nondeterminism are tested afterwards. */
+function failedPass(reply: SimReply): PassRef | undefined {
+  const { verdict, divergence, passes } = reply;
+  if (verdict === 'passed' || divergence !== undefined) return undefined;
+  const property = failedProperty(reply);
+  return passes.findLast(({ index }) => index === (property?.pass ?? index));
 }
 
 function reportedFailure(
@@ -59,14 +63,15 @@ function reportedFailure(
   { subject }: Invocation,
   inputs: Recording['inputs'],
 ): ReportedProblem {
-  const { title, passes, shrunk, failing, divergence } = reply;
+  const { title, shrunk, failing, divergence } = reply;
   const { schedule, ...failure } = simFailure(reply, simError(reply));
   const problem = reportedProblem(failure, inputs);
   const facts: LabeledText[] = [];
   const program = programOf(subject);
   if (failure.where === undefined && program.kind === 'job') facts.push(['Job', program.path]);
-  if (title.passes.length > 1 && failedPass(reply) !== undefined)
-    facts.push(['Pass', describeStep(reply, passes.length - 1)]);
+  const pass = failedPass(reply);
+  if (title.passes.length > 1 && pass !== undefined)
+    facts.push(['Pass', describePass(pass, title.passes.length)]);
   return {
     ...problem,
     facts: [...facts, ...(problem.facts ?? [])],

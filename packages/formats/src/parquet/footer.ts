@@ -24,16 +24,21 @@ export interface Chunk extends ByteRange {
   readonly meta: ColumnMetaData;
 }
 
-export function* readFooter(size: number): Reading<Footer> {
+/** Returns the end of a file, from the start of its footer. */
+export function* readFooterBytes(size: number): Reading<Uint8Array> {
   const last = (length: number): ByteRange => ({ start: size - length, length });
-  let tail = yield last(Math.min(size, TAIL_BYTES));
+  const tail = yield last(Math.min(size, TAIL_BYTES));
   const trailer = Buffer.from(tail.subarray(-TRAILER_BYTES));
   const magic = trailer.toString('latin1', 4);
   if (magic === 'PARE') throw new Error('it is encrypted, which is not supported');
   if (magic !== 'PAR1') throw new Error('it does not end with "PAR1"');
   const length = trailer.readUInt32LE() + TRAILER_BYTES;
-  if (length > tail.length) tail = yield last(length);
+  return length > tail.length ? yield last(length) : tail.subarray(-length);
+}
 
+export function* readFooter(size: number): Reading<Footer> {
+  const tail = yield* readFooterBytes(size);
+  const { length } = tail;
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false });
   const columns = hyparquet().parquetSchema(metadata).children;
   const groups = metadata.row_groups

@@ -8,6 +8,7 @@ import type { Tab } from './view.ts';
 const VERDICTS = {
   passed: 'PASSED',
   failed: 'FAILED',
+  inconclusive: 'INCONCLUSIVE',
   'no-convergence': 'NO CONVERGENCE',
   succeeded: 'SUCCEEDED',
   interrupted: 'INTERRUPTED',

@@ -1,7 +1,7 @@
 /** The view state, and its encoding as a URL fragment so that a view can be shared. */
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
-import { lowerBound, nodeName, textOf, type Run } from './model.ts';
+import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
 const TABS = ['problems', 'timeline', 'scoreboard', 'summary', 'counters', 'compare'] as const;
@@ -108,12 +108,22 @@ function decoded(text: string): string {
   }
 }
 
-/** Returns the run to open: the minimized schedule, else the failed pass, else the first pass. */
+/**
+ * Returns the run to open: the minimized schedule, else the failed pass, else the first pass in which
+ * a fault has ended an attempt, else the first that has a fault.
+ */
 export function firstRun(runs: readonly Run[], verdict: Report['verdict']): number {
   const minimal = runs.findIndex(({ role }) => role === 'minimal');
   if (minimal >= 0) return minimal;
+  if (verdict === 'succeeded') return 0;
   // A failed pass is always the last one.
-  return verdict === 'passed' || verdict === 'succeeded' ? 0 : runs.length - 1;
+  if (verdict !== 'passed') return runs.length - 1;
+  const affected = runs.find(hasEndedAttempt) ?? runs.find(({ faults }) => faults.length > 0);
+  return affected === undefined ? 0 : runs.indexOf(affected);
+}
+
+function hasEndedAttempt({ bars }: Run): boolean {
+  return bars.outcome.some((_, bar) => ['lost', 'failed'].includes(outcomeOf(bars, bar)));
 }
 
 /** Returns the initial view: the whole run, with the failure selected if there is one. */

@@ -27,6 +27,8 @@ export class ScheduleStats {
   /** Attempts lost in a crash. For maps, also outputs lost on a wiped disk. */
   mapsLost = 0;
   reducesLost = 0;
+  /** Attempts that a crash, a task fault or a full disk has ended. */
+  endedAttempts = 0;
   /** The total duration of the task executions that ran to completion. */
   computeTime: Microseconds = 0;
 }

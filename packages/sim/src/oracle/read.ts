@@ -60,12 +60,13 @@ export function readTasks(
     const format = inputFormatOf(mapper);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
-    // A format that plans its splits starts them at records.
-    const belongs = format.planSplits === undefined ? owns : contains;
+    // Splits that a format has planned, or that a scan has found, start at records.
+    const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
+    const isWhole = !format.splittable && own.length === 1;
     runParser(input.path, () => {
       for (const read of readFile(mapper, input))
         own
-          .find(({ range }) => !format.splittable || belongs(range, read.offset))
+          .find(({ range }) => isWhole || belongs(range, read.offset))
           ?.records.push(read);
     });
   });

@@ -43,6 +43,8 @@ export interface SimulationOptions {
   readonly seed: string;
   /** The number of schedules to run. A schedule is one execution of the job, with its faults. */
   readonly schedules: number;
+  /** The zero-based indexes of schedules to leave out. At least one must remain. [default: none] */
+  readonly skipped?: ReadonlySet<number>;
   /** Whether to run the remaining schedules after one has failed. */
   readonly keepGoing: boolean;
   /**
@@ -85,8 +87,11 @@ export interface SimulationOptions {
   readonly observe?: (schedule: number) => readonly Observer[];
   /** Called if the job emits from a timer or promise after its function has returned. */
   readonly onLate?: (error: LispingError) => void;
-  /** Called after each schedule with the number completed so far. Return false to stop. */
-  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
+  /**
+   * Called after each schedule with its number from 1, whether any schedule has failed, and whether
+   * the job has written its output in this one. Return false to stop.
+   */
+  readonly onSchedule?: (done: number, hasFailed: boolean, hasOutput: boolean) => boolean;
   /** Called as the tasks of a schedule complete, including those of the fault-free run. */
   readonly onTasks?: (progress: TaskProgress) => void;
 }

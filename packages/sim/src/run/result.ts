@@ -33,6 +33,8 @@ interface Totals {
   readonly faults: Readonly<Record<string, number>>;
   /** Faults that had no effect, such as a crash of a node that was already down. */
   readonly ineffectiveFaults: number;
+  /** Running attempts that a crash, a task fault or a full disk has ended. */
+  readonly endedAttempts: number;
   /** Permanently crashed nodes that were restarted because the job could not end without them. */
   readonly forcedRestarts: number;
   /** The number of tasks and attempts, and how many of them were lost. */
@@ -143,6 +145,7 @@ export class ScheduleTotals {
   private cancelled = 0;
   private failedJobs = 0;
   private ineffectiveFaults = 0;
+  private endedAttempts = 0;
   private forcedRestarts = 0;
 
   add(outcome: ScheduleStats): void {
@@ -158,6 +161,7 @@ export class ScheduleTotals {
     this.ineffectiveFaults += outcome.ineffectiveFaults;
     this.forcedRestarts += outcome.forcedRestarts;
     const { stats } = outcome;
+    this.endedAttempts += stats.endedAttempts;
     this.mapAttempts += stats.mapAttempts;
     this.mapsLost += stats.mapsLost;
     this.reduceAttempts += stats.reduceAttempts;
@@ -173,6 +177,7 @@ export class ScheduleTotals {
       simulatedMicroseconds: this.simulated,
       faults: Object.fromEntries(this.faults),
       ineffectiveFaults: this.ineffectiveFaults,
+      endedAttempts: this.endedAttempts,
       forcedRestarts: this.forcedRestarts,
       tasks: {
         map: { total: maps * schedules, attempts: this.mapAttempts, lost: this.mapsLost },

@@ -9,6 +9,7 @@ import { LispingError } from '@lisping/core';
 import type { JobCompleted, Microseconds } from '@lisping/protocol';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Memo } from '../workload/memo.ts';
+import type { SimulationOptions } from './options.ts';
 import {
   scheduleStats,
   ScheduleTotals,
@@ -50,11 +51,7 @@ interface ScheduleRunner<Run extends ScheduleRun> {
   runSchedule(schedule: number): Run;
 }
 
-interface LoopOptions {
-  readonly schedules: number;
-  readonly keepGoing: boolean;
-  readonly onSchedule?: (done: number, hasFailed: boolean) => boolean;
-}
+type LoopOptions = Pick<SimulationOptions, 'schedules' | 'skipped' | 'keepGoing' | 'onSchedule'>;
 
 interface LoopResult<Run> {
   readonly totals: ScheduleTotals;
@@ -75,7 +72,7 @@ interface Visited<Run> {
 /** Runs schedules until one fails or all are done. */
 export function runSchedules<Run extends ScheduleRun>(
   runner: ScheduleRunner<Run>,
-  { schedules, keepGoing, onSchedule }: LoopOptions,
+  { schedules, skipped, keepGoing, onSchedule }: LoopOptions,
   pool: SchedulePool | undefined,
 ): LoopResult<Run> {
   const totals = new ScheduleTotals();
@@ -85,16 +82,18 @@ export function runSchedules<Run extends ScheduleRun>(
   let succeeded: Visited<Run> | null = null;
   let hasFailed = false;
   for (let schedule = 0; schedule < schedules; schedule++) {
+    if (skipped?.has(schedule) === true) continue;
     const summary = pool?.(schedule, simulation) ?? null;
     const isValid = summary?.assumes.every((entry) => runner.memo.signatures.has(entry)) === true;
     const visited = isValid ? { schedule, summary, run: null } : visit(runner, schedule);
     totals.add(visited.summary);
     memo.hits += visited.summary.memo.hits;
     memo.misses += visited.summary.memo.misses;
-    if (visited.summary.status === 'succeeded') succeeded = visited;
+    const hasOutput = visited.summary.status === 'succeeded';
+    if (hasOutput) succeeded = visited;
     if (!hasFailed) reported = visited;
     hasFailed ||= visited.summary.verdict !== 'passed';
-    const shouldContinue = onSchedule?.(schedule + 1, hasFailed) ?? true;
+    const shouldContinue = onSchedule?.(schedule + 1, hasFailed, hasOutput) ?? true;
     if (!shouldContinue || (hasFailed && !keepGoing)) break;
   }
   if (reported === null) throw new LispingError('LISPING_E_USAGE', 'schedules must be at least 1');

@@ -1,32 +1,33 @@
 // Routes trace events to the file of `--trace` and to the recording for `--report`.
 import type { PassOutline } from '@lisping/core';
-import type { ShrinkResult, SimulationOptions } from '@lisping/sim';
+import type { ShrinkResult, SimulationOptions, TraceEvent } from '@lisping/sim';
 import { RunCollector } from './recording.ts';
-import type { PassesResult, TraceOfPass } from '../engine.ts';
+import type { EngineOptions, PassesResult } from '../engine.ts';
 import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
 
 export class Recorder {
+  /** Undefined if neither needs the events. */
+  readonly nextTrace: EngineOptions['nextTrace'];
   readonly #trace: TraceFile | null;
   readonly #report: RunCollector | null;
+  #passes = 0;
 
   /** Opens the trace immediately, so that an unwritable path fails before the simulation starts. */
   constructor(request: SimRequest) {
     this.#trace = request.trace === undefined ? null : createTraceFile(request.trace);
     this.#report = request.withRecording ? new RunCollector(request) : null;
+    this.nextTrace = (this.#trace ?? this.#report) === null ? undefined : () => this.#nextPass();
   }
 
-  readonly traceOf: TraceOfPass = (pass) => {
-    const trace = this.#trace;
-    const report = this.#report;
-    if (trace === null && report === null) return null;
-    if (pass > 0) trace?.nextPass();
-    report?.nextPass();
+  #nextPass(): (event: TraceEvent) => void {
+    if (this.#passes++ > 0) this.#trace?.nextPass();
+    this.#report?.nextPass();
     return (event) => {
-      trace?.write(event);
-      report?.write(event);
+      this.#trace?.write(event);
+      this.#report?.write(event);
     };
-  };
+  }
 
   finishTrace(): void {
     this.#trace?.finish();

@@ -52,6 +52,7 @@ export class RunCollector {
       splitBytes,
       inputs,
       splits: undefined,
+      skipped: new Set(),
       schedules: 1,
       makespan: 0,
       trace: (event) => events.push(event),
@@ -69,10 +70,8 @@ export class RunCollector {
   }
 
   finish(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): Recording {
-    const { results, passOptions } = run;
-    // Of a loop, the page shows only the last round.
-    const isLast = (step: number): boolean =>
-      reply.passes.findLastIndex(({ index }) => index === reply.passes[step]!.index) === step;
+    const results = run.passes.map(({ reported }) => reported);
+    const shown = shownSteps(reply, results);
     const runs = results
       .map((result, pass): ReportRun => ({
         role: 'original',
@@ -85,7 +84,7 @@ export class RunCollector {
         timeline: result.resolved.timeline,
         ...totalsOf(result),
       }))
-      .filter((_, step) => isLast(step));
+      .filter((_, step) => shown.has(step));
     if (this.#minimal !== null) runs.push({ ...this.#minimal, pass: runs.at(-1)!.pass });
     // An embedded input is shrunk, so its line numbers are not those of the user's file.
     const isEmbedded = embedsInput(this.#request.subject);
@@ -95,7 +94,7 @@ export class RunCollector {
         original: this.#command(reply.replay),
         minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
-      facts: [...factsOf(reply.title, this.#passes), ...scheduleFact(this.#request, reply)],
+      facts: [...factsOf(reply.title, this.#passes), ...scheduleFact(this.#request, reply, run)],
       runs: runs.map(encodeRun),
       outlines,
       steps: reply.passes.map((pass, step) => ({
@@ -103,7 +102,7 @@ export class RunCollector {
         counters: totalsOf(results[step]!).counters,
         wallMilliseconds: (this.#passes[step]?.at(-1)?.at ?? 0) / 1000,
       })),
-      inputs: hasProblem && !isEmbedded ? passOptions.flatMap(({ inputs }) => inputs) : [],
+      inputs: hasProblem && !isEmbedded ? run.passes.flatMap(({ options }) => options.inputs) : [],
     };
   }
 
@@ -117,8 +116,22 @@ export class RunCollector {
   }
 }
 
+/**
+ * Selects one step of each pass, which a loop repeats and a join tries: the one that has failed, else
+ * the last in which a fault has ended an attempt, else the last.
+ */
+function shownSteps({ passes }: SimReply, results: readonly SimulationResult[]): Set<number> {
+  const steps = new Map(passes.map(({ index }, step) => [index, step]));
+  for (const [step, { index }] of passes.entries()) {
+    const result = results[step];
+    if (result !== undefined && (result.endedAttempts > 0 || result.verdict !== 'passed'))
+      steps.set(index, step);
+  }
+  return new Set(steps.values());
+}
+
 /** Describes a pass that has run, as in `2 of 5: join on id (round 3)`. */
-export function describeStep({ title, passes }: SimReply, step: number): string {
+function describeStep({ title, passes }: SimReply, step: number): string {
   return describePass(passes[step]!, title.passes.length);
 }
 
@@ -144,7 +157,7 @@ function factsOf(
 }
 
 /** Says which schedule the report shows, if several ran. */
-function scheduleFact(request: SimRequest, { failing, schedules }: SimReply): string[] {
+function scheduleFact(request: SimRequest, { schedules }: SimReply, run: PassesResult): string[] {
   if (request.schedules === 1) return [];
-  return [`schedule ${(failing?.schedule ?? schedules - 1) + 1} (${schedules} run)`];
+  return [`schedule ${run.schedule + 1} (${schedules} run)`];
 }

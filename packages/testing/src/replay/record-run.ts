@@ -1,6 +1,6 @@
 // Records a finished simulation for its replay id, and compares a replay with its record.
 import { LispingError } from '@lisping/core';
-import { NO_KNOBS, type Knobs, type SimulationResult } from '@lisping/sim';
+import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
 import type { SimInput } from '../inputs.ts';
@@ -8,14 +8,15 @@ import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
-import type { ReplayRecord } from './record.ts';
+import { combineHashes } from '../totals.ts';
+import type { FaultList, ReplayRecord } from './record.ts';
 
-/** Builds the replay record of the first failing schedule, or else of the last schedule. */
+/** Builds the replay record of the reported schedule. */
 export function recordOf(
   request: SimRequest,
   loaded: LoadedSimulation,
   faults: SimFaults,
-  results: readonly SimulationResult[],
+  run: PassesResult,
 ): ReplayRecord {
   const program = programOf(request.subject);
   return {
@@ -44,16 +45,10 @@ export function recordOf(
     ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
     sample: request.sample,
-    seed: results.at(-1)?.resolved.seed ?? request.seed,
-    generator:
-      faults === null
-        ? {
-            kind: 'fail-rate',
-            rate: request.failRate,
-            makespans: results.map((result) => result.makespan),
-          }
-        : { ...listOf(faults, results), ...recordedKnobs(results) },
-    traceHash: traceHashOf(results),
+    ...(loaded.share < 1 && { share: loaded.share }),
+    seed: run.last.reported.resolved.seed,
+    generator: generatorOf(faults, run),
+    traceHash: traceHashOf(run),
   };
 }
 
@@ -63,39 +58,39 @@ export function inputRecord({
   bytes,
   name,
   isEmbedded,
+  limit,
 }: SimInput): ReplayRecord['inputs'][number] {
   const content = isEmbedded && { content: Buffer.from(bytes).toString('base64') };
   const place = { ...(name !== '' && { name }), ...(basePath && { basePath }) };
-  return { path, hash: contentHash(bytes), ...content, ...place };
+  return { path, hash: contentHash(bytes), ...content, ...place, ...(limit && { limit }) };
 }
 
-function recordedKnobs(results: readonly SimulationResult[]): { readonly knobs?: Knobs } {
-  const knobs = results.at(-1)?.resolved.knobs ?? NO_KNOBS;
-  return Object.keys(knobs).length === 0 ? {} : { knobs };
+/** Stores the swarm's faults as lists, so that a replay does not depend on the swarm. */
+function generatorOf(faults: SimFaults, { passes }: PassesResult): ReplayRecord['generator'] {
+  if (faults.kind === 'fail-rate') {
+    const makespans = passes.map(({ result }) => result.makespan);
+    return { kind: 'fail-rate', rate: faults.rate, makespans };
+  }
+  if (faults.kind === 'list' && !faults.mayBeFatal) return { kind: 'list', ...faultList(faults) };
+  return { kind: 'drawn', passes: passes.map(({ reported }) => faultList(reported.resolved)) };
 }
 
-/** Stores the swarm's faults as an explicit list, so that a replay does not depend on the swarm. */
-function listOf(
-  faults: NonNullable<SimFaults>,
-  results: readonly SimulationResult[],
-): Extract<ReplayRecord['generator'], { kind: 'list' }> {
-  if (faults !== 'swarm' && !('drawn' in faults)) return { kind: 'list', faults: [...faults] };
-  return {
-    kind: 'list',
-    faults: results.at(-1)?.resolved.faults ?? [],
-    drawnFor: results.length - 1,
-  };
+export function faultList({
+  faults,
+  knobs,
+}: Pick<SimulationResult['resolved'], 'faults' | 'knobs'>): FaultList {
+  return Object.keys(knobs).length === 0 ? { faults } : { faults, knobs };
 }
 
-function traceHashOf(results: readonly SimulationResult[]): string {
-  return results.at(-1)?.resolved.traceHash ?? '';
+function traceHashOf({ passes }: PassesResult): string {
+  return combineHashes(passes.map(({ reported }) => reported.resolved.traceHash));
 }
 
 /** Rejects a replay that diverged, because its verdict says nothing about the original run. */
-export function assertSameTrace({ subject }: SimRequest, { results }: PassesResult): void {
+export function assertSameTrace({ subject }: SimRequest, run: PassesResult): void {
   if (subject.kind !== 'replay' || subject.anyway) return;
   const before = subject.record.traceHash;
-  const now = traceHashOf(results);
+  const now = traceHashOf(run);
   if (now === before) return;
   throw new LispingError(
     'LISPING_E_REPLAY_TRACE',

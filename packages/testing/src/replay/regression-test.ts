@@ -13,16 +13,15 @@ import type { JobTest } from './test-file.ts';
 export function regressionTest(
   request: SimRequest,
   loaded: LoadedSimulation,
-  { total, passOptions }: PassesResult,
+  { last: { options: last, result } }: PassesResult,
   isNondeterministic: boolean,
 ): JobTest {
   const program = programOf(request.subject);
-  const { faults, knobs } = total.resolved;
-  const last = passOptions.at(-1);
+  const { faults, knobs } = result.resolved;
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
   const only =
-    hasFaults && (mainPassesOf(loaded.jobs).length > 1 || last?.job !== loaded.jobs[0])
+    hasFaults && (mainPassesOf(loaded.jobs).length > 1 || last.job !== loaded.jobs[0])
       ? last
       : undefined;
   const pass = only && loaded.jobs.indexOf(only.job);
@@ -37,11 +36,11 @@ export function regressionTest(
       .every((own) => own === reduces);
   const name = only?.job.name ?? nameOf(loaded.program.passes);
   return {
-    title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(total)}`,
+    title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(result)}`,
     matcher: 'toSurviveFaults',
     job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
     inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? loaded.inputs : []).map(
-      (input) => ({ name: input.name, source: staysInFile(input) ? input.path : input }),
+      (input) => ({ name: input.name, source: input.limit !== undefined || staysInFile(input) ? input.path : input }),
     ),
     files: request.files ?? {},
     env: request.env,
@@ -51,16 +50,16 @@ export function regressionTest(
       optimize: request.optimize === false ? false : undefined,
       reduces: isOwnReduces ? undefined : reduces,
       parts: only ? undefined : loaded.parts,
-      splitBytes: loaded.splitBytes ?? undefined,
+      splitBytes: only?.job.facts.hasRows ? only.splitBytes : (loaded.splitBytes ?? undefined),
       replicas: request.replicas,
       faults: hasFaults ? faults : [],
-      allowFatalFaults: (hasFaults && typeof last?.faults === 'function') || undefined,
+      allowFatalFaults: (hasFaults && typeof last.faults === 'function') || undefined,
       knobs: hasFaults ? knobs : undefined,
       memo: request.memo ? undefined : false,
       sample: request.sample,
       checkDeterminism: isNondeterministic || undefined,
       // Shrinking would wait for the timeout again.
-      shrink: total.error?.code === 'LISPING_E_TASK_STUCK' ? false : undefined,
+      shrink: result.error?.code === 'LISPING_E_TASK_STUCK' ? false : undefined,
       seed: request.seed,
     },
   };

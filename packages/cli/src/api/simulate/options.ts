@@ -26,13 +26,13 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly allowFatalFaults?: boolean | undefined;
   /** The cluster settings that go with a list of `faults`, as in a result's `failing.knobs`. */
   readonly knobs?: Knobs | undefined;
-  /** The number of schedules to run, each with different faults. [default: 1] */
+  /** The number of schedules. Each runs the whole program with different faults. [default: 1] */
   readonly schedules?: number | undefined;
-  /** The size of an input split in bytes. [default: 128 MiB] */
+  /** The size of an input split in bytes. [default: 128 MiB, or for a dataset enough splits for the replicas] */
   readonly splitBytes?: number | undefined;
   /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 256 MiB of rows] */
   readonly parts?: number | undefined;
-  /** Runs only the job with this index in a pipeline, with `input` as its input. [default: all] */
+  /** Runs only the job with this index in a pipeline, with `input` as its input, and tests no properties. [default: all] */
   readonly pass?: number | undefined;
   /** The maximum number of threads for a job file. [default: the available cores] */
   readonly workers?: number | undefined;
@@ -55,7 +55,7 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
 export interface SimulateProgress {
   /** `shrinking` follows a failure. */
   readonly phase: 'schedules' | 'shrinking';
-  /** From 0 to 1. Each pass of a pipeline starts its schedules at 0. */
+  /** From 0 to 1. It starts at 0 for each pass, since all schedules run one pass before the next. */
   readonly fraction: number;
 }
 
@@ -68,6 +68,7 @@ export interface SimulateResult extends Pick<
   | 'simulatedMicroseconds'
   | 'faults'
   | 'ineffectiveFaults'
+  | 'endedAttempts'
   | 'forcedRestarts'
   | 'tasks'
   | 'cancelled'
@@ -75,7 +76,8 @@ export interface SimulateResult extends Pick<
   | 'traceHash'
   | 'checks'
   | 'properties'
-  | 'sample'
+  | 'inputShare'
+  | 'checked'
   | 'warnings'
   | 'output'
   | 'memo'

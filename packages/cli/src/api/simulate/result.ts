@@ -36,6 +36,8 @@ export function exitCode({ verdict, error }: SimReply): number {
       return 0;
     case 'failed':
       return error === null || isSimulatedIoError(error) ? 1 : ERRORS[error.code].exit;
+    case 'inconclusive':
+      return 1;
     case 'no-convergence':
       return 3;
   }
@@ -58,6 +60,7 @@ export function simResult(
     wallMilliseconds,
     faults: reply.faults,
     ineffectiveFaults: reply.ineffectiveFaults,
+    endedAttempts: reply.endedAttempts,
     forcedRestarts: reply.forcedRestarts,
     tasks: reply.tasks,
     cancelled: reply.cancelled,
@@ -66,8 +69,9 @@ export function simResult(
     replay: reply.replay,
     checks: reply.checks,
     properties: reply.properties,
-    sample: reply.sample,
-    passes: reply.passes.map(({ maps: _, reduces: __, schedules: ___, ...pass }) => pass),
+    inputShare: reply.inputShare,
+    checked: reply.checked,
+    passes: reply.passes.map(({ maps: _, reduces: __, ...pass }) => pass),
     counters: reply.counters,
     warnings: reply.warnings,
     output: reply.output,

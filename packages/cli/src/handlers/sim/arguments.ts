@@ -32,8 +32,10 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   const taskOptions = toTaskOptions(flags);
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = simCommandLine(job, { ...flags, seed });
+  const checkCommand = commandLine('check', job, { ...flags, seed }, []);
+  const { env } = taskOptions;
   return {
-    invocation: { subject, env: taskOptions.env, schedules, allChecks: flags.checks, rerunCommand },
+    invocation: { subject, env, schedules, allChecks: flags.checks, rerunCommand, checkCommand },
     options: {
       input: flags.input,
       recursive: flags.recursive,
@@ -141,27 +143,38 @@ function replayCommandLine(
 
 /** Returns the `lisping sim` command line with the flags that determine the verdict. */
 function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>): string {
-  const words = ['lisping', 'sim'];
-  const add = (flag: string, value: string | number | undefined): void => {
-    if (value !== undefined) words.push(`--${flag}`, String(value));
-  };
+  const { replicas, parts, faults, schedules } = flags;
+  return commandLine('sim', job, flags, [
+    ...flagWords('replicas', replicas),
+    ...flagWords('fail-rate', flags['fail-rate'] === 0 ? undefined : flags['fail-rate']),
+    ...flagWords('parts', parts),
+    ...flagWords('split-bytes', flags['split-bytes']),
+    ...flagWords('faults', faults === 'none' ? undefined : faults),
+    ...flagWords('schedules', schedules === 1 ? undefined : schedules),
+    ...(['no-memo', 'check-determinism'] as const).flatMap((flag) => flagWords(flag, flags[flag])),
+  ]);
+}
+
+/** Returns a command line with the flags that `sim` and `check` share, and the command's `own` words. */
+function commandLine(
+  command: 'sim' | 'check',
+  job: string | undefined,
+  flags: Omit<SimFlags, 'json'>,
+  own: readonly string[],
+): string {
+  const words = ['lisping', command];
   if (job !== undefined) words.push(pathArgument(job));
-  for (const input of flags.input ?? []) add('input', input);
-  if (flags.recursive) words.push('--recursive');
-  add('namenode', flags.namenode);
-  add('replicas', flags.replicas);
-  if (flags['fail-rate'] !== 0) add('fail-rate', flags['fail-rate']);
-  add('reduces', flags.reduces);
-  add('parts', flags.parts);
-  add('split-bytes', flags['split-bytes']);
+  for (const input of flags.input ?? []) words.push('--input', input);
+  for (const flag of ['recursive', 'namenode'] as const) words.push(...flagWords(flag, flags[flag]));
+  words.push(...own, ...flagWords('reduces', flags.reduces));
   for (const flag of ['param', 'file', 'env'] as const)
-    for (const { name, value } of flags[flag] ?? []) add(flag, `${name}=${value}`);
-  if (flags.strict) words.push('--strict');
-  if (flags.faults !== 'none') add('faults', flags.faults);
-  if (flags.schedules > 1) add('schedules', flags.schedules);
-  add('sample', flags.sample);
-  for (const flag of ['no-optimize', 'no-memo', 'check-determinism'] as const)
-    if (flags[flag]) words.push(`--${flag}`);
-  add('seed', flags.seed);
+    for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
+  for (const flag of ['strict', 'sample', 'no-optimize', 'seed'] as const)
+    words.push(...flagWords(flag, flags[flag]));
   return words.map(shellQuote).join(' ');
+}
+
+function flagWords(flag: string, value: string | number | boolean | undefined): string[] {
+  if (value === undefined || value === false) return [];
+  return value === true ? [`--${flag}`] : [`--${flag}`, String(value)];
 }

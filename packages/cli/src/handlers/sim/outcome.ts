@@ -4,6 +4,7 @@ import { printableReplayId, type SimReply } from '@lisping/testing';
 import { exitCode, simError, simResult } from '../../api/simulate/result.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { elapsedMilliseconds, type Outcome } from '../../outcome.ts';
+import { failedProperty } from '../../render/sim/failure.ts';
 import { formatSimSummary } from '../../render/sim/summary.ts';
 import type { SimCall } from './arguments.ts';
 
@@ -28,7 +29,7 @@ export function simOutcome(
 /** A long ID is written to a file and replaced by its path. Do that only for the ID we print. */
 function withPrintableId(reply: SimReply): SimReply {
   const { verdict, shrunk } = reply;
-  if (verdict === 'passed') return reply;
+  if (verdict === 'passed' || failedProperty(reply) !== undefined) return reply;
   return shrunk === null
     ? { ...reply, replay: printableReplayId(reply.replay) }
     : { ...reply, shrunk: { ...shrunk, replay: printableReplayId(shrunk.replay) } };

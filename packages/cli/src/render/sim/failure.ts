@@ -1,6 +1,6 @@
 // Formats a failed simulation: the failure, the faults and events that led to it, and the commands
 // that reproduce it.
-import type { Counterexample } from '@lisping/check';
+import type { PropertyResult } from '@lisping/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
 import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lisping/testing';
@@ -16,6 +16,11 @@ type Timeline = NonNullable<SimReply['failing']>['timeline'];
 
 const TIME_WIDTH = 11;
 const MAX_TIMELINE_LINES = 60;
+
+const VERDICTS: Partial<Record<SimReply['verdict'], Failure['verdict']>> = {
+  inconclusive: 'INCONCLUSIVE',
+  'no-convergence': 'NO CONVERGENCE',
+};
 
 /** The schedule that led to a failure. */
 interface FailingSchedule {
@@ -33,10 +38,10 @@ export function simFailure(
     message: 'The simulation did not pass',
     ...error,
     ...minimizedError(reply, error),
-    verdict: reply.verdict === 'failed' ? 'FAILED' : 'NO CONVERGENCE',
+    verdict: VERDICTS[reply.verdict] ?? 'FAILED',
     input: inputOf(reply),
-    group: counterexampleOf(reply)?.group,
-    outputs: counterexampleOf(reply)?.outputs,
+    group: failedProperty(reply)?.counterexample?.group,
+    outputs: failedProperty(reply)?.counterexample?.outputs,
     ...differingLines(error),
     schedule: reply.divergence === undefined ? scheduleOf(reply, error) : undefined,
     stack: reply.stack,
@@ -76,15 +81,16 @@ export function failureLines(
   ];
 }
 
-/** `replay` is the command that replays the failure. */
+/** `replay` is the command that replays the failure. A property fails without any schedule. */
 export function reproduceCommands(
   reply: SimReply,
   replay: string,
-  { subject, rerunCommand }: Invocation,
+  { subject, rerunCommand, checkCommand }: Invocation,
 ): [label: string, command: string][] {
-  const commands: [string, string][] = [['Replay', replay]];
+  const check = failedProperty(reply) && checkCommand;
+  const commands: [string, string][] = [check ? ['Check', check] : ['Replay', replay]];
   if (replayOf(subject)?.asTest === undefined) {
-    commands.push(['Save test', `${replay} --as-test ${testName(reply)}.test.ts`]);
+    commands.push(['Save test', `${check ?? replay} --as-test ${testName(reply)}.test.ts`]);
   }
   // The file with the ID stays on this machine, so a CI log also needs the command itself.
   if (subject.kind !== 'replay') commands.push(['Rerun', rerunCommand]);
@@ -118,13 +124,13 @@ function differingLines(error: ErrorReport | null): Partial<Failure> {
   };
 }
 
-function counterexampleOf({ properties }: SimReply): Counterexample | undefined {
-  return properties.find(({ status }) => status === 'failed')?.counterexample;
+export function failedProperty({ properties }: SimReply): PropertyResult | undefined {
+  return properties.find(({ status }) => status === 'failed');
 }
 
 function inputOf(reply: SimReply): FailingInput | undefined {
   const { shrunk } = reply;
-  const { records: found, omitted = 0 } = counterexampleOf(reply) ?? {};
+  const { records: found, omitted = 0 } = failedProperty(reply)?.counterexample ?? {};
   if (found !== undefined) return { records: found, count: found.length + omitted };
   if (shrunk === null || shrunk.input === null) return undefined;
   const { shown, lines, linesBefore } = shrunk.input;
@@ -137,7 +143,7 @@ function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule
   const { failing, shrunk } = reply;
   if (failing === undefined) return undefined;
   const faults = shrunk?.faults ?? failing.faults.length;
-  const isClusterFailure = reply.verdict !== 'failed' || error?.code === 'LISPING_E_INVARIANT';
+  const isClusterFailure = reply.verdict === 'no-convergence' || error?.code === 'LISPING_E_INVARIANT';
   if (faults === 0 && !isClusterFailure) return undefined;
 
   const rows: FailingSchedule['rows'][number][] = [

@@ -6,4 +6,6 @@ export interface Invocation extends Pick<SimRequest, 'subject' | 'env' | 'schedu
   readonly allChecks: boolean;
   /** The command that repeats the whole run. */
   readonly rerunCommand: string;
+  /** The command that tests the same properties. A replay tests none. */
+  readonly checkCommand?: string;
 }

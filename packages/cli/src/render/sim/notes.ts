@@ -1,41 +1,66 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
 import { formatCount, plural } from '@lisping/core';
 import type { SimReply } from '@lisping/testing';
+import { escapeLine } from '../terminal/escape.ts';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
-  const { forcedRestarts, cancelled, failedJobs, passes, verdict, title, sample } = reply;
-  const schedules = passes.reduce((sum, pass) => sum + pass.schedules, 0);
+  const { forcedRestarts, cancelled, failedJobs, passes, verdict, schedules, inputShare } = reply;
   const inSchedules = (count: number): string =>
     schedules === 1 ? '' : ` in ${formatCount(count)} of ${formatCount(schedules)} schedules`;
   const subject = passes.length === 1 ? 'The job' : 'A pass';
+  const hint = isReplay ? '' : ' For all of it, add --sample all.';
 
   const notes: string[] = [];
+  if (inputShare < 1) {
+    const part = `the start of each table was simulated, ${percent(inputShare)} in all`;
+    notes.push(`The input is too large for memory. Only ${part}.${hint}`);
+  }
   if (forcedRestarts > 0) {
     notes.push(`Restarted ${plural(forcedRestarts, 'failed node')} so that the job could finish.`);
   }
+  if (verdict !== 'passed') return notes;
   if (cancelled > 0) {
     notes.push(`${subject} was canceled${inSchedules(cancelled)} and wrote no output.`);
-  }
-  if (verdict !== 'passed') return notes;
-  if (sample !== undefined) {
-    const owner =
-      passes.length === 1 ? "The job's properties" : `The properties of pass ${sample.pass + 1}`;
-    const hint = isReplay ? '' : ' To test every record, add --sample all.';
-    notes.push(`${owner} were tested on a sample of ${plural(sample.records, 'record')}.${hint}`);
   }
   if (failedJobs > 0) {
     notes.push(`${subject} failed${inSchedules(failedJobs)}, as expected under these faults.`);
   }
+  // Replays do not test a job.
+  return isReplay ? notes : [...notes, ...propertyNotes(reply), ...weakFaultNotes(reply)];
+}
 
-  // The remaining notes are about weak tests. Replays do not test a job.
-  if (isReplay) return notes;
-  if (reply.isSplittable && passes.find(({ trial }) => trial === undefined)?.maps === 1) {
+function propertyNotes({ checked }: SimReply): string[] {
+  if (checked === undefined) return [];
+  const notes: string[] = [];
+  if (!checked.isWhole) {
+    const part = checked.share < 1 ? `${percent(checked.share)} of the input` : 'a sample';
+    notes.push(`The properties were tested on ${part}. To test every record, add --sample all.`);
+  }
+  if (checked.unreached.length > 0) {
+    const names = checked.unreached.map(({ name, where }) =>
+      where === undefined ? name : `${name} at ${where.file}:${where.line}`,
+    );
+    notes.push(`The properties were not tested on what no row reached: ${escapeLine(names.join(', '))}.`);
+  }
+  return notes;
+}
+
+function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply): string[] {
+  const notes: string[] = [];
+  // The driver has already made the splits of a dataset as small as it can.
+  if (isSplittable && !title.hasRows && passes[0]?.maps === 1) {
     notes.push(
       'The input is a single split, so faults can hit only one map task. Try a smaller --split-bytes.',
     );
   }
   if (title.failRate === 0 && (title.faults ?? 0) === 0) {
     notes.push('No faults were injected. Try --faults swarm.');
+  } else if (title.failRate > 0 && endedAttempts === 0) {
+    notes.push('No crash hit a running attempt. Try more --schedules, or a higher --fail-rate.');
   }
   return notes;
+}
+
+function percent(share: number): string {
+  return share < 0.01 ? 'less than 1%' : `${Math.floor(share * 100)}%`;
 }

@@ -141,7 +141,7 @@ const FAULT_NOUNS: Readonly<Record<string, Noun>> = {
   'output-deleted': ['deleted output directory', 'deleted output directories'],
 } satisfies Record<FaultKind, Noun>;
 
-function faultCounts({ faults, ineffectiveFaults }: SimReply): string[] {
+function faultCounts({ faults, ineffectiveFaults, endedAttempts }: SimReply): string[] {
   const items = Object.entries(faults)
     .filter(([, count]) => count > 0)
     .map(([kind, count]) => {
@@ -149,5 +149,5 @@ function faultCounts({ faults, ineffectiveFaults }: SimReply): string[] {
       return plural(count, one, many);
     });
   if (ineffectiveFaults > 0) items.push(`${formatCount(ineffectiveFaults)} with no effect`);
-  return items.length === 0 ? ['none'] : items;
+  return items.length === 0 ? ['none'] : [...items, `ended ${plural(endedAttempts, 'attempt')}`];
 }

@@ -273,6 +273,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     request: RunMap | RunReduce,
   ): void {
     const { attempt } = request;
+    this.context.stats.endedAttempts++;
     if (taskFault.effect === 'killed') {
       operation.result = { kind: 'process-lost', record: taskFault.record };
       return;
@@ -298,7 +299,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     let crashPoint: CrashPoint | null = null;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
-    else if (this.faults.diskFull) return diskFull(operation);
+    else if (this.faults.diskFull) return this.diskFull(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
     else crashPoint = this.store(operation, new StoredMapOutput(attempt, result));
     if (crashPoint?.fault.when === 'before') return crashPoint.trigger();
@@ -338,7 +339,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const { part, counters } = result;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
-    else if (this.faults.diskFull) return diskFull(operation);
+    else if (this.faults.diskFull) return this.diskFull(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
     this.notifyExecuted(now, operation, {
       attempt,
@@ -350,6 +351,11 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       error,
       consumed,
     });
+  }
+
+  private diskFull(operation: ClusterOperation): void {
+    if (!this.isCrashing) this.context.stats.endedAttempts++;
+    operation.result = { kind: 'disk-full' };
   }
 
   private keepPart(
@@ -435,7 +441,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     request: Fetch,
     found: readonly (StoredMapOutput | null)[],
   ): void {
-    if (this.faults.diskFull) return diskFull(operation);
+    if (this.faults.diskFull) return this.diskFull(operation);
     const { locations, partition } = request;
     let allIntact = true;
     for (let i = 0; i < locations.length; i++) {
@@ -466,6 +472,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const loss = process.diskAfterCrash;
     this.isCrashing = true;
     const { crashes, config, stats } = this.context;
+    stats.endedAttempts += this.dirs.length;
     for (const dir of this.dirs) {
       if (dir.attempt.kind === 'map') stats.mapsLost++;
       else stats.reducesLost++;
@@ -497,10 +504,6 @@ function advanceProgress(operation: ClusterOperation, now: Microseconds): void {
 
 /** The duration of a fetch from the replica's own disk. */
 const LOCAL_FETCH_TIME: Microseconds = 1_000;
-
-function diskFull(operation: ClusterOperation): void {
-  operation.result = { kind: 'disk-full' };
-}
 
 /** Verifies one fetched segment against the checksum in its location. */
 function statusOf(

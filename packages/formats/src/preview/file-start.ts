@@ -1,0 +1,128 @@
+// Cuts a large file down to a valid file of the same format that has only its first records.
+// They keep their offsets.
+import {
+  compressionOf,
+  isLispingError,
+  type Compression,
+  type InputFile,
+  type InputFormat,
+  type Reading,
+} from '@lisping/core';
+import { createDecompressingParser } from '../compression/decompress.ts';
+import { createDecoder } from '../decoder.ts';
+import { footerOfFirstGroups } from '../parquet/first-groups.ts';
+
+const CHUNK_BYTES = 64 * 1024;
+/** The end of a block is looked for this far beyond the limit. */
+const BLOCK_BYTES_MAX = 64 * 1024 * 1024;
+
+export interface FileStart {
+  /** Decompressed. */
+  readonly bytes: Uint8Array;
+  /** About how many of the file's own bytes they stand for. It is less than its size if records are missing. */
+  readonly storedBytes: number;
+}
+
+/**
+ * Reads about `limit` bytes of a file, but at least one record or block. A file in a format that
+ * cannot be cut, such as `wholeFiles()` or one of the user's, is read whole.
+ *
+ * @throws `LISPING_E_INPUT_READ` if a compressed or binary file is corrupt.
+ */
+export function* readFileStart(
+  format: InputFormat<unknown>,
+  file: InputFile,
+  limit: number,
+): Reading<FileStart> {
+  if (format.csv !== undefined || format.openNumbered !== undefined)
+    return yield* firstLines(format, file, limit);
+  const length = yield* lengthOfFirstBlocks(format, file, limit);
+  if (length === file.size) return yield* readText(file, Infinity);
+  const blocks = yield { start: 0, length };
+  if (format.name !== 'parquet') return { bytes: blocks, storedBytes: length };
+  const footer = yield* footerOfFirstGroups(file.size, length);
+  return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
+}
+
+function* lengthOfFirstBlocks(
+  format: InputFormat<unknown>,
+  { path, size }: InputFile,
+  limit: number,
+): Reading<number> {
+  const hasMarkers = format.name === 'avro' || format.name === 'sequenceFile';
+  const hasBlocks = hasMarkers || format.name === 'parquet';
+  if (!hasBlocks || format.planSplits === undefined || compressionOf(path) !== null) return size;
+  const searched = hasMarkers ? Math.min(size, limit + BLOCK_BYTES_MAX) : size;
+  const [, second] = yield* format.planSplits({ path, size: searched }, limit);
+  return second?.start ?? size;
+}
+
+function* firstLines(
+  format: InputFormat<unknown>,
+  file: InputFile,
+  limit: number,
+): Reading<FileStart> {
+  for (let wanted = limit; ; wanted *= 2) {
+    const { bytes, storedBytes } = yield* readText(file, wanted);
+    if (storedBytes === file.size) return { bytes, storedBytes };
+    const end = startOfLastRecord(format, file, bytes);
+    if (end !== null) return { bytes: bytes.subarray(0, end), storedBytes };
+  }
+}
+
+/** Returns null unless a whole record precedes the last one. */
+function startOfLastRecord(
+  format: InputFormat<unknown>,
+  { path, basePath }: InputFile,
+  bytes: Uint8Array,
+): number | null {
+  let [records, last] = [0, 0];
+  const onRecord = (_: unknown, offset: number): void => {
+    records++;
+    last = offset;
+  };
+  const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
+  const context = { decode: createDecoder(), basePath, count() {}, warn() {} };
+  try {
+    const parser = format.open(split, onRecord, context);
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+      parser.write(bytes.subarray(at, at + CHUNK_BYTES));
+  } catch (error) {
+    // The invalid record stays in the file, for the task that reads it to report.
+    if (isLispingError(error)) return bytes.length;
+    throw error;
+  }
+  return records > 1 ? last : null;
+}
+
+/** Reads and decompresses a file until it ends or has given `limit` bytes. */
+function* readText(file: InputFile, limit: number): Reading<FileStart> {
+  const compression = compressionOf(file.path);
+  if (compression !== null) return yield* readCompressed(file, compression, limit);
+  const length = Math.min(file.size, limit);
+  return { bytes: yield { start: 0, length }, storedBytes: length };
+}
+
+function* readCompressed(
+  { path, size }: InputFile,
+  compression: Compression,
+  limit: number,
+): Reading<FileStart> {
+  const pieces: Uint8Array[] = [];
+  let [length, storedBytes] = [0, 0];
+  const parser = createDecompressingParser(path, compression, {
+    write(bytes) {
+      pieces.push(new Uint8Array(bytes));
+      length += bytes.length;
+      return true;
+    },
+    end() {},
+  });
+  while (storedBytes < size && length < limit) {
+    const chunk = yield { start: storedBytes, length: Math.min(CHUNK_BYTES, size - storedBytes) };
+    storedBytes += chunk.length;
+    parser.write(chunk);
+  }
+  if (storedBytes === size) parser.end();
+  return { bytes: Buffer.concat(pieces), storedBytes };
+}

@@ -1,0 +1,54 @@
+// The input and the intermediate output of a simulation. The driver plans with references to these
+// files, and the simulator reads their bytes.
+import type { InputBytes } from '@lisping/core';
+import { isSource, type PassPlan, type ResolvedInputs, type TaskPart } from '@lisping/driver';
+import type { FileRef, FileSystems } from '@lisping/io';
+import { SIDE_FILE_PREFIX } from './inputs.ts';
+import type { LoadedSimulation } from './load.ts';
+
+export class FileStore {
+  readonly inputs: ResolvedInputs;
+  /** For a pass that runs alone, the side files that earlier passes would have written. */
+  readonly earlierOutputs: Record<string, FileRef> = {};
+  readonly #memory: FileSystems['memory'];
+  readonly #contents = new Map<string, Pick<InputBytes, 'bytes' | 'compressedSize'>>();
+
+  constructor({ fileSystems, inputs, sideFiles }: LoadedSimulation) {
+    this.#memory = fileSystems.memory;
+    const files = new Map<string, FileRef[]>();
+    for (const { name, blockSize, ...input } of inputs) {
+      const file = { ...this.#add(input), ...(blockSize !== undefined && { blockSize }) };
+      const known = files.get(name);
+      if (name.startsWith(SIDE_FILE_PREFIX))
+        this.earlierOutputs[name.slice(SIDE_FILE_PREFIX.length)] = file;
+      else if (known === undefined) files.set(name, [file]);
+      else known.push(file);
+    }
+    const named = Object.entries(sideFiles).map(([name, { file }]) => [name, file] as const);
+    this.inputs = { bound: new Map(), files, sideFiles: Object.fromEntries(named) };
+  }
+
+  addPart(bytes: Uint8Array): TaskPart {
+    return { file: this.#add({ path: '', bytes }) };
+  }
+
+  /** Returns the files that a pass reads, in the form that the simulator takes. */
+  contentsFor(plan: PassPlan): InputBytes[] {
+    const hasSeveralInputs = plan.inputs.length > 1;
+    return plan.files
+      .filter((file) => hasSeveralInputs || !isSource(file))
+      .map(({ path, basePath, location, input }) => ({
+        path,
+        basePath,
+        ...(this.#contents.get(location) ?? { bytes: new Uint8Array(0) }),
+        ...(hasSeveralInputs && { input }),
+      }));
+  }
+
+  /** The driver plans with the size that a compressed file has on disk. */
+  #add({ path, basePath, bytes, compressedSize }: InputBytes): FileRef {
+    const file = this.#memory.add(path, bytes);
+    this.#contents.set(file.location, { bytes, ...(compressedSize !== undefined && { compressedSize }) });
+    return { ...file, ...(basePath && { basePath }), size: compressedSize ?? file.size };
+  }
+}

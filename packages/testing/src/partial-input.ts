@@ -1,0 +1,105 @@
+// Simulates the start of a dataset's input if the whole would not fit in memory (ADR 73), and tells
+// which errors and warnings may come from that.
+import {
+  ERRORS,
+  isSideFileOfPass,
+  LispingError,
+  withInput,
+  type AnyJob,
+  type ErrorReport,
+  type InputFormat,
+  type Warning,
+} from '@lisping/core';
+import { runReading, type PassPlan, type ResolvedInputs } from '@lisping/driver';
+import { inputFormatOf } from '@lisping/formats';
+import { readFileStart, type FileStart } from '@lisping/formats/file-start';
+import type { FileRef, FileSystems } from '@lisping/io';
+
+/** The sequential run holds the records of a pass as objects, which take about 20 times their text. */
+const INPUT_BYTES_MAX = 32 * 2 ** 20;
+
+/** What has been read of a file. */
+export interface ReadFile extends FileStart {
+  /** Present if it was cut. `readStart` gives the same bytes for it. */
+  readonly limit?: number;
+}
+
+/**
+ * Reads the first files of each input, of which the last may be cut. The inputs share the budget
+ * equally, and a small one leaves the rest of its share to the others. Reading each from its start
+ * keeps the matches of tables that are sorted by the key of their join.
+ */
+export async function readWithinBudget(
+  jobs: readonly AnyJob[],
+  inputs: ResolvedInputs['files'],
+  fileSystems: FileSystems,
+): Promise<Map<FileRef, ReadFile>> {
+  const bySize = [...inputs].toSorted(([, a], [, b]) => bytesOf(a) - bytesOf(b));
+  const read = new Map<FileRef, ReadFile>();
+  let budget = INPUT_BYTES_MAX;
+  for (const [at, [name, files]] of bySize.entries()) {
+    const format = formatOfInput(jobs, name);
+    const ratio = format.compressionRatio ?? 1;
+    const share = budget / (bySize.length - at);
+    let left = share;
+    for (const file of files.filter((each) => !fileSystems.memory.holds(each))) {
+      const start = await readStart(format, file, Math.ceil(left / ratio), fileSystems);
+      read.set(file, start);
+      left = start.limit === undefined ? Math.max(0, left - start.bytes.length * ratio) : 0;
+      if (left === 0) break;
+    }
+    budget -= share - left;
+  }
+  return read;
+}
+
+export async function readStart(
+  format: InputFormat<unknown>,
+  file: FileRef,
+  limit: number,
+  fileSystems: FileSystems,
+): Promise<ReadFile> {
+  const start = await runReading(fileSystems, file, readFileStart(format, file, limit));
+  return start.storedBytes < file.size ? { ...start, limit } : start;
+}
+
+/** Returns the format of the first pass that reads an input. Those of the others differ only in their columns. */
+export function formatOfInput(jobs: readonly AnyJob[], name: string): InputFormat<unknown> {
+  for (const job of jobs) {
+    const at = job.links?.origins.findIndex((origin) => origin?.input === name) ?? -1;
+    if (at >= 0) return inputFormatOf(withInput(job, at));
+  }
+  throw new LispingError('LISPING_E_REPLAY_MISMATCH', `The program has no input "${name}"`, {
+    hint: 'Restore the job file.',
+  });
+}
+
+export function bytesOf(files: readonly FileRef[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}
+
+/** Whether an error of a pass would also occur on the whole input: it needs only one row of a file. */
+export function isCertain({ code, record }: ErrorReport, plan: PassPlan, job: AnyJob): boolean {
+  if (ERRORS[code].exit !== 1) return true;
+  const readsTables = Object.keys(plan.sideFiles).some((name) => isSideFileOfPass(job, name));
+  const file = plan.files.find(({ path }) => path === record?.input);
+  return !readsTables && file !== undefined && plan.inputs[file.input]?.origin?.input !== undefined;
+}
+
+export function inconclusiveError({ message, where, record, pass }: ErrorReport): LispingError {
+  return new LispingError(
+    'LISPING_E_INCONCLUSIVE',
+    `The simulation stopped at an error that may come from reading only a part of the input: ${message}`,
+    {
+      hint: 'Pass `--sample all` to simulate the whole input in memory, or simulate a smaller input that is complete.',
+      where,
+      record,
+      pass,
+    },
+  );
+}
+
+/** Whether only the whole input can justify a warning. */
+export function needsWholeInput({ code }: Warning): boolean {
+  return code === 'LISPING_W_EMPTY_OUTPUT' || code === 'LISPING_W_UNUSED_OPTION';
+}

@@ -1,0 +1,93 @@
+// Calls `check` for the properties that say that a program has one output, however a cluster divides
+// and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
+import { checkJobs, type CheckResult, type PropertyName } from '@lisping/check';
+import { errorCode, mainPassesOf, type AnyJob } from '@lisping/core';
+import type { Check } from '@lisping/sim';
+import type { LoadedSimulation } from './load.ts';
+import type { SimReply, SimRequest } from './messages.ts';
+import { combineChecks } from './totals.ts';
+
+const SIM_ROW_LIMIT = 0;
+const PROPERTIES: readonly PropertyName[] = [
+  'combiner-types',
+  'combiner',
+  'fold',
+  'splits',
+  'value-order',
+  'purity',
+  'retry',
+  'state',
+];
+
+/** Returns null if there is nothing to check: in a replay, a single pass, a built-in job or an empty input. */
+export async function checkProperties(
+  request: SimRequest,
+  loaded: LoadedSimulation,
+  onProgress: () => void,
+): Promise<CheckResult | null> {
+  const { loadAnew, isAlone, fileSystems, locator } = loaded;
+  if (loadAnew === null || isAlone || request.subject.kind === 'replay') return null;
+  const { seed, sample, reduces, parameters, optimize, env, files } = request;
+  onProgress();
+  const settings = { seed, sample, reduces, parameters, optimize, env, files };
+  const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
+  try {
+    const result = await checkJobs(
+      await loadAnew(),
+      { ...settings, ...scope, inputs: loaded.wholeInput },
+      { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
+    );
+    const properties = result.properties.filter(({ name }) => name === 'runs' || PROPERTIES.includes(name));
+    return { ...result, properties, verdict: properties.some((p) => p.status === 'failed') ? 'failed' : 'passed', functions: [], sample: { ...result.sample, share: 1 } };
+  } catch (error) {
+    // The schedules have run with the same options, so this can only say that there are no records.
+    if (errorCode(error) === 'LISPING_E_USAGE') return null;
+    throw error;
+  }
+}
+
+/** Adds the result of `check` to a reply. A failed property explains any failure of a schedule. */
+export function withProperties(
+  reply: SimReply,
+  checked: CheckResult,
+  jobs: readonly AnyJob[],
+): SimReply {
+  // The schedules have tested `runs` too, and on the input that they have read, they decide it.
+  const properties = checked.properties.filter(
+    ({ name, status }) => name !== 'runs' || status === 'failed',
+  );
+  const checks = combineChecks(
+    mainPassesOf(jobs).map((job, index) => [
+      job,
+      properties
+        .filter(({ pass, status }) => pass === index && status !== 'skipped')
+        .map(({ name, message, status }): Check => ({ name, title: message, ok: status !== 'failed' })),
+    ]),
+  );
+  const warnings = checked.warnings.filter(
+    ({ code, message }) => code === 'LISPING_W_PROPERTY' && !message.startsWith('runs:'),
+  );
+  const tested = {
+    ...reply,
+    properties,
+    checked: {
+      share: checked.sample.share,
+      isWhole: checked.sample.isWhole,
+      unreached: checked.functions.filter(({ rows }) => rows === 0),
+    },
+    checks: [...checks, ...reply.checks],
+    warnings: [...reply.warnings, ...warnings],
+  };
+  if (checked.verdict !== 'failed') return tested;
+  const { failing: _, ...rest } = tested;
+  return {
+    ...rest,
+    verdict: 'failed',
+    error: checked.error ?? null,
+    stack: '',
+    outputs: undefined,
+    checks: [...checks, ...reply.checks.filter(({ ok }) => ok)],
+    // State that earlier runs have left can empty the output.
+    warnings: tested.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT'),
+  };
+}

@@ -1,0 +1,70 @@
+// Sums the results of the passes of a simulation.
+import type { AnyJob } from '@lisping/core';
+import type { Check, SimulationResult, TaskTotals } from '@lisping/sim';
+import type { PassesResult } from './engine.ts';
+import { contentHash } from './files/content-hash.ts';
+
+/** Returns the result of the last pass, with the figures and the checks of all. */
+export function sumResults({ passes, last, schedule }: PassesResult): SimulationResult {
+  const results = passes.map(({ result }) => result);
+  const { error, verdict } = last.result;
+  const hasStopped = verdict !== 'passed' && !last.options.keepGoing;
+  return {
+    ...last.result,
+    ...(error && { error: error.with({ pass: last.plan.pass }) }),
+    schedules: hasStopped ? schedule + 1 : last.options.schedules,
+    events: sum(results, 'events'),
+    simulatedMicroseconds: sum(results, 'simulatedMicroseconds'),
+    faults: sumCounts(results.map(({ faults }) => faults)),
+    ineffectiveFaults: sum(results, 'ineffectiveFaults'),
+    endedAttempts: sum(results, 'endedAttempts'),
+    forcedRestarts: sum(results, 'forcedRestarts'),
+    cancelled: sum(results, 'cancelled'),
+    failedJobs: sum(results, 'failedJobs'),
+    tasks: {
+      map: sumTasks(results.map(({ tasks }) => tasks.map)),
+      reduce: sumTasks(results.map(({ tasks }) => tasks.reduce)),
+    },
+    traceHash: combineHashes(results.map(({ traceHash }) => traceHash)),
+    checks: combineChecks(passes.map(({ options, result }) => [options.job, result.checks])),
+  };
+}
+
+/** Returns one hash for the traces of several passes. */
+export function combineHashes(hashes: readonly string[]): string {
+  return hashes.length === 1 ? hashes.join('') : contentHash(hashes.join(''));
+}
+
+/**
+ * Lists the checks of several passes. Those of a pipeline name their job. A dataset has many passes,
+ * so each check is listed once, with its worst result.
+ */
+export function combineChecks(passes: readonly (readonly [AnyJob, readonly Check[]])[]): Check[] {
+  if (!passes.some(([job]) => job.facts.hasRows)) {
+    return passes.flatMap(([job, checks]) =>
+      passes.length === 1 ? checks : checks.map((check) => ({ ...check, title: `${job.name}: ${check.title}` })),
+    );
+  }
+  const merged = new Map<string, Check>();
+  for (const check of passes.flatMap(([, checks]) => checks)) {
+    const known = merged.get(check.name);
+    if (known === undefined || known.skipped === true || !check.ok) merged.set(check.name, check);
+  }
+  return [...merged.values()];
+}
+
+function sumTasks(all: readonly TaskTotals[]): TaskTotals {
+  return { total: sum(all, 'total'), attempts: sum(all, 'attempts'), lost: sum(all, 'lost') };
+}
+
+function sumCounts(all: readonly Readonly<Record<string, number>>[]): Record<string, number> {
+  const totals: Record<string, number> = {};
+  for (const counts of all) {
+    for (const [kind, count] of Object.entries(counts)) totals[kind] = (totals[kind] ?? 0) + count;
+  }
+  return totals;
+}
+
+function sum<Name extends string>(items: readonly Record<NoInfer<Name>, number>[], name: Name): number {
+  return items.reduce((total, item) => total + item[name], 0);
+}
