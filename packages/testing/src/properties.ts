@@ -1,13 +1,12 @@
 // Calls `check` for the properties that say that a program has one output, however a cluster divides
 // and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
-import { checkJobs, type CheckResult, type PropertyName } from '@lisping/check';
+import { checkJobs, SIM_ROW_LIMIT, type CheckResult, type PropertyName } from '@lisping/check';
 import { errorCode, mainPassesOf, type AnyJob } from '@lisping/core';
 import type { Check } from '@lisping/sim';
 import type { LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest } from './messages.ts';
 import { combineChecks } from './totals.ts';
 
-const SIM_ROW_LIMIT = 0;
 const PROPERTIES: readonly PropertyName[] = [
   'combiner-types',
   'combiner',
@@ -37,8 +36,16 @@ export async function checkProperties(
       { ...settings, ...scope, inputs: loaded.wholeInput },
       { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
     );
-    const properties = result.properties.filter(({ name }) => name === 'runs' || PROPERTIES.includes(name));
-    return { ...result, properties, verdict: properties.some((p) => p.status === 'failed') ? 'failed' : 'passed', functions: [], sample: { ...result.sample, share: 1 } };
+    const properties = result.properties.filter(
+      ({ name }) => name === 'runs' || PROPERTIES.includes(name),
+    );
+    return {
+      ...result,
+      properties,
+      verdict: properties.some((p) => p.status === 'failed') ? 'failed' : 'passed',
+      functions: [],
+      sample: { ...result.sample, share: 1 },
+    };
   } catch (error) {
     // The schedules have run with the same options, so this can only say that there are no records.
     if (errorCode(error) === 'LISPING_E_USAGE') return null;
@@ -61,7 +68,11 @@ export function withProperties(
       job,
       properties
         .filter(({ pass, status }) => pass === index && status !== 'skipped')
-        .map(({ name, message, status }): Check => ({ name, title: message, ok: status !== 'failed' })),
+        .map(({ name, message, status }): Check => ({
+          name,
+          title: message,
+          ok: status !== 'failed',
+        })),
     ]),
   );
   const warnings = checked.warnings.filter(

@@ -1,6 +1,6 @@
 // An engine that runs a dataset program on this thread, within a budget. It divides the budget among passes,
 // inputs and tasks, and knows which results are those of a real run.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import {
@@ -81,7 +81,7 @@ export class BudgetedEngine implements Engine {
   async runPass(plan: PassPlan): Promise<PassResult> {
     const { fileSystems, onLate, copies, watchers, locate } = this.#check;
     const { monitor, observe, change = {}, headRows } = this.#options;
-    const directory = await mkdtemp(join(this.#check.directory(), 'pass-'));
+    const directory = mkdtempSync(join(this.#check.directory(), 'pass-'));
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const observer = observe(plan);
     const { index, reduces, parameters } = plan;
@@ -110,7 +110,8 @@ export class BudgetedEngine implements Engine {
       parts: goesOn ? runner.partsOf(tasks).map((file) => ({ file })) : null,
       counters: watchers.reportUnbundled(runner.counters, locate, files),
       isPartial: this.isPartial,
-      discard: () => rm(directory, { recursive: true }),
+      // A request that is pending at the end would be taken for the job's.
+      discard: async () => rmSync(directory, { recursive: true }),
     };
   }
 

@@ -1,7 +1,7 @@
 // Writes the tsconfig.json with which the compiler checks one job file.
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { RunningCopy } from '@lisping/bundle';
 import { getTsconfig, type TsConfigResult } from 'get-tsconfig';
 
@@ -89,12 +89,9 @@ function pathsOf(project: TsConfigResult | null): Record<string, string[]> {
 
 /** The job runs with this copy of Lisping, whether or not its project has installed one. */
 function declarationsOf(running: RunningCopy): Record<string, string[]> {
-  return Object.fromEntries(
-    Object.entries(running).map(([name, url]) => [
-      name,
-      [fileURLToPath(url).replace(/\.js$/, '.d.ts')],
-    ]),
-  );
+  const require = createRequire(running.lisping);
+  const declarationOf = (name: string): string => require.resolve(name).replace(/\.js$/, '.d.ts');
+  return Object.fromEntries(Object.keys(running).map((name) => [name, [declarationOf(name)]]));
 }
 
 /** No file imports a project's global declarations, so they are found by its `include`. */

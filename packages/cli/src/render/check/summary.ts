@@ -112,12 +112,12 @@ function propertyLines(
 
 function skewOf(
   { index }: CheckedPass,
-  { skew, sample, hasRows = false }: CheckResult,
+  { skew, sample, hasRows }: CheckResult,
   output: Output,
 ): string[] {
   return skew
     .filter(({ pass }) => pass === index)
-    .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows, output));
+    .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows === true, output));
 }
 
 /** Says how much of the input was tested. */
