@@ -44,9 +44,9 @@ const NO_CALLS = skipped('No function was called');
 const PROPERTIES: readonly (readonly [PropertyName, Finding])[] = [
   ['runs', passed('The passes run without an error')],
   ['purity', passed('Functions give one result for a row, and do not modify it')],
-  ['retry', passed('No result depends on the clock, random numbers or the locale')],
+  ['retry', passed('No result depends on the clock, randomness or the locale')],
   ['state', passed('No function keeps state that changes its results')],
-  ['environment', passed('No function reads an environment variable that was not passed')],
+  ['environment', passed('No function reads an environment variable without --env')],
   ['side-effects', passed('No function writes a file, or opens a socket or process')],
   ['fold', skipped('No row reached an a.fold()')],
   ['key-equality', skipped('No rows were grouped')],
@@ -279,7 +279,7 @@ class Audit {
       records += rows;
       bytes += share * totalBytes({ files: new Map([[name, inputs.files.get(name) ?? []]]) });
     }
-    const share = inputBytes === 0 ? Number(isWhole) : bytes / inputBytes;
+    const share = inputBytes === 0 ? 1 : bytes / inputBytes;
     const rounds = this.#rounds;
     return {
       records,
@@ -306,7 +306,9 @@ class Audit {
 
   #checkedPasses({ passes }: RunSummary): CheckedPass[] {
     const checked = new Map<number, CheckedPass>();
-    for (const { index, name, counters, trial, isFinalShuffle } of passes) {
+    // The counters of a pass that has failed lack the task that has failed.
+    const finished = this.#engine.failure === undefined ? passes : passes.slice(0, -1);
+    for (const { index, name, counters, trial, isFinalShuffle } of finished) {
       const { facts, operators } = this.#check.program.passes[index] ?? {};
       if (trial || isFinalShuffle || facts?.isSample || checked.get(index)?.recordsIn) continue;
       const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);

@@ -215,7 +215,8 @@ export class BudgetedEngine implements Engine {
 
   async #report({ pass }: PassPlan): Promise<void> {
     const { progress, program } = this.#check;
-    const share = (pass?.index ?? 0) / program.passes.length;
+    const { meter } = this.#options.budget;
+    const share = Math.max((pass?.index ?? 0) / program.passes.length, meter.read() / meter.limit);
     if (this.#options.headRows === undefined) progress({ kind: 'auditing', pass, share });
     await setImmediate();
   }

@@ -71,16 +71,26 @@ export function showChange(before: string, after: string): string {
     .join(' to ');
 }
 
-/** Returns a copy that counts nothing, and keeps the file of its row when the task moves on. */
-export function detach({ context, ...invocation }: Invocation): Invocation {
-  if (context === undefined) return invocation;
-  return {
-    ...invocation,
-    context: Object.create(context, { counter: SILENT, input: inputOf(context) }) as object,
-  };
+/** Returns a copy whose context counts nothing. */
+export function silence(invocation: Invocation): Invocation {
+  return withContext(invocation, () => ({ counter: SILENT }));
+}
+
+/** Like `silence`, but the copy also keeps the file of its row when the task moves on. */
+export function detach(invocation: Invocation): Invocation {
+  return withContext(invocation, (context) => ({ counter: SILENT, input: inputOf(context) }));
 }
 
 const SILENT: PropertyDescriptor = { value() {} };
+
+function withContext(
+  invocation: Invocation,
+  overrides: (context: object) => PropertyDescriptorMap,
+): Invocation {
+  const { row, context, group } = invocation;
+  if (context === undefined) return invocation;
+  return { row, context: Object.create(context, overrides(context)) as object, group };
+}
 
 function inputOf(context: object): PropertyDescriptor {
   const input = (): unknown => Reflect.get(context, 'input');

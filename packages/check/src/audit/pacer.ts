@@ -1,6 +1,7 @@
 // Decides which rows a task processes, so that it ends within its budget. It takes every row for as long as it
 // can. If the functions are slow, the rows are counted, and a second attempt takes some from all of the rest.
 // For a reduce task, each key is a row.
+import type { RecordRef } from '@lisping/core';
 import type { Budget } from '../budget.ts';
 
 /** A task takes every row until it has spent this share of its budget. */
@@ -24,12 +25,16 @@ export class Pacer {
   skipped = 0;
   /** Why it takes no more rows. */
   stop: Stop | null = null;
+  stoppedAt: RecordRef | undefined;
+  readonly #where: () => RecordRef | undefined;
   readonly #budget: Budget;
   readonly #pace: Pace;
   #seen = 0;
   #credit = 0;
 
-  constructor(budget: Budget, pace: Pace) {
+  /** `where` returns the row that the task has reached. */
+  constructor(budget: Budget, pace: Pace, where: () => RecordRef | undefined) {
+    this.#where = where;
     this.#budget = budget;
     this.#pace = pace;
   }
@@ -48,6 +53,7 @@ export class Pacer {
   /** The task may then take the time to write what it has. */
   end(stop: Stop): void {
     this.stop = stop;
+    this.stoppedAt = this.#where();
     this.#budget.meter.stopAt = Infinity;
   }
 

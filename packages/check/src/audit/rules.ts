@@ -18,6 +18,7 @@ import {
   fingerprintOf,
   outcomeOf,
   show,
+  silence,
   showChange,
   type Outcome,
 } from './outcome.ts';
@@ -73,8 +74,12 @@ export class FunctionAudit {
     if (this.rows++ < REPLAYED_ROWS || callsInPass < REPEATED_ROWS)
       this.#repeat(detach(invocation));
     const result = monitor.as(this.#uses, call);
-    if (this.#uses.recent.size > 0 || monitor.usesOfLoad.recent.size > 0)
-      this.#varySources(detach(invocation));
+    if (this.#uses.recent.size > 0) {
+      this.#vary(this.#uses, silence(invocation));
+      this.#uses.recent.clear();
+    }
+    // Any call may use what the job file has read at its top level. One change keeps that affordable.
+    if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
     if (this.rows === this.#nextReplay) {
       this.#nextReplay *= 2;
       this.replay();
@@ -87,7 +92,6 @@ export class FunctionAudit {
     for (const { invocation, outcome, record } of this.#remembered) {
       const again = this.#probe(invocation);
       if (!differ(outcome, again)) continue;
-      this.#varySources(invocation, record);
       this.#fail('state', record, {
         message: `${this.#name} keeps state between calls: it gave another result for ${this.#describe(invocation)} after other ${this.#function.unit}s`,
         hint: STATE_HINT,
@@ -113,8 +117,11 @@ export class FunctionAudit {
       this.#fail('purity', monitor.where(), { code: 'LISPING_E_ROW_MODIFIED', message });
     }
     const second = this.#probe(invocation);
+    // A source explains a difference better than the difference itself does.
+    this.#vary(this.#uses, invocation);
+    this.#vary(monitor.usesOfLoad, invocation);
+    this.#uses.recent.clear();
     if (differ(first, second)) {
-      this.#varySources(invocation);
       this.#fail('purity', monitor.where(), {
         code: 'LISPING_E_IMPURE',
         message: `${this.#name} gave two results for ${this.#describe(invocation)}`,
@@ -132,19 +139,19 @@ export class FunctionAudit {
   }
 
   /** A function may read the clock or a random source, as for a log, but its result must not depend on it. */
-  #varySources(invocation: Invocation, record?: RecordRef): void {
-    const { monitor, twins } = this.#context;
-    const sources = new Set([...this.#uses.recent, ...monitor.usesOfLoad.recent]);
-    this.#uses.recent.clear();
-    this.#reject(twins.varySources(this.#id, invocation, sources, this.#uses), invocation, record);
+  #vary(uses: Uses, invocation: Invocation, variations?: number): void {
+    this.#reject(
+      this.#context.twins.varySources(this.#id, invocation, uses, variations),
+      invocation,
+    );
   }
 
-  #reject(dependence: Dependence | null, invocation: Invocation, record?: RecordRef): void {
+  #reject(dependence: Dependence | null, invocation: Invocation): void {
     if (dependence === null) return;
     const { property, cause, hint, where, outputs } = dependence;
     const message = `The result of ${this.#name} depends on ${cause}, for ${this.#describe(invocation)}`;
     const finding = { message, hint, outputs, ...(where && { where }) };
-    this.#fail(property, record ?? this.#context.monitor.where(), finding);
+    this.#fail(property, this.#context.monitor.where(), finding);
   }
 
   #probe(invocation: Invocation): Outcome {

@@ -7,6 +7,7 @@ import {
   withInput,
   type AnyJob,
   type Counters,
+  type RecordRef,
   type TaskSlices,
 } from '@lisping/core';
 import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
@@ -60,7 +61,7 @@ export class TaskRunner {
   /** The attempts that have stored map output or a part. Their files have these numbers. */
   #maps = 0;
   #files = 0;
-  /** The bytes that the latest attempt had read at its latest row. */
+  /** The bytes that the running attempt has read, up to its pacer's stop. */
   #bytesRead = 0;
   #pacer: Pacer | undefined;
 
@@ -97,7 +98,10 @@ export class TaskRunner {
   #coverageOf(task: Task, last: Pacer, from: number, total: number | null): Coverage {
     const rows = from + last.taken;
     if (last.stop !== 'spent' && last.skipped === 0) return { rows, share: 1, isWhole: true };
-    const share = total === null ? this.#bytesRead / Math.max(1, task.bytes) : rows / total;
+    const share =
+      total === null
+        ? Math.min(this.#bytesRead, bytesBefore(task, last.stoppedAt)) / Math.max(1, task.bytes)
+        : rows / total;
     return { rows, share: Math.min(1, share), isWhole: false };
   }
 
@@ -107,12 +111,14 @@ export class TaskRunner {
     const path = join(settings.directory, `part-${this.#files++}`);
     const openPart = (): FileWriter => (keepsParts ? createTemporaryFile(path) : DISCARD);
     const storesSegments = task.kind === 'map' && settings.reduces > 0;
-    let pacer = new Pacer(budget, pace);
+    const where = (): RecordRef | undefined => monitor.where();
+    let pacer = new Pacer(budget, pace, where);
     try {
       const result = monitor.runTask(budget, change, (tracker) => {
         meter.stopAt = Infinity;
         const job = withInput(createJob(), task.kind === 'map' ? task.slices[0].file.input : 0);
-        this.#pacer = pacer = new Pacer(budget, pace);
+        this.#pacer = pacer = new Pacer(budget, pace, where);
+        this.#bytesRead = 0;
         meter.stopAt = Math.max(budget.end, meter.read()) + GRACE_SHARE * meter.limit;
         const output = storesSegments ? undefined : openPart;
         return this.#execute(task, paced(job, pacer, budget), settings, output, tracker);
@@ -194,6 +200,17 @@ export class TaskRunner {
     const reading = { open: fileSystems.open, currentRecord: undefined, trackPosition };
     return runMapAttempt(attempt, { slices: task.slices, ...reading });
   }
+}
+
+/** Returns the bytes of a map task that precede a record. A reader may have read much further. */
+function bytesBefore(task: Task, record: RecordRef | undefined): number {
+  if (task.kind === 'reduce' || record === undefined) return 0;
+  let bytes = 0;
+  for (const { file, range } of task.slices) {
+    if (file.path === record.input) return bytes + Math.max(0, record.offset - range.start);
+    bytes += range.length;
+  }
+  return 0;
 }
 
 const WITHOUT_HOOKS = { mapSetup: null, mapCleanup: null, reduceSetup: null, reduceCleanup: null };

@@ -21,6 +21,8 @@ interface Variation {
   /** Completes "depends on". */
   readonly cause: string;
   readonly change: Change;
+  /** Names the instance that was loaded under the change. */
+  readonly instance: string;
   readonly labels: readonly [string, string];
   readonly hint: string;
   readonly where: SourceRef | undefined;
@@ -47,7 +49,7 @@ export class Twins {
   readonly #check: Check;
   readonly #monitor: Monitor;
   readonly #instantiate: () => Recompiled;
-  /** By the text of their change. The list is empty if the job file does not load under it. */
+  /** The list is empty if the job file does not load under it. */
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
@@ -59,19 +61,21 @@ export class Twins {
     this.#instantiate = instantiate;
   }
 
-  /** Tests whether a result depends on one of the sources. `uses` knows where they were read. */
+  /**
+   * Tests whether a result depends on one of the sources that some code has recently read. `variations` limits
+   * how many changes of each are tried.
+   */
   varySources(
     id: number,
     invocation: Invocation,
-    sources: Iterable<Source>,
     uses: Uses,
+    variations: number = Infinity,
   ): Dependence | null {
-    const variations = [...sources].flatMap((source) => this.#variationsOf(source));
-    const found = this.#find(id, invocation, variations);
-    if (found === null) return null;
-    const source = [...sources].find((each) => CAUSES[each] === found.cause);
-    const use = source && (uses.first.get(source) ?? this.#monitor.usesOfLoad.first.get(source));
-    return { ...found, where: this.#check.locate(use) };
+    for (const source of uses.recent) {
+      const found = this.#find(id, invocation, this.#variationsOf(source).slice(0, variations));
+      if (found !== null) return { ...found, where: this.#check.locate(uses.first.get(source)) };
+    }
+    return null;
   }
 
   /** Tests whether a result depends on an environment variable that the program has read. */
@@ -90,7 +94,7 @@ export class Twins {
     if (usual === null || usual.hasThrown) return null;
     for (const variation of variations) {
       const { change, labels, property } = variation;
-      const changed = this.#call(JSON.stringify(change), change, id, invocation);
+      const changed = this.#call(variation.instance, change, id, invocation);
       if (changed === null || !differ(usual, changed)) continue;
       // The value of a variable is a guess, which the program may reject.
       if (changed.hasThrown && property === 'environment') continue;
@@ -130,6 +134,7 @@ export class Twins {
         property: 'retry',
         cause: CAUSES[source],
         change,
+        instance: JSON.stringify(change),
         labels,
         hint: RETRY_HINT,
         where: undefined,
@@ -149,6 +154,7 @@ export class Twins {
         property: 'environment',
         cause: `the environment variable ${name}, which was not passed`,
         change: { variable: [name, value] },
+        instance: `${name}=${value}`,
         labels: [usual, `with ${name}=${value}`],
         hint: passVariableHint(name),
         where,

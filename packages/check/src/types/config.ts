@@ -12,15 +12,14 @@ const DEFAULTS = {
   lib: ['esnext'],
   module: 'preserve',
   moduleResolution: 'bundler',
-  allowImportingTsExtensions: true,
   resolveJsonModule: true,
   allowJs: true,
-  erasableSyntaxOnly: false,
 };
 
 /** The compiler writes nothing, and leaves the style of the code to the project's own checks. */
 const OVERRIDES = {
   noEmit: true,
+  allowImportingTsExtensions: true,
   skipLibCheck: true,
   composite: false,
   incremental: false,

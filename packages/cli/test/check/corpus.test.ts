@@ -15,6 +15,8 @@ type Options = NonNullable<Parameters<typeof check>[1]>;
 type Property = Awaited<ReturnType<typeof check>>['properties'][number];
 
 const seed = process.env['LISPING_CORPUS_SEED'] ?? 'corpus';
+/** The static checks compile these jobs. No verdict may depend on the speed of the machine. */
+const COMMON = { seed, types: false, timeLimit: 600 };
 const here = (...names: string[]): string => join(import.meta.dirname, ...names);
 const sandbox = createSandbox({});
 afterAll(() => sandbox.remove());
@@ -88,7 +90,7 @@ const EXAMPLES = readdirSync(example()).filter((name) => existsSync(example(name
 test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
   const { verdict, properties } = await check(here('wrong', status, `${job}.ts`), {
     ...options,
-    seed,
+    ...COMMON,
   });
   const found = properties.find((property) => property.name === name && property.status === status);
   expect(found?.status, JSON.stringify(properties, null, 2)).toBe(status);
@@ -107,7 +109,10 @@ test.each(WRONG)('wrong/%s: %s is %s', async (job, name, status, options) => {
 });
 
 test.each(RIGHT)('right/%s passes', async (job, options, warnings = []) => {
-  const { verdict, properties } = await check(here('right', `${job}.ts`), { ...options, seed });
+  const { verdict, properties } = await check(here('right', `${job}.ts`), {
+    ...options,
+    ...COMMON,
+  });
   const unexpected = properties.filter(
     ({ name, status }) => status === 'failed' || (status === 'warning' && !warnings.includes(name)),
   );
@@ -117,7 +122,7 @@ test.each(RIGHT)('right/%s passes', async (job, options, warnings = []) => {
 
 test.each(EXAMPLES)('examples/%s passes', async (name) => {
   const input = example(name, 'input');
-  const result = await check(example(name, 'job.ts'), { input, seed });
+  const result = await check(example(name, 'job.ts'), { input, ...COMMON });
   expect(result.error).toBeUndefined();
   expect(result.verdict).toBe('passed');
 });

@@ -1,0 +1,48 @@
+// Which of the compiler's errors are the user's.
+import { expect, test } from 'vitest';
+import { parseDiagnostics, stopsCompiler, userErrors } from './diagnostics.ts';
+
+const codesOf = (...lines: string[]): number[] =>
+  userErrors(parseDiagnostics(lines.join('\n'), '/tmp')).map(({ code }) => code);
+
+const MISSPELLED = "job.ts(4,28): error TS2551: Property 'staus' does not exist.";
+const UNTYPED = "job.ts(5,9): error TS7006: Parameter 'n' implicitly has an 'any' type.";
+
+test('an error has its place, and all lines of its message', () => {
+  expect(
+    parseDiagnostics('../a (1)/job.ts(2,3): error TS2322: One.\r\n  Two.\r\n', '/tmp/check'),
+  ).toEqual([
+    { at: { file: '/tmp/a (1)/job.ts', line: 2, column: 3 }, code: 2322, message: 'One. Two.' },
+  ]);
+});
+
+test('libraries, missing declarations and their consequences are no errors', () => {
+  expect(
+    codesOf(
+      "node_modules/lib/index.ts(1,1): error TS2322: Type 'string' is not assignable.",
+      "job.ts(1,15): error TS7016: Could not find a declaration file for module 'lodash'.",
+      "job.ts(2,1): error TS2304: Cannot find name 'TextEncoder'.",
+      UNTYPED,
+      MISSPELLED,
+    ),
+  ).toEqual([2551]);
+});
+
+test('without a missing declaration, an implicit any and an unknown name are errors', () => {
+  expect(codesOf(UNTYPED, "job.ts(2,1): error TS2304: Cannot find name 'prise'.")).toEqual([
+    7006, 2304,
+  ]);
+});
+
+test('an error in the options or in the syntax of a library means that nothing was checked', () => {
+  const printed = [
+    "error TS2688: Cannot find type definition file for 'node'.",
+    "node_modules/lib/index.d.ts(1,1): error TS1005: ';' expected.",
+    MISSPELLED,
+  ];
+  expect(parseDiagnostics(printed.join('\n'), '/tmp').map(stopsCompiler)).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});

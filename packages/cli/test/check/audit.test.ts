@@ -1,0 +1,285 @@
+// The audit of dataset programs. A limit in rows stands in for the time limit, so that no test depends on speed.
+import { appendFileSync } from 'node:fs';
+import { createAnalyzer } from '@lisping/bundle/analysis';
+import { loadPasses } from '@lisping/bundle/load-passes';
+import { checkJobs, type CheckResult } from '@lisping/check';
+import { NOTHING, type AnyJob, type FunctionAnalyzer } from '@lisping/core';
+import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
+import { csv } from '@lisping/formats';
+import { describe, expect, test, vi } from 'vitest';
+
+const ROWS = 5000;
+const format = csv({ header: true, schema: { id: 'int', group: 'int' } });
+const table = (name = 't') => read(name, format);
+const text = Array.from({ length: ROWS }, (_, id) => `${id},${id % 500}\n`).join('');
+const analyzer = createAnalyzer();
+
+interface Options {
+  readonly rows?: number;
+  readonly inputs?: readonly string[];
+  readonly analyzer?: FunctionAnalyzer;
+}
+
+/** `program` stands for a job file: each call has fresh variables. */
+function audit(program: () => unknown, options: Options = {}): Promise<CheckResult> {
+  const load = (): readonly AnyJob[] =>
+    loadPasses(program(), {}, { analyzer: options.analyzer ?? analyzer }) ?? [];
+  const jobs = load().map((job, pass) => ({ ...job, instantiate: () => load()[pass] ?? job }));
+  const inputs = (options.inputs ?? ['t']).map((name) => ({
+    name,
+    source: { path: `${name}.csv`, bytes: Buffer.from(`id,group\n${text}`) },
+  }));
+  return checkJobs(jobs, { inputs, seed: 's', limit: { rows: options.rows ?? 1e9 } });
+}
+
+function failureOf({ properties }: CheckResult): string | undefined {
+  const failed = properties.find(({ status }) => status === 'failed');
+  return failed && `${failed.name}: ${failed.message}`;
+}
+
+const isLate = ({ id }: { id: number }): boolean => id === ROWS - 7;
+const count = <T>(rows: Dataset<T>) => rows.aggregate((a) => ({ n: a.count() }));
+
+describe('a wrong program fails', () => {
+  test.each<[string, RegExp, () => unknown]>([
+    [
+      'the clock on one late row',
+      /^retry: .*map\(\) depends on the clock.*4993/,
+      () => table().map((row) => (isLate(row) ? Date.now() : 0)),
+    ],
+    [
+      'a timer on one late row',
+      /^retry: .*a timer/,
+      () => table().map((row) => (isLate(row) ? performance.now() : 0)),
+    ],
+    [
+      'a rare random branch after an aggregate',
+      /^retry: .*filter\(\) depends on Math.random/,
+      () => count(table()).filter(() => Math.random() > 1e-6),
+    ],
+    [
+      'a time that was read at the top level',
+      /^retry: .*the clock.*4993/,
+      () => {
+        const loaded = Date.now();
+        return table().map((row) => (isLate(row) ? loaded : 0));
+      },
+    ],
+    [
+      'random ids that are cached',
+      /^retry: .*Math.random/,
+      () => {
+        const ids = new Map<number, number>();
+        return table().map(
+          ({ group }) => ids.get(group) ?? ids.set(group, Math.random()).get(group),
+        );
+      },
+    ],
+    [
+      'rows that depend on the clock',
+      /^retry: The output depends/,
+      () =>
+        table()
+          .map(({ id }) => id)
+          .union(fromRows([Date.now()])),
+    ],
+    [
+      'state that shows only after many rows',
+      /^state: map\(\) keeps state/,
+      () => {
+        let calls = 0;
+        return table().map(({ id }) => (calls++ > 4000 ? -id - 1 : id));
+      },
+    ],
+    [
+      'a counter in a function of groups',
+      /^purity: flatMapGroups\(\) gave two results for the group/,
+      () => {
+        let next = 0;
+        return table()
+          .groupBy('group')
+          .flatMapGroups(() => [next++]);
+      },
+    ],
+    [
+      'the clock in the last round of a loop, in a second output',
+      /^retry: .*the clock, for the row 9/,
+      () =>
+        outputs({
+          first: table(),
+          second: fromRows([0]).iterate((rows) => rows.map((n) => (n === 9 ? Date.now() : n + 1)), {
+            times: 10,
+          }),
+        }),
+    ],
+    [
+      'a fold that keeps the first of a tie in one group',
+      /^fold: .*not commutative/,
+      () => {
+        type Row = { id: number; group: number };
+        const rank = ({ id }: Row): number => (id === 4400 ? 4900 : id);
+        const later = (a: Row, b: Row): Row => (rank(b) > rank(a) ? b : a);
+        return table()
+          .groupBy('group')
+          .aggregate((a) => ({
+            last: a.fold<Row>({ start: () => ({ id: -1, group: 0 }), add: later, merge: later }),
+          }));
+      },
+    ],
+    [
+      'a write that a generator catches',
+      /^side-effects: .*appendFileSync/,
+      () =>
+        table().flatMap(function* (row) {
+          yield row;
+          try {
+            if (isLate(row)) appendFileSync('/nonexistent/log', '');
+          } catch {
+            // The check must notice the call all the same.
+          }
+        }),
+    ],
+    [
+      'a variable that was not passed',
+      /^environment: .*LISPING_TEST_MIN/,
+      () => table().filter(({ id }) => id >= Number(process.env['LISPING_TEST_MIN'] ?? 5)),
+    ],
+  ])('%s', async (_, failure, program) => {
+    expect(failureOf(await audit(program))).toMatch(failure);
+  });
+
+  test('if the optimizer drops a column that is used', async () => {
+    const mistaken = { ...analyzer, mayUseContext: () => true, projectionOf: () => NOTHING };
+    const program = () =>
+      table()
+        .map((row) => row.group ?? -1)
+        .distinct();
+    expect(failureOf(await audit(program, { analyzer: mistaken }))).toMatch(/^optimizer:/);
+  });
+});
+
+test('a cache, a timed log, a reused row and a counter are no bugs', async () => {
+  const result = await audit(() => {
+    const cache = new Map<number, string>();
+    const reused = { label: '' };
+    return table()
+      .flatMap(function* ({ group }, context) {
+        context.counter('ms', 0 * Date.now());
+        for (const suffix of 'ab') {
+          reused.label = (cache.get(group) ?? cache.set(group, `g${group}`).get(group)) + suffix;
+          yield reused;
+        }
+      })
+      .groupBy('label')
+      .flatMapGroups((key, rows) => [{ ...key, rows: [...rows].length }]);
+  });
+  expect(result).toMatchObject({
+    verdict: 'passed',
+    warnings: [],
+    sample: { records: ROWS, share: 1, isWhole: true },
+    functions: [
+      { name: 'flatMapGroups', rows: 1000, unit: 'group' },
+      { name: 'flatMap', rows: ROWS, unit: 'row' },
+    ],
+  });
+});
+
+test('a group that is too large to hold reaches its function whole', async () => {
+  const result = await audit(() =>
+    table()
+      .flatMap(({ id }) => [id, id, id])
+      .groupBy(() => 0)
+      .flatMapGroups((_, rows) => {
+        if ([...rows].length !== 3 * ROWS) throw new Error('rows are missing');
+        return [1];
+      }),
+  );
+  expect(result).toMatchObject({ verdict: 'passed', skew: [{ pairs: 3 * ROWS, keys: 1 }] });
+});
+
+test('the rows of a function are counted once, although a trial and a broadcast repeat it', async () => {
+  const program = () =>
+    table('a')
+      .join(
+        table('b').filter(({ id }) => id < 100),
+        'id',
+        ({ id }) => id,
+      )
+      .map(([row]) => row);
+  const { functions } = await audit(program, { inputs: ['a', 'b'] });
+  expect(Object.fromEntries(functions.map(({ name, rows }) => [name, rows]))).toEqual({
+    filter: ROWS,
+    join: 100,
+    map: 100,
+  });
+});
+
+describe('a function that no row reached', () => {
+  const program = () =>
+    table()
+      .filter(({ id }) => id < 0)
+      .map(({ id }) => id);
+
+  test('is a warning if the whole input was read', async () => {
+    const { verdict, warnings } = await audit(program);
+    expect(verdict).toBe('passed');
+    expect(warnings).toContainEqual(
+      expect.objectContaining({
+        code: 'LISPING_W_UNTESTED_FUNCTION',
+        message: expect.stringContaining('map()') as unknown,
+      }),
+    );
+  });
+
+  test('makes the check of a part inconclusive', async () => {
+    expect(await audit(program, { rows: 8000 })).toMatchObject({
+      verdict: 'inconclusive',
+      error: { message: expect.stringContaining('map()') as unknown },
+    });
+  });
+});
+
+describe('with a limit', () => {
+  test('the rows are spread over the input, and the share is known', async () => {
+    const seen = vi.fn((row: { id: number }) => row);
+    const { verdict, sample, functions } = await audit(() => table().map(seen), { rows: 8000 });
+    const rows = functions[0]?.rows ?? 0;
+    expect({ verdict, sample }).toMatchObject({
+      verdict: 'passed',
+      sample: { records: rows, share: rows / ROWS, isWhole: false },
+    });
+    expect(rows).toBeLessThan(ROWS / 2);
+    expect(Math.max(...seen.mock.calls.map(([{ id }]) => id))).toBeGreaterThan(0.95 * ROWS);
+  });
+
+  test('a function that yields without end is stopped', async () => {
+    const endless = function* (): Generator<number> {
+      for (;;) yield 1;
+    };
+    expect(
+      (await audit(() => count(table().flatMap(endless)), { rows: 50_000 })).sample.isWhole,
+    ).toBe(false);
+  });
+
+  test('a loop is ended early, and need not converge', async () => {
+    const program = () =>
+      table().iterate((rows) => rows.distinct(), { maxIterations: 50, changes: (rows) => rows });
+    expect(await audit(program, { rows: 40_000 })).toMatchObject({
+      verdict: 'passed',
+      sample: { isWhole: false, rounds: expect.any(Number) as unknown },
+    });
+  });
+
+  test('an error after a pass that read a part is inconclusive, but one on a row of the input is a failure', async () => {
+    const expectAll = ({ n }: { n: number }): number => {
+      if (n !== ROWS) throw new Error('rows are missing');
+      return n;
+    };
+    const verdicts = [
+      await audit(() => count(table()).map(expectAll)),
+      await audit(() => count(table()).map(expectAll), { rows: 3000 }),
+      await audit(() => table().map(({ id }) => expectAll({ n: id })), { rows: 3000 }),
+    ];
+    expect(verdicts.map(({ verdict }) => verdict)).toEqual(['passed', 'inconclusive', 'failed']);
+  });
+});

@@ -1,0 +1,62 @@
+// The property `types` of `lisping check`, with the real compiler.
+// @module-tag long
+import { afterAll, expect, test } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+
+const program = (imports: string, test: string): string => `import { csv, read } from 'lisping';
+${imports}
+export default read('orders', csv({ header: true, schema: { status: 'string' } }))
+  .filter((order) => ${test});`;
+
+const sandbox = createSandbox({
+  'orders.csv': 'status\npaid\n',
+  'misspelled.ts': program('', "order.staus !== 'void'"),
+  'broken.ts': 'export default (;',
+  'project/tsconfig.json': JSON.stringify({
+    compilerOptions: {
+      strict: true,
+      module: 'preserve',
+      types: ['node'],
+      paths: { '@/*': ['./src/*'] },
+    },
+    include: ['src'],
+  }),
+  'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
+  'project/src/globals.d.ts': 'type Status = string;',
+  'project/src/unrelated.ts': "export const n: number = 'not imported';",
+  'project/src/paid.ts': "export const PAID: Status = 'paid';",
+  'project/src/job.ts': program(
+    "import { some } from 'untyped';\nimport { PAID } from '@/paid';\nimport 'node:fs';",
+    'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
+  ),
+});
+afterAll(() => sandbox.remove());
+
+const check = (...args: string[]) =>
+  sandbox.lisping('check', ...args, '--input=orders.csv', '--time-limit=5m', '--json');
+
+test('a misspelled column fails, unless the compiler is skipped', async () => {
+  const result = await check('misspelled.ts');
+  expect(result.code).toBe(1);
+  expect(parseJson(result)).toMatchObject({
+    verdict: 'failed',
+    properties: [{ name: 'types', status: 'failed' }],
+    error: {
+      code: 'LISPING_E_TYPES',
+      message: expect.stringContaining('staus') as unknown,
+      where: { file: 'misspelled.ts', line: 4 },
+    },
+  });
+  expect(await check('misspelled.ts', '--no-types')).toMatchObject({ code: 0 });
+});
+
+test("the project's aliases and globals apply, and missing declarations and other files do not matter", async () => {
+  const { properties } = parseJson(await check('project/src/job.ts', '--strict'));
+  expect(properties).toContainEqual(expect.objectContaining({ name: 'types', status: 'passed' }));
+});
+
+test('a syntax error is reported as by any other command', async () => {
+  expect(parseJson(await check('broken.ts'))).toMatchObject({
+    error: { code: 'LISPING_E_JOB_COMPILE' },
+  });
+});
