@@ -5,7 +5,6 @@ import { errorCode, LispingError } from '@lisping/core';
 /** `rows` counts a row once for each task and each function that takes it. */
 export type Limit = { readonly seconds: number } | { readonly rows: number };
 
-export const TIME_LIMIT_DEFAULT = 30;
 /** The limit of the check that `lisping sim` runs. */
 export const SIM_ROW_LIMIT = 2_000_000;
 

@@ -13,7 +13,7 @@ import {
 } from '@lisping/driver';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
-import { Budget, Meter, TIME_LIMIT_DEFAULT } from './budget.ts';
+import { Budget, Meter } from './budget.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
@@ -87,8 +87,8 @@ async function findInputs(
 }
 
 function createMeter(settings: CheckSettings, spentMs: number): Meter {
-  const { sample, limit = { seconds: TIME_LIMIT_DEFAULT } } = settings;
-  if (sample === 'all') return new Meter(null);
+  const { sample, limit } = settings;
+  if (sample === 'all' || limit === undefined) return new Meter(null);
   if ('rows' in limit) return new Meter(limit);
   return new Meter(limit, Math.min(spentMs, (1 - SHARE_MIN) * limit.seconds * 1000));
 }

@@ -1,5 +1,5 @@
 // The public API of @lisping/check.
-export { SIM_ROW_LIMIT, TIME_LIMIT_DEFAULT } from './budget.ts';
+export { SIM_ROW_LIMIT } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
 export { checkJobs } from './check-jobs.ts';
 export type {

@@ -19,7 +19,7 @@ export interface CheckSettings {
   readonly inputs: readonly InputArgument[];
   readonly recursive?: boolean | undefined;
   readonly seed: string;
-  /** With `rows`, the seed fixes the result. [default: 30 seconds] */
+  /** With `rows`, the seed fixes the result. [default: none] */
   readonly limit?: Limit | undefined;
   /** The time at which the limit began to run, as from `Date.now()`. [default: now] */
   readonly startedAt?: number | undefined;

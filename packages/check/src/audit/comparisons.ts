@@ -2,7 +2,7 @@
 // audit of single calls cannot: a wrong optimization, functions that share a variable, and rows or formats that
 // depend on the clock.
 import { readFileSync } from 'node:fs';
-import { assert, isLispingError, isOptimized, plural, type Recompiled } from '@lisping/core';
+import { assert, errorAt, isLispingError, isOptimized, plural, type Invocation, type Recompiled, type UserFunction } from '@lisping/core';
 import { programOf, runPasses, type PassOutput } from '@lisping/driver';
 import type { Budget } from '../budget.ts';
 import { compare, outputsOf } from '../difference.ts';
@@ -14,7 +14,8 @@ import type { PropertyName } from '../result.ts';
 import { BudgetedEngine } from './engine.ts';
 import type { Change } from './monitor.ts';
 import type { AuditContext } from './pass-audit.ts';
-import { STATE_HINT } from './rules.ts';
+import { differ, outcomeOf, show } from './outcome.ts';
+import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './twins.ts';
 
 /** Of each input. */
@@ -22,14 +23,15 @@ export const COMPARED_ROWS_MAX = 10_000;
 /** The most runs that the comparisons take. */
 export const RUNS_MAX = 5;
 const ROUNDS_MAX = 2;
+const STATE_LABELS = ['with fresh variables for each task', 'with shared variables'] as const;
 const OUTPUT_BYTES_MAX = 32 * 2 ** 20;
 
 /** One way to run the program that must not change its output. */
 interface Variant {
   readonly isPlain?: boolean;
   readonly change?: Change;
-  /** One instance for all tasks. [default: a fresh one for each] */
-  readonly instance?: Recompiled;
+  /** Returns the instance for a task. [default: a fresh one] */
+  readonly instanceOf?: () => Recompiled;
 }
 
 interface Comparison {
@@ -39,8 +41,11 @@ interface Comparison {
   readonly hint: string;
   /** Returns null if there is no outcome to compare. */
   readonly run: () => Promise<Outcome | null>;
+  /** After a difference: looks for the function that has caused it. */
+  readonly explain?: () => Promise<Partial<Finding>>;
 }
 
+type Run = (variant: Variant) => Promise<Outcome | null>;
 type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate'>;
 
 /** Returns the first difference, or else the result of `optimizer` if that is wanted. */
@@ -56,13 +61,13 @@ export async function compareRuns(
   progress({ kind: 'testing', pass: 0, name: 'optimizer' });
   const usual = await run({});
   let isCompared = false;
-  for (const { name, labels, message, hint, run: runOther } of comparisons) {
+  for (const { name, labels, message, hint, run: runOther, explain } of comparisons) {
     const other = usual && (await runOther());
     isCompared = other !== null;
     const kind = usual && other && compare(usual, other);
     if (!kind) continue;
     const counterexample = { records: [], outputs: outputsOf(kind, labels, [usual, other]) };
-    return [name, { status: 'failed', message, hint, counterexample }];
+    return [name, { status: 'failed', message, hint, counterexample, ...(await explain?.()) }];
   }
   if (comparisons.at(-1)?.name !== 'optimizer') return null;
   const sample = `the first ${plural(rows, 'row')} of each input`;
@@ -74,9 +79,10 @@ export async function compareRuns(
 }
 
 function comparisonsOf(
-  { check, monitor, instantiate }: Context,
-  run: (variant: Variant) => Promise<Outcome | null>,
+  context: Context,
+  run: Run,
 ): Comparison[] {
+  const { check, monitor, instantiate } = context;
   const comparisons: Comparison[] = [];
   if (monitor.hasReadSource) {
     comparisons.push({
@@ -89,16 +95,16 @@ function comparisonsOf(
     });
   }
   if (check.jobs[0]?.instantiate !== undefined) {
+    let shared: Recompiled | undefined;
+    const instanceOf = (): Recompiled => (shared ??= instantiate({ auditor: monitor }));
     comparisons.push({
       name: 'state',
-      labels: ['with fresh variables for each task', 'with shared variables'],
+      labels: STATE_LABELS,
       message: 'The output depends on variables that several functions or tasks share',
       hint: `${STATE_HINT} To look up the rows of one dataset in another, use join().`,
       // The first run fills the variables, whichever of the functions runs first.
-      async run() {
-        const instance = instantiate({ auditor: monitor });
-        return (await run({ instance })) && (await run({ instance }));
-      },
+      run: async () => (await run({ instanceOf })) && (await run({ instanceOf })),
+      explain: () => findReader(context, instanceOf(), run),
     });
   }
   if (check.program.passes.some(isOptimized)) {
@@ -113,14 +119,51 @@ function comparisonsOf(
   return comparisons;
 }
 
+/** Finds a call that gives another result in an instance whose variables the whole program has filled. */
+async function findReader({ check, monitor, instantiate }: Context, shared: Recompiled, run: Run): Promise<Partial<Finding>> {
+  let found: Partial<Finding> | undefined;
+  const compareCall = (own: UserFunction | undefined, id: number, invocation: Invocation): typeof found => {
+    const other = shared.functions[id];
+    if (own === undefined || other === undefined) return undefined;
+    const [fresh, filled] = [outcomeOf(own, invocation), outcomeOf(other, invocation)];
+    if (!differ(fresh, filled)) return undefined;
+    const where = check.locate(errorAt(own.site));
+    const outputs = [
+      { label: STATE_LABELS[0], lines: fresh.lines },
+      { label: STATE_LABELS[1], lines: filled.lines },
+    ];
+    return {
+      message: `${own.method}() reads a variable that another function or task writes, for the ${own.unit} ${show(invocation.row)}`,
+      counterexample: { records: recordsAt(monitor.where()), outputs },
+      ...(where && { where }),
+    };
+  };
+  const instanceOf = (): Recompiled => {
+    const instance = instantiate({
+      auditor: {
+        watch: (id, invocation, call) =>
+          monitor.watch(id, invocation, () => {
+            found ??= compareCall(instance.functions[id], id, invocation);
+            return call();
+          }),
+        pass: (row, push) => monitor.pass(row, push),
+        onGrouped() {},
+      },
+    });
+    return instance;
+  };
+  await run({ instanceOf });
+  return found ?? {};
+}
+
 /** Returns null if the run fails or runs out of time. A function may well throw on a part of the input. */
 async function runOnHead(
   { check, monitor, instantiate }: Context,
-  { isPlain, change, instance }: Variant,
+  { isPlain, change, instanceOf }: Variant,
   headRows: number,
   budget: Budget,
 ): Promise<Outcome | null> {
-  const compile = (): Recompiled => instance ?? instantiate({ auditor: monitor, isPlain });
+  const compile = (): Recompiled => instanceOf?.() ?? instantiate({ auditor: monitor, isPlain });
   const engine = new BudgetedEngine(check, {
     monitor,
     budget,

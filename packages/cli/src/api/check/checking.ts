@@ -7,7 +7,6 @@ import {
   checkTypes,
   propertyError,
   propertyWarnings,
-  TIME_LIMIT_DEFAULT,
   type CheckProgress,
   type CheckResult,
   type PropertyResult,
@@ -20,6 +19,7 @@ import { validateCheck } from '../options/validate.ts';
 import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { CheckOptions } from './options.ts';
 
+const TIME_LIMIT_DEFAULT = 30;
 /** The compiler may take this share of the time limit. */
 const TYPES_SHARE = 1 / 2;
 

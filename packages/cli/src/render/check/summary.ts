@@ -144,10 +144,13 @@ function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Out
   return style('dim', `  ${place}${plural(recordsIn, 'row')} in, ${formatCount(recordsOut)} out`);
 }
 
+/** The properties to which an error of the job is attributed. */
+const ENDS_CHECK: ReadonlySet<string> = new Set(['runs', 'partition', 'combiner-types']);
+
 /** Returns the warning at which an inconclusive check has stopped, if an error was the cause. */
 function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
   const last = properties.at(-1);
-  return verdict === 'inconclusive' && last?.status === 'warning' && last.code ? last : undefined;
+  return verdict === 'inconclusive' && last?.status === 'warning' && ENDS_CHECK.has(last.name) ? last : undefined;
 }
 
 /** Explains a check that is inconclusive because it has left something untested. */
