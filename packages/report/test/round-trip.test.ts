@@ -95,11 +95,15 @@ test('names the job of every bar and record when several jobs run', () => {
 
 describe('a report opens', () => {
   const minimal = { ...run, role: 'minimal' } as const;
+  const unharmed = { ...run, bars: { ...run.bars, outcome: run.bars.outcome.map(() => 0) } };
+  const faultless = { ...unharmed, faults: [] };
 
   test.each([
     ['on its only run', [run], 'failed', 0],
     ['on the pass that failed', [run, run], 'failed', 1],
-    ['on the first pass when all passed', [run, run], 'passed', 0],
+    ['on the first pass that lost an attempt', [faultless, unharmed, run, run], 'passed', 2],
+    ['on a pass with a fault if none lost one', [faultless, unharmed], 'passed', 1],
+    ['on the first pass if there was no fault', [faultless, faultless], 'passed', 0],
     ['on the minimized schedule if there is one', [run, run, minimal], 'no-convergence', 2],
   ] as const)('%s', (_, runs, verdict, index) => {
     expect(firstRun(runs, verdict)).toBe(index);

@@ -2,9 +2,11 @@ import { NO_WATCHERS } from '@lisping/bundle/host';
 import { job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { NO_KNOBS, parseFaults, type FaultGenerator } from '@lisping/sim';
-import { expect, test } from 'vitest';
-import { simulatePasses } from './engine.ts';
+import type { SimulationResult } from '@lisping/sim';
+import { assert, expect, test } from 'vitest';
+import { simulatePasses, type PassesResult } from './engine.ts';
+import type { LoadedSimulation } from './load.ts';
+import { sumResults } from './totals.ts';
 
 const counting = (name: string): AnyJob =>
   job({
@@ -18,24 +20,17 @@ const counting = (name: string): AnyJob =>
     },
   });
 
-const at = 4_000_000;
-const cancelled = parseFaults([{ at, kind: 'cancel', target: 'client' }], 3);
-const full = parseFaults([{ at, kind: 'store-full', target: 'store', until: 900_000_000 }], 3);
-
-/** Injects faults into schedule 0 only, which is the one that runs with the base seed. */
-const firstScheduleOnly =
-  (faults: typeof full): FaultGenerator =>
-  (seed) =>
-    seed === 'first' ? faults : [];
-
-test('sums canceled and failed jobs over all passes', async () => {
+function load(): LoadedSimulation {
   const { jobs } = pipeline(['one', 'two', 'three'].map(counting));
   const fileSystems = new FileSystems(() => expect.unreachable());
-  const loaded = {
+  return {
     jobs,
     program: programOf(jobs, fileSystems),
     fileSystems,
     inputs: [{ name: '', path: 'in', bytes: Buffer.from('a\nb\n'), isEmbedded: true }],
+    share: 1,
+    wholeInput: [],
+    isAlone: false,
     jobHash: null,
     splitBytes: null,
     reduces: 1,
@@ -45,26 +40,36 @@ test('sums canceled and failed jobs over all passes', async () => {
     sideFiles: {},
     watchers: NO_WATCHERS,
   };
-  const environment = { passed: { TZ: 'UTC' }, unpassed: [] };
-  const options = {
-    environment,
+}
+
+function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
+  return simulatePasses(load(), {
+    environment: { passed: { TZ: 'UTC' }, unpassed: [] },
     strict: false,
     warnings: [],
     directory: () => expect.unreachable(),
-    makespans: [],
-    traceOf: () => null,
-    replicas: 3,
-    slots: 2,
-    failRate: 0,
-    seed: 'first',
-    schedules: 3,
-    keepGoing: true,
-    parameters: {},
-    memo: true,
-    knobsOf: () => NO_KNOBS,
-    faultsOf: (pass: number) => firstScheduleOnly(pass === 1 ? full : cancelled),
-  };
-  const { total, results } = await simulatePasses(loaded, options);
-  expect(results).toHaveLength(3);
-  expect(total).toMatchObject({ verdict: 'passed', cancelled: 2, failedJobs: 1 });
+    faults: { kind: 'swarm' },
+    shared: { replicas: 3, slots: 2, seed, schedules, keepGoing: false, parameters: {}, memo: true },
+  });
+}
+
+test('a schedule ends with the first pass that has no output', async () => {
+  const run = await simulateSwarm('s', 30);
+  const ended = ({ cancelled, failedJobs }: SimulationResult): number => cancelled + failedJobs;
+  const [first, second] = run.passes.map(({ result }) => result);
+  assert(first !== undefined && second !== undefined);
+  expect(ended(first)).toBeGreaterThan(0);
+  expect(second.schedules).toBe(30 - ended(first));
+  expect(sumResults(run)).toMatchObject({ verdict: 'passed', schedules: 30 });
+});
+
+test('every pass reports the same schedule, even if a later one has ended in the first pass', async () => {
+  const { passes } = await simulateSwarm('s', 30);
+  const [lastToEnd] = [...(passes[1]?.options.skipped ?? [])].slice(-1);
+  assert(lastToEnd !== undefined);
+  const run = await simulateSwarm('s', lastToEnd + 1);
+  expect(run.schedule).toBeLessThan(lastToEnd);
+  const hashesOf = (each: PassesResult): string[] =>
+    each.passes.map(({ reported }) => reported.resolved.traceHash);
+  expect(hashesOf(run)).toEqual(hashesOf(await simulateSwarm(run.last.result.resolved.seed, 1)));
 });

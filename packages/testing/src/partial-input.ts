@@ -15,8 +15,8 @@ import { inputFormatOf } from '@lisping/formats';
 import { readFileStart, type FileStart } from '@lisping/formats/file-start';
 import type { FileRef, FileSystems } from '@lisping/io';
 
-/** The sequential run holds the records of a pass as objects, which take about 20 times their text. */
-const INPUT_BYTES_MAX = 32 * 2 ** 20;
+/** The sequential run holds the records of a pass as objects, which take up to 50 times their text. */
+const INPUT_BYTES_MAX = 16 * 2 ** 20;
 
 /** What has been read of a file. */
 export interface ReadFile extends FileStart {

@@ -54,7 +54,6 @@ const HEAD = `import { job, pipeline } from 'lisping';
 const sum = (values) => [...values].reduce((a, b) => a + b, 0);
 const total = (key, values, emit) => emit(key, sum(values));
 const numbers = (line, emit) => emit('all', Number(line));
-let calls = 0;
 `;
 
 const SUM = 'job({ map: numbers, reduce: total })';
@@ -78,23 +77,11 @@ interface Bug {
 }
 
 const BUGS: Readonly<Record<string, Bug>> = {
-  // It loads, and emits, only with its variables.
-  order: {
-    wrong: `process.env.NAME.trim() && ${first('(line, emit) => new Date(0).getHours() === 9 && numbers(line, emit)')}`,
+  // It loads, and throws, only with its variables.
+  variables: {
+    wrong: `process.env.NAME.trim() && job({ map() { if (new Date(0).getHours() === 9) throw new Error('nine'); }, reduce: total })`,
     flags: ['--env=NAME=first', '--env=TZ=Asia/Tokyo'],
-    says: /order/,
-  },
-  combiner: {
-    wrong:
-      'job({ map: numbers, combine: (key, values, emit) => emit(key, [...values].length), reduce: total })',
-    fixed: 'job({ map: numbers, combine: total, reduce: total })',
-    says: /combine/i,
-  },
-  splits: {
-    wrong:
-      "job({ map: (line, emit, context) => { if (seen.has(context)) return; seen.add(context); emit('all', 1); }, reduce: total }); const seen = new WeakSet()",
-    flags: ['--split-bytes=8'],
-    says: /split/i,
+    says: /nine/,
   },
   throws: {
     wrong:
@@ -105,19 +92,15 @@ const BUGS: Readonly<Record<string, Bug>> = {
     wrong: "job({ map: (line, emit) => emit('all', Math.random()), reduce: total })",
     says: /LISPING_E_/,
   },
-  state: {
-    wrong: "job({ map: (line, emit) => emit('all', calls++), reduce: total })",
-    says: /state|split/i,
-  },
   hang: {
     wrong: "job({ map(line, emit) { while (line === '7'); numbers(line, emit); }, reduce: total })",
     isSlow: true,
     says: /LISPING_E_TASK_STUCK/,
   },
   pipeline: {
-    wrong: twoPasses(first(SECOND_MAP)),
+    wrong: twoPasses("job({ map() { throw new Error('second'); }, reduce: total })"),
     fixed: twoPasses(`job({ map: ${SECOND_MAP}, reduce: total })`),
-    says: /order/,
+    says: /second/,
   },
   'check-order': { command: 'check', wrong: first('numbers'), says: /value-order/ },
   'check-pipeline': {

@@ -49,11 +49,6 @@ const JOB_ARGS = [
   '9',
 ];
 
-/** A job whose output depends on the order of values. */
-const FIRST = jobFile(`
-  map(line, emit, { input }) { emit('first', input.offset); },
-  reduce(key, values, emit) { for (const value of values) return emit(key, value); },`);
-
 function comparableFields({
   traceHash,
   events,
@@ -94,17 +89,6 @@ describe('lisping replay', () => {
     const { shrunk } = await sim(...args, '--seed', 'a');
     const id = (shrunk as Json)['replay'];
     expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_JOB_THREW' } });
-  });
-
-  it('reproduces a value-order failure, including its trace', { tags: 'long' }, async () => {
-    writeFileSync(sandbox.file('first.ts'), FIRST);
-    const args = ['first.ts', '--input', 'in', '--split-bytes', '100', '--replicas', '5'];
-    const run = await sim(...args, '--seed', 'first', '--trace', 'one.ndjson');
-    expect(run).toMatchObject({ verdict: 'failed' });
-    const again = await replay(run['replay'], 'first.ts', '--trace', 'two.ndjson');
-    expect(comparableFields(again)).toEqual(comparableFields(run));
-    const [one, two] = ['one', 'two'].map((name) => readFileSync(sandbox.file(`${name}.ndjson`)));
-    expect(one !== undefined && two?.equals(one)).toBe(true); // toEqual would print both traces.
   });
 
   it('reproduces the last of several schedules', { tags: 'long' }, async () => {

@@ -23,6 +23,10 @@ export default times('a').join(times('b'), (a) => a, (b) => b).crossJoin(times('
   .map(([[a]]) => (a.getTime() === 3 ? a.nothing() : a)).sortBy((time) => time);`,
   'packed.ts': `import { lines, read } from 'lisping';
 export default read('t', lines()).map((line, { input }) => (input.file + line === 'b.txt3' ? line.nothing() : line)).distinct();`,
+  'rows.csv': `n,note\n${Array.from({ length: 300 }, (_, n) => `${n % 100},"a\nb"\n`).join('')}`,
+  'counts.ts': `import { csv, read } from 'lisping';
+export default read('t', csv({ header: true })).groupBy('n').aggregate((a) => ({ rows: a.count() }))
+  .groupBy('rows').aggregate((a) => ({ keys: a.count() }));`,
   'endless.ts': `import { lines, read } from 'lisping';
 export default read('a', lines())
   .iterate((rows) => rows.distinct(), { maxIterations: 4, changes: (rows) => rows });`,
@@ -32,15 +36,31 @@ afterAll(() => sandbox.remove());
 const corpus = (name: string): string => join(import.meta.dirname, '../check', name);
 const INPUTS = ['--input', 'a=a.txt', '--input', 'b=b.txt'];
 
-test.each(['1', '2'])('sim writes the bytes of run, with %s reduces', async (reduces) => {
-  const job = [corpus('right/dataset-shop.ts'), '--input', corpus('testdata/shop')];
-  const args = [...job, '--reduces', reduces, '--split-bytes', '400'];
-  const faults = ['--replicas=3', '--fail-rate=0.3', '--seed=s', `--report=${reduces}.html`];
-  await sandbox.lisping('run', ...args, `--output=run-${reduces}`);
-  const { stdout } = await sandbox.lisping('sim', ...args, ...faults, `--output=sim-${reduces}`);
-  expect(sandbox.readDirectory(`sim-${reduces}`)).toEqual(sandbox.readDirectory(`run-${reduces}`));
+const SHOP = [corpus('right/dataset-shop.ts'), '--input', corpus('testdata/shop')];
+
+test.each([
+  ['default', []],
+  ['given', ['--reduces=2', '--split-bytes=400']],
+])('sim writes the bytes of run, with %s sizes', async (name, sizes) => {
+  const args = [...SHOP, ...sizes];
+  const faults = ['--replicas=3', '--fail-rate=0.7', '--seed=s', `--report=${name}.html`];
+  await sandbox.lisping('run', ...args, `--output=run-${name}`);
+  const { stdout } = await sandbox.lisping('sim', ...args, ...faults, `--output=sim-${name}`);
+  expect(sandbox.readDirectory(`sim-${name}`)).toEqual(sandbox.readDirectory(`run-${name}`));
   expect(stdout.match(/Pass \d+: distinct .*/g)).toEqual([expect.stringContaining('4 rounds')]);
   expect(stdout.match(/Output equals/g)).toHaveLength(1);
+  expect(stdout).toMatch(/ended [1-9]\d* attempts/);
+});
+
+test('divides a CSV file and its shuffle among the slots, and replays the swarm in every pass', async () => {
+  const args = ['counts.ts', '--input=rows.csv', '--replicas=3', '--faults=swarm', '--seed=s'];
+  const { stdout } = await sandbox.lisping('sim', ...args, '--schedules=3', '--trace=sim.ndjson');
+  expect(stdout).toMatch(/Pass 1: .* 6 maps, 6 reduces\n.*Pass 2: .* maps, 1 reduce\n/);
+  expect(stdout).toContain('Schedules  3 of 3');
+  const { replay } = parseJson(await sandbox.lisping('sim', ...args, '--schedules=3', '--json'));
+  await sandbox.lisping('replay', String(replay), 'counts.ts', '--trace=replay.ndjson');
+  const [first, second] = ['sim', 'replay'].map((name) => readFileSync(sandbox.file(`${name}.ndjson`), 'utf8'));
+  expect(first === second).toBe(true); // toBe(second) would print both traces.
 });
 
 test('a failure in a later pass is minimized to rows, and replays', async () => {
@@ -54,7 +74,7 @@ test('a failure in a later pass is minimized to rows, and replays', async () => 
 });
 
 test('a failure in the second file of a task names that file, also when minimized', async () => {
-  const args = ['packed.ts', '--input=t=a.txt', '--input=t=b.txt', '--json'];
+  const args = ['packed.ts', '--input=t=a.txt', '--input=t=b.txt', '--split-bytes=8MB', '--json'];
   const failed = await sandbox.lisping('sim', ...args);
   const { error, shrunk, tasks } = parseJson(failed) as unknown as Lisping.SimulateResult;
   expect(tasks.map.total).toBe(1);

@@ -35,27 +35,18 @@ async function json(...args: readonly string[]): Promise<Record<string, unknown>
 
 test('sim reports a sample only if there is one', async () => {
   const { stdout } = await sandbox.lisping('sim', 'job.ts', '--input=large.txt', ...SIM);
-  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/sample of 5,000 records.* --sample all.*PASSED/);
-  const small = await json('sim', 'job.ts', '--input=small.txt', ...SIM);
-  expect(small['verdict']).toBe('passed');
-  expect(small).not.toHaveProperty('sample');
-  expect(await json('sim', 'two-passes.ts', '--input=small.txt', ...SIM)).toMatchObject({
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/properties were tested on .* --sample all.*PASSED/);
+  expect(await json('sim', 'job.ts', '--input=small.txt', ...SIM)).toMatchObject({
     verdict: 'passed',
-    sample: { pass: 1, records: 5000 },
+    checked: { isWhole: true },
   });
 });
 
-test('a failure that needs --sample all can be reproduced', { tags: 'long' }, async () => {
+test('the check command of a failure keeps --sample all', { tags: 'long' }, async () => {
   const args = ['sim', 'two-passes.ts', '--input=small.txt', ...SIM, '--sample=all'];
-  const found = await json(...args);
-  expect(found).toMatchObject(VALUE_ORDER);
-  const { replay } = found['shrunk'] as { replay: string };
-  expect(await json('replay', replay, 'two-passes.ts', '--as-test=sim.test.ts')).toMatchObject(
-    VALUE_ORDER,
-  );
-  expect(readFileSync(sandbox.file('sim.test.ts'), 'utf8')).toContain("sample: 'all'");
-  const { stdout } = await sandbox.lisping(...args.with(1, 'job.ts'));
-  expect(stdout).toMatch(/Rerun with: lisping sim .*--sample all/);
+  const { stdout } = await sandbox.lisping(...args);
+  const [, command = ''] = /\n +Check {2}lisping (check .*)/.exec(stdout) ?? [];
+  expect(await json(...command.split(' '))).toMatchObject(VALUE_ORDER);
 });
 
 test('check tests every record with --sample all', { tags: 'long' }, async () => {

@@ -40,13 +40,13 @@ const SLOW_OOPS = jobFile(
   'function wait() { const end = performance.now() + 0.1; while (performance.now() < end); }',
 );
 
-/** A pipeline whose second pass depends on the order of values. */
+/** A pipeline whose second pass throws. */
 const SECOND_PASS = `import { job, keyValue, pipeline, sum } from 'lisping';
 export default pipeline([
   job({ name: 'count', map(line, emit) { for (const word of line.split(' ')) emit(word, 1); },
     combine: sum, reduce(word, counts, emit) { emit(word, sum(counts)); } }),
   job({ name: 'last', input: keyValue(), map([word, count], emit) { emit(count, word); },
-    reduce(count, words, emit) { let last; for (const word of words) last = word; emit(count, last); } }),
+    reduce(count, words, emit) { throw new Error('no'); } }),
 ]);`;
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -66,19 +66,6 @@ async function shrunkOf(...args: readonly string[]): Promise<Shrunk> {
 }
 
 describe('lisping sim', () => {
-  it('reduces the input of an order-dependent job to two records', async () => {
-    const shrunk = await shrunkOf('first.ts', ...ARGS, '--fail-rate', '0.3');
-    expect(shrunk).toMatchObject({
-      faults: 0,
-      schedule: [],
-      minimal: true,
-      replicas: 1,
-      maps: 1,
-      check: { name: 'value-order' },
-      input: { lines: 2, linesBefore: 400 },
-    });
-  });
-
   it('finds the one record that makes a map throw', async () => {
     const shrunk = await shrunkOf('oops.ts', ...ARGS, '--fail-rate', '0.3');
     expect(shrunk).toMatchObject({ faults: 0, replicas: 1, check: null, input: { lines: 1 } });
@@ -98,7 +85,7 @@ describe('lisping sim', () => {
       `${table} export default read('t', table).map((row) => { if (row.id === 17) throw new Error('no rate'); return row; });`,
     );
     await sandbox.lisping('run', 'make.ts', '--output', 'table', '--reduces', '2');
-    const shrunk = await shrunkOf('rate.ts', '--input', 'table', '--seed', 's');
+    const shrunk = await shrunkOf('rate.ts', '--input', 'table', '--seed', 's', '--split-bytes', '9');
     expect(shrunk.input).toMatchObject({
       linesBefore: 40,
       shown: expect.arrayContaining([
@@ -133,16 +120,16 @@ describe('lisping sim', () => {
   });
 
   it('prints an ID that replays the minimized schedule without the input files', async () => {
-    const shrunk = await shrunkOf('first.ts', ...ARGS);
+    const shrunk = await shrunkOf('oops.ts', ...ARGS);
     rmSync(sandbox.file('in'), { recursive: true });
     const replays = [1, 2].map(() =>
-      sandbox.lisping('replay', shrunk.replay, 'first.ts', '--json'),
+      sandbox.lisping('replay', shrunk.replay, 'oops.ts', '--json'),
     );
     const [one, two] = (await Promise.all(replays)).map(parseJson);
     expect(one).toMatchObject({
       verdict: 'failed',
       events: shrunk.events,
-      error: { code: 'LISPING_E_VALUE_ORDER' },
+      error: { code: 'LISPING_E_JOB_THREW' },
     });
     expect(one?.['traceHash']).toBe(two?.['traceHash']);
   });
@@ -235,14 +222,13 @@ describe('lisping sim', () => {
         code: 'LISPING_E_NONDETERMINISTIC',
         message: expect.stringContaining('state that the job keeps between records'),
       },
-      divergence: [],
     });
     expect(json).not.toHaveProperty('shrunk');
     expect(existsSync(sandbox.file('o'))).toBe(false);
   });
 
   it('does not minimize with --no-shrink, or after a pass', async () => {
-    expect(await shrunkOf('first.ts', ...ARGS, '--no-shrink')).toBeUndefined();
+    expect(await shrunkOf('oops.ts', ...ARGS, '--no-shrink')).toBeUndefined();
     expect(await shrunkOf('--replicas', '3', '--seed', 's')).toBeUndefined();
   });
 
@@ -252,10 +238,9 @@ describe('lisping sim', () => {
     expect(stdout).toMatch(
       /FAILED {2}Output depends[^]*LISPING_E_VALUE_ORDER\n[^]*Input {2}2 [^]*values reversed[^]*Fix {2}\S/,
     );
-    expect(stdout).toMatch(/\n +Replay {2}lisping replay \S+\.replay first\.ts\n/);
-    expect(stdout).toMatch(
-      /\n +Save test {2}lisping replay \S+ first\.ts --as-test \S+\.test\.ts\n/,
-    );
+    expect(stdout).toMatch(/\n +Check {2}lisping check first\.ts --input in .*--seed s\n/);
+    expect(stdout).toMatch(/\n +Save test {2}lisping check first\.ts .* --as-test \S+\.test\.ts\n/);
+    expect(stdout).not.toContain('lisping replay');
     expect(stdout).toMatch(/\n +Rerun {2}lisping sim first\.ts .*--seed s\n/);
   });
 });

@@ -24,7 +24,7 @@ export interface FileStart {
 }
 
 /**
- * Reads about `limit` bytes of a file, but at least one record or block. A file in a format that
+ * Reads about `limit` bytes of a file, up to the end of a record or block. A file in a format that
  * cannot be cut, such as `wholeFiles()` or one of the user's, is read whole.
  *
  * @throws `LISPING_E_INPUT_READ` if a compressed or binary file is corrupt.

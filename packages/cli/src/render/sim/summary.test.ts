@@ -13,7 +13,6 @@ const PASS = {
   counters: {},
   wallMilliseconds: 500,
   reduces: 16,
-  schedules: 1,
 };
 const PASSED: SimReply = {
   title: {
@@ -31,6 +30,8 @@ const PASSED: SimReply = {
   simulationMilliseconds: 500,
   faults: { crash: 6 },
   ineffectiveFaults: 0,
+  endedAttempts: 9,
+  inputShare: 1,
   forcedRestarts: 0,
   tasks: {
     map: { total: 200, attempts: 224, lost: 20 },
@@ -136,6 +137,9 @@ test('notes when a passing run tested little', () => {
   expect(summarize({ title })).toContain('--faults swarm');
   expect(summarize({ title })).not.toContain('--split-bytes');
   expect(summarize({ title: { ...title, faults: 'swarm' } })).not.toContain('--faults');
+
+  expect(summarize({})).toContain('6 crashes | ended 9 attempts');
+  expect(summarize({ endedAttempts: 0 })).toContain('No crash hit a running attempt');
 
   const oneSplit = { passes: [{ ...PASS, maps: 1 }] };
   const text = summarize({ ...oneSplit, title });

@@ -75,8 +75,9 @@ export class ShrinkRunner {
     try {
       return matchesFailure(this.run(candidate), this.config.failure);
     } catch (error) {
-      // A job's own format may need a record that was removed.
-      if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return false;
+      // A job's own format may need a record that was removed, and a binary file may need its end.
+      const code = isLispingError(error) ? error.code : undefined;
+      if (code === 'LISPING_E_RECORD' || code === 'LISPING_E_INPUT_READ') return false;
       throw error;
     }
   }

@@ -1,0 +1,62 @@
+// The start of a file is a valid file of its format, with the same first records.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { InputFormat } from '@lisping/core';
+import { duckdb } from '@lisping/test-support/duckdb';
+import { expect, onTestFinished, test } from 'vitest';
+import { avro, csv, lines, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
+import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
+import { allRecords, readSplits } from './support/read-splits.ts';
+
+function startOf(format: InputFormat<unknown>, bytes: Uint8Array, limit: number, path = 'f'): FileStart {
+  const reading = readFileStart(format, { path, size: bytes.length }, limit);
+  let step = reading.next();
+  while (!step.done)
+    step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
+  return step.value;
+}
+
+function expectFirstRecords(format: InputFormat<unknown>, whole: Uint8Array, start: Uint8Array): void {
+  const recordsOf = (bytes: Uint8Array) => allRecords(readSplits(format, bytes, 1e9, 4096));
+  const [all, first] = [recordsOf(whole), recordsOf(start)];
+  expect(first.length).toBeGreaterThan(0);
+  expect(first.length).toBeLessThan(all.length);
+  expect(first).toEqual(all.slice(0, first.length));
+}
+
+const testdata = (name: string): Buffer => readFileSync(new URL(`../testdata/${name}`, import.meta.url));
+
+test.each<[string, InputFormat<unknown>, Buffer]>([
+  ['lines', lines(), Buffer.from('a first line\r\n'.repeat(20))],
+  ['CSV with quoted line breaks', csv({ header: true }), Buffer.from(`a,b\n${'1,"x\n\ny"\n'.repeat(20)}`)],
+  ['Avro', avro(), testdata('avro/sales-null.avro')],
+  ['a SequenceFile', sequenceFile(), testdata('sequence-file/words-block-snappy.seq')],
+])('cuts %s between two records', (_, format, bytes) => {
+  for (let limit = Math.ceil(bytes.length / 3); limit < bytes.length / 2; limit++)
+    expectFirstRecords(format, bytes, startOf(format, bytes, limit).bytes);
+});
+
+test('cuts Parquet after a row group', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-start-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'rows.parquet');
+  const rows = 'SELECT i, [i, 1] AS list FROM range(40000) t(i)';
+  await duckdb(`COPY (${rows}) TO '${path}' (FORMAT parquet, ROW_GROUP_SIZE 2048)`);
+  const bytes = readFileSync(path);
+  expectFirstRecords(parquet(), bytes, startOf(parquet(), bytes, bytes.length / 10).bytes);
+});
+
+test('decompresses only the start of a file', () => {
+  const text = Buffer.from(Array.from({ length: 20_000 }, (_, line) => `${line}\n`).join(''));
+  const compressed = gzipSync(text, { level: 0 });
+  const { bytes, storedBytes } = startOf(lines(), compressed, 100, 'f.gz');
+  expect(storedBytes).toBeLessThan(compressed.length);
+  expectFirstRecords(lines(), text, bytes);
+});
+
+test('keeps a file whole if its format cannot be cut', () => {
+  const bytes = Buffer.from('a\nb\nc\n');
+  expect(startOf(wholeFiles(), bytes, 3)).toEqual({ bytes, storedBytes: bytes.length });
+});
