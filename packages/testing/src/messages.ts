@@ -128,10 +128,8 @@ export interface SimReply extends Omit<SimulationResult, 'verdict' | 'output' | 
   readonly properties: readonly PropertyResult[];
   /** The share of the input's bytes on which the schedules ran, from 0 to 1. */
   readonly inputShare: number;
-  /** Present if the properties were tested: on how much of the input, and the functions that no row reached. */
-  readonly checked?:
-    | (Pick<CheckResult['sample'], 'share' | 'isWhole'> & { readonly unreached: CheckResult['functions'] })
-    | undefined;
+  /** What the properties were tested on. Absent in a replay, and if the job has failed. */
+  readonly checked?: CheckedInput | undefined;
   /** Problems that may have made the output wrong, one per code. */
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
@@ -146,6 +144,14 @@ export interface SimReply extends Omit<SimulationResult, 'verdict' | 'output' | 
   readonly isSplittable: boolean;
   /** Present in the final reply if the request asks for it. The caller writes the report. */
   readonly recording?: Recording;
+}
+
+/** How far the test of the properties has come. */
+interface CheckedInput extends Pick<CheckResult['sample'], 'share' | 'isWhole'> {
+  /** The functions of a dataset that no row reached. */
+  readonly unreached: CheckResult['functions'];
+  /** An error that a sample may have caused. It has left records or passes untested. */
+  readonly sampleError?: string;
 }
 
 /** The smallest schedule found that fails in the same way. */

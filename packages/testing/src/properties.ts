@@ -31,21 +31,11 @@ export async function checkProperties(
   const settings = { seed, sample, reduces, parameters, optimize, env, files };
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
-    const result = await checkJobs(
+    return await checkJobs(
       await loadAnew(),
       { ...settings, ...scope, inputs: loaded.wholeInput },
       { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
     );
-    const properties = result.properties.filter(
-      ({ name }) => name === 'runs' || PROPERTIES.includes(name),
-    );
-    return {
-      ...result,
-      properties,
-      verdict: properties.some((p) => p.status === 'failed') ? 'failed' : 'passed',
-      functions: [],
-      sample: { ...result.sample, share: 1 },
-    };
   } catch (error) {
     // The schedules have run with the same options, so this can only say that there are no records.
     if (errorCode(error) === 'LISPING_E_USAGE') return null;
@@ -59,7 +49,8 @@ export function withProperties(
   checked: CheckResult,
   jobs: readonly AnyJob[],
 ): SimReply {
-  // The schedules have tested `runs` too, and on the input that they have read, they decide it.
+  // The schedules have tested `runs` too. It only warns of an error that a sample may have caused.
+  const stopped = checked.properties.find(({ name, status }) => name === 'runs' && status === 'warning');
   const properties = checked.properties.filter(
     ({ name, status }) => name !== 'runs' || status === 'failed',
   );
@@ -84,7 +75,8 @@ export function withProperties(
     checked: {
       share: checked.sample.share,
       isWhole: checked.sample.isWhole,
-      unreached: checked.functions.filter(({ rows }) => rows === 0),
+      unreached: stopped ? [] : checked.functions.filter(({ rows }) => rows === 0),
+      ...(stopped && { sampleError: stopped.message }),
     },
     checks: [...checks, ...reply.checks],
     warnings: [...reply.warnings, ...warnings],

@@ -126,6 +126,21 @@ test('check() goes on after an empty pass, and tells which passes got no rows', 
   ]);
 });
 
+test('a function that no row reached is no warning', async () => {
+  const unreached = read('words', lines())
+    .map((line) => (line === 'a' ? [line] : []))
+    .flatMap((words) => words.slice(1))
+    .filter((word) => word !== '')
+    .aggregate((a) => ({ n: a.count() }));
+  expect(await simulate(unreached, { input: { lines: ['a'] }, replicas: 1 })).toMatchObject({
+    verdict: 'passed',
+    checked: { unreached: [{ name: 'filter' }] },
+    warnings: expect.not.arrayContaining([
+      expect.objectContaining({ code: 'LISPING_W_UNTESTED_FUNCTION' }),
+    ]),
+  });
+});
+
 test('the matchers reject a dataset in memory that modifies a row', async () => {
   const sorted = read('words', lines())
     .map((line) => line.split(' '))

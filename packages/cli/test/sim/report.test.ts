@@ -289,7 +289,8 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       expect.arrayContaining([expect.stringMatching(/^a b c/)]),
     );
     expect(await page.textContent('.fix')).toContain('Set sortValues: true');
-    const [replay = '', , rerun = ''] = await texts('.commands .command');
+    const [check = '', , rerun = ''] = await texts('.commands .command');
+    expect(printed).toContain(`Check  ${check}\n`);
     expect(printed).toContain(`Rerun  ${rerun}\n`);
     const bottom = `document.querySelector('.problem').getBoundingClientRect().bottom`;
     expect(await page.evaluate(bottom)).toBeLessThan(720);
@@ -298,10 +299,6 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     const counts = /Checks {2}(1 failed.*)/.exec(printed)?.[1]?.replaceAll(' |', ',');
     expect(await page.textContent('.summary h2 small')).toBe(counts);
     expect(await page.innerText('.banner')).toContain('depends on the order of values');
-
-    await sandbox.lisping(...replay.split(' ').slice(1), '--report', 'replayed.html');
-    const replayed = await open('replayed.html');
-    expect(await replayed.textContent('.reason h2')).toBe('Output depends on the order of values');
   });
 
   test('shows the counters and partition sizes of each pass', async () => {

@@ -32,7 +32,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   const taskOptions = toTaskOptions(flags);
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = simCommandLine(job, { ...flags, seed });
-  const checkCommand = commandLine('check', job, { ...flags, seed }, []);
+  const checkCommand = commandLine('check', job, { ...flags, seed }, ['--no-types']);
   const { env } = taskOptions;
   return {
     invocation: { subject, env, schedules, allChecks: flags.checks, rerunCommand, checkCommand },

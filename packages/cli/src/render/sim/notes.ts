@@ -36,11 +36,15 @@ function propertyNotes({ checked }: SimReply): string[] {
     const part = checked.share < 1 ? `${percent(checked.share)} of the input` : 'a sample';
     notes.push(`The properties were tested on ${part}. To test every record, add --sample all.`);
   }
+  if (checked.sampleError !== undefined) {
+    const error = escapeLine(checked.sampleError);
+    notes.push(`Some properties may be untested, because the sample gave an error: ${error}`);
+  }
   if (checked.unreached.length > 0) {
     const names = checked.unreached.map(({ name, where }) =>
-      where === undefined ? name : `${name} at ${where.file}:${where.line}`,
+      where === undefined ? `${name}()` : `${name}() at ${where.file}:${where.line}`,
     );
-    notes.push(`The properties were not tested on what no row reached: ${escapeLine(names.join(', '))}.`);
+    notes.push(`The test of the properties gave no row to ${escapeLine(names.join(', '))}.`);
   }
   return notes;
 }
