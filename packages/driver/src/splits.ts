@@ -68,7 +68,10 @@ export function bytesOf(files: readonly InputFile[]): number {
 }
 
 /** Returns how many slots of an engine have enough work in `bytes`. */
-export function usefulSlots(bytes: number, { parallelism = 1, taskBytesMin = TASK_BYTES_MIN }: Capacity): number {
+export function usefulSlots(
+  bytes: number,
+  { parallelism = 1, taskBytesMin = TASK_BYTES_MIN }: Capacity,
+): number {
   return Math.max(1, Math.min(parallelism, Math.floor(bytes / taskBytesMin)));
 }
 

@@ -10,7 +10,12 @@ import { avro, csv, lines, parquet, sequenceFile, wholeFiles } from '../src/inde
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-function startOf(format: InputFormat<unknown>, bytes: Uint8Array, limit: number, path = 'f'): FileStart {
+function startOf(
+  format: InputFormat<unknown>,
+  bytes: Uint8Array,
+  limit: number,
+  path = 'f',
+): FileStart {
   const reading = readFileStart(format, { path, size: bytes.length }, limit);
   let step = reading.next();
   while (!step.done)
@@ -18,7 +23,11 @@ function startOf(format: InputFormat<unknown>, bytes: Uint8Array, limit: number,
   return step.value;
 }
 
-function expectFirstRecords(format: InputFormat<unknown>, whole: Uint8Array, start: Uint8Array): void {
+function expectFirstRecords(
+  format: InputFormat<unknown>,
+  whole: Uint8Array,
+  start: Uint8Array,
+): void {
   const recordsOf = (bytes: Uint8Array) => allRecords(readSplits(format, bytes, 1e9, 4096));
   const [all, first] = [recordsOf(whole), recordsOf(start)];
   expect(first.length).toBeGreaterThan(0);
@@ -26,11 +35,16 @@ function expectFirstRecords(format: InputFormat<unknown>, whole: Uint8Array, sta
   expect(first).toEqual(all.slice(0, first.length));
 }
 
-const testdata = (name: string): Buffer => readFileSync(new URL(`../testdata/${name}`, import.meta.url));
+const testdata = (name: string): Buffer =>
+  readFileSync(new URL(`../testdata/${name}`, import.meta.url));
 
 test.each<[string, InputFormat<unknown>, Buffer]>([
   ['lines', lines(), Buffer.from('a first line\r\n'.repeat(20))],
-  ['CSV with quoted line breaks', csv({ header: true }), Buffer.from(`a,b\n${'1,"x\n\ny"\n'.repeat(20)}`)],
+  [
+    'CSV with quoted line breaks',
+    csv({ header: true }),
+    Buffer.from(`a,b\n${'1,"x\n\ny"\n'.repeat(20)}`),
+  ],
   ['Avro', avro(), testdata('avro/sales-null.avro')],
   ['a SequenceFile', sequenceFile(), testdata('sequence-file/words-block-snappy.seq')],
 ])('cuts %s between two records', (_, format, bytes) => {

@@ -49,7 +49,15 @@ function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
     warnings: [],
     directory: () => expect.unreachable(),
     faults: { kind: 'swarm' },
-    shared: { replicas: 3, slots: 2, seed, schedules, keepGoing: false, parameters: {}, memo: true },
+    shared: {
+      replicas: 3,
+      slots: 2,
+      seed,
+      schedules,
+      keepGoing: false,
+      parameters: {},
+      memo: true,
+    },
   });
 }
 

@@ -86,7 +86,14 @@ export async function simulatePasses(
   const sizes = { reduces, parts, splitBytes };
   const { summary, outputs } = await runPasses(
     program,
-    { environment, strict, warnings, inputs: store.inputs, parameters: shared.parameters, ...sizes },
+    {
+      environment,
+      strict,
+      warnings,
+      inputs: store.inputs,
+      parameters: shared.parameters,
+      ...sizes,
+    },
     engine,
   );
   return { ...engine.reportSchedule(), summary, outputs };
@@ -145,7 +152,10 @@ class SimEngine implements Engine {
       const tracing = nextTrace && !this.#tracesAtOnce && { trace: nextTrace() };
       if (!tracing && result.resolved.seed === resolved.seed) return { ...pass, reported: result };
       const only = { seed: resolved.seed, schedules: 1, skipped: new Set<number>() };
-      return { ...pass, reported: simulate({ ...options, ...only, makespan: result.makespan, ...tracing }) };
+      return {
+        ...pass,
+        reported: simulate({ ...options, ...only, makespan: result.makespan, ...tracing }),
+      };
     });
     return { passes, last: lastOf(passes), schedule: failing?.schedule ?? this.#lastSchedule };
   }

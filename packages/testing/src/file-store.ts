@@ -48,7 +48,10 @@ export class FileStore {
   /** The driver plans with the size that a compressed file has on disk. */
   #add({ path, basePath, bytes, compressedSize }: InputBytes): FileRef {
     const file = this.#memory.add(path, bytes);
-    this.#contents.set(file.location, { bytes, ...(compressedSize !== undefined && { compressedSize }) });
+    this.#contents.set(file.location, {
+      bytes,
+      ...(compressedSize !== undefined && { compressedSize }),
+    });
     return { ...file, ...(basePath && { basePath }), size: compressedSize ?? file.size };
   }
 }

@@ -32,7 +32,13 @@ import type { SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';
 import type { SimRequest } from './messages.ts';
-import { bytesOf, formatOfInput, readStart, readWithinBudget, type ReadFile } from './partial-input.ts';
+import {
+  bytesOf,
+  formatOfInput,
+  readStart,
+  readWithinBudget,
+  type ReadFile,
+} from './partial-input.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { embedsInput, replayOf, type Replay } from './subject.ts';
 
@@ -137,7 +143,11 @@ export async function loadInputs(
     fileSystems,
   );
   const isLimited = request.sample !== 'all' && program.passes.some(({ facts }) => facts.hasRows);
-  const { inputs, share: readShare } = await readInputs(resolved.files, isLimited ? jobs : null, fileSystems);
+  const { inputs, share: readShare } = await readInputs(
+    resolved.files,
+    isLimited ? jobs : null,
+    fileSystems,
+  );
   for (const input of recorded ?? []) inputs.push(await recordedInput(input, jobs, fileSystems));
   const share = recorded === undefined ? readShare : (replay?.record.share ?? 1);
   // Without input nothing would be tested. A shrunk failure may have none left.
@@ -161,9 +171,13 @@ export async function loadInputs(
     if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
   }
   if (request.withOutput && share < 1) {
-    throw new LispingError('LISPING_E_USAGE', 'Cannot use --output: the input is too large, so only a part of it would be simulated', {
-      hint: 'Add `--sample all` to simulate all of it in memory, or write the output with `lisping run`.',
-    });
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      'Cannot use --output: the input is too large, so only a part of it would be simulated',
+      {
+        hint: 'Add `--sample all` to simulate all of it in memory, or write the output with `lisping run`.',
+      },
+    );
   }
   const wholeInput = [...resolved.files].flatMap(([name, files]) => {
     const found = files.map((file) => asChecked(file, fileSystems));
@@ -202,8 +216,16 @@ async function readInputs(
   return { inputs, share: missingBytes === 0 ? 1 : 1 - missingBytes / allBytes };
 }
 
-function contentOf(path: string, { bytes, storedBytes, limit }: ReadFile): InputBytes & Pick<SimInput, 'limit'> {
-  return { path, bytes, limit, ...(compressionOf(path) !== null && { compressedSize: storedBytes }) };
+function contentOf(
+  path: string,
+  { bytes, storedBytes, limit }: ReadFile,
+): InputBytes & Pick<SimInput, 'limit'> {
+  return {
+    path,
+    bytes,
+    limit,
+    ...(compressionOf(path) !== null && { compressedSize: storedBytes }),
+  };
 }
 
 /** A file in memory, such as the minimized input of a test, is not compressed, whatever its name says. */
@@ -220,7 +242,8 @@ const EMBEDDED_BYTES_MAX = 65_536;
  */
 export function staysInFile({ path, bytes, compressedSize }: InputBytes): boolean {
   if (bytes.length <= EMBEDDED_BYTES_MAX && compressedSize === undefined) return false;
-  if (!isRegularFile(path) || statSync(path).size !== (compressedSize ?? bytes.length)) return false;
+  if (!isRegularFile(path) || statSync(path).size !== (compressedSize ?? bytes.length))
+    return false;
   const stored = readWhole(path);
   return stored.compressedSize === compressedSize && Buffer.compare(stored.bytes, bytes) === 0;
 }

@@ -135,7 +135,8 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   });
   const { jobs: passes, hash, locator, watchers, isIsolated } = loaded;
   const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, passes))];
-  const loadAnew = async (): Promise<readonly AnyJob[]> => (isIsolated ? passes : await loaded.instantiate());
+  const loadAnew = async (): Promise<readonly AnyJob[]> =>
+    isIsolated ? passes : await loaded.instantiate();
   return {
     jobs: passesOf(request, passes),
     jobHash: hash.slice(0, 16),

@@ -105,13 +105,15 @@ export interface SimHeader {
 }
 
 /** The result of a simulation, in a form that can cross threads. */
-export interface SimReply extends Omit<SimulationResult, 'verdict' | 'output' | 'error' | 'resolved'> {
+export interface SimReply extends Omit<
+  SimulationResult,
+  'verdict' | 'output' | 'error' | 'resolved'
+> {
   /** `inconclusive`: the job failed with an error that may come from reading only a part of the input. */
   readonly verdict: SimulationResult['verdict'] | 'inconclusive';
   readonly title: SimHeader;
   /** In the order in which they ran. A loop repeats its passes. */
-  readonly passes: readonly (PassSummary &
-    Readonly<Record<'maps' | 'reduces', number>>)[];
+  readonly passes: readonly (PassSummary & Readonly<Record<'maps' | 'reduces', number>>)[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */

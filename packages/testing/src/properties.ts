@@ -50,7 +50,9 @@ export function withProperties(
   jobs: readonly AnyJob[],
 ): SimReply {
   // The schedules have tested `runs` too. It only warns of an error that a sample may have caused.
-  const stopped = checked.properties.find(({ name, status }) => name === 'runs' && status === 'warning');
+  const stopped = checked.properties.find(
+    ({ name, status }) => name === 'runs' && status === 'warning',
+  );
   const properties = checked.properties.filter(
     ({ name, status }) => name !== 'runs' || status === 'failed',
   );

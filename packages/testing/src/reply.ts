@@ -54,12 +54,16 @@ export function replyOf(
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { passes, last, summary, outputs } = run;
   const { output, error, resolved: _, ...figures } = sumResults(run);
-  const outputAt = (step: number): SimulationResult['output'] => passes[step]?.result.output ?? output;
+  const outputAt = (step: number): SimulationResult['output'] =>
+    passes[step]?.result.output ?? output;
   const named = error === undefined ? null : located(error, loaded);
   const report = named && reportOf(named, request);
   const isPartial = loaded.share < 1;
   const isInconclusive =
-    isPartial && figures.verdict === 'failed' && report !== null && !isCertain(report, last.plan, last.options.job);
+    isPartial &&
+    figures.verdict === 'failed' &&
+    report !== null &&
+    !isCertain(report, last.plan, last.options.job);
   return {
     ...figures,
     verdict: isInconclusive ? 'inconclusive' : figures.verdict,

@@ -1,6 +1,12 @@
 // Shrinks a failing schedule, reporting progress and intermediate results as it goes.
 import { recordText, type AnyJob, type InputBytes } from '@lisping/core';
-import { readRecords, shrink, type ShrinkResult, simulate, type SimulationOptions } from '@lisping/sim';
+import {
+  readRecords,
+  shrink,
+  type ShrinkResult,
+  simulate,
+  type SimulationOptions,
+} from '@lisping/sim';
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PassesResult } from './engine.ts';
@@ -112,6 +118,8 @@ function recordOf(
   const readsOwnInput = (links?.index ?? 0) === 0 && !facts.independentOfSplits;
   return {
     ...record,
+    // The failure needs no rows but those that remain.
+    share: undefined,
     inputs:
       readsOwnInput && !shrunk.inputReduced
         ? record.inputs

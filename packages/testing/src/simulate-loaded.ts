@@ -134,7 +134,8 @@ async function runSimulation(
   const finished = (last: SimReply): SimReply =>
     recorder.withRecording(last, run, loaded.program.passes);
   // A nondeterministic failure can be neither replayed nor shrunk.
-  const canShrink = reply.failing !== undefined && isDeterministic && reply.verdict !== 'inconclusive';
+  const canShrink =
+    reply.failing !== undefined && isDeterministic && reply.verdict !== 'inconclusive';
   const verdict = finished(reply);
   if (!request.shrink || !canShrink) return verdict;
   progress({ kind: 'verdict', reply: verdict });
@@ -160,12 +161,20 @@ async function withDeterminism(
   { last }: PassesResult,
   progress: Thread['progress'],
 ): Promise<SimReply> {
-  const isDue = checkDeterminism || reply.failing !== undefined || replayOf(subject)?.asTest !== undefined;
+  const isDue =
+    checkDeterminism || reply.failing !== undefined || replayOf(subject)?.asTest !== undefined;
   const found = isDue
     ? await findDivergence(last, (done, total) => progress({ kind: 'determinism', done, total }))
     : null;
   if (found === null) return reply;
   const { error, divergence } = found;
   const stack = error.stack ?? '';
-  return { ...reply, verdict: 'failed', error: error.toJSON(), stack, divergence, outputs: undefined };
+  return {
+    ...reply,
+    verdict: 'failed',
+    error: error.toJSON(),
+    stack,
+    divergence,
+    outputs: undefined,
+  };
 }

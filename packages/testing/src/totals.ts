@@ -42,7 +42,9 @@ export function combineHashes(hashes: readonly string[]): string {
 export function combineChecks(passes: readonly (readonly [AnyJob, readonly Check[]])[]): Check[] {
   if (!passes.some(([job]) => job.facts.hasRows)) {
     return passes.flatMap(([job, checks]) =>
-      passes.length === 1 ? checks : checks.map((check) => ({ ...check, title: `${job.name}: ${check.title}` })),
+      passes.length === 1
+        ? checks
+        : checks.map((check) => ({ ...check, title: `${job.name}: ${check.title}` })),
     );
   }
   const merged = new Map<string, Check>();
@@ -65,6 +67,9 @@ function sumCounts(all: readonly Readonly<Record<string, number>>[]): Record<str
   return totals;
 }
 
-function sum<Name extends string>(items: readonly Record<NoInfer<Name>, number>[], name: Name): number {
+function sum<Name extends string>(
+  items: readonly Record<NoInfer<Name>, number>[],
+  name: Name,
+): number {
   return items.reduce((total, item) => total + item[name], 0);
 }

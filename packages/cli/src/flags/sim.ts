@@ -79,7 +79,7 @@ export const simFlags = {
   output: nonEmptyFlag({
     helpGroup: 'OUTPUT',
     helpValue: 'DIR',
-    summary: "Write the part files to this new directory. A large input needs --sample all",
+    summary: 'Write the part files to this new directory. A large input needs --sample all',
   }),
   compress: compressFlag({ helpGroup: 'OUTPUT' }),
   ...reportFlags,

@@ -59,7 +59,9 @@ test('divides a CSV file and its shuffle among the slots, and replays the swarm 
   expect(stdout).toContain('Schedules  3 of 3');
   const { replay } = parseJson(await sandbox.lisping('sim', ...args, '--schedules=3', '--json'));
   await sandbox.lisping('replay', String(replay), 'counts.ts', '--trace=replay.ndjson');
-  const [first, second] = ['sim', 'replay'].map((name) => readFileSync(sandbox.file(`${name}.ndjson`), 'utf8'));
+  const [first, second] = ['sim', 'replay'].map((name) =>
+    readFileSync(sandbox.file(`${name}.ndjson`), 'utf8'),
+  );
   expect(first === second).toBe(true); // toBe(second) would print both traces.
 });
 

@@ -1,5 +1,6 @@
 // `lisping sim` on a dataset whose input is too large for memory.
 // @module-tag long
+import { writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 
@@ -12,7 +13,9 @@ export default read('t', lines()).map((line) => parseInt(line))${steps};`;
 const sandbox = createSandbox({
   'large.txt': Array.from({ length: LINES }, (_, n) => `${`${n}`.padEnd(9999)}\n`).join(''),
   'last.ts': program(`.filter((n) => n === ${LINES - 1})`),
-  'total.ts': program(`.aggregate((a) => ({ n: a.count() })).map(({ n }) => n === ${LINES} || fail())`),
+  'total.ts': program(
+    `.aggregate((a) => ({ n: a.count() })).map(({ n }) => n === ${LINES} || fail())`,
+  ),
   'row.ts': program('.map((n) => n === 7 && fail())'),
 });
 afterAll(() => sandbox.remove());
@@ -39,8 +42,13 @@ test('--output needs --sample all', async () => {
 test.each([
   ['total.ts', 'inconclusive', 'LISPING_E_INCONCLUSIVE'],
   ['row.ts', 'failed', 'LISPING_E_JOB_THREW'],
-])('the error of %s is %s', async (job, verdict, code) => {
-  const result = await sim(job, '--no-shrink', '--json');
+])('the error of %s is %s, also in a replay', async (job, verdict, code) => {
+  const result = await sim(job, '--json');
   expect(result.code).toBe(1);
-  expect(parseJson(result)).toMatchObject({ verdict, error: { code, where: { file: job } } });
+  const found = parseJson(result);
+  expect(found).toMatchObject({ verdict, error: { code, where: { file: job } } });
+  const { replay } = (found['shrunk'] ?? found) as { replay: string };
+  writeFileSync(sandbox.file('id.replay'), replay);
+  const replayed = await sandbox.lisping('replay', 'id.replay', job, '--json');
+  expect(parseJson(replayed)).toMatchObject({ verdict });
 });

@@ -35,7 +35,9 @@ async function json(...args: readonly string[]): Promise<Record<string, unknown>
 
 test('sim reports a sample only if there is one', async () => {
   const { stdout } = await sandbox.lisping('sim', 'job.ts', '--input=large.txt', ...SIM);
-  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/properties were tested on .* --sample all.*PASSED/);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /properties were tested on .* --sample all.*PASSED/,
+  );
   expect(await json('sim', 'job.ts', '--input=small.txt', ...SIM)).toMatchObject({
     verdict: 'passed',
     checked: { isWhole: true },

@@ -85,7 +85,15 @@ describe('lisping sim', () => {
       `${table} export default read('t', table).map((row) => { if (row.id === 17) throw new Error('no rate'); return row; });`,
     );
     await sandbox.lisping('run', 'make.ts', '--output', 'table', '--reduces', '2');
-    const shrunk = await shrunkOf('rate.ts', '--input', 'table', '--seed', 's', '--split-bytes', '9');
+    const shrunk = await shrunkOf(
+      'rate.ts',
+      '--input',
+      'table',
+      '--seed',
+      's',
+      '--split-bytes',
+      '9',
+    );
     expect(shrunk.input).toMatchObject({
       linesBefore: 40,
       shown: expect.arrayContaining([
@@ -122,9 +130,7 @@ describe('lisping sim', () => {
   it('prints an ID that replays the minimized schedule without the input files', async () => {
     const shrunk = await shrunkOf('oops.ts', ...ARGS);
     rmSync(sandbox.file('in'), { recursive: true });
-    const replays = [1, 2].map(() =>
-      sandbox.lisping('replay', shrunk.replay, 'oops.ts', '--json'),
-    );
+    const replays = [1, 2].map(() => sandbox.lisping('replay', shrunk.replay, 'oops.ts', '--json'));
     const [one, two] = (await Promise.all(replays)).map(parseJson);
     expect(one).toMatchObject({
       verdict: 'failed',

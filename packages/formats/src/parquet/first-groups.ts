@@ -14,7 +14,9 @@ const STOP = 0;
 export function* footerOfFirstGroups(size: number, length: number): Reading<Uint8Array> {
   const bytes = yield* readFooterBytes(size);
   const groups = hyparquet().parquetMetadata(bytes, { geoparquet: false }).row_groups;
-  const kept = groups.filter(({ columns: [first] }) => (first?.meta_data?.data_page_offset ?? 0) < length);
+  const kept = groups.filter(
+    ({ columns: [first] }) => (first?.meta_data?.data_page_offset ?? 0) < length,
+  );
 
   const { deserializeTCompactProtocol: readStruct, readVarInt } = hyparquetThrift();
   const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset: 0 };

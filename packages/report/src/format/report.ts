@@ -11,7 +11,8 @@ export interface Report {
   readonly version: string;
   readonly job: string;
   /** Only a real run has `succeeded` or is `interrupted`. */
-  readonly verdict: 'passed' | 'failed' | 'inconclusive' | 'no-convergence' | 'succeeded' | 'interrupted';
+  readonly verdict:
+    'passed' | 'failed' | 'inconclusive' | 'no-convergence' | 'succeeded' | 'interrupted';
   /** The command that reproduces the run. */
   readonly command: string;
   /** Short facts for the header, such as `seed 7` and `12 replicas`. */

@@ -65,9 +65,7 @@ export function readTasks(
     const isWhole = !format.splittable && own.length === 1;
     runParser(input.path, () => {
       for (const read of readFile(mapper, input))
-        own
-          .find(({ range }) => isWhole || belongs(range, read.offset))
-          ?.records.push(read);
+        own.find(({ range }) => isWhole || belongs(range, read.offset))?.records.push(read);
     });
   });
   return rangesOfTasks.map((own, task) => {

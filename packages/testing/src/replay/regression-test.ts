@@ -40,7 +40,10 @@ export function regressionTest(
     matcher: 'toSurviveFaults',
     job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
     inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? loaded.inputs : []).map(
-      (input) => ({ name: input.name, source: input.limit !== undefined || staysInFile(input) ? input.path : input }),
+      (input) => ({
+        name: input.name,
+        source: input.limit !== undefined || staysInFile(input) ? input.path : input,
+      }),
     ),
     files: request.files ?? {},
     env: request.env,

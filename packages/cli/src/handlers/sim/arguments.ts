@@ -165,7 +165,8 @@ function commandLine(
   const words = ['lisping', command];
   if (job !== undefined) words.push(pathArgument(job));
   for (const input of flags.input ?? []) words.push('--input', input);
-  for (const flag of ['recursive', 'namenode'] as const) words.push(...flagWords(flag, flags[flag]));
+  for (const flag of ['recursive', 'namenode'] as const)
+    words.push(...flagWords(flag, flags[flag]));
   words.push(...own, ...flagWords('reduces', flags.reduces));
   for (const flag of ['param', 'file', 'env'] as const)
     for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);

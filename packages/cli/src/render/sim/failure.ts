@@ -143,7 +143,8 @@ function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule
   const { failing, shrunk } = reply;
   if (failing === undefined) return undefined;
   const faults = shrunk?.faults ?? failing.faults.length;
-  const isClusterFailure = reply.verdict === 'no-convergence' || error?.code === 'LISPING_E_INVARIANT';
+  const isClusterFailure =
+    reply.verdict === 'no-convergence' || error?.code === 'LISPING_E_INVARIANT';
   if (faults === 0 && !isClusterFailure) return undefined;
 
   const rows: FailingSchedule['rows'][number][] = [
