@@ -32,7 +32,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   const taskOptions = toTaskOptions(flags);
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = simCommandLine(job, { ...flags, seed });
-  const checkCommand = commandLine('check', job, { ...flags, seed }, []);
+  const checkCommand = commandLine('check', job, { ...flags, seed }, ['--no-types']);
   const { env } = taskOptions;
   return {
     invocation: { subject, env, schedules, allChecks: flags.checks, rerunCommand, checkCommand },
@@ -165,7 +165,8 @@ function commandLine(
   const words = ['lisping', command];
   if (job !== undefined) words.push(pathArgument(job));
   for (const input of flags.input ?? []) words.push('--input', input);
-  for (const flag of ['recursive', 'namenode'] as const) words.push(...flagWords(flag, flags[flag]));
+  for (const flag of ['recursive', 'namenode'] as const)
+    words.push(...flagWords(flag, flags[flag]));
   words.push(...own, ...flagWords('reduces', flags.reduces));
   for (const flag of ['param', 'file', 'env'] as const)
     for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
