@@ -19,7 +19,7 @@ const sandbox = createSandbox({
 });
 afterAll(() => sandbox.remove());
 
-const ARGS = ['--input', 'in.txt', '--seed', 's'];
+const ARGS = ['--input', 'in.txt', '--seed', 's', '--no-types'];
 
 it('measures the skew', async () => {
   const result = await sandbox.lisping('check', 'skewed.ts', ...ARGS, '--json');
@@ -64,7 +64,13 @@ it('fails on a warning only with --strict', { tags: 'long' }, async () => {
 });
 
 it('stops on Ctrl-C, and prints the command that repeats the run', async () => {
-  const { process, result } = sandbox.start('check', 'endless.ts', '--input', 'in.txt');
+  const { process, result } = sandbox.start(
+    'check',
+    'endless.ts',
+    '--input',
+    'in.txt',
+    '--no-types',
+  );
   process.stdout?.once('data', () => process.kill('SIGINT'));
   const { code, stderr } = await result;
   expect(code).toBe(130);

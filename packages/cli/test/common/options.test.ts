@@ -51,6 +51,7 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['output', '', "the path of a directory, got ''", ['run', 'submit']],
   ['compress', 'zip', `"gzip", got 'zip'`, ['run', 'submit']],
   ['seed', 1, 'a string, got 1', ['simulate', 'check']],
+  ['timeLimit', 0, 'a positive number of seconds, got 0', ['check']],
   ['sample', 100, '"all", got 100', ['simulate', 'check']],
   ['overwrite', 'false', "a boolean, got 'false'", ['run']],
   ['maxMemory', Number.NaN, 'a number of MiB, at least 1, got NaN', ['run']],

@@ -12,9 +12,10 @@ function summarize(...properties: PropertyResult[]): string {
     job: 'job',
     seed: 's',
     verdict: 'failed',
-    sample: { records: 9, bytes: 90, inputBytes: 90, isWhole: true },
+    sample: { records: 9, bytes: 90, inputBytes: 90, share: 1, isWhole: true },
     passes: [{ index: 0, name: 'job', recordsIn: 9, recordsOut: 9 }],
     properties,
+    functions: [],
     skew: [],
     warnings: [],
   };
@@ -98,8 +99,16 @@ test.each([
   [true, /PASSED +Rerun with: again\n$/],
   [false, /PASSED +On a sample only.*--sample all.\n +Rerun +again\n$/],
 ])('says whether a pass is on a sample: whole input %s', (isWhole, expected) => {
-  const sample = { records: 9, bytes: 90, inputBytes: 900, isWhole };
-  const empty = { job: 'job', seed: 's', passes: [], properties: [], skew: [], warnings: [] };
+  const sample = { records: 9, bytes: 90, inputBytes: 900, share: 0.1, isWhole };
+  const empty = {
+    job: 'job',
+    seed: 's',
+    passes: [],
+    functions: [],
+    properties: [],
+    skew: [],
+    warnings: [],
+  };
   const run = { wallMilliseconds: 1, rerunCommand: 'again' };
   expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, TERMINAL)).toMatch(
     expected,
@@ -112,9 +121,10 @@ test('states once why a check is inconclusive, and does not say PASSED', () => {
     job: 'job',
     seed: 's',
     verdict: 'inconclusive',
-    sample: { records: 9, bytes: 90, inputBytes: 900, isWhole: false },
+    sample: { records: 9, bytes: 90, inputBytes: 900, share: 0.1, isWhole: false },
     passes: [],
     properties: [stopped],
+    functions: [],
     skew: [],
     warnings: [],
     error: new LispingError('LISPING_E_INCONCLUSIVE', 'It threw').toJSON(),
