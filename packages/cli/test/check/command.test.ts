@@ -47,7 +47,7 @@ it('states a failure once, with both outputs, within 80 columns', async () => {
   expect(stdout.match(/Output depends on the order of values/g)).toHaveLength(1);
   expect(stdout).toMatch(/✗ value-order [^]*Top keys {2}all {2}2 [^]*FAILED[^]*Input {2}2 records/);
   expect(stdout).toMatch(/all\\ta a a b +│ all\\ta b c\n\n +Fix {2}\S/);
-  expect(stdout).toContain('Rerun  lisping check first.ts --input in.txt --seed s\n');
+  expect(stdout).toContain('Rerun  lisping check first.ts --input in.txt --seed s --no-types\n');
   expect(stdout).not.toMatch(/^(?!.*lisping check).{81}/m);
 });
 

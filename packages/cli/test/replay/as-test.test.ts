@@ -143,7 +143,7 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
         writeFileSync(sandbox.file(job), source(wrong));
         return ['replay', replayOf(found['shrunk'] ?? found), job, ...(isSlow ? ['--anyway'] : [])];
       };
-      const words = command === undefined ? await replay() : [command, ...common];
+      const words = command === undefined ? await replay() : [command, ...common, '--no-types'];
       const written = await sandbox.lisping(...words, '--as-test', file);
       expect(written.stdout, written.stderr).toContain(` Wrote  ${file}\n`);
     }),

@@ -306,7 +306,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
       const result = await sandbox.lispingWithEnv({ HADOOP_USER_NAME: cluster.user }, ...args);
       expect(result, result.stderr).toMatchObject({ code: 0 });
     };
-    await succeed('check', ...job);
+    await succeed('check', ...job, '--no-types');
     await succeed('sim', ...job, '--output=simulated');
     await succeed('run', ...job, `--output=${web}${root}/written`);
     await succeed('hdfs', 'get', `${web}${root}/written`, 'written');

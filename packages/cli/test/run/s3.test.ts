@@ -105,7 +105,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
 
   test('`check` and `head` read S3', async () => {
     expect(JSON.stringify(await succeed('head', 's3://lake/sales/2.csv'))).toContain('rope');
-    expect(await succeed('check', ...TABLE)).toMatchObject({ verdict: 'passed' });
+    expect(await succeed('check', ...TABLE, '--no-types')).toMatchObject({ verdict: 'passed' });
   });
 
   test('the next run undoes the commit of a killed client, and aborts its uploads', async () => {
