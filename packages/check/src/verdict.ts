@@ -1,6 +1,14 @@
 // Turns the results of properties into the errors and warnings that every command reports.
 import { createWarning, LispingError, type Warning } from '@lisping/core';
-import type { PropertyResult } from './result.ts';
+import type { CheckResult, PropertyResult } from './result.ts';
+
+export function verdictOf(
+  properties: readonly PropertyResult[],
+  error: LispingError | undefined,
+): CheckResult['verdict'] {
+  if (properties.some(({ status }) => status === 'failed')) return 'failed';
+  return error === undefined ? 'passed' : 'inconclusive';
+}
 
 /** Returns one warning for each property whose status is `warning`. */
 export function propertyWarnings(properties: readonly PropertyResult[]): Warning[] {

@@ -15,6 +15,8 @@ import type { Budget } from '../budget.ts';
 import type { Finding } from '../properties/invariance.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { PropertyName } from '../result.ts';
+import type { RowCounts } from './coverage.ts';
+import type { Findings } from './findings.ts';
 import type { PassObserver } from './engine.ts';
 import { GroupSample, hasCustomFold } from './groups.ts';
 import type { Monitor } from './monitor.ts';
@@ -30,7 +32,8 @@ export interface AuditContext {
   readonly budget: Budget;
   /** Compiles a fresh instance of the program. */
   readonly instantiate: (options: RecompileOptions) => Recompiled;
-  readonly report: (name: PropertyName, finding: Finding, plan: PassPlan) => void;
+  readonly findings: Findings;
+  readonly rowCounts: RowCounts;
 }
 
 const GROUP_TEST_SHARE = 0.3;
@@ -42,13 +45,9 @@ export class PassAudit implements PassObserver {
   readonly #job: AnyJob;
   readonly #rules: RuleContext;
   readonly #groups: GroupSample;
-  /** The rows of each function, in the attempts that have ended. */
-  readonly #rows: number[] = [];
-  /** Every task loads the same table of a broadcast, so those rows are not added up. */
-  readonly #rowsInSetup: number[] = [];
 
   constructor(context: AuditContext, plan: PassPlan) {
-    const { check, monitor, twins, report } = context;
+    const { check, monitor, twins, findings } = context;
     const job = check.jobs[plan.index];
     assert(job !== undefined, 'a plan has a job');
     this.#context = context;
@@ -56,15 +55,10 @@ export class PassAudit implements PassObserver {
     this.#job = job;
     this.#groups = new GroupSample(job, monitor);
     const fail = (name: PropertyName, finding: Finding): never => {
-      report(name, finding, plan);
+      findings.add(name, finding, plan.pass);
       throw new LispingError('LISPING_E_NONDETERMINISTIC', finding.message);
     };
     this.#rules = { monitor, twins, locate: check.locate, calls: [], fail };
-  }
-
-  /** Returns the rows that a function has had in this pass. */
-  rowsOf(id: number): number {
-    return Math.max(this.#rows[id] ?? 0, this.#rowsInSetup[id] ?? 0);
   }
 
   createJob(): AnyJob {
@@ -87,18 +81,14 @@ export class PassAudit implements PassObserver {
 
   /** Counts the rows of an attempt, and replays its first rows once more at its end. */
   #withHooks(job: AnyJob, audits: readonly FunctionAudit[]): AnyJob {
-    let inSetup: readonly number[] = [];
+    const { rowCounts, budget } = this.#context;
     const afterSetup = (): void => {
-      inSetup = audits.map(({ rows }) => rows);
-      for (const [id, rows] of inSetup.entries())
-        this.#rowsInSetup[id] = Math.max(rows, this.#rowsInSetup[id] ?? 0);
+      for (const [id, audit] of audits.entries()) rowCounts.addRepeated(id, audit.takeRows());
     };
     const atEnd = (): void => {
-      const { stopAt } = this.#context.monitor.meter;
-      for (const [id, audit] of audits.entries()) {
-        this.#rows[id] = (this.#rows[id] ?? 0) + audit.rows - (inSetup[id] ?? 0);
-        if (stopAt < Infinity || !this.#context.budget.isSpent()) audit.replay();
-      }
+      for (const [id, audit] of audits.entries())
+        rowCounts.add(this.#plan.index, id, audit.takeRows());
+      if (!budget.isSpent()) for (const audit of audits) audit.replay();
     };
     const withMapHooks = (mapper: Pick<AnyJob, 'mapSetup' | 'mapCleanup'>) => ({
       mapSetup: andThen(mapper.mapSetup, afterSetup),
@@ -115,7 +105,7 @@ export class PassAudit implements PassObserver {
 
   finish(files: Readonly<Record<string, string>>): boolean {
     if (this.#groups.isEmpty) return true;
-    const { check, monitor, budget, instantiate, report } = this.#context;
+    const { check, monitor, budget, instantiate, findings } = this.#context;
     const { jobs, settings, locate, progress, onLate } = check;
     const plan = this.#plan;
     const pass = plan.auxiliaryOf ?? plan.index;
@@ -138,13 +128,13 @@ export class PassAudit implements PassObserver {
         status: 'passed',
         message: 'No two groups are written with the same key',
       } as const;
-      report('key-equality', this.#groups.testKeys(options) ?? holds, plan);
+      findings.add('key-equality', this.#groups.testKeys(options) ?? holds, plan.pass);
     }
     if (!testsFold) return true;
     const finding = this.#groups.testFold(options, budget.part(GROUP_TEST_SHARE));
     const shuffle = plan.operators?.reduce[0];
     const where = finding.status !== 'passed' && shuffle && locate(errorAt(shuffle.site));
-    report('fold', { ...(where && { where }), ...finding }, plan);
+    findings.add('fold', { ...(where && { where }), ...finding }, plan.pass);
     return finding.status !== 'failed';
   }
 }

@@ -49,13 +49,14 @@ interface Remembered {
 }
 
 export class FunctionAudit {
-  /** The rows that the function has had in this task. */
-  rows = 0;
   readonly #id: number;
   readonly #function: UserFunction;
   readonly #context: RuleContext;
   readonly #uses: Uses;
   readonly #remembered: Remembered[] = [];
+  /** The rows that the function has had in this task, and those of them that `takeRows` has returned. */
+  #rows = 0;
+  #rowsTaken = 0;
   #nextReplay = 2;
 
   constructor(id: number, userFunction: UserFunction, context: RuleContext) {
@@ -71,7 +72,7 @@ export class FunctionAudit {
     const callsInPass = calls[this.#id] ?? 0;
     calls[this.#id] = callsInPass + 1;
     monitor.meter.tick();
-    if (this.rows++ < REPLAYED_ROWS || callsInPass < REPEATED_ROWS)
+    if (this.#rows++ < REPLAYED_ROWS || callsInPass < REPEATED_ROWS)
       this.#repeat(detach(invocation));
     const result = monitor.as(this.#uses, call);
     if (this.#uses.recent.size > 0) {
@@ -80,11 +81,18 @@ export class FunctionAudit {
     }
     // Any call may use what the job file has read at its top level. One change keeps that affordable.
     if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
-    if (this.rows === this.#nextReplay) {
+    if (this.#rows === this.#nextReplay) {
       this.#nextReplay *= 2;
       this.replay();
     }
     return result;
+  }
+
+  /** Returns the number of rows since the last call. */
+  takeRows(): number {
+    const rows = this.#rows - this.#rowsTaken;
+    this.#rowsTaken = this.#rows;
+    return rows;
   }
 
   /** A function that keeps state may give the same result twice in a row, but another after other rows. */

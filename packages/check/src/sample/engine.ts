@@ -28,7 +28,13 @@ import type { InputRecord } from '../records.ts';
 import { isWanted, totalBytes, type Check } from '../request.ts';
 import type { CheckedPass, CheckResult, PropertyName, PropertyResult, Skew } from '../result.ts';
 import { measureSkew } from '../skew.ts';
-import { inconclusiveError, noRecordsError, propertyError, propertyWarnings } from '../verdict.ts';
+import {
+  inconclusiveError,
+  noRecordsError,
+  propertyError,
+  propertyWarnings,
+  verdictOf,
+} from '../verdict.ts';
 import { bytesOf } from './read.ts';
 import { samplePass, selectsAll, type Sample } from './sample.ts';
 
@@ -107,13 +113,20 @@ class SamplingEngine implements Engine {
 
   #sample(plan: PassPlan, files: Readonly<Record<string, string>>, budget: Budget): Sample {
     const { jobs, settings, locate, progress, onLate, fileSystems } = this.#check;
-    const { seed, env, sample, allowsSideEffects } = settings;
     const { index: pass, reduces, parameters } = plan;
     const job = jobs[pass];
     assert(job !== undefined, 'a plan has a job');
     const options = {
-      ...{ pass, job, later: jobs.slice(pass + 1), reduces, parameters, files },
-      ...{ seed, env, sample, allowsSideEffects, locate, progress, onLate },
+      ...settings,
+      pass,
+      job,
+      later: jobs.slice(pass + 1),
+      reduces,
+      parameters,
+      files,
+      locate,
+      progress,
+      onLate,
       scale: this.#scale,
       open: fileSystems.open,
       // The limits of a sample are in rows already.
@@ -205,7 +218,7 @@ class SamplingEngine implements Engine {
     return {
       job,
       seed: settings.seed,
-      verdict: error === undefined ? 'passed' : this.#failure ? 'failed' : 'inconclusive',
+      verdict: verdictOf(this.#properties, error),
       sample: { records: this.#selected.length, bytes, inputBytes, share, isWhole },
       passes: this.#passes,
       functions: [],

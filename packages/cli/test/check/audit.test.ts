@@ -164,7 +164,7 @@ test('a cache, a timed log, a reused row and a counter are no bugs', async () =>
     const reused = { label: '' };
     return table()
       .flatMap(function* ({ group }, context) {
-        context.counter('ms', 0 * Date.now());
+        context.counter('timed', Math.sign(Date.now()));
         for (const suffix of 'ab') {
           reused.label = (cache.get(group) ?? cache.set(group, `g${group}`).get(group)) + suffix;
           yield reused;

@@ -5,7 +5,7 @@ import type { Warning } from '../errors/warnings.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputDirectory, InputFormat } from '../input/format.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
-import type { Recompiled, RecompileOptions } from './audit.ts';
+import type { RecompileOptions, UserFunction } from './audit.ts';
 import type { Context, MapContext } from './context.ts';
 import type {
   CleanupFunction,
@@ -233,6 +233,15 @@ export interface AnyJob {
   readonly partitionFilters?: ReadonlyMap<string, PartitionFilter>;
   /** Evaluates the job's module again. The simulator calls it, if present, for each task. */
   readonly instantiate?: () => AnyJob;
+}
+
+/** A dataset program whose operators report to an auditor. */
+export interface Recompiled {
+  readonly jobs: readonly AnyJob[];
+  /** The functions that any of the jobs may call. */
+  readonly functions: readonly UserFunction[];
+  /** Returns a pass that groups rows, without the steps before its shuffle. Its records are the rows of `onGrouped`. */
+  readonly groupingOf: (pass: number) => AnyJob;
 }
 
 /** Brands and freezes a job. */

@@ -1,6 +1,5 @@
 // How `lisping check` observes the user's functions in a dataset program. The program stays pure: it only
 // passes each call to an auditor, which has the rules (ADR 72).
-import type { AnyJob } from './any-job.ts';
 
 /** The arguments of one call of a user's function. */
 export interface Invocation {
@@ -37,13 +36,4 @@ export interface RecompileOptions {
   readonly auditor: Auditor;
   /** Turns the optimizer off. */
   readonly isPlain?: boolean | undefined;
-}
-
-/** A dataset program whose operators report to an auditor. */
-export interface Recompiled {
-  readonly jobs: readonly AnyJob[];
-  /** The functions that any of the jobs may call. */
-  readonly functions: readonly UserFunction[];
-  /** Returns a pass that groups rows, without the steps before its shuffle. Its records are the rows of `onGrouped`. */
-  readonly groupingOf: (pass: number) => AnyJob;
 }

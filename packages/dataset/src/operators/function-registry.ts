@@ -2,21 +2,23 @@
 import type { Auditor, Invocation, UserFunction } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 
+export type AnyFunction = (...args: never[]) => unknown;
+
 /** Makes the run's own call of one function known to the auditor. */
 export type Watch = <T>(invocation: Invocation, call: () => T) => T;
 
 export class FunctionRegistry {
   readonly auditor: Auditor;
   readonly functions: UserFunction[] = [];
-  readonly #ids = new Map<MethodCall, Map<object, number>>();
+  readonly #ids = new Map<MethodCall, Map<AnyFunction, number>>();
 
   constructor(auditor: Auditor) {
     this.auditor = auditor;
   }
 
   /** A function has one number for each method call that it was passed to, however many passes run it. */
-  add(call: MethodCall, f: object, details: Pick<UserFunction, 'unit' | 'probe'>): Watch {
-    const ids = this.#ids.get(call) ?? new Map<object, number>();
+  add(call: MethodCall, f: AnyFunction, details: Pick<UserFunction, 'unit' | 'probe'>): Watch {
+    const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();
     const id = ids.get(f) ?? this.functions.push({ ...call, source: String(f), ...details }) - 1;
     this.#ids.set(call, ids.set(f, id));
     return (invocation, ownCall) => this.auditor.watch(id, invocation, ownCall);

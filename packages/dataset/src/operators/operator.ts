@@ -16,7 +16,7 @@ import { specialize } from '@lisping/formats';
 import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { RowFunction } from '../logical/expressions.ts';
-import type { FunctionRegistry, Watch } from './function-registry.ts';
+import type { AnyFunction, FunctionRegistry, Watch } from './function-registry.ts';
 
 export type Call = (row: unknown, context?: RowContext) => unknown;
 export type Push = (row: unknown) => void;
@@ -69,7 +69,11 @@ export class Operator {
   }
 
   /** Registers a function, if the program is audited. A probe gets the context of an invocation, or a copy of it. */
-  audit(f: object, unit: UserFunction['unit'], probe: UserFunction['probe']): Watch | undefined {
+  audit(
+    f: AnyFunction,
+    unit: UserFunction['unit'],
+    probe: UserFunction['probe'],
+  ): Watch | undefined {
     return this.#registry?.add(this.#call, f, { unit, probe });
   }
 

@@ -32,11 +32,19 @@ export async function checkJob(
   validateCheck(job, options);
   const { seed = randomSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
   const types = await typesOf(job, { ...options, timeLimit });
-  if (types?.status === 'failed') return typesFailure(String(job), seed, types);
+  if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];
   const { recursive, reduces, parameters, optimize, files, env, sample } = options;
   const settings = {
-    ...{ recursive, reduces, parameters, optimize, files, env, sample, seed, startedAt },
+    recursive,
+    reduces,
+    parameters,
+    optimize,
+    files,
+    env,
+    sample,
+    seed,
+    startedAt,
     inputs: inputsOf(options.input),
     limit: { seconds: timeLimit },
     warnings: [...processWarnings(job, { env }), ...propertyWarnings(ofTypes)],

@@ -1,0 +1,94 @@
+// Says what an audit has tested: the share of the input, and the rows of each pass and function.
+import { compareStrings, errorAt, shorten, type UserFunction } from '@lisping/core';
+import type { PassSummary } from '@lisping/driver';
+import { totalBytes, type Check } from '../request.ts';
+import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
+import type { Coverage } from './tasks.ts';
+
+const SOURCE_LENGTH_MAX = 60;
+
+/** `read` has the coverage of each input, by its name. */
+export function shareOfInput(
+  { request: { inputs } }: Check,
+  read: ReadonlyMap<string, Coverage>,
+): Omit<CheckResult['sample'], 'isWhole'> {
+  const inputBytes = totalBytes(inputs);
+  let [records, bytes] = [0, 0];
+  for (const [name, { rows, share }] of read) {
+    records += rows;
+    for (const { size } of inputs.files.get(name) ?? []) bytes += share * size;
+  }
+  return {
+    records,
+    bytes: Math.round(bytes),
+    inputBytes,
+    share: inputBytes === 0 ? 1 : bytes / inputBytes,
+  };
+}
+
+/** The rows that have reached each function. */
+export class RowCounts {
+  /** By the index of the pass, and then by the id of the function. */
+  readonly #counts = new Map<number, number[]>();
+
+  /** Adds up the attempts and the rounds of a pass. */
+  add(pass: number, id: number, rows: number): void {
+    const counts = this.#countsOf(pass);
+    counts[id] = (counts[id] ?? 0) + rows;
+  }
+
+  /** For the table of a broadcast, which every task loads anew. */
+  addRepeated(id: number, rows: number): void {
+    const counts = this.#countsOf(BROADCASTS);
+    counts[id] = Math.max(counts[id] ?? 0, rows);
+  }
+
+  /** Several passes may run a function on the same rows, as a trial and its join do, so this takes the largest count. */
+  of(id: number): number {
+    return Math.max(0, ...Array.from(this.#counts.values(), (counts) => counts[id] ?? 0));
+  }
+
+  #countsOf(pass: number): number[] {
+    const counts = this.#counts.get(pass) ?? [];
+    this.#counts.set(pass, counts);
+    return counts;
+  }
+}
+
+/** The index of no pass. */
+const BROADCASTS = -1;
+
+/** Lists the functions in the order of the source. */
+export function checkedFunctions(
+  { locate }: Check,
+  functions: readonly UserFunction[],
+  counts: RowCounts,
+): CheckedFunction[] {
+  const checked = functions.map(({ method, site, source, unit }, id): CheckedFunction => {
+    const where = locate(errorAt(site));
+    const text = shorten(source.replaceAll(/\s+/g, ' '), SOURCE_LENGTH_MAX);
+    return { name: method, source: text, ...(where && { where }), rows: counts.of(id), unit };
+  });
+  return checked.toSorted(({ where: a }, { where: b }) =>
+    a && b ? compareStrings(a.file, b.file) || a.line - b.line || a.column - b.column : 0,
+  );
+}
+
+/** Leaves out the steps that only prepare a join, a sort or the parts of an output. */
+export function checkedPasses(
+  { program, locate }: Check,
+  steps: readonly PassSummary[],
+): CheckedPass[] {
+  const checked = new Map<number, CheckedPass>();
+  for (const { index, name, counters, trial, isFinalShuffle } of steps) {
+    const { facts, operators } = program.passes[index] ?? {};
+    if (trial || isFinalShuffle || facts?.isSample || checked.get(index)?.recordsIn) continue;
+    const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);
+    const where = operator && locate(errorAt(operator.site));
+    const recordsIn = counters['lisping.map_input_records'] ?? 0;
+    const recordsOut =
+      counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
+    checked.set(index, { index, name, ...(where && { where }), recordsIn, recordsOut });
+  }
+  return [...checked.values()];
+}

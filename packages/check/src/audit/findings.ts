@@ -1,0 +1,70 @@
+// Collects what an audit finds out about each property of a dataset program.
+import type { LispingError, PassRef } from '@lisping/core';
+import { passed, skipped, type Finding } from '../properties/invariance.ts';
+import { isWanted, type CheckSettings } from '../request.ts';
+import type { PropertyName, PropertyResult } from '../result.ts';
+import { inconclusiveError, propertyError } from '../verdict.ts';
+
+/** The result of each property if nothing is reported for it. */
+const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
+  ['runs', passed('The passes run without an error')],
+  ['purity', passed('Functions give one result for a row, and do not modify it')],
+  ['retry', passed('No result depends on the clock, randomness or the locale')],
+  ['state', passed('No function keeps state that changes its results')],
+  ['environment', passed('No function reads an environment variable without --env')],
+  ['side-effects', passed('No function writes a file, or opens a socket or process')],
+  ['fold', skipped('No row reached an a.fold()')],
+  ['key-equality', skipped('No rows were grouped')],
+  ['optimizer', skipped('The optimizer is off')],
+];
+
+const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 'failed'];
+
+export class Findings {
+  readonly #settings: CheckSettings;
+  readonly #results = new Map<PropertyName, PropertyResult>();
+  #error: LispingError | undefined;
+  #hasFailed = false;
+
+  constructor(settings: CheckSettings) {
+    this.#settings = settings;
+  }
+
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  /** The first failure, or else the error that may come from reading only a part of the input. */
+  get error(): LispingError | undefined {
+    return this.#error;
+  }
+
+  /** Keeps the worst result of each property, and of equal ones the first. */
+  add(name: PropertyName, finding: Finding, pass?: PassRef): void {
+    const known = this.#results.get(name);
+    if (known && SEVERITY.indexOf(known.status) >= SEVERITY.indexOf(finding.status)) return;
+    const result = { ...finding, name, pass: pass?.index ?? 0 };
+    this.#results.set(name, result);
+    if (this.#hasFailed) return;
+    this.#hasFailed = finding.status === 'failed';
+    if (this.#hasFailed) this.#error = propertyError(result).with({ pass });
+    else if (name === 'runs') this.#error = inconclusiveError(result).with({ pass });
+  }
+
+  /** Returns every property, for a run that has ended as planned. */
+  all({ hasCalls }: { readonly hasCalls: boolean }): PropertyResult[] {
+    const wanted = DEFAULTS.filter(([name]) => name === 'runs' || isWanted(this.#settings, name));
+    return wanted.map(([name, usual]) => {
+      const isVacuous = !hasCalls && usual.status === 'passed' && name !== 'runs';
+      const finding = isVacuous ? skipped('No function was called') : usual;
+      return this.#results.get(name) ?? { ...finding, name, pass: 0 };
+    });
+  }
+
+  /** Returns the warnings and failures, in the order of their reports. A run that has ended early vouches for no property. */
+  problems(): PropertyResult[] {
+    return [...this.#results.values()].filter(
+      ({ status }) => status === 'warning' || status === 'failed',
+    );
+  }
+}
