@@ -75,6 +75,7 @@ export class MessageKeys {
   high = 0;
   /** A digest of the fields that are not part of the key. */
   content = 0;
+  kind: MessageKind | null = null;
   /** One of {@link MESSAGE_CODE}, or {@link BARE_RESPONSE}. */
   code = 0;
   /** Whether one incarnation can send the same key twice, so that occurrences must be counted. */
@@ -86,6 +87,7 @@ export class MessageKeys {
     this.add(message.incarnation);
     this.add(message.epoch);
     this.content = 0;
+    this.kind = message.kind;
     this.repeats = true;
     this.readBody(message);
   }

@@ -11,7 +11,8 @@ const cut = (target: string): Fault => ({ kind: 'cut', target, ...briefly });
 
 test('the primary and a majority of the replicas always heal', () => {
   const permanent = [pause('replica-3'), cut('replica-0->replica-3'), cut('replica-1<->*')];
-  const healing = [pause('primary'), cut('*->primary'), pause('replica-2')];
+  const hold: Fault = { kind: 'hold', target: 'replica-3->primary', message: 'report', ...briefly };
+  const healing = [pause('primary'), cut('*->primary'), pause('replica-2'), hold];
   const minority = chooseMinority([...permanent, ...healing], 5);
   expect([...minority.replicas]).toEqual(['replica-3', 'replica-1']);
   expect([...minority.faults]).toEqual(permanent);

@@ -51,7 +51,7 @@ export function chooseMinority(faults: readonly Fault[], replicaCount: number): 
   for (const fault of faults) {
     const targets = targetedReplicas(fault);
     const [first] = targets;
-    if (first === undefined || !PERMANENT_KINDS.has(fault.kind)) continue;
+    if (first === undefined || !canStayActive(fault)) continue;
     // A link lies outside the core as soon as one of its ends does.
     if (!targets.some((name) => replicas.has(name))) {
       if (replicas.size === limit) continue;
@@ -65,15 +65,22 @@ export function chooseMinority(faults: readonly Fault[], replicaCount: number): 
 /**
  * How many times longer than the usual deadline the jobs may take. The primary keeps assigning work
  * to a faulty replica that still sends heartbeats, and each such attempt has to fail or time out
- * first. The factor is generous, since this mode looks for hangs and not for slowness.
+ * first. The factor is generous, since this mode looks for hangs and not for slowness. It covers a
+ * slow disk too, which delays only a small part of an attempt.
  */
 export function deadlineFactor({ faults }: Minority): number {
   let slowdown = 1;
-  for (const fault of faults) if ('factor' in fault) slowdown = Math.max(slowdown, fault.factor);
+  for (const fault of faults)
+    if (fault.kind === 'slow') slowdown = Math.max(slowdown, fault.factor);
   return faults.size === 0 ? 1 : Math.ceil(SLACK + slowdown);
 }
 
 const SLACK = 5;
+
+/** Control messages share a connection, so one kind of them cannot be held forever while others pass. */
+function canStayActive(fault: Fault): boolean {
+  return PERMANENT_KINDS.has(fault.kind) && !('message' in fault);
+}
 
 function neverRestarts(fault: Fault): boolean {
   if (fault.kind === 'crash') return fault.until === null;

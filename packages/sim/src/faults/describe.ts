@@ -48,8 +48,12 @@ export function baseFaultText(fault: BaseFault): string {
       return `delays ${formatPackets(fault)} by ${formatSeconds(fault.by)}`;
     case 'reorder':
       return `reorders ${formatLink(fault.target)} within ${formatSeconds(fault.by)}`;
-    case 'hold':
-      return `holds ${formatLink(fault.target)}`;
+    case 'hold': {
+      const link = formatLink(fault.target);
+      return fault.message === undefined
+        ? `holds ${link}`
+        : `holds ${fault.message} messages ${link}`;
+    }
     case 'disk-full':
       return 'disk is full';
     case 'disk-slow':

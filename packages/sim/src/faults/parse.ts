@@ -83,6 +83,11 @@ export const until: Rule = (fields, name, fail) => {
   if (end <= begin) fail(`"${name}" must be greater than "at" (${begin}), got ${end}`);
 };
 
+const text: Rule = (fields, name, fail) => {
+  const value = fields[name];
+  if (typeof value !== 'string') fail(`"${name}" must be a string, got ${formatValue(value)}`);
+};
+
 export const nonNegative: Rule = inRange(0);
 const positive = inRange(1);
 const perMille = inRange(0, 1000);
@@ -104,7 +109,7 @@ export const BASE_RULES: RulesByKind<BaseFaultKind> = {
   duplication: { until, perMille, packet, by: optional(nonNegative) },
   delay: { until, by: nonNegative, perMille, packet },
   reorder: { until, by: positive },
-  hold: { until },
+  hold: { until, message: optional(text) },
   'disk-full': { until },
   'disk-slow': { until, factor: positive },
   tie: { until, grain: inRange(1, MAX_GRAIN), prefer: oneOf('last', 'shuffled') },

@@ -51,6 +51,8 @@ interface ReorderFault extends OnLink {
 /** Packets are held until the fault ends, then arrive in sending order unless a `tie` is active. */
 export interface HoldFault extends OnLink {
   readonly kind: 'hold';
+  /** If set, only the messages whose `kind` has this value are held, and others overtake them. */
+  readonly message?: string;
 }
 
 export type LinkFault =

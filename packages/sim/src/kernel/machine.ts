@@ -53,6 +53,8 @@ export interface KeyReader<P extends Protocol> {
   /** The two 32-bit halves of a key that identifies the message within a run. */
   readonly low: number;
   readonly high: number;
+  /** The `kind` of the message, by which a `hold` fault selects. Null if it has none. */
+  readonly kind: string | null;
   /** A small integer for the kind of the message, by which observers filter. */
   readonly code: number;
   /** A digest of the fields that the key omits. */

@@ -82,17 +82,25 @@ export class Network<P extends Protocol> {
   /**
    * Decides the fate of one packet that takes `duration` to transmit. Stores the result in fields
    * to avoid an allocation.
+   *
+   * @param kind The kind of the message in the packet, if any.
    */
-  route(from: number, to: number, key: number, duration: Microseconds): void {
+  route(
+    from: number,
+    to: number,
+    key: number,
+    duration: Microseconds,
+    kind: string | null = null,
+  ): void {
     const { latency, jitter } = this.config;
     this.delay = latency + this.latencies.below(jitter, key) + duration;
     this.fate = 'in-flight';
     this.duplicateDelay = -1;
     this.held = null;
-    if (this.rules.length > 0 && from !== to) this.applyRules(from, to, key);
+    if (this.rules.length > 0 && from !== to) this.applyRules(from, to, key, kind);
   }
 
-  private applyRules(from: number, to: number, key: number): void {
+  private applyRules(from: number, to: number, key: number, kind: string | null): void {
     let heldUntil = 0;
     for (const rule of this.rules) {
       if (rule.from !== ANY_NODE && rule.from !== from) continue;
@@ -112,6 +120,7 @@ export class Network<P extends Protocol> {
           }
           break;
         case 'hold':
+          if (fault.message !== undefined && fault.message !== kind) break;
           // If several holds match, the one that ends last releases the packet.
           if (this.held === null || fault.until > heldUntil) {
             this.held = rule.held;

@@ -20,6 +20,7 @@ interface EchoProtocol extends Protocol {
 }
 
 const KEYS: KeyReader<EchoProtocol> = {
+  kind: null,
   low: 0,
   high: 0,
   code: 0,

@@ -313,7 +313,8 @@ export class World<P extends Protocol> {
     keys.read(from, to, message);
     let key = keys.low;
     if (keys.repeats) key = mixKey(key, this.occurrences.next(keys.low, keys.high, this.now));
-    network.route(from, to, key, transferTime(network.config, codec?.sizeOf(message) ?? 0));
+    const duration = transferTime(network.config, codec?.sizeOf(message) ?? 0);
+    network.route(from, to, key, duration, keys.kind);
     if (network.fate === 'in-flight') {
       const received = codec === null ? message : codec.transmit(from, to, message);
       this.enqueueMessage(network.delay, from, to, key, received);

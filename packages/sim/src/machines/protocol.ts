@@ -56,10 +56,12 @@ export class UserKeys implements KeyReader<UserProtocol> {
   low = 0;
   high = 0;
   content = 0;
+  kind: string | null = null;
   readonly code = 0;
   readonly repeats = true;
 
-  read(from: NodeId, to: NodeId, { digest }: Envelope): void {
+  read(from: NodeId, to: NodeId, { message, digest }: Envelope): void {
+    this.kind = kindOf(message);
     this.content = digest;
     this.low = mixKey(mixKey(mixKey(0x3f84d5b5, from), to), digest);
     this.high = Math.imul(digest ^ 0x2545f491, 0x85ebca6b) ^ (from << 16) ^ to;
@@ -68,6 +70,11 @@ export class UserKeys implements KeyReader<UserProtocol> {
   digestOf(result: MachineEffectResult): number {
     return digestOf(result);
   }
+}
+
+function kindOf(message: unknown): string | null {
+  if (typeof message !== 'object' || message === null || !('kind' in message)) return null;
+  return typeof message.kind === 'string' ? message.kind : null;
 }
 
 /** Translates between names and ids, for the nodes and timers of one run. */

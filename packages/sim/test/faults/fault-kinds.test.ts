@@ -306,6 +306,23 @@ describe('link faults', () => {
     expect(received).toEqual(sent);
   });
 
+  test('a hold of one kind of message lets the others pass', () => {
+    const until = 14_000_000;
+    const kinds = new Set<string>();
+    const released = new Set<string>();
+    passed(
+      run([{ at: 1_500_000, kind: 'hold', target: '*->primary', until, message: 'report' }], {
+        delivered: (now, _node, _from, { kind }) => {
+          if (now < until) kinds.add(kind);
+          if (now === until) released.add(kind);
+        },
+      }),
+    );
+    expect(kinds).toContain('heartbeat');
+    expect(kinds).not.toContain('report');
+    expect([...released]).toEqual(['report']);
+  });
+
   test('reordered packets overtake each other', () => {
     const arrivals: number[] = [];
     passed(

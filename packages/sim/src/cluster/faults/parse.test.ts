@@ -33,6 +33,7 @@ describe('parseFaults', () => {
     [{ ...loss, packet: 0 }, '"packet" must be at least 1'],
     [{ ...loss, perMille: 1001 }, '"perMille" must be between 0 and 1000'],
     [{ ...loss, permille: 1 }, '"loss" has no field "permille". Did you mean "perMille"?'],
+    [{ ...link, kind: 'hold', message: 'reprot' }, '"message" must be "heartbeat",'],
     [{ ...atWrite, write: 0 }, '"write" must be at least 1'],
     [
       { ...atWrite, when: 'tron' },

@@ -17,6 +17,7 @@ import {
   type RulesByKind,
 } from '../../faults/parse.ts';
 import { checkFixedTarget, checkLink } from '../../faults/target.ts';
+import { MESSAGE_CODE } from '../keys.ts';
 import { nodeOfName } from '../nodes.ts';
 import type { Fault, FaultKind } from './fault.ts';
 
@@ -37,6 +38,7 @@ const killedRecord: Rule = (fields, name, fail) => {
 const RULES: RulesByKind<FaultKind> = {
   ...BASE_RULES,
   clock: { ...BASE_RULES.clock, drift: inRange(-MAX_DRIFT, MAX_DRIFT) },
+  hold: { until, message: optional(oneOf(...Object.keys(MESSAGE_CODE))) },
   successor: {},
   corruption: { partition: nullable(nonNegative) },
   'corrupt-reads': { until },
