@@ -9,6 +9,7 @@
 import { assert } from '@lisping/core';
 import {
   jobId,
+  type AttemptId,
   type JobCompleted,
   type JobId,
   type JobProgress,
@@ -37,6 +38,7 @@ import {
   makespanBound,
   partitionedBound,
   recoveryDelay,
+  ShuffleProgress,
   sourcesAtRisk,
   type RemainingWork,
 } from './deadline.ts';
@@ -142,6 +144,9 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private healedAt: Microseconds = 0;
   /** The time that the jobs are allowed after healing, or null before healing. */
   private timeAllowed: Microseconds | null = null;
+  /** The time by which all jobs must have finished. Set by healing, and postponed by progress. */
+  #deadline: Microseconds = 0;
+  readonly #shuffleProgress = new ShuffleProgress();
   private forcedRestarts = 0;
   /** The maximum number of events. */
   private limit = 0;
@@ -342,6 +347,19 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     else this.world.queue.add(now + MAX_IDLE_TIME, EVENT.poll, CLIENT);
   }
 
+  fetched(attempt: AttemptId, maps: number): void {
+    const { timeAllowed, world } = this;
+    if (!this.#isPartitioned || timeAllowed === null) return;
+    if (!this.#shuffleProgress.record(attempt, maps)) return;
+    this.#deadline = world.now + timeAllowed;
+    for (const observer of world.dispatcher.subscribers('progressed'))
+      observer.progressed(world.now);
+  }
+
+  get #isPartitioned(): boolean {
+    return this.options.config.replicaGroups > 1;
+  }
+
   get allJobsCompleted(): boolean {
     return this.completions.size === this.options.work.jobs.length;
   }
@@ -378,11 +396,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const anyReplica = this.replicaHosts.some((_, index) => world.process(replicaNode(index)).up);
     if (!anyReplica) this.forceRestart(replicaNode(0));
     this.healedAt = now;
-    this.timeAllowed = this.bound();
+    this.timeAllowed = this.#bound();
     for (const observer of world.dispatcher.subscribers('healed')) {
       observer.healed(now, this.timeAllowed);
     }
-    world.queue.add(now + this.timeAllowed + 1, EVENT.poll, CLIENT);
+    this.#deadline = now + this.timeAllowed;
+    world.queue.add(this.#deadline + 1, EVENT.poll, CLIENT);
     if (this.allJobsCompleted) this.poll(now);
   }
 
@@ -401,15 +420,15 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   /** Ends the run if the deadline has passed, or if the jobs and their cleanup are complete. */
   private poll(now: Microseconds): void {
-    const { timeAllowed: allowed, world } = this;
+    const { world } = this;
     if (world.stopped) return;
-    if (allowed === null) {
+    if (!this.healed) {
       this.faults.skipPending();
       return this.heal(now);
     }
     if (!this.allJobsCompleted) {
-      if (now > this.healedAt + allowed) this.finish('stuck');
-      return;
+      if (now > this.#deadline) return this.finish('stuck');
+      return void world.queue.add(this.#deadline + 1, EVENT.poll, CLIENT);
     }
     // The minority must recover before it can clean up.
     this.faults.healAll();
@@ -453,37 +472,47 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   // ------------------------------------------------------------------ deadline
 
-  /** The time allowed for the jobs after healing (L1). Until then, it assumes healing happens now. */
-  bound(): Microseconds {
-    if (this.timeAllowed !== null) return this.timeAllowed;
-    const usual = convergenceBound(this.timing, this.options.config, this.remainingMakespan());
-    const { config, work } = this.options;
+  /** The time allowed for the jobs (L1), if the cluster heals now. */
+  #bound(): Microseconds {
+    const { config } = this.options;
+    const usual = convergenceBound(this.timing, config, this.remainingMakespan());
     const bound = usual * deadlineFactor(this.minority);
-    if (config.replicaGroups === 1) return bound;
-    const plans = work.jobs.map(({ spec }) => work.plan(spec));
-    return partitionedBound(this.timing, bound, plans);
+    return this.#isPartitioned
+      ? partitionedBound(this.timing, config, bound, this.#mostMaps())
+      : bound;
   }
 
   /** An upper bound on the time that the remaining work takes without further faults. */
   private remainingMakespan(): Microseconds {
     const { makespan, tasks = [], slots } = this.remainingWork();
     if (makespan !== undefined) return makespan;
-    const { work, config } = this.options;
+    const { config } = this.options;
     const { map, reduce } = config;
-    const maps = Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
+    const maps = this.#mostMaps();
+    const transfers = {
+      map: extraTransferBound(config, 0),
+      // `partitionedBound` adds the transfers of one reduce, since each reduce makes progress.
+      reduce: this.#isPartitioned ? 0 : extraTransferBound(config, maps),
+    };
     const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
       tasks
         .filter(({ attempt }) => attempt.kind === kind)
         .map(
           ({ attempt, bytes }) =>
             longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) +
-            extraTransferBound(config, kind === 'map' ? 0 : maps),
+            transfers[kind],
         );
     const reduces = durations('reduce');
     return (
       makespanBound(durations('map'), reduces, slots) +
       locationLogReadTime(reduces.length === 0 ? 0 : maps, this.timing, config)
     );
+  }
+
+  /** The number of maps of the largest job. */
+  #mostMaps(): number {
+    const { work } = this.options;
+    return Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
   }
 
   private remainingWork(): RemainingWork {
@@ -494,7 +523,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       return process.up && !this.minority.replicas.has(process.name);
     });
     const atRisk = sourcesAtRisk(faults, replicas, this.now - config.fetchTimeout);
-    const sources = up.filter((index) => !atRisk.has(index));
+    // Under a permanent partition, every map may have to run again on another replica.
+    const sources = this.#isPartitioned ? [] : up.filter((index) => !atRisk.has(index));
     return this.options.work.remaining({
       held: ({ job }) => {
         const maps = new Set<number>();
@@ -535,11 +565,6 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Armed `crash-at-write` faults. */
   get crashPoints(): Iterable<readonly [Fault, CrashPoint]> {
     return this.faults.crashPoints;
-  }
-
-  /** The time by which all jobs must have finished, or null before healing. */
-  get deadline(): Microseconds | null {
-    return this.timeAllowed === null ? null : this.healedAt + this.timeAllowed;
   }
 
   // ------------------------------------------------------------------ WorldView

@@ -13,10 +13,12 @@ import type { StepDuration, ClusterConfig } from './config.ts';
 import type { ClusterProcess, ClusterWorld } from './protocol.ts';
 import type { WorkloadPort } from './workload-port.ts';
 
-/** Receives the effects that leave the protocol. */
+/** Receives the effects that leave the protocol, and the progress of the shuffle. */
 export interface HostListener {
   steppedDown(now: Microseconds, process: ClusterProcess, reason: StepDown['reason']): void;
   jobCompleted(now: Microseconds, completion: JobCompleted): void;
+  /** A fetch has completed, and the reduce attempt now holds the segments of `maps` maps. */
+  fetched(attempt: AttemptId, maps: number): void;
 }
 
 /** Counters that the hosts update during a run. */

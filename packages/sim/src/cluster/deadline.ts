@@ -1,9 +1,9 @@
 /**
  * Computes the deadline of liveness invariant L1. After the cluster heals, the jobs must finish
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
- * surviving replicas.
+ * surviving replicas. Under a permanent partition, the deadline is measured from the last progress.
  */
-import type { AttemptId, JobPlan, Microseconds, Timing } from '@lisping/protocol';
+import type { AttemptId, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 import type { Fault } from './faults/fault.ts';
 import { nodeOfName, replicaNode } from './nodes.ts';
@@ -109,16 +109,33 @@ export function convergenceBound(
 }
 
 /**
- * The time in which the jobs must succeed or fail under a permanent partition, given the `usual` one.
- * Each segment that a reduce gets for the first time may restart the shuffle timeout.
+ * The time in which the jobs must succeed, fail or make progress under a permanent partition, given
+ * the `usual` bound for their work without the reduces' transfers. A reduce that has moved fetches all its segments
+ * again before it makes progress, and may have to move once more.
  */
 export function partitionedBound(
   { shuffleTimeout }: Timing,
+  config: ClusterConfig,
   usual: Microseconds,
-  plans: readonly JobPlan[],
+  maps: number,
 ): Microseconds {
-  const segments = plans.reduce((sum, { splits, reduces }) => sum + splits.length * reduces, 0);
-  return (segments + 1) * (shuffleTimeout + usual);
+  return shuffleTimeout + usual + 2 * extraTransferBound(config, maps);
+}
+
+/**
+ * Recognizes progress under a permanent partition: a reduce holds more segments than any earlier
+ * attempt of its task did. Repeated maps and fetches do not count, so a livelock runs out of progress.
+ */
+export class ShuffleProgress {
+  readonly #mostSegments = new Map<string, number>();
+
+  /** Records the number of segments that an attempt holds. Returns true if that is progress. */
+  record({ job, task }: AttemptId, segments: number): boolean {
+    const key = `${job} ${task}`;
+    if (segments <= (this.#mostSegments.get(key) ?? 0)) return false;
+    this.#mostSegments.set(key, segments);
+    return true;
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * L1: the job finishes within a computed bound after the cluster has healed. In liveness mode only
  * a core of the cluster heals (see `cluster/liveness-mode.ts`). If a partition among the replicas
- * never heals, the job may also fail, but must do so within a bound.
+ * never heals, the job may also fail, and the bound is measured from the shuffle's last progress.
  */
 import type { JobCompleted, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
@@ -20,6 +20,7 @@ export class TerminationChecker extends BaseChecker {
   private healedAt: Microseconds | null = null;
   private bound: Microseconds = 0;
   private finishedAt: Microseconds | null = null;
+  #progressedAt: Microseconds | null = null;
 
   constructor(context: CheckContext, journal: CommittedLog, history: AttemptHistory) {
     super(context);
@@ -32,6 +33,10 @@ export class TerminationChecker extends BaseChecker {
     this.bound = bound;
   }
 
+  progressed(now: Microseconds): void {
+    this.#progressedAt = now;
+  }
+
   jobCompleted(now: Microseconds, _node: NodeId, { job }: JobCompleted): void {
     if (job === this.context.job) this.finishedAt ??= now;
   }
@@ -42,9 +47,10 @@ export class TerminationChecker extends BaseChecker {
       if (how === 'stuck') this.violation.report(now, `${limit}; ${this.explain()}`);
       return;
     }
-    const deadline = this.healedAt + this.bound;
+    const deadline = (this.#progressedAt ?? this.healedAt) + this.bound;
     if (this.finishedAt !== null && this.finishedAt <= deadline) return;
-    const late = `not finished ${seconds(this.bound)} s after the cluster healed`;
+    const since = this.#progressedAt === null ? 'the cluster healed' : 'its last progress';
+    const late = `not finished ${seconds(this.bound)} s after ${since}`;
     this.violation.report(deadline, `${late}; ${this.explain()}`);
   }
 

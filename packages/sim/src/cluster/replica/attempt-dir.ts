@@ -20,6 +20,8 @@ export class AttemptDir<Op extends PendingOperation> {
   private readonly fetched: (StoredMapOutput | undefined)[] = [];
   /** Outputs of further attempts at maps that are already in `fetched`. */
   private others: StoredMapOutput[] = [];
+  /** The number of maps in `fetched`. */
+  fetchedMaps = 0;
   fetchedBytes = 0;
   /** The finished part, until it is uploaded. */
   part: PartContent | null = null;
@@ -49,8 +51,10 @@ export class AttemptDir<Op extends PendingOperation> {
     this.fetchedBytes += bytes;
     const { task } = output.attempt;
     const existing = this.fetched[task];
-    if (existing === undefined) this.fetched[task] = output;
-    else if (existing !== output) this.others.push(output);
+    if (existing === undefined) {
+      this.fetched[task] = output;
+      this.fetchedMaps++;
+    } else if (existing !== output) this.others.push(output);
   }
 
   /** Returns the output of the given map attempt, if its segment has been fetched. */

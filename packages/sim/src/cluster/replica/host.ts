@@ -443,6 +443,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       if (output === null || statusOf(locations[i], output, partition) !== 'ok') allIntact = false;
       else operation.workspace?.keep(output, output.sizeOf(partition));
     }
+    this.context.listener.fetched(request.attempt, operation.workspace?.fetchedMaps ?? 0);
     operation.result = allIntact
       ? allFetched(locations.length)
       : {
