@@ -10,12 +10,14 @@ import {
   type Effect,
   type EffectResult,
   type Epoch,
+  type JobId,
   type JournalEntry,
   type Message,
   type Microseconds,
   type NodeId,
   type StoreOperation,
   type StoreStatus,
+  type TaskReport,
 } from '@lisping/protocol';
 import {
   CLIENT,
@@ -39,6 +41,9 @@ export const MARKS = [
   'primary crashed between commit and publish',
   'successor active while the old primary still ran',
   'duplicate completion ignored',
+  'two attempts of a task finished together',
+  'revoked or losing attempt reported success late',
+  'revoked or losing attempt reported failure late',
   'kill reached a replica before the launch',
   'live replica declared lost',
   'speculative attempt won',
@@ -70,6 +75,10 @@ interface TaskTrack {
   readonly assigned: AttemptId[];
   readonly uploaded: AttemptId[];
   readonly revoked: AttemptId[];
+  /** The attempts whose report has reached a primary. */
+  readonly reported: AttemptId[];
+  /** The attempts whose success has reached a primary, in that order. */
+  readonly succeeded: AttemptId[];
   won: AttemptId | null;
   isPublished: boolean;
   /** The reduces that have fetched its output. */
@@ -79,7 +88,9 @@ interface TaskTrack {
 /** Observes one schedule and adds its hits to `counts`. */
 export class Marks implements Observer {
   readonly #counts: MarkCounts;
-  readonly #tasks = { map: [] as TaskTrack[], reduce: [] as TaskTrack[] };
+  readonly #tasks = new Map<string, TaskTrack>();
+  /** The jobs whose outcome is journaled. */
+  readonly #decidedJobs = new Set<JobId>();
   #world: WorldView | null = null;
   /** By node: the entries that are not yet durable, and the durable ones not yet acted on. */
   readonly #issued: number[] = [];
@@ -95,15 +106,20 @@ export class Marks implements Observer {
     this.#counts = counts;
   }
 
-  #task({ kind, task }: AttemptId): TaskTrack {
-    return (this.#tasks[kind][task] ??= {
+  #task({ job, kind, task }: AttemptId): TaskTrack {
+    const key = `${job} ${kind} ${task}`;
+    const track = this.#tasks.get(key) ?? {
       assigned: [],
       uploaded: [],
       revoked: [],
+      reported: [],
+      succeeded: [],
       won: null,
       isPublished: false,
       fetchedBy: new Set(),
-    });
+    };
+    this.#tasks.set(key, track);
+    return track;
   }
 
   begin(world: WorldView): void {
@@ -133,7 +149,7 @@ export class Marks implements Observer {
     effects: readonly Effect[],
   ): void {
     this.#handled(now, node, message.kind);
-    if (message.kind === 'report') this.#onReport(message.attempt, effects);
+    if (message.kind === 'report') this.#onReport(message, effects);
     else if (message.kind === 'assign') this.#onAssign(message.attempt, effects);
     else if (message.kind === 'submit' && this.#isSubmitted) {
       this.#counts['duplicate submit received']++;
@@ -150,8 +166,10 @@ export class Marks implements Observer {
     }
   }
 
-  #onReport(attempt: AttemptId, effects: readonly Effect[]): void {
-    const { won } = this.#task(attempt);
+  #onReport(report: TaskReport, effects: readonly Effect[]): void {
+    const { attempt } = report;
+    const { won, reported } = this.#task(attempt);
+    if (!includesAttempt(attempt, reported)) this.#onFirstReport(report, effects);
     for (const effect of effects) {
       if (effect.kind !== 'send' || effect.message.kind !== 'report-ack') continue;
       if (effect.message.verdict === 'rejected') this.#counts['zombie commit rejected']++;
@@ -159,6 +177,19 @@ export class Marks implements Observer {
         this.#counts['duplicate completion ignored']++;
       }
     }
+  }
+
+  /** A retransmission is not late, and neither is a report that the end of its job overtook. */
+  #onFirstReport({ attempt, outcome }: TaskReport, effects: readonly Effect[]): void {
+    const { won, revoked, reported, succeeded } = this.#task(attempt);
+    const isSuccess = outcome.kind === 'mapped' || outcome.kind === 'stored';
+    const isFailure = outcome.kind === 'failed' || outcome.kind === 'process-lost';
+    reported.push(attempt);
+    if (isSuccess) succeeded.push(attempt);
+    const hasLost = won !== null || includesAttempt(attempt, revoked);
+    if (!hasLost || !effects.some(isRejection) || this.#decidedJobs.has(attempt.job)) return;
+    if (isSuccess) this.#counts['revoked or losing attempt reported success late']++;
+    if (isFailure) this.#counts['revoked or losing attempt reported failure late']++;
   }
 
   #onAssign(attempt: AttemptId, effects: readonly Effect[]): void {
@@ -226,6 +257,7 @@ export class Marks implements Observer {
       this.#reduces = entry.plan.reduces;
     } else if (entry.kind === 'map-committed' || entry.kind === 'part-committed')
       this.#onWon(entry.attempt);
+    else if (entry.kind === 'job-outcome') this.#decidedJobs.add(entry.job);
     else if (entry.kind === 'replica-lost') {
       const { up, paused } = world.process(entry.replica);
       if (up && !paused) this.#counts['live replica declared lost']++;
@@ -241,7 +273,11 @@ export class Marks implements Observer {
   #onWon(attempt: AttemptId): void {
     const track = this.#task(attempt);
     track.won = attempt;
-    const { assigned, uploaded } = track;
+    const { assigned, uploaded, succeeded } = track;
+    // Another success arrived after the winner's, and before the winner's was durable.
+    if (includesAttempt(attempt, succeeded.slice(0, -1))) {
+      this.#counts['two attempts of a task finished together']++;
+    }
     const [first] = assigned;
     if (first !== undefined && first.epoch === attempt.epoch && !sameAttempt(first, attempt)) {
       this.#counts['speculative attempt won']++;
@@ -273,8 +309,8 @@ export class Marks implements Observer {
     if ((this.#issued[node] ?? 0) > 0) this.#counts['unsynced write lost']++;
     if ((this.#unanswered[node] ?? 0) > 0)
       this.#counts['primary crashed between journal and reply']++;
-    const isWaiting = this.#tasks.reduce.some(
-      ({ won, isPublished }) => won !== null && !isPublished,
+    const isWaiting = [...this.#tasks.values()].some(
+      ({ won, isPublished }) => won?.kind === 'reduce' && !isPublished,
     );
     if (isWaiting) this.#counts['primary crashed between commit and publish']++;
     this.#issued[node] = 0;
@@ -311,4 +347,9 @@ export class Marks implements Observer {
       return;
     }
   }
+}
+
+function isRejection(effect: Effect): boolean {
+  if (effect.kind !== 'send' || effect.message.kind !== 'report-ack') return false;
+  return effect.message.verdict === 'rejected';
 }

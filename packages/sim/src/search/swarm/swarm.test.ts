@@ -27,8 +27,7 @@ test('every scenario occurs, has a unique name and gives valid faults', { tags: 
       parseFaults(faults, options.replicas);
     }
   });
-  expect(SCENARIOS.map(({ name }) => name).filter((name) => !seen.has(name))).toEqual([]);
-  expect(seen.size).toBe(SCENARIOS.length);
+  expect([...seen].sort()).toEqual([...SCENARIOS.map(({ name }) => name), 'report-races'].sort());
 });
 
 test('a failure names its scenarios', () => {

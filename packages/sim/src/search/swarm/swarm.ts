@@ -1,7 +1,7 @@
 /**
  * Draws the faults of a swarm schedule: either a single named scenario, or a random mix of scenarios
  * and independent faults. Each mix enables a different subset of the fault kinds (Groce et al.,
- * "Swarm Testing", ISSTA 2012).
+ * "Swarm Testing", ISSTA 2012). Some schedules also get races between task reports.
  */
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
@@ -12,11 +12,14 @@ import { CLUSTER_MIX } from '../../cluster/faults/kinds.ts';
 import type { Theme } from '../../faults/generate/draws.ts';
 import { drawFaults } from '../../faults/generate/schedule.ts';
 import { Draws } from '@lisping/bundle/random';
+import { raceReports } from './races.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 
 /** The share of schedules that consist of a single scenario, in thousandths. */
 const SINGLE_SCENARIO = 600;
+/** The share of schedules that also get races, in thousandths. */
+const WITH_RACES = 300;
 
 /**
  * Returns the faults of one schedule, sorted by time. The same seed and options give the same faults.
@@ -55,11 +58,17 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
     (scenario) =>
       new Array<(draws: FaultDraws) => Fault[]>(scenario.weight).fill((own) => make(scenario, own)),
   );
-  if (draws.perMille(SINGLE_SCENARIO, 19)) {
-    const faults = scenarios[draws.below(scenarios.length, 20)]?.(drawsOf(21)) ?? [];
-    if (faults.length > 0) return faults.sort((a, b) => a.at - b.at);
+  const single = draws.perMille(SINGLE_SCENARIO, 19)
+    ? (scenarios[draws.below(scenarios.length, 20)]?.(drawsOf(21)) ?? [])
+    : [];
+  const faults =
+    single.length > 0 ? single : drawFaults(CLUSTER_MIX, draws, allowed, scenarios, drawsOf);
+  const races = draws.perMille(WITH_RACES, 22) ? raceReports(drawsOf(23), setting, faults) : [];
+  if (races.length > 0 && races.every(({ kind }) => allowed.includes(kind))) {
+    options.onScenario?.('report-races');
+    faults.push(...races);
   }
-  return drawFaults(CLUSTER_MIX, draws, allowed, scenarios, drawsOf);
+  return faults.sort((a, b) => a.at - b.at);
 }
 
 /** Runs the fault-free schedule at most once, however many faults are aimed at its events. */
