@@ -2,7 +2,16 @@
 // audit of single calls cannot: a wrong optimization, functions that share a variable, and rows or formats that
 // depend on the clock.
 import { readFileSync } from 'node:fs';
-import { assert, errorAt, isLispingError, isOptimized, plural, type Invocation, type Recompiled, type UserFunction } from '@lisping/core';
+import {
+  assert,
+  errorAt,
+  isLispingError,
+  isOptimized,
+  plural,
+  type Invocation,
+  type Recompiled,
+  type UserFunction,
+} from '@lisping/core';
 import { programOf, runPasses, type PassOutput } from '@lisping/driver';
 import type { Budget } from '../budget.ts';
 import { compare, outputsOf } from '../difference.ts';
@@ -78,10 +87,7 @@ export async function compareRuns(
   return ['optimizer', passed('The optimized plan and the plain one agree on a sample')];
 }
 
-function comparisonsOf(
-  context: Context,
-  run: Run,
-): Comparison[] {
+function comparisonsOf(context: Context, run: Run): Comparison[] {
   const { check, monitor, instantiate } = context;
   const comparisons: Comparison[] = [];
   if (monitor.hasReadSource) {
@@ -120,9 +126,17 @@ function comparisonsOf(
 }
 
 /** Finds a call that gives another result in an instance whose variables the whole program has filled. */
-async function findReader({ check, monitor, instantiate }: Context, shared: Recompiled, run: Run): Promise<Partial<Finding>> {
+async function findReader(
+  { check, monitor, instantiate }: Context,
+  shared: Recompiled,
+  run: Run,
+): Promise<Partial<Finding>> {
   let found: Partial<Finding> | undefined;
-  const compareCall = (own: UserFunction | undefined, id: number, invocation: Invocation): typeof found => {
+  const compareCall = (
+    own: UserFunction | undefined,
+    id: number,
+    invocation: Invocation,
+  ): typeof found => {
     const other = shared.functions[id];
     if (own === undefined || other === undefined) return undefined;
     const [fresh, filled] = [outcomeOf(own, invocation), outcomeOf(other, invocation)];

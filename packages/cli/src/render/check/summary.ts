@@ -150,7 +150,9 @@ const ENDS_CHECK: ReadonlySet<string> = new Set(['runs', 'partition', 'combiner-
 /** Returns the warning at which an inconclusive check has stopped, if an error was the cause. */
 function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
   const last = properties.at(-1);
-  return verdict === 'inconclusive' && last?.status === 'warning' && ENDS_CHECK.has(last.name) ? last : undefined;
+  return verdict === 'inconclusive' && last?.status === 'warning' && ENDS_CHECK.has(last.name)
+    ? last
+    : undefined;
 }
 
 /** Explains a check that is inconclusive because it has left something untested. */
