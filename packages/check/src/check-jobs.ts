@@ -42,7 +42,8 @@ export async function checkJobs(
   try {
     return await withJobDirectory(async (directory) => {
       const check = await prepare(jobs, settings, host, directory);
-      return jobs[0]?.recompile ? await auditDataset(check) : await checkSamples(check);
+      const isDataset = jobs[0]?.recompile !== undefined;
+      return isDataset ? await auditDataset(check) : await checkSamples(check);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;

@@ -130,6 +130,8 @@ export interface CheckResult {
     readonly inputBytes: number;
     /** About how much of the input that is, from 0 to 1. */
     readonly share: number;
+    /** For a dataset: that share of each input, by its name. */
+    readonly inputs?: Readonly<Record<string, number>>;
     /** Whether every pass was tested on its whole input. */
     readonly isWhole: boolean;
     /** Present if a loop was ended early: the number of its rounds that ran. */

@@ -27,7 +27,7 @@ import type { SkewCounter } from './skew.ts';
 import { Twins } from './twins.ts';
 
 /** The rest of the budget is for the comparisons. */
-const RUN_SHARE = 0.85;
+const RUN_SHARE = 0.9;
 /** A loop ends once less than this share of the run's budget is left, so that later passes have some. */
 const AFTER_LOOP_SHARE = 0.2;
 
@@ -39,7 +39,7 @@ function createContext(check: Check): AuditContext {
   const [first] = check.jobs;
   const monitor = new Monitor(check.budget.meter, check.settings);
   const instantiate = (options: RecompileOptions): Recompiled => {
-    const instance = monitor.as(monitor.usesOfLoad, () => first?.instantiate?.() ?? first);
+    const instance = monitor.runAs(monitor.usesOfLoad, () => first?.instantiate?.() ?? first);
     assert(instance?.recompile !== undefined, 'the program is a dataset');
     return instance.recompile(options);
   };
@@ -95,7 +95,7 @@ class Audit {
     if (isLast) return this.#engine.isPartial;
     const { budget } = this.#context;
     if (budget.left >= AFTER_LOOP_SHARE * (budget.spent + budget.left)) return false;
-    this.#engine.isPartial = true;
+    this.#engine.noteLoopEndedEarly();
     this.#rounds = round;
     return true;
   }
@@ -144,8 +144,7 @@ class Audit {
     const affordable =
       (audited * budget.left) / (RUNS_MAX * Math.max(1, this.#context.budget.spent));
     const rows = Math.max(1, Math.floor(Math.min(COMPARED_ROWS_MAX, affordable)));
-    const found = await compareRuns(this.#context, rows, budget);
-    if (found !== null) this.#context.findings.add(...found);
+    await compareRuns(this.#context, rows, budget);
   }
 
   #resultOf(summary: RunSummary, isComplete: boolean): CheckResult {
@@ -154,7 +153,8 @@ class Audit {
     const all = check.jobs[0]?.recompile?.({ auditor: monitor }).functions ?? [];
     const functions = checkedFunctions(check, all, rowCounts);
     const hasCalls = functions.some(({ rows }) => rows > 0);
-    const properties = isComplete ? findings.all({ hasCalls }) : findings.problems();
+    const properties =
+      isComplete && !findings.hasFailed ? findings.all({ hasCalls }) : findings.problems();
     const unreached = isComplete ? functions.filter(({ rows }) => rows === 0) : [];
     const isWhole = isComplete && !this.#engine.isPartial;
     const error = findings.error ?? (isWhole ? undefined : unreachedError(unreached));

@@ -8,6 +8,7 @@ import {
   isLispingError,
   isOptimized,
   plural,
+  type AnyJob,
   type Invocation,
   type Recompiled,
   type UserFunction,
@@ -21,9 +22,10 @@ import { NEXT_YEAR_MS } from '../properties/retry.ts';
 import { isWanted } from '../request.ts';
 import type { PropertyName } from '../result.ts';
 import { BudgetedEngine } from './engine.ts';
+import { FOLD_HINT, hasCustomFold } from './groups.ts';
 import type { Change } from './monitor.ts';
 import type { AuditContext } from './pass-audit.ts';
-import { differ, outcomeOf, show } from './outcome.ts';
+import { differ, runProbe, show } from './probe.ts';
 import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './twins.ts';
 
@@ -39,6 +41,7 @@ const OUTPUT_BYTES_MAX = 32 * 2 ** 20;
 interface Variant {
   readonly isPlain?: boolean;
   readonly change?: Change;
+  readonly adapt?: (job: AnyJob) => AnyJob;
   /** Returns the instance for a task. [default: a fresh one] */
   readonly instanceOf?: () => Recompiled;
 }
@@ -52,43 +55,50 @@ interface Comparison {
   readonly run: () => Promise<Outcome | null>;
   /** After a difference: looks for the function that has caused it. */
   readonly explain?: () => Promise<Partial<Finding>>;
+  /** The results if the outputs agree, and if they could not be compared. [default: those of the audit stand] */
+  readonly agreed?: Finding;
+  readonly undecided?: (reason: string) => Finding;
 }
 
 type Run = (variant: Variant) => Promise<Outcome | null>;
-type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate'>;
+type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate' | 'findings'>;
 
-/** Returns the first difference, or else the result of `optimizer` if that is wanted. */
-export async function compareRuns(
-  context: Context,
-  rows: number,
-  budget: Budget,
-): Promise<readonly [PropertyName, Finding] | null> {
-  const { settings, progress } = context.check;
-  const run = (variant: Variant) => runOnHead(context, variant, rows, budget);
-  const comparisons = comparisonsOf(context, run).filter(({ name }) => isWanted(settings, name));
-  if (comparisons.length === 0) return null;
-  progress({ kind: 'testing', pass: 0, name: 'optimizer' });
+/** Reports the results of the comparisons, up to the first difference. */
+export async function compareRuns(context: Context, rows: number, budget: Budget): Promise<void> {
+  const { check, findings } = context;
+  const run: Run = (variant) => runOnHead(context, variant, rows, budget);
+  const comparisons = comparisonsOf(context, run).filter(({ name }) =>
+    isWanted(check.settings, name),
+  );
+  if (comparisons.length === 0) return;
+  check.progress({ kind: 'testing', pass: 0, name: 'optimizer' });
   const usual = await run({});
-  let isCompared = false;
-  for (const { name, labels, message, hint, run: runOther, explain } of comparisons) {
-    const other = usual && (await runOther());
-    isCompared = other !== null;
-    const kind = usual && other && compare(usual, other);
-    if (!kind) continue;
-    const counterexample = { records: [], outputs: outputsOf(kind, labels, [usual, other]) };
-    return [name, { status: 'failed', message, hint, counterexample, ...(await explain?.()) }];
-  }
-  if (comparisons.at(-1)?.name !== 'optimizer') return null;
   const sample = `the first ${plural(rows, 'row')} of each input`;
-  if (!isCompared)
-    return ['optimizer', skipped(`Not tested: the program did not finish on ${sample}`)];
-  if (usual?.lines.length === 0)
-    return ['optimizer', skipped(`Not tested: ${sample} give no output`)];
-  return ['optimizer', passed('The optimized plan and the plain one agree on a sample')];
+  for (const comparison of comparisons) {
+    const finding = await decide(comparison, usual, sample);
+    if (finding !== undefined) findings.add(comparison.name, finding);
+    if (findings.hasFailed) return;
+  }
+}
+
+async function decide(
+  comparison: Comparison,
+  usual: Outcome | null,
+  sample: string,
+): Promise<Finding | undefined> {
+  const { labels, message, hint, run, explain, agreed, undecided } = comparison;
+  const other = usual && (await run());
+  if (usual === null || other === null)
+    return undecided?.(`the program threw or ran out of time on ${sample}`);
+  const kind = compare(usual, other);
+  if (kind === null)
+    return usual.lines.length > 0 ? agreed : undecided?.(`${sample} give no output`);
+  const counterexample = { records: [], outputs: outputsOf(kind, labels, [usual, other]) };
+  return { status: 'failed', message, hint, counterexample, ...(await explain?.()) };
 }
 
 function comparisonsOf(context: Context, run: Run): Comparison[] {
-  const { check, monitor, instantiate } = context;
+  const { check, monitor, instantiate, findings } = context;
   const comparisons: Comparison[] = [];
   if (monitor.hasReadSource) {
     comparisons.push({
@@ -113,6 +123,24 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       explain: () => findReader(context, instanceOf(), run),
     });
   }
+  const { unorderedFold } = findings;
+  if (unorderedFold !== undefined) {
+    const { message, where } = unorderedFold;
+    comparisons.push({
+      name: 'fold',
+      labels: ['rows added in order', 'rows added in reverse'],
+      message,
+      hint: FOLD_HINT,
+      run: () => run({ adapt: withReversedFold }),
+      explain: async () => ({ code: 'LISPING_E_COMBINE_RESULT', ...(where && { where }) }),
+      agreed: passed('The order of a collected list does not reach the output'),
+      undecided: (reason) => ({
+        ...unorderedFold,
+        status: 'warning',
+        message: `The fold collects a list in any order. Whether a later step sorts it was not tested, since ${reason}`,
+      }),
+    });
+  }
   if (check.program.passes.some(isOptimized)) {
     comparisons.push({
       name: 'optimizer',
@@ -120,9 +148,21 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       message: 'The optimized plan gives another output than the plain one',
       hint: 'Run the program with `--no-optimize`, and please report this as a bug in Lisping.',
       run: () => run({ isPlain: true }),
+      agreed: passed('The optimized plan and the plain one agree on a sample'),
+      undecided: (reason) => skipped(`Not tested: ${reason}`),
     });
   }
   return comparisons;
+}
+
+/** Returns a job whose custom fold puts each row before the earlier ones. */
+function withReversedFold(job: AnyJob): AnyJob {
+  const { combine } = job;
+  if (combine.kind !== 'fold' || !hasCustomFold(job)) return job;
+  const { fold } = combine;
+  const add = (total: unknown, value: unknown): unknown =>
+    fold.merge(fold.add(fold.start(), value), total);
+  return { ...job, combine: { ...combine, fold: { ...fold, add } } };
 }
 
 /** Finds a call that gives another result in an instance whose variables the whole program has filled. */
@@ -139,7 +179,7 @@ async function findReader(
   ): typeof found => {
     const other = shared.functions[id];
     if (own === undefined || other === undefined) return undefined;
-    const [fresh, filled] = [outcomeOf(own, invocation), outcomeOf(other, invocation)];
+    const [fresh, filled] = [runProbe(own, invocation), runProbe(other, invocation)];
     if (!differ(fresh, filled)) return undefined;
     const where = check.locate(errorAt(own.site));
     const outputs = [
@@ -147,7 +187,7 @@ async function findReader(
       { label: STATE_LABELS[1], lines: filled.lines },
     ];
     return {
-      message: `${own.method}() reads a variable that another function or task writes, for the ${own.unit} ${show(invocation.row)}`,
+      message: `${own.method}() depends on a variable that other calls change, for the ${own.unit} ${show(invocation.row)}`,
       counterexample: { records: recordsAt(monitor.where()), outputs },
       ...(where && { where }),
     };
@@ -160,7 +200,7 @@ async function findReader(
             found ??= compareCall(instance.functions[id], id, invocation);
             return call();
           }),
-        pass: (row, push) => monitor.pass(row, push),
+        outside: (work) => monitor.outside(work),
         onGrouped() {},
       },
     });
@@ -173,7 +213,7 @@ async function findReader(
 /** Returns null if the run fails or runs out of time. A function may well throw on a part of the input. */
 async function runOnHead(
   { check, monitor, instantiate }: Context,
-  { isPlain, change, instanceOf }: Variant,
+  { isPlain, change, instanceOf, adapt }: Variant,
   headRows: number,
   budget: Budget,
 ): Promise<Outcome | null> {
@@ -187,7 +227,7 @@ async function runOnHead(
       createJob() {
         const job = compile().jobs[index];
         assert(job !== undefined, 'every instance has the same passes');
-        return unarchived(job);
+        return unarchived(adapt?.(job) ?? job);
       },
     }),
   });

@@ -14,6 +14,9 @@ export function shareOfInput(
 ): Omit<CheckResult['sample'], 'isWhole'> {
   const inputBytes = totalBytes(inputs);
   let [records, bytes] = [0, 0];
+  const shares = [...read]
+    .filter(([name]) => inputs.files.has(name))
+    .map(([name, { share }]) => [name, share] as const);
   for (const [name, { rows, share }] of read) {
     records += rows;
     for (const { size } of inputs.files.get(name) ?? []) bytes += share * size;
@@ -22,6 +25,7 @@ export function shareOfInput(
     records,
     bytes: Math.round(bytes),
     inputBytes,
+    inputs: Object.fromEntries(shares),
     share: inputBytes === 0 ? 1 : bytes / inputBytes,
   };
 }

@@ -4,14 +4,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import {
+  isDefaultInput,
   isLispingError,
   slicesOf,
-  splitLength,
   type AnyJob,
   type LispingError,
+  type PassOutline,
   type PassRef,
+  type TaskSlices,
 } from '@lisping/core';
 import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/driver';
+import type { FileRef } from '@lisping/io';
 import type { Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
 import { spread } from '../sample/read.ts';
@@ -51,24 +54,29 @@ const MEMORY_BYTES = 512 * 2 ** 20;
 const PARALLELISM = 4;
 /** To divide CSV, the driver reads all of it first. */
 const DIVIDED_BYTES_MAX = 2 ** 31;
-/** A phase may spend this share of what is left. It does not know what later phases will cost. */
+/**
+ * The share of what is left that the map or the reduce phase of a pass may spend. A phase does not know what later
+ * ones will cost. It takes the larger share if they will get few rows: it is the last one, or it combines its rows
+ * and every input has been read. So a scan with an aggregate may take 0.9 × 0.85 of the limit.
+ */
 const PHASE_SHARE = 0.6;
-const LAST_PHASE_SHARE = 0.9;
+const FINAL_PHASE_SHARE = 0.85;
 /** With a smaller share, a task would spend most of it on starting. */
 const TASK_SHARE_MIN = 1 / 16;
 const HEAD_FILES_MAX = 8;
+/** Stands for the name of an input, for the rows of `fromRows()`. */
+const ROWS_OF_PROGRAM = '';
 
 export class BudgetedEngine implements Engine {
   readonly parallelism: number;
   readonly taskMemoryBytes: number = MEMORY_BYTES / 2;
-  /** Whether any row, key or round has been left out to save time. */
-  isPartial = false;
   /** The error that has ended the run. */
   failure: TaskFailure | undefined;
   /** For each input of the program: what the pass that read the least of it has processed. */
   readonly inputs: Map<string, Coverage> = new Map();
   readonly #check: Check;
   readonly #options: EngineOptions;
+  #isPartial = false;
 
   constructor(check: Check, options: EngineOptions) {
     this.#check = check;
@@ -76,6 +84,16 @@ export class BudgetedEngine implements Engine {
     const isDivided =
       options.headRows === undefined && totalBytes(check.request.inputs) <= DIVIDED_BYTES_MAX;
     this.parallelism = isDivided ? PARALLELISM : 1;
+  }
+
+  /** Whether any row, key or round has been left out to save time. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** Later passes then do not get the rows of a real run. */
+  noteLoopEndedEarly(): void {
+    this.#isPartial = true;
   }
 
   async runPass(plan: PassPlan): Promise<PassResult> {
@@ -117,24 +135,20 @@ export class BudgetedEngine implements Engine {
 
   /** Returns the tasks that write the parts, or null after a failure. */
   async #runPhases(plan: PassPlan, runner: TaskRunner): Promise<readonly Task[] | null> {
-    const isLastPass =
-      (plan.auxiliaryOf ?? plan.index) === this.#check.program.passes.length - 1 &&
-      plan.directory !== null;
-    const budgetOf = (isLastPhase: boolean): Budget =>
-      this.#options.budget.part(isLastPass && isLastPhase ? LAST_PHASE_SHARE : PHASE_SHARE);
     const maps = this.#mapsOf(plan);
-    const mapBudget = budgetOf(plan.reduces === 0);
+    const mapBudget = this.#budgetOf(plan, 'map');
     // A small input goes first, so that it is likely to be read whole, and a join finds its matches.
     const inputs = [...plan.inputs.keys()]
       .map((input) => ({ input, tasks: maps.filter((task) => inputOf(task) === input) }))
       .filter(({ tasks }) => tasks.length > 0)
       .sort((a, b) => bytesOf(a.tasks) - bytesOf(b.tasks));
     for (const [at, { input, tasks }] of inputs.entries()) {
-      const name = plan.inputs[input]?.origin?.input;
+      const origin = plan.inputs[input]?.origin;
+      const name = origin === null ? ROWS_OF_PROGRAM : origin?.input;
       const budget = mapBudget.part(1 / (inputs.length - at));
-      const coverage = await this.#runTasks(plan, runner, tasks, budget, name);
+      const coverage = await this.#runTasks(plan, runner, tasks, budget, origin?.input);
       if (coverage === null) return null;
-      this.#noteInput(name ?? (plan.inputs[input]?.origin === null ? '' : undefined), coverage);
+      if (name !== undefined) this.#noteInput(name, coverage);
     }
     if (plan.reduces === 0) return maps;
     const reduces = runner.partitionBytes.map((bytes, partition): Task => ({
@@ -142,26 +156,35 @@ export class BudgetedEngine implements Engine {
       partition,
       bytes,
     }));
-    return (await this.#runTasks(plan, runner, reduces, budgetOf(true))) && reduces;
+    const reduced = await this.#runTasks(plan, runner, reduces, this.#budgetOf(plan, 'reduce'));
+    return reduced === null ? null : reduces;
   }
 
-  #mapsOf({ splits, files, inputs }: PassPlan): Task[] {
-    const tasks = splits.map(
-      (split) =>
-        ({ kind: 'map', slices: slicesOf(split, files), bytes: splitLength(split) }) as const,
-    );
-    if (this.#options.headRows === undefined) return tasks;
-    return inputs.flatMap(({ origin }, input) => {
-      const own = tasks.filter((task) => inputOf(task) === input);
-      if (origin?.input === undefined) return own;
-      const slices = own.flatMap((task) => task.slices);
-      const heads = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
-      return spread(heads, HEAD_FILES_MAX).map((slice): Task => ({
-        kind: 'map',
-        slices: [slice],
-        bytes: slice.range.length,
-      }));
+  #budgetOf(plan: PassPlan, phase: Task['kind']): Budget {
+    const { passes } = this.#check.program;
+    const later = passes.slice((plan.auxiliaryOf ?? plan.index) + 1);
+    const isLast =
+      later.length === 0 && plan.directory !== null && (phase === 'reduce' || plan.reduces === 0);
+    const readsInput = ({ inputs }: PassOutline): boolean =>
+      inputs.some((input) => isDefaultInput(input) && input.origin?.input !== undefined);
+    const leavesLittle = phase === 'map' && plan.hasCombine && !later.some(readsInput);
+    return this.#options.budget.part(isLast || leavesLittle ? FINAL_PHASE_SHARE : PHASE_SHARE);
+  }
+
+  #mapsOf(plan: PassPlan): Task[] {
+    const splits = plan.splits.map((split) => slicesOf(split, plan.files));
+    const tasks = plan.inputs.flatMap(({ origin }, input) => {
+      const own = splits.filter(([{ file }]) => file.input === input);
+      if (this.#options.headRows !== undefined)
+        return origin?.input === undefined ? own : headsOf(own);
+      // Each task would spend its share on loading the same tables.
+      return hasBroadcasts(plan, this.#check) ? inOneTask(own) : own;
     });
+    return tasks.map((slices) => ({
+      kind: 'map',
+      slices,
+      bytes: slices.reduce((sum, { range }) => sum + range.length, 0),
+    }));
   }
 
   /** `input` is the name of the program's input that the tasks read, if they do. Returns null after a failure. */
@@ -200,12 +223,11 @@ export class BudgetedEngine implements Engine {
         return null;
       }
     }
-    this.isPartial ||= !isWhole;
+    this.#isPartial ||= !isWhole;
     return { rows, share: isWhole ? 1 : bytesRead / Math.max(1, total), isWhole };
   }
 
-  #noteInput(name: string | undefined, coverage: Coverage): void {
-    if (name === undefined) return;
+  #noteInput(name: string, coverage: Coverage): void {
     const known = this.inputs.get(name);
     // A trial may stop by itself, and then has seen few of the rows.
     const isLess = known === undefined || coverage.share < known.share;
@@ -220,6 +242,20 @@ export class BudgetedEngine implements Engine {
     if (this.#options.headRows === undefined) progress({ kind: 'auditing', pass, share });
     await setImmediate();
   }
+}
+
+type Split = TaskSlices<FileRef>;
+
+/** Returns the first range of a few files. */
+function headsOf(splits: readonly Split[]): Split[] {
+  const slices = splits.flat();
+  const heads = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
+  return spread(heads, HEAD_FILES_MAX).map((slice) => [slice]);
+}
+
+function inOneTask(splits: readonly Split[]): Split[] {
+  const [first, ...rest] = inSpreadOrder(splits).flat();
+  return first === undefined ? [] : [[first, ...rest]];
 }
 
 function hasBroadcasts({ sideFiles }: PassPlan, { request }: Check): boolean {

@@ -21,6 +21,8 @@ const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
 const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 'failed'];
 
 export class Findings {
+  /** A fold that collects a list in any order. It is a failure only if that order reaches an output. */
+  unorderedFold: Finding | undefined;
   readonly #settings: CheckSettings;
   readonly #results = new Map<PropertyName, PropertyResult>();
   #error: LispingError | undefined;

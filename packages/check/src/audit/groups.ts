@@ -1,6 +1,6 @@
 // Keeps some of the groups that reach a shuffle, to test what no single call shows: the laws of a custom fold,
 // and keys that are grouped apart but written alike.
-import { assert, decodeRow, recordText, type AnyJob } from '@lisping/core';
+import { assert, compareStrings, decodeRow, recordText, type AnyJob } from '@lisping/core';
 import type { Budget } from '../budget.ts';
 import { guarded } from '../guard.ts';
 import { createSubject, type Subject, type SubjectOptions } from '../harness.ts';
@@ -18,8 +18,11 @@ const BYTES_MAX = 16 * 2 ** 20;
 const SUSPECT_ROWS_MAX = 5000;
 const TEST_COST_FACTOR = 4;
 
-const FOLD_HINT =
-  'Tasks add rows in any order and grouping. merge(a, b) must return what add() returns for the rows of both, and start() must return a new accumulator that changes nothing. Divide or sort in a map() directly after aggregate(), and add fractions with a.sum().';
+export const FOLD_HINT =
+  'Tasks add rows in any order and grouping. merge(a, b) must return what add() returns for the rows of both, and start() must return a new accumulator that changes nothing. Divide in a map() directly after aggregate(), sort a collected list before it is used, and add fractions with a.sum().';
+
+/** `mayBeSortedLater` marks a failure that is only in the order of lists, and in rows that a later pass takes. */
+type FoldFinding = Finding & { readonly mayBeSortedLater?: true };
 
 export function hasCustomFold({ combine }: AnyJob): boolean {
   return combine.kind === 'fold' && combine.isBuiltIn !== true;
@@ -60,7 +63,7 @@ export class GroupSample {
    * The laws are judged by the output of the pass, which may sort a list that the fold has collected in any order.
    * That is slow, so it gets only groups whose accumulators differ.
    */
-  testFold(options: Omit<SubjectOptions, 'records'>, budget: Budget): Finding {
+  testFold(options: Omit<SubjectOptions, 'records'>, budget: Budget): FoldFinding {
     const suspects = guarded(() => this.#findSuspects(options, budget), Infinity);
     const holds = passed('The fold is associative, commutative and starts neutral');
     if (suspects.length === 0) return holds;
@@ -78,7 +81,16 @@ export class GroupSample {
       label,
       lines: isIntermediate ? lines.map(showEncodedRow) : lines,
     }));
-    return { ...finding, hint: FOLD_HINT, counterexample: { ...counterexample, outputs } };
+    const [one, other] = counterexample.outputs.map(({ lines }) =>
+      lines.map(withSortedLists).join('\n'),
+    );
+    const mayBeSortedLater = isIntermediate && one === other;
+    return {
+      ...finding,
+      hint: FOLD_HINT,
+      counterexample: { ...counterexample, outputs },
+      ...(mayBeSortedLater && { mayBeSortedLater }),
+    };
   }
 
   #findSuspects(options: Omit<SubjectOptions, 'records'>, budget: Budget): InputRecord[] {
@@ -124,6 +136,16 @@ function subjectOf(
   records: readonly InputRecord[],
 ): Subject {
   return createSubject({ ...options, records });
+}
+
+function withSortedLists(line: string): string {
+  const sorted = (_: string, value: unknown): unknown =>
+    Array.isArray(value) ? value.map((item) => JSON.stringify(item)).sort(compareStrings) : value;
+  try {
+    return JSON.stringify(JSON.parse(line, sorted)); // an encoded row is JSON
+  } catch {
+    return line;
+  }
 }
 
 /** Returns any other line, such as an error message, unchanged. */

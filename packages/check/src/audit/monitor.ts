@@ -25,10 +25,12 @@ export class Uses {
   readonly first: Map<Source, Error> = new Map();
   /** The owner clears it. */
   readonly recent: Set<Source> = new Set();
-  /** The stack trace of the method that has received the code, if it is a function. */
+  readonly code: 'top-level' | 'function';
+  /** The stack trace of the method that has received the function, if that is known. */
   readonly site: string | undefined;
 
-  constructor(site?: string) {
+  constructor(code: Uses['code'], site?: string) {
+    this.code = code;
     this.site = site;
   }
 
@@ -45,7 +47,7 @@ export class Monitor implements Auditor {
   readonly meter: Meter;
   readonly usual: Conditions = usualConditions();
   /** What the top-level code of the job file has read. */
-  readonly usesOfLoad: Uses = new Uses();
+  readonly usesOfLoad: Uses = new Uses('top-level');
   /** The stack of the first read of each environment variable that was not passed. */
   readonly variablesRead: ReadonlyMap<string, Error>;
   /** Whether a task has read a source whose results can be changed, anywhere. */
@@ -57,7 +59,7 @@ export class Monitor implements Auditor {
   readonly #allowsSideEffects: boolean;
   readonly #variables = { ...process.env };
   readonly #watchedVariables: NodeJS.ProcessEnv;
-  readonly #unaudited = new Uses('');
+  readonly #unaudited = new Uses('function');
   #tracker: Tracker | undefined;
   readonly #control = new ConditionControl((source) => {
     this.hasReadSource ||= source !== 'timer';
@@ -86,7 +88,7 @@ export class Monitor implements Auditor {
       this.running = null;
       this.#tracker = tracker;
       this.meter.onStep = tracker.step;
-      return this.under(change, () => task(tracker));
+      return this.withChange(change, () => task(tracker));
     };
     // The watchdog allows three times as long as it is told.
     const run = (): T => guarded(start, countsRows ? Infinity : CALL_TIMEOUT_MS, expectedMs / 3);
@@ -102,7 +104,7 @@ export class Monitor implements Auditor {
     return this.#tracker?.where();
   }
 
-  under<T>({ variable, ...changed }: Change, work: () => T): T {
+  withChange<T>({ variable, ...changed }: Change, work: () => T): T {
     const run = (): T => this.#control.under({ ...this.usual, ...changed }, work);
     if (variable === undefined) return run();
     const [name, value] = variable;
@@ -117,7 +119,7 @@ export class Monitor implements Auditor {
   }
 
   /** Calls `work` as the user's code, or with null as Lisping's own. */
-  as<T>(uses: Uses | null, work: () => T): T {
+  runAs<T>(uses: Uses | null, work: () => T): T {
     const outer = this.running;
     this.running = uses;
     try {
@@ -131,12 +133,14 @@ export class Monitor implements Auditor {
 
   watch<T>(_id: number, _invocation: Invocation, call: () => T): T {
     this.meter.tick();
-    return this.as(this.#unaudited, call);
+    return this.runAs(this.#unaudited, call);
   }
 
-  pass(row: unknown, push: (row: unknown) => void): void {
-    this.meter.tick();
-    this.as(null, () => push(row));
+  outside<T>(work: () => T): T {
+    return this.runAs(null, () => {
+      this.meter.tick();
+      return work();
+    });
   }
 
   onGrouped(): void {}
@@ -157,7 +161,7 @@ export class Monitor implements Auditor {
     if (this.#allowsSideEffects) return work();
     return blockSideEffects(
       {
-        applies: () => this.running?.site !== undefined,
+        applies: () => this.running?.code === 'function',
         onBlocked: (effect) => void (this.sideEffect ??= { effect, record: this.where() }),
       },
       work,

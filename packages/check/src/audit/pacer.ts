@@ -6,13 +6,13 @@ import type { Budget } from '../budget.ts';
 
 /** A task takes every row until it has spent this share of its budget. */
 const UNPACED_SHARE = 1 / 4;
-/** Skipping a row saves time only if it costs far more than reading it, in the unit of the meter. */
-const SLOW_ROW_COST = 0.02;
+/** Skipping a row saves time only if it takes far longer than reading it. On a meter of rows, every row is slow. */
+const SLOW_ROW_MS = 0.02;
 
 export type Pace =
   | { readonly kind: 'first-attempt' }
-  /** `total` is null if the rows could not be counted in time. */
-  | { readonly kind: 'second-attempt'; readonly from: number; readonly total: number | null }
+  /** `total` is the number of the task's rows, or null if they could not be counted in time. */
+  | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null }
   /** Takes the first rows, and skips none. */
   | { readonly kind: 'head'; readonly rows: number };
 
@@ -29,23 +29,34 @@ export class Pacer {
   readonly #where: () => RecordRef | undefined;
   readonly #budget: Budget;
   readonly #pace: Pace;
+  readonly #first: Pacer | undefined;
   #seen = 0;
   #credit = 0;
+  /** What the task had spent when this attempt took its first row, as on the tables of its broadcasts. */
+  #spentOnStart = 0;
+  #spentOnRows = 0;
 
   /** `where` returns the row that the task has reached. */
   constructor(budget: Budget, pace: Pace, where: () => RecordRef | undefined) {
     this.#where = where;
     this.#budget = budget;
     this.#pace = pace;
+    this.#first = pace.kind === 'second-attempt' ? pace.first : undefined;
+  }
+
+  /** The rows that the task has processed, in both attempts. */
+  get takenInAll(): number {
+    return (this.#first?.taken ?? 0) + this.taken;
   }
 
   /** Returns whether to process the next row. It throws as `Meter.tick` does. */
   takesNext(): boolean {
-    const decision = this.stop === null ? this.#decide() : 'pass';
+    const isDue = this.stop === null && this.#seen >= (this.#first?.taken ?? 0);
+    const decision = isDue ? this.#decide() : null;
     this.#seen++;
     if (decision === 'take') this.taken++;
     else if (decision === 'skip') this.skipped++;
-    else if (decision !== 'pass') this.end(decision);
+    else if (decision !== null) this.end(decision);
     this.#budget.meter.tick(decision === 'take' ? 1 : 0);
     return decision === 'take';
   }
@@ -57,25 +68,32 @@ export class Pacer {
     this.#budget.meter.stopAt = Infinity;
   }
 
-  /** `pass` is for a row that the first attempt has taken. */
-  #decide(): 'take' | 'skip' | 'pass' | Stop {
+  #decide(): 'take' | 'skip' | Stop {
     const pace = this.#pace;
+    if (pace.kind === 'head' && this.taken >= pace.rows) return 'enough';
+    if (this.taken === 0) {
+      this.#budget.meter.read();
+      this.#spentOnStart = this.#budget.spent;
+      return 'take';
+    }
     const { spent, left } = this.#budget;
-    const from = pace.kind === 'second-attempt' ? pace.from : 0;
-    const done = from + this.taken;
-    if (pace.kind === 'head' && done >= pace.rows) return 'enough';
-    if (done === 0) return 'take';
     if (left === 0) return 'spent';
     if (pace.kind === 'head') return 'take';
-    const cost = spent / done;
-    if (pace.kind === 'first-attempt')
-      return spent > UNPACED_SHARE * (spent + left) && cost > SLOW_ROW_COST ? 'slow' : 'take';
-    if (this.#seen < from) return 'pass';
+    this.#spentOnRows = spent - this.#spentOnStart;
+    if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
     if (pace.total === null) return 'take';
     // Each row earns the share of the remaining rows that the budget can still pay for.
+    const cost = (pace.first.#spentOnRows + this.#spentOnRows) / this.takenInAll;
     this.#credit += Math.min(1, left / (cost * (pace.total - this.#seen)));
     if (this.#credit < 1) return 'skip';
     this.#credit--;
     return 'take';
+  }
+
+  #needsSecondAttempt(): boolean {
+    const { spent, left } = this.#budget;
+    if (spent <= UNPACED_SHARE * (spent + left)) return false;
+    const canStartAgain = left > 2 * this.#spentOnStart;
+    return canStartAgain && this.#spentOnRows / this.taken > SLOW_ROW_MS;
   }
 }

@@ -69,7 +69,7 @@ export class PassAudit implements PassObserver {
         assert(audit !== undefined, 'every function is registered when its program is compiled');
         return audit.watch(invocation, call);
       },
-      pass: (row, push) => monitor.pass(row, push),
+      outside: (work) => monitor.outside(work),
       onGrouped: (key, row) => this.#groups.add(key, row),
     };
     const { jobs, functions } = instantiate({ auditor });
@@ -131,11 +131,16 @@ export class PassAudit implements PassObserver {
       findings.add('key-equality', this.#groups.testKeys(options) ?? holds, plan.pass);
     }
     if (!testsFold) return true;
-    const finding = this.#groups.testFold(options, budget.part(GROUP_TEST_SHARE));
+    const { mayBeSortedLater, ...finding } = this.#groups.testFold(
+      options,
+      budget.part(GROUP_TEST_SHARE),
+    );
     const shuffle = plan.operators?.reduce[0];
     const where = finding.status !== 'passed' && shuffle && locate(errorAt(shuffle.site));
-    findings.add('fold', { ...(where && { where }), ...finding }, plan.pass);
-    return finding.status !== 'failed';
+    const located = { ...(where && { where }), ...finding };
+    if (mayBeSortedLater) findings.unorderedFold ??= located;
+    else findings.add('fold', located, plan.pass);
+    return !findings.hasFailed;
   }
 }
 

@@ -16,18 +16,20 @@ import {
   detach,
   differ,
   fingerprintOf,
-  outcomeOf,
+  runProbe,
   show,
   silence,
   showChange,
-  type Outcome,
-} from './outcome.ts';
+  type ProbeResult,
+} from './probe.ts';
 import type { Dependence, Twins } from './twins.ts';
 
 /** In each pass, a function is probed twice on this many rows. */
 const REPEATED_ROWS = 1000;
 /** In each task, this many of them are probed again later. */
 const REPLAYED_ROWS = 16;
+/** One row in this many is also given to another instance. It is prime, so that it meets no period of the input. */
+const TWIN_INTERVAL = 127;
 
 export const STATE_HINT =
   'Keep no variables between the calls of a function: each task has its own, and sees only some of the rows. Use distinct(), aggregate() or flatMapGroups() for what spans rows.';
@@ -44,7 +46,7 @@ export interface RuleContext extends Pick<Check, 'locate'> {
 
 interface Remembered {
   readonly invocation: Invocation;
-  readonly outcome: Outcome;
+  readonly outcome: ProbeResult;
   readonly record: RecordRef | undefined;
 }
 
@@ -63,7 +65,7 @@ export class FunctionAudit {
     this.#id = id;
     this.#function = userFunction;
     this.#context = context;
-    this.#uses = new Uses(userFunction.site);
+    this.#uses = new Uses('function', userFunction.site);
   }
 
   /** Applies the rules around one of the run's calls. */
@@ -74,17 +76,20 @@ export class FunctionAudit {
     monitor.meter.tick();
     if (this.#rows++ < REPLAYED_ROWS || callsInPass < REPEATED_ROWS)
       this.#repeat(detach(invocation));
-    const result = monitor.as(this.#uses, call);
+    const result = monitor.runAs(this.#uses, call);
     if (this.#uses.recent.size > 0) {
       this.#vary(this.#uses, silence(invocation));
       this.#uses.recent.clear();
     }
     // Any call may use what the job file has read at its top level. One change keeps that affordable.
     if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
-    if (this.#rows === this.#nextReplay) {
+    const isPowerOfTwo = this.#rows === this.#nextReplay;
+    if (isPowerOfTwo) {
       this.#nextReplay *= 2;
       this.replay();
     }
+    if (isPowerOfTwo || this.#rows % TWIN_INTERVAL === 0)
+      this.#compareWithTwin(silence({ ...invocation, wholeGroup: undefined }));
     return result;
   }
 
@@ -110,6 +115,21 @@ export class FunctionAudit {
       });
     }
     this.#uses.recent.clear();
+  }
+
+  /** A cache with the wrong key gives each row the same result every time, but that of an earlier row. */
+  #compareWithTwin(invocation: Invocation): void {
+    const { monitor, twins } = this.#context;
+    const [own, unused] = [this.#probe(invocation), twins.probeUnused(this.#id, invocation)];
+    if (own.hasThrown || unused === null || !differ(own, unused)) return;
+    this.#fail('state', monitor.where(), {
+      message: `${this.#name} keeps state between calls: its result for ${this.#describe(invocation)} depends on the ${this.#function.unit}s before it`,
+      hint: STATE_HINT,
+      outputs: [
+        { label: 'in this task', lines: own.lines },
+        { label: 'in another task', lines: unused.lines },
+      ],
+    });
   }
 
   /** A function gives the same result twice, and leaves its row as it was. */
@@ -162,11 +182,11 @@ export class FunctionAudit {
     this.#fail(property, this.#context.monitor.where(), finding);
   }
 
-  #probe(invocation: Invocation): Outcome {
+  #probe(invocation: Invocation): ProbeResult {
     const { monitor } = this.#context;
-    const tick = (): void => monitor.as(null, () => monitor.meter.tick());
+    const tick = (): void => monitor.outside(() => {});
     tick();
-    return monitor.as(this.#uses, () => outcomeOf(this.#function, invocation, tick));
+    return monitor.runAs(this.#uses, () => runProbe(this.#function, invocation, tick));
   }
 
   #fail(
@@ -196,9 +216,9 @@ export class FunctionAudit {
   }
 }
 
-/** Returns the position of a task as the records of a counterexample. */
+/** Returns the position of a map task as the records of a counterexample. That of a reduce task is only a key. */
 export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
-  return record === undefined
+  return record === undefined || /^reduce-\d+$/.test(record.input)
     ? []
     : [{ file: record.input, offset: record.offset, text: record.text }];
 }

@@ -88,15 +88,14 @@ export class TaskRunner {
     const pace: Pace =
       rowsMax === undefined ? { kind: 'first-attempt' } : { kind: 'head', rows: rowsMax };
     const first = this.#attempt(task, budget, pace);
-    if (first.stop !== 'slow') return this.#coverageOf(task, first, 0, null);
+    if (first.stop !== 'slow') return this.#coverageOf(task, first, null);
     const total = this.#count(task, budget.part(COUNTING_SHARE));
-    const from = first.taken;
-    const second = this.#attempt(task, budget, { kind: 'second-attempt', from, total });
-    return this.#coverageOf(task, second, from, total);
+    const second = this.#attempt(task, budget, { kind: 'second-attempt', first, total });
+    return this.#coverageOf(task, second, total);
   }
 
-  #coverageOf(task: Task, last: Pacer, from: number, total: number | null): Coverage {
-    const rows = from + last.taken;
+  #coverageOf(task: Task, last: Pacer, total: number | null): Coverage {
+    const rows = last.takenInAll;
     if (last.stop !== 'spent' && last.skipped === 0) return { rows, share: 1, isWhole: true };
     const share =
       total === null
@@ -112,6 +111,7 @@ export class TaskRunner {
     const openPart = (): FileWriter => (keepsParts ? createTemporaryFile(path) : DISCARD);
     const storesSegments = task.kind === 'map' && settings.reduces > 0;
     const where = (): RecordRef | undefined => monitor.where();
+    // The watchdog may start the task again, and each start needs a new pacer.
     let pacer = new Pacer(budget, pace, where);
     try {
       const result = monitor.runTask(budget, change, (tracker) => {
@@ -207,7 +207,10 @@ function bytesBefore(task: Task, record: RecordRef | undefined): number {
   if (task.kind === 'reduce' || record === undefined) return 0;
   let bytes = 0;
   for (const { file, range } of task.slices) {
-    if (file.path === record.input) return bytes + Math.max(0, record.offset - range.start);
+    const end = range.start + range.length;
+    // The offsets of a compressed file exceed its size.
+    const isInRange = record.offset >= range.start && (record.offset < end || end >= file.size);
+    if (file.path === record.input && isInRange) return bytes + record.offset - range.start;
     bytes += range.length;
   }
   return 0;
@@ -215,7 +218,7 @@ function bytesBefore(task: Task, record: RecordRef | undefined): number {
 
 const WITHOUT_HOOKS = { mapSetup: null, mapCleanup: null, reduceSetup: null, reduceCleanup: null };
 
-/** It is not worth a flush to the disk. */
+/** Ignores the request to force the part to the disk, which only an output is worth. */
 function createTemporaryFile(path: string): FileWriter {
   const writer = createFileWriter(path, path);
   return { ...writer, finish: () => writer.finish() };

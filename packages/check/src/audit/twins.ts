@@ -13,7 +13,7 @@ import { retriesAt } from '../properties/retry.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { Counterexample } from '../result.ts';
 import { Uses, type Change, type Monitor } from './monitor.ts';
-import { differ, outcomeOf, type Outcome } from './outcome.ts';
+import { differ, runProbe, type ProbeResult } from './probe.ts';
 
 /** One way in which the conditions of a real task may differ. */
 interface Variation {
@@ -53,7 +53,7 @@ export class Twins {
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
-  readonly #uses = new Uses('');
+  readonly #uses = new Uses('function');
 
   constructor(check: Check, monitor: Monitor, instantiate: () => Recompiled) {
     this.#check = check;
@@ -78,6 +78,11 @@ export class Twins {
     return null;
   }
 
+  /** Probes an instance under the usual conditions that has had few other rows. Returns null if there is none. */
+  probeUnused(id: number, invocation: Invocation): ProbeResult | null {
+    return this.#call('usual', {}, id, invocation);
+  }
+
   /** Tests whether a result depends on an environment variable that the program has read. */
   varyVariables(id: number, invocation: Invocation, { source }: UserFunction): Dependence | null {
     const { variablesRead } = this.#monitor;
@@ -90,7 +95,7 @@ export class Twins {
 
   #find(id: number, invocation: Invocation, variations: readonly Variation[]): Dependence | null {
     if (variations.length === 0) return null;
-    const usual = this.#call('usual', {}, id, invocation);
+    const usual = this.probeUnused(id, invocation);
     if (usual === null || usual.hasThrown) return null;
     for (const variation of variations) {
       const { change, labels, property } = variation;
@@ -107,13 +112,15 @@ export class Twins {
     return null;
   }
 
-  #call(name: string, change: Change, id: number, invocation: Invocation): Outcome | null {
+  #call(name: string, change: Change, id: number, invocation: Invocation): ProbeResult | null {
     const monitor = this.#monitor;
-    const functions = this.#instances.get(name) ?? monitor.under(change, () => this.#load());
+    const functions = this.#instances.get(name) ?? monitor.withChange(change, () => this.#load());
     this.#instances.set(name, functions);
     const twin = functions[id];
     if (twin === undefined) return null;
-    return monitor.under(change, () => monitor.as(this.#uses, () => outcomeOf(twin, invocation)));
+    return monitor.withChange(change, () =>
+      monitor.runAs(this.#uses, () => runProbe(twin, invocation)),
+    );
   }
 
   #load(): readonly UserFunction[] {

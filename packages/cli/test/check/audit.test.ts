@@ -40,6 +40,17 @@ function failureOf({ properties }: CheckResult): string | undefined {
 const isLate = ({ id }: { id: number }): boolean => id === ROWS - 7;
 const count = <T>(rows: Dataset<T>) => rows.aggregate((a) => ({ n: a.count() }));
 
+const lists = () =>
+  table()
+    .groupBy('group')
+    .aggregate((a) => ({
+      ids: a.fold<number[]>({
+        start: () => [],
+        add: (ids, { id }) => [...ids, id],
+        merge: (x, y) => [...x, ...y],
+      }),
+    }));
+
 describe('a wrong program fails', () => {
   test.each<[string, RegExp, () => unknown]>([
     [
@@ -90,6 +101,28 @@ describe('a wrong program fails', () => {
         let calls = 0;
         return table().map(({ id }) => (calls++ > 4000 ? -id - 1 : id));
       },
+    ],
+    [
+      'a cache with the wrong key',
+      /^state: .*depends on the rows before it/,
+      () => {
+        const cache = new Map<number, number>();
+        return table().map(({ id, group }) => cache.get(group) ?? cache.set(group, id).get(group));
+      },
+    ],
+    [
+      'a random number late in a large group',
+      /^retry: .*flatMapGroups\(\) depends on Math.random/,
+      () =>
+        table()
+          .groupBy(() => 0)
+          .sortBy('id')
+          .flatMapGroups((_, rows) => [...rows].filter(isLate).map(() => Math.random())),
+    ],
+    [
+      'a list in any order that reaches the output through a later pass',
+      /^fold: /,
+      () => lists().sortBy('group'),
     ],
     [
       'a counter in a function of groups',
@@ -184,6 +217,14 @@ test('a cache, a timed log, a reused row and a counter are no bugs', async () =>
   });
 });
 
+test('a fold may collect a list that a later pass sorts', async () => {
+  const program = () =>
+    lists()
+      .sortBy('group')
+      .map(({ ids }) => ids.toSorted((a, b) => a - b));
+  expect(await audit(program)).toMatchObject({ verdict: 'passed', warnings: [] });
+});
+
 test('a group that is too large to hold reaches its function whole', async () => {
   const result = await audit(() =>
     table()
@@ -259,6 +300,22 @@ describe('with a limit', () => {
     expect(
       (await audit(() => count(table().flatMap(endless)), { rows: 50_000 })).sample.isWhole,
     ).toBe(false);
+  });
+
+  test('a function of one large group is stopped between its rows', async () => {
+    const completed = vi.fn(() => []);
+    const rows = Array.from({ length: ROWS }, (_, id) => ({ id, group: 0 }));
+    const program = () =>
+      fromRows(rows)
+        .groupBy('group')
+        .flatMapGroups((_, all) => ([...all].length === ROWS ? completed() : []));
+    // The limit suffices to shuffle the rows and to keep them, but not to pass them all to the function.
+    const { sample, functions } = await audit(program, { rows: 18_000, inputs: [] });
+    expect({ sample, functions }).toMatchObject({
+      sample: { records: ROWS, isWhole: false },
+      functions: [{ rows: 1 }],
+    });
+    expect(completed).not.toHaveBeenCalled();
   });
 
   test('a loop is ended early, and need not converge', async () => {

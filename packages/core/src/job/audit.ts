@@ -6,8 +6,10 @@ export interface Invocation {
   /** For a function of a group, this is the key. */
   readonly row: unknown;
   readonly context?: object | undefined;
-  /** The first rows of the group, still encoded. */
-  readonly group?: readonly string[] | undefined;
+  /** The rows of the group, still encoded. Of a large group, these are only the first. */
+  readonly group?: Iterable<string> | undefined;
+  /** All rows of a large group. They can be read only until the run's own call has been watched. */
+  readonly wholeGroup?: Iterable<string> | undefined;
 }
 
 /** A function that the user has passed to a method of a dataset. */
@@ -26,8 +28,8 @@ export interface UserFunction {
 export interface Auditor {
   /** Returns the result of `call`, which is the run's own call of a function. */
   watch<T>(id: number, invocation: Invocation, call: () => T): T;
-  /** Passes on a row that a watched function has yielded. What happens to that row is not that function's doing. */
-  pass(row: unknown, push: (row: unknown) => void): void;
+  /** Does Lisping's own work for one row that a watched function takes from its group, or yields. */
+  outside<T>(work: () => T): T;
   /** Receives each row that is grouped by a key of the user's, with the encoding of that key. */
   onGrouped(key: string, row: unknown): void;
 }

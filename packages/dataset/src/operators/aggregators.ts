@@ -179,9 +179,11 @@ function custom(operator: Operator, { start, add, merge }: CustomFold): Aggregat
   const addRow = (total: unknown, row: unknown): unknown =>
     checked(operator.call(() => add(total, row), row));
   // `add` may modify its accumulator, so a probe needs a new one.
-  const watch = operator.audit(add, 'row', ({ row }, onResult) =>
-    onResult(addRow(startTotal(), row)),
-  );
+  const watch = operator.audit(add, {
+    unit: 'row',
+    source: 'a.fold(…)',
+    probe: ({ row }, onResult) => onResult(addRow(startTotal(), row)),
+  });
   return {
     start: startTotal,
     add: watch === undefined ? addRow : (total, row) => watch({ row }, () => addRow(total, row)),

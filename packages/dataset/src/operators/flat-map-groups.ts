@@ -1,11 +1,11 @@
 // Streams the rows of each group, in order, through a function of the user's.
-import { recordText, rejectArrayUse } from '@lisping/core';
+import { recordText, rejectArrayUse, type SpillFile } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { FlatMapGroupsNode } from '../logical/nodes.ts';
 import type { Grouping } from './grouping.ts';
 import { rowOf, SEPARATOR, sortable, type SortKeyOf } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
-import type { Shuffle } from './task.ts';
+import type { Shuffle, Task } from './task.ts';
 
 /** A shuffled value is a sortable row, followed by the form of its key. */
 export function flatMapGroups(
@@ -23,14 +23,12 @@ export function flatMapGroups(
       },
     ],
     sortsValues: true,
-    openReduce:
-      (push, { context }) =>
-      (encoded, values: Iterable<string>) => {
-        const iterator = values[Symbol.iterator]();
-        const head = String(iterator.next().value); // a key has at least one value
-        const key = grouping.decode(encoded, head.slice(head.lastIndexOf(SEPARATOR) + 1));
-        callOnGroup({ key, head, rest: iterator }, context, push);
-      },
+    openReduce: (push, task) => (encoded, values: Iterable<string>) => {
+      const iterator = values[Symbol.iterator]();
+      const head = String(iterator.next().value); // a key has at least one value
+      const key = grouping.decode(encoded, head.slice(head.lastIndexOf(SEPARATOR) + 1));
+      callOnGroup({ key, head, rest: iterator }, task, push);
+    },
     showKey: (key) => recordText(grouping.decode(key)),
   };
 }
@@ -42,40 +40,54 @@ interface Group {
   readonly rest: Iterator<string>;
 }
 
-type CallOnGroup = (group: Group, context: RowContext, push: Push) => void;
+type CallOnGroup = (group: Group, task: Task, push: Push) => void;
 
-/** An audit holds at most this many rows of a group, to call the function on them again. */
-const PROBED_ROWS_MAX = 10_000;
+/** An audit calls a function on a group again, so it keeps the rows: this many in memory, and the rest in a file. */
+const HELD_ROWS_MAX = 1000;
 
 function bindToGroups(operator: Operator, f: FlatMapGroupsNode['f']): CallOnGroup {
-  const call: CallOnGroup = ({ key, head, rest }, context, push) =>
+  const call = ({ key, head, rest }: Group, context: RowContext, push: Push): void =>
     operator.each(() => f(key, new Rows(operator, head, rest), context), key, context, push);
-  const watch = operator.audit(f, 'group', ({ row: key, context, group = [] }, onResult) => {
-    const [head = '', ...rest] = group;
-    call({ key, head, rest: rest.values() }, context as RowContext, onResult);
+  const callOnKept = (
+    key: unknown,
+    values: Iterable<string>,
+    context: RowContext,
+    push: Push,
+  ): void => {
+    const rest = operator.unwatchedValues(values);
+    call({ key, head: String(rest.next().value), rest }, context, push);
+  };
+  const watch = operator.audit(f, {
+    unit: 'group',
+    probe: ({ row: key, context, group = [] }, onResult) =>
+      callOnKept(key, group, context as RowContext, onResult),
   });
-  if (watch === undefined) return call;
-  return ({ key, head, rest }, context, push) => {
-    const held = take(rest, PROBED_ROWS_MAX - 1);
-    watch({ row: key, context, group: [head, ...held] }, () =>
-      call({ key, head, rest: concat(held, rest) }, context, operator.unwatched(push)),
-    );
+  if (watch === undefined) return (group, { context }, push) => call(group, context, push);
+  return ({ key, head, rest }, { context, createSpillFile }, push) => {
+    const held = [head];
+    let spilled: SpillFile | undefined;
+    try {
+      for (let next = rest.next(); next.done !== true; next = rest.next()) {
+        if (held.length < HELD_ROWS_MAX) held.push(next.value);
+        else (spilled ??= createSpillFile()).append(next.value);
+      }
+      const wholeGroup = spilled && concat(held, spilled);
+      watch({ row: key, context, group: held, wholeGroup }, () =>
+        callOnKept(key, wholeGroup ?? held, context, operator.unwatched(push)),
+      );
+    } finally {
+      spilled?.delete();
+    }
   };
 }
 
-function take(values: Iterator<string>, count: number): string[] {
-  const taken: string[] = [];
-  while (taken.length < count) {
-    const next = values.next();
-    if (next.done === true) break;
-    taken.push(next.value);
-  }
-  return taken;
-}
-
-function* concat(first: readonly string[], rest: Iterator<string>): Generator<string> {
-  yield* first;
-  for (let next = rest.next(); next.done !== true; next = rest.next()) yield next.value;
+function concat(held: readonly string[], spilled: SpillFile): Iterable<string> {
+  return {
+    *[Symbol.iterator]() {
+      yield* held;
+      yield* spilled.lines();
+    },
+  };
 }
 
 /** The rows of a group. Unlike a generator, it does not look empty when it is iterated again. */

@@ -4,6 +4,9 @@ import type { MethodCall } from '../logical/call.ts';
 
 export type AnyFunction = (...args: never[]) => unknown;
 
+/** `source` is that of the function by default. */
+export type FunctionDetails = Pick<UserFunction, 'unit' | 'probe'> & { readonly source?: string };
+
 /** Makes the run's own call of one function known to the auditor. */
 export type Watch = <T>(invocation: Invocation, call: () => T) => T;
 
@@ -17,7 +20,7 @@ export class FunctionRegistry {
   }
 
   /** A function has one number for each method call that it was passed to, however many passes run it. */
-  add(call: MethodCall, f: AnyFunction, details: Pick<UserFunction, 'unit' | 'probe'>): Watch {
+  add(call: MethodCall, f: AnyFunction, details: FunctionDetails): Watch {
     const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();
     const id = ids.get(f) ?? this.functions.push({ ...call, source: String(f), ...details }) - 1;
     this.#ids.set(call, ids.set(f, id));

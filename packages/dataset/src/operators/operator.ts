@@ -10,13 +10,12 @@ import {
   shorten,
   type ErrorCode,
   type LispingError,
-  type UserFunction,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { RowFunction } from '../logical/expressions.ts';
-import type { AnyFunction, FunctionRegistry, Watch } from './function-registry.ts';
+import type { AnyFunction, FunctionDetails, FunctionRegistry, Watch } from './function-registry.ts';
 
 export type Call = (row: unknown, context?: RowContext) => unknown;
 export type Push = (row: unknown) => void;
@@ -50,9 +49,10 @@ export class Operator {
   /** Returns the way to call a function that gives one result for a row. */
   bind(f: RowFunction): Call {
     const call = this.#specialize(f);
-    const watch = this.audit(f, 'row', ({ row, context }, onResult) =>
-      onResult(call(row, context as RowContext | undefined)),
-    );
+    const watch = this.audit(f, {
+      unit: 'row',
+      probe: ({ row, context }, onResult) => onResult(call(row, context as RowContext | undefined)),
+    });
     return watch === undefined
       ? call
       : (row, context) => watch({ row, context }, () => call(row, context));
@@ -60,27 +60,32 @@ export class Operator {
 
   /** Like `bind`, for a function that returns an iterable of rows. */
   bindEach(f: RowFunction): CallEach {
-    const watch = this.audit(f, 'row', ({ row, context }, onResult) =>
-      this.each(f, row, context as RowContext, onResult),
-    );
+    const watch = this.audit(f, {
+      unit: 'row',
+      probe: ({ row, context }, onResult) => this.each(f, row, context as RowContext, onResult),
+    });
     if (watch === undefined) return (row, context, push) => this.each(f, row, context, push);
     return (row, context, push) =>
       watch({ row, context }, () => this.each(f, row, context, this.unwatched(push)));
   }
 
   /** Registers a function, if the program is audited. A probe gets the context of an invocation, or a copy of it. */
-  audit(
-    f: AnyFunction,
-    unit: UserFunction['unit'],
-    probe: UserFunction['probe'],
-  ): Watch | undefined {
-    return this.#registry?.add(this.#call, f, { unit, probe });
+  audit(f: AnyFunction, details: FunctionDetails): Watch | undefined {
+    return this.#registry?.add(this.#call, f, details);
   }
 
   /** Returns the `push` for the rows that a watched function yields. */
   unwatched(push: Push): Push {
     const auditor = this.#registry?.auditor;
-    return auditor === undefined ? push : (row) => auditor.pass(row, push);
+    return auditor === undefined ? push : (row) => auditor.outside(() => push(row));
+  }
+
+  /** Returns the iterator from which a watched function takes the values of its group. */
+  unwatchedValues(values: Iterable<string>): Iterator<string> {
+    const auditor = this.#registry?.auditor;
+    if (auditor === undefined) return values[Symbol.iterator]();
+    const iterator = auditor.outside(() => values[Symbol.iterator]());
+    return { next: () => auditor.outside(() => iterator.next()) };
   }
 
   /** Returns `call` for one function, as code into which V8 can inline that function. */

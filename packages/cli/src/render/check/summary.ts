@@ -123,14 +123,23 @@ function skewOf(
 /** Says how much of the input was tested. */
 function sampleRows({ sample, hasRows, passes, verdict }: CheckResult, output: Output): string[] {
   if (passes.length === 0 || (hasRows && verdict === 'failed' && !sample.isWhole)) return [];
-  const { records, share, inputBytes, isWhole, rounds } = sample;
-  const items = [plural(records, 'record')];
-  if (isWhole) items.push('the whole input');
-  else if (share < 1) items.push(`${formatShare(share)} of ${formatBytes(inputBytes)}`);
-  else if (hasRows && rounds === undefined)
-    items.push('the whole input, but only a part of what later passes got');
-  if (rounds !== undefined) items.push(`the first ${plural(rounds, 'round')} of a loop`);
-  return [row('Sample', items, output)];
+  const { records, isWhole, rounds } = sample;
+  const ofLoop = rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
+  const size = isWhole ? ['the whole input'] : describePart(sample, hasRows === true);
+  return [row('Sample', [plural(records, 'record'), ...size, ...ofLoop], output)];
+}
+
+function describePart(
+  { share, inputBytes, inputs = {} }: CheckResult['sample'],
+  hasRows: boolean,
+): string[] {
+  if (share >= 1)
+    return hasRows ? ['the whole input, but not all that later passes would get'] : [];
+  // A small table that was read whole would hide how little was read of a large one.
+  const ofEach = Object.entries(inputs).map(
+    ([name, own]) => `${formatShare(own)} of ${escapeLine(name)}`,
+  );
+  return ofEach.length > 1 ? ofEach : [`${formatShare(share)} of ${formatBytes(inputBytes)}`];
 }
 
 /** Rounds down, so that a part is never shown as the whole. */

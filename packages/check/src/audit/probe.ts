@@ -11,7 +11,7 @@ import {
 import { isOutOfBudget } from '../budget.ts';
 
 /** A function may yield any number of rows, so only the first few are kept. */
-export interface Outcome {
+export interface ProbeResult {
   readonly hash: number;
   readonly lines: readonly string[];
   readonly hasThrown: boolean;
@@ -21,11 +21,11 @@ const LINES_MAX = 8;
 const SHOWN_LENGTH = 200;
 
 /** `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
-export function outcomeOf(
+export function runProbe(
   { probe }: UserFunction,
   invocation: Invocation,
   onResult: () => void = () => {},
-): Outcome {
+): ProbeResult {
   const lines: string[] = [];
   let hash = 0;
   try {
@@ -41,7 +41,7 @@ export function outcomeOf(
   }
 }
 
-export function differ(a: Outcome, b: Outcome): boolean {
+export function differ(a: ProbeResult, b: ProbeResult): boolean {
   return a.hash !== b.hash || a.hasThrown !== b.hasThrown;
 }
 
@@ -71,12 +71,13 @@ export function showChange(before: string, after: string): string {
     .join(' to ');
 }
 
-/** Returns a copy whose context counts nothing. */
+/** Returns a copy with the arguments of the run's own call, whose context counts nothing. */
 export function silence(invocation: Invocation): Invocation {
-  return withContext(invocation, () => ({ counter: SILENT }));
+  const whole = { ...invocation, group: invocation.wholeGroup ?? invocation.group };
+  return withContext(whole, () => ({ counter: SILENT }));
 }
 
-/** Like `silence`, but the copy also keeps the file of its row when the task moves on. */
+/** Returns a copy that counts nothing, and that stays valid when the task moves on to another file or group. */
 export function detach(invocation: Invocation): Invocation {
   return withContext(invocation, (context) => ({ counter: SILENT, input: inputOf(context) }));
 }
