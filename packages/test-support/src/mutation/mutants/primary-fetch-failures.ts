@@ -8,7 +8,6 @@ export const mutants: readonly Mutant[] = [
     name: 'fetch-failure-limit-too-high',
     description: 'The primary tolerates 20 times as many fetch failures from one source',
     seenIn: 'MAPREDUCE-4772',
-    knownSurvivor: 'The job is slower, but it still meets the termination deadline',
     edits: [
       {
         file,

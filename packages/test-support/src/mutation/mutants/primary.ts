@@ -27,8 +27,6 @@ export const mutants: readonly Mutant[] = [
     name: 'newer-epoch-ignored',
     description:
       'The primary handles a message from a newer epoch instead of checking for a successor',
-    knownSurvivor:
-      'The epoch checks that follow each write and each expiry timeout also stop the primary',
     edits: [
       {
         file,

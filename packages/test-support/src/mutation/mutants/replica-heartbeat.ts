@@ -7,8 +7,6 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'lease-unwatched-while-registering',
     description: 'A replica that registers again stops watching its lease',
-    knownSurvivor:
-      'The swarm rarely exposes it, but the transcript lease-expires-while-registering.txt does',
     edits: [
       {
         file,
