@@ -27,7 +27,8 @@ test('a slow job that makes progress may outlast the time that it was allowed', 
   // One slot runs the reduces in turn, and each upload takes 100 s.
   const { verdict, simulatedMicroseconds } = simulate({
     ...clusterOptions('default'),
-    reduces: 40,
+    reduces: 20,
+    splitBytes: 10_000,
     knobs: { permanentPartition: 2, maxReplicas: 1, slots: 1, extraTransferTime: 100_000_000 },
     observe: () => [{ healed: (now, bound) => void (firstDeadline = now + bound) }],
   });

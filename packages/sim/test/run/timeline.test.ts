@@ -8,6 +8,8 @@ test('shows both commits of a task, then the violation', { tags: 'long' }, async
   const violation = timeline.at(-1);
   expect(violation?.isViolation).toBe(true);
   const task = /((?:map|reduce)-\d+) attempt \d+/.exec(violation?.text ?? '')?.[1];
-  const commits = timeline.filter(({ text }) => text.includes(`commits ${task} attempt`));
+  // Commits of one journal write share a line.
+  const events = timeline.flatMap(({ text }) => text.split(', '));
+  const commits = events.filter((text) => text.startsWith(`commits ${task} attempt`));
   expect(commits.length).toBeGreaterThan(1);
 });

@@ -50,6 +50,7 @@ export function raceReports(
 function race(draws: FaultDraws, kind: TaskKind, baseline: TrialRun): readonly Fault[] {
   const attempt = pickAttempt(draws, kind, baseline([]));
   if (attempt === null) return [];
+  // More than half fail, since the replica's other attempts also race, and succeed.
   const failures = draws.below(5) < 3 ? [fail(draws, attempt)] : [];
   const trial: TrialRun = (faults) => baseline([...failures, ...faults]);
   const setback =
@@ -127,6 +128,7 @@ function holdReports(draws: FaultDraws, { replica }: Attempt, at: Microseconds):
   const until = at + HOLD_TIME;
   const all = { at, kind: 'hold', target: '*->primary', until, message: 'report' } as const;
   if (draws.oneIn(8)) return [all];
+  // A journal write takes up to 3 ms, and a job ends soon after its last commit.
   const duringCommit = draws.between(1, 1_000);
   const afterCommit = draws.between(5_000, draws.pick(12_000, 12_000, 1_000_000));
   const lag = draws.pick(duringCommit, afterCommit);
