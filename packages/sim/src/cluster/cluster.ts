@@ -145,8 +145,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** The time that the jobs are allowed after healing, or null before healing. */
   private timeAllowed: Microseconds | null = null;
   /** The time by which all jobs must have finished. Set by healing, and postponed by progress. */
-  #deadline: Microseconds = 0;
-  readonly #shuffleProgress = new ShuffleProgress();
+  private deadline: Microseconds = 0;
+  private readonly shuffleProgress = new ShuffleProgress();
   private forcedRestarts = 0;
   /** The maximum number of events. */
   private limit = 0;
@@ -349,14 +349,14 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   fetched(attempt: AttemptId, maps: number): void {
     const { timeAllowed, world } = this;
-    if (!this.#isPartitioned || timeAllowed === null) return;
-    if (!this.#shuffleProgress.record(attempt, maps)) return;
-    this.#deadline = world.now + timeAllowed;
+    if (!this.isPartitioned || timeAllowed === null) return;
+    if (!this.shuffleProgress.record(attempt, maps)) return;
+    this.deadline = world.now + timeAllowed;
     for (const observer of world.dispatcher.subscribers('progressed'))
       observer.progressed(world.now);
   }
 
-  get #isPartitioned(): boolean {
+  private get isPartitioned(): boolean {
     return this.options.config.replicaGroups > 1;
   }
 
@@ -396,12 +396,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const anyReplica = this.replicaHosts.some((_, index) => world.process(replicaNode(index)).up);
     if (!anyReplica) this.forceRestart(replicaNode(0));
     this.healedAt = now;
-    this.timeAllowed = this.#bound();
+    this.timeAllowed = this.bound();
     for (const observer of world.dispatcher.subscribers('healed')) {
       observer.healed(now, this.timeAllowed);
     }
-    this.#deadline = now + this.timeAllowed;
-    world.queue.add(this.#deadline + 1, EVENT.poll, CLIENT);
+    this.deadline = now + this.timeAllowed;
+    world.queue.add(this.deadline + 1, EVENT.poll, CLIENT);
     if (this.allJobsCompleted) this.poll(now);
   }
 
@@ -427,8 +427,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       return this.heal(now);
     }
     if (!this.allJobsCompleted) {
-      if (now > this.#deadline) return this.finish('stuck');
-      return void world.queue.add(this.#deadline + 1, EVENT.poll, CLIENT);
+      if (now > this.deadline) return this.finish('stuck');
+      return void world.queue.add(this.deadline + 1, EVENT.poll, CLIENT);
     }
     // The minority must recover before it can clean up.
     this.faults.healAll();
@@ -473,12 +473,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   // ------------------------------------------------------------------ deadline
 
   /** The time allowed for the jobs (L1), if the cluster heals now. */
-  #bound(): Microseconds {
+  private bound(): Microseconds {
     const { config } = this.options;
     const usual = convergenceBound(this.timing, config, this.remainingMakespan());
     const bound = usual * deadlineFactor(this.minority);
-    return this.#isPartitioned
-      ? partitionedBound(this.timing, config, bound, this.#mostMaps())
+    return this.isPartitioned
+      ? partitionedBound(this.timing, config, bound, this.mostMaps())
       : bound;
   }
 
@@ -488,11 +488,11 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     if (makespan !== undefined) return makespan;
     const { config } = this.options;
     const { map, reduce } = config;
-    const maps = this.#mostMaps();
+    const maps = this.mostMaps();
     const transfers = {
       map: extraTransferBound(config, 0),
       // `partitionedBound` adds the transfers of one reduce, since each reduce makes progress.
-      reduce: this.#isPartitioned ? 0 : extraTransferBound(config, maps),
+      reduce: this.isPartitioned ? 0 : extraTransferBound(config, maps),
     };
     const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
       tasks
@@ -510,7 +510,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   /** The number of maps of the largest job. */
-  #mostMaps(): number {
+  private mostMaps(): number {
     const { work } = this.options;
     return Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
   }
@@ -524,7 +524,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     });
     const atRisk = sourcesAtRisk(faults, replicas, this.now - config.fetchTimeout);
     // Under a permanent partition, every map may have to run again on another replica.
-    const sources = this.#isPartitioned ? [] : up.filter((index) => !atRisk.has(index));
+    const sources = this.isPartitioned ? [] : up.filter((index) => !atRisk.has(index));
     return this.options.work.remaining({
       held: ({ job }) => {
         const maps = new Set<number>();

@@ -127,13 +127,13 @@ export function partitionedBound(
  * attempt of its task did. Repeated maps and fetches do not count, so a livelock runs out of progress.
  */
 export class ShuffleProgress {
-  readonly #mostSegments = new Map<string, number>();
+  private readonly mostSegments = new Map<string, number>();
 
   /** Records the number of segments that an attempt holds. Returns true if that is progress. */
   record({ job, task }: AttemptId, segments: number): boolean {
     const key = `${job} ${task}`;
-    if (segments <= (this.#mostSegments.get(key) ?? 0)) return false;
-    this.#mostSegments.set(key, segments);
+    if (segments <= (this.mostSegments.get(key) ?? 0)) return false;
+    this.mostSegments.set(key, segments);
     return true;
   }
 }

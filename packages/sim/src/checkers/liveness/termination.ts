@@ -20,7 +20,7 @@ export class TerminationChecker extends BaseChecker {
   private healedAt: Microseconds | null = null;
   private bound: Microseconds = 0;
   private finishedAt: Microseconds | null = null;
-  #progressedAt: Microseconds | null = null;
+  private progressedAt: Microseconds | null = null;
 
   constructor(context: CheckContext, journal: CommittedLog, history: AttemptHistory) {
     super(context);
@@ -34,7 +34,7 @@ export class TerminationChecker extends BaseChecker {
   }
 
   progressed(now: Microseconds): void {
-    this.#progressedAt = now;
+    this.progressedAt = now;
   }
 
   jobCompleted(now: Microseconds, _node: NodeId, { job }: JobCompleted): void {
@@ -47,9 +47,9 @@ export class TerminationChecker extends BaseChecker {
       if (how === 'stuck') this.violation.report(now, `${limit}; ${this.explain()}`);
       return;
     }
-    const deadline = (this.#progressedAt ?? this.healedAt) + this.bound;
+    const deadline = (this.progressedAt ?? this.healedAt) + this.bound;
     if (this.finishedAt !== null && this.finishedAt <= deadline) return;
-    const since = this.#progressedAt === null ? 'the cluster healed' : 'its last progress';
+    const since = this.progressedAt === null ? 'the cluster healed' : 'its last progress';
     const late = `not finished ${seconds(this.bound)} s after ${since}`;
     this.violation.report(deadline, `${late}; ${this.explain()}`);
   }
