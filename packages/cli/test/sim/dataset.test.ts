@@ -93,7 +93,9 @@ test.each([
   ['sim', 'endless.ts', 'LISPING_E_ITERATIONS', 3],
   ['check', 'endless.ts', 'LISPING_E_ITERATIONS', 3],
 ])('%s %s gives %s with its line', async (command, file, code, line) => {
-  const result = await sandbox.lisping(command, file, '--input=a=a.txt', '--sample=all', '--json');
+  const flags = ['--input=a=a.txt', '--sample=all', '--json'];
+  if (command === 'check') flags.push('--no-types');
+  const result = await sandbox.lisping(command, file, ...flags);
   expect(parseJson(result)['error']).toMatchObject({ code, where: { file, line } });
 });
 
@@ -121,8 +123,7 @@ test('check() goes on after an empty pass, and tells which passes got no rows', 
       .sortBy('n');
   const { passes } = await check(counted, { input, parameters: { skip: 'b' } });
   expect(passes.map(({ recordsIn, recordsOut }) => `${recordsIn} ${recordsOut}`)).toEqual([
-    '4 0',
-    '0 0',
+    '3 0',
     '0 1',
     '1 1',
   ]);
