@@ -26,6 +26,9 @@ export async function checkProperties(
 ): Promise<CheckResult | null> {
   const { loadAnew, isAlone, fileSystems, locator } = loaded;
   if (loadAnew === null || isAlone || request.subject.kind === 'replay') return null;
+  // `check` knows the public kinds of program, of which only datasets have passes with several inputs.
+  if (loaded.jobs.some(({ mappers, facts }) => mappers !== undefined && !facts.hasRows))
+    return null;
   const { seed, sample, reduces, parameters, optimize, env, files } = request;
   onProgress();
   const settings = { seed, sample, reduces, parameters, optimize, env, files };
