@@ -6,7 +6,7 @@ import { errorCode, LispingError } from '@lisping/core';
 export type Limit = { readonly seconds: number } | { readonly rows: number };
 
 /** The limit of the check that `lisping sim` runs. */
-export const SIM_ROW_LIMIT = 2_000_000;
+export const SIM_ROW_LIMIT = 1_000_000;
 
 /** An audit watches `performance.now`, and must not see these readings. */
 const now = performance.now.bind(performance);
