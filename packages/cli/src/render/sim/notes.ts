@@ -13,7 +13,7 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   const notes: string[] = [];
   if (inputShare < 1) {
     const part = `the start of each table was simulated, ${percent(inputShare)} in all`;
-    notes.push(`The input is too large for memory. Only ${part}.${hint}`);
+    notes.push(`A simulation holds its input in memory. Only ${part}.${hint}`);
   }
   if (forcedRestarts > 0) {
     notes.push(`Restarted ${plural(forcedRestarts, 'failed node')} so that the job could finish.`);
@@ -60,7 +60,11 @@ function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply
   if (title.failRate === 0 && (title.faults ?? 0) === 0) {
     notes.push('No faults were injected. Try --faults swarm.');
   } else if (title.failRate > 0 && endedAttempts === 0) {
-    notes.push('No crash hit a running attempt. Try more --schedules, or a higher --fail-rate.');
+    const hasOneTask = title.hasRows && passes.length === 1 && passes[0]?.maps === 1;
+    const remedy = hasOneTask
+      ? 'a smaller --split-bytes'
+      : 'more --schedules, or a higher --fail-rate';
+    notes.push(`No crash hit a running attempt. Try ${remedy}.`);
   }
   return notes;
 }
