@@ -211,7 +211,7 @@ function compileError(directory: string, failure: unknown): unknown {
   if (text.startsWith('No loader is configured for')) {
     return new LispingError('LISPING_E_JOB_COMPILE', text + more, {
       where,
-      hint: "Import it as text: `import words from './words.list' with { type: 'text' }`.",
+      hint: "Import it as text: `import words from './words.list' with { type: 'text' }`. For a binary or large file, use sideFile() and `--file NAME=PATH`.",
     });
   }
   const [, name] = /^Could not resolve "((?:@[^"/]+\/)?[^"./][^"/]*)/.exec(text) ?? [];

@@ -14,13 +14,17 @@ import type { Metafile } from 'esbuild';
 import type { BuiltModule } from './build-cache.ts';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
 
-/** Binary imports, and the code of packages, where such bytes are typically in a comment. */
-const IGNORED = / with \{ type: 'bytes' \}$|\.wasm$|(^|\/)node_modules\/.*\.[cm]?js$/;
+/** WebAssembly, and the code of packages, where such bytes are typically in a comment. */
+const IGNORED = /\.wasm$|(^|\/)node_modules\/.*\.[cm]?js$/;
 
 /** Returns a warning if any file of a build in `directory` has invalid UTF-8. */
 export function encodingWarnings({ metafile }: BuiltModule, directory: string): Warning[] {
+  const imports = Object.values(metafile.inputs).flatMap((input) => input.imports);
+  const asBytes = new Set(
+    imports.filter((each) => each.with?.['type'] === 'bytes').map(({ path }) => path),
+  );
   const locations = Object.keys(metafile.inputs)
-    .filter((name) => !isVirtualModule(name) && !IGNORED.test(name))
+    .filter((name) => !isVirtualModule(name) && !IGNORED.test(name) && !asBytes.has(name))
     .flatMap((name) => {
       const file = fileOf(name, directory);
       const bytes = readFileSync(resolve(directory, file));

@@ -1,18 +1,18 @@
 import { setImmediate } from 'node:timers/promises';
-import { declaredInputs } from '@lisping/core';
+import { declarations } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { withOwnInputs } from './load-passes.ts';
 
 test('loads that overlap each collect their own inputs', async () => {
   const load = (name: string) =>
     withOwnInputs(async () => {
-      declaredInputs()?.add(`${name}1`);
+      declarations()?.inputs.add(`${name}1`);
       await setImmediate();
-      return [...(declaredInputs()?.add(`${name}2`) ?? [])];
+      return [...(declarations()?.inputs.add(`${name}2`) ?? [])];
     });
   expect(await Promise.all([load('a'), load('b')])).toEqual([
     ['a1', 'a2'],
     ['b1', 'b2'],
   ]);
-  expect(declaredInputs()).toBeUndefined();
+  expect(declarations()).toBeUndefined();
 });

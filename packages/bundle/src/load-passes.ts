@@ -1,15 +1,17 @@
 // Turns the default export of a job file into passes. It gives a dataset program what it cannot get
 // by itself: the parameters, the analysis of its functions, and files.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import {
   asJob,
-  INPUT_SCOPE,
+  DECLARATION_SCOPE,
   isProgram,
   passesOf,
   readParameter,
   type AnyJob,
   type Context,
+  type Declarations,
   type LispingError,
   type ProgramHost,
 } from '@lisping/core';
@@ -48,6 +50,7 @@ export function loadPasses(
     parameter,
     onTask: (context) => void (task = context),
     readLines,
+    readBytes: (path) => readFileSync(path),
     createSpillFile,
     warmUpSpread,
     get memoryBytes() {
@@ -63,14 +66,14 @@ export function dataBytesOf(heapBytes: number): number {
 }
 
 /**
- * Calls `load`, which evaluates one job file and gets its passes. Those then know the inputs that this
+ * Calls `load`, which evaluates one job file and gets its passes. Those then know the inputs and side files that this
  * file has declared, and none of any other program in the process.
  */
 export function withOwnInputs<T>(load: () => T): T {
-  if (!(INPUT_SCOPE in globalThis))
-    Object.defineProperty(globalThis, INPUT_SCOPE, { value: new AsyncLocalStorage() });
-  const scope = Reflect.get(globalThis, INPUT_SCOPE) as AsyncLocalStorage<Set<string>>;
-  return scope.run(new Set(), load);
+  if (!(DECLARATION_SCOPE in globalThis))
+    Object.defineProperty(globalThis, DECLARATION_SCOPE, { value: new AsyncLocalStorage() });
+  const scope = Reflect.get(globalThis, DECLARATION_SCOPE) as AsyncLocalStorage<Declarations>;
+  return scope.run({ inputs: new Set(), sideFiles: new Set() }, load);
 }
 
 /** Makes a setup function throw if it leaves a callback behind, which would run after the task. */

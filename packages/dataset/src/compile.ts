@@ -55,22 +55,19 @@ import {
 import { planPasses } from './planner/planner.ts';
 import { applyRules } from './rules/index.ts';
 
-/** `declaredInputs` has the names that `read()` was called with, also for datasets that no output uses. */
-export function compile(
-  plan: Plan,
-  host: ProgramHost,
-  declaredInputs: readonly string[],
-): Pipeline {
+type Declared = Pick<ProgramFacts, 'declaredInputs' | 'declaredSideFiles'>;
+
+export function compile(plan: Plan, host: ProgramHost, declared: Declared): Pipeline {
   assertNoVariableEscapes(plan);
-  const linker = createLinker(plan, host, declaredInputs);
+  const linker = createLinker(plan, host, declared);
   const recompile = ({ auditor, isPlain }: RecompileOptions): Recompiled => {
     const plainHost = { ...host, analyzer: undefined, analysis: undefined };
-    return (isPlain ? createLinker(plan, plainHost, declaredInputs) : linker).audit(auditor);
+    return (isPlain ? createLinker(plan, plainHost, declared) : linker).audit(auditor);
   };
   return linker.link({ recompile });
 }
 
-function createLinker(plan: Plan, host: ProgramHost, declaredInputs: readonly string[]): Linker {
+function createLinker(plan: Plan, host: ProgramHost, declared: Declared): Linker {
   const analysis = analysisOf(plan, host);
   const context = { projectionOf: analysis?.projectionOf, analyzer: host.analyzer };
   const block = planPasses(applyRules(plan, context));
@@ -78,7 +75,7 @@ function createLinker(plan: Plan, host: ProgramHost, declaredInputs: readonly st
     name: 'dataset',
     warnings: warningsOf(plan),
     parametersRead: host.parametersRead,
-    declaredInputs,
+    ...declared,
     analysis: analysis?.toText() ?? null,
     joins: joinsOf(listPasses(block)),
   };

@@ -1,5 +1,6 @@
 // The exports of @lisping/dataset.
 export { desc, fromRows, outputs, read } from './api/dataset.ts';
+export { sideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
 export type { Descending, Key, SortKey } from './api/key-types.ts';
 export type {
@@ -10,4 +11,6 @@ export type {
   Output,
   RowContext,
   Sorted,
+  SortedGroups,
 } from './api/types.ts';
+export type { WindowColumn, WindowFunctions } from './api/window-types.ts';

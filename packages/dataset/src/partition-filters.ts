@@ -4,6 +4,7 @@
 import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
 import type { RowContext } from './api/types.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
+import { TASK_FILES } from './operators/task.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 type Host = Pick<ProgramHost, 'parameter'>;
@@ -168,13 +169,17 @@ class Probe {
 
   #context(): RowContext {
     const refuse = this.#refuse;
-    return {
+    const context = {
       parameter: this.#host.parameter ?? refuse,
       counter: refuse,
       get input() {
         return refuse();
       },
+      get [TASK_FILES]() {
+        return refuse();
+      },
     };
+    return context;
   }
 
   readonly #refuse = (): never => {

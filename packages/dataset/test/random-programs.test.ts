@@ -67,6 +67,10 @@ const allAggregates = (a: Aggregators<Row, null>) => ({
   s: a.min('s'),
   max: a.max('k'),
   least: a.min('n'),
+  kinds: a.countDistinct('k'),
+  pairs: a.approxCountDistinct((row) => [row.s, row.k]),
+  third: a.quantile('n', 0.3),
+  top: a.approxQuantile('n', 1),
   first: a.first(2, desc('s')),
   fold: a.fold({
     start: () => ({ sum: 0n }),
@@ -139,6 +143,27 @@ const OPERATORS = {
         const all = head ? [head] : [...group];
         return counted(c, all).map((row, at) => rowFrom([key, at, row], row));
       }),
+  cache: ({ rows }) => rows.cache(),
+  sample: ({ rows, pick }) =>
+    rows.sample(pick([1, 1, 1, 0]), { by: pick<'k' | ['s', 'n']>(['k', ['s', 'n']]) }),
+  groupLimit: ({ rows, pick }) =>
+    rows
+      .groupBy(pick(KEYS))
+      .sortBy(...pick(ORDERS))
+      .limit(pick([1, 2, 0])),
+  window: ({ rows, pick }) =>
+    rows
+      .groupBy(pick(KEYS))
+      .sortBy(...pick(ORDERS))
+      .window((w) => ({
+        at: w.rowNumber(),
+        rank: w.rank(),
+        dense: w.denseRank(),
+        before: w.lag('k'),
+        after: w.lead((row) => [row.s], 2),
+        total: w.sum('n'),
+      }))
+      .map((row) => rowFrom(row, row)),
   join: joining('join'),
   leftJoin: joining('leftJoin'),
   fullJoin: joining('fullJoin'),

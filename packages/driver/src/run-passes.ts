@@ -6,6 +6,7 @@ import {
   isAboutWholeRun,
   emptyOutputWarning,
   isLispingError,
+  LispingError,
   passWarnings,
   QUOTA_PARAMETER,
   rejectWarnings,
@@ -105,11 +106,21 @@ export async function runPasses(
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
   if (request.strict) rejectWarnings(warningsBeforeRun(program, request));
   assertPartsApply(program.passes, request.parts);
+  assertSideFilesBound(program, request);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll();
   const summary = summarize(program, request, run);
   if (isComplete && request.strict) rejectWarnings(summary.warnings);
   return { summary, outputs: isComplete ? run.outputs : null };
+}
+
+function assertSideFilesBound({ passes }: Program, { inputs }: RunRequest): void {
+  const declared = passes[0]?.program?.declaredSideFiles ?? [];
+  const unbound = declared.filter((name) => !Object.hasOwn(inputs.sideFiles, name));
+  if (unbound.length === 0) return;
+  const flags = unbound.map((name) => `--file ${name}=PATH`).join(' ');
+  const message = `The program declares the side file "${unbound[0]}", but it is not bound`;
+  throw new LispingError('LISPING_E_SIDE_FILE', message, { hint: `Pass \`${flags}\`.` });
 }
 
 class Run {

@@ -30,6 +30,7 @@ function argumentsOf(plan: Plan, flags: readonly string[], inputs: string): stri
     `--split-bytes=${splitBytesOf(plan)}`,
     '--param=unused=1',
     '--env=ROUNDS=2',
+    ...(plan === 'dataset.mjs' ? ['--file=bonus=in/refunds.txt'] : []),
     ...flags.slice(1),
   ];
 }

@@ -72,6 +72,7 @@ async function plan(exported: unknown, table: Table, parts?: number) {
   const jobs = passesOf(exported, {
     parametersRead: [],
     readLines: () => expect.unreachable(),
+    readBytes: () => expect.unreachable(),
     createSpillFile: () => expect.unreachable(),
     memoryBytes: TASK_MEMORY_BYTES,
     analyzer: createAnalyzer(),

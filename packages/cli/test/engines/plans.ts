@@ -76,7 +76,8 @@ export default graph([
 ]);`,
 
   // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds.
-  'dataset.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
+  'dataset.mjs': `import { csv, jsonLines, lines, read, sideFile } from 'lisping';
+const bonus = sideFile('bonus', (bytes) => bytes.length);
 const schema = { user: 'string', amount: 'int' };
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema }));
 const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'string?' } }));
@@ -86,8 +87,9 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .groupBy('user')
   .aggregate((a) => ({ total: a.sum('amount') }))
   .iterate(
-    (totals) => totals.join(users, 'user', 'id').map(([{ total }, { next, city }], { counter }) => {
-      counter('moves');
+    (totals) => totals.join(users, 'user', 'id').map(([{ total }, { next, city }], context) => {
+      context.counter('moves');
+      context.counter('bonus', bonus.get(context));
       return { user: next, city: city + '/..', total, day: new Date(0) };
     }),
     { times: Number(process.env.ROUNDS ?? 1) },

@@ -79,6 +79,11 @@ export const ERRORS = {
     title: 'One side of a join does not fit in memory',
     hint: 'Swap the two datasets, remove `broadcast`, or give the tasks more memory.',
   },
+  LISPING_E_GROUP_MEMORY: {
+    exit: 1,
+    title: 'The values of one group do not fit in memory',
+    hint: 'Use a.approxCountDistinct() or a.approxQuantile(), whose error is below 1% and whose memory is small, or give the tasks more memory.',
+  },
   LISPING_E_ITERATIONS: {
     exit: 1,
     title: 'A loop did not converge',

@@ -123,6 +123,8 @@ export interface ProgramFacts {
   readonly parametersRead: readonly string[];
   /** The names of all inputs that its job file has declared, including unused ones. */
   readonly declaredInputs: readonly string[];
+  /** The names of the side files that its job file has declared. */
+  readonly declaredSideFiles: readonly string[];
   /**
    * What the optimizer has found out about its functions, or null if the optimizer is off. Tasks get it as
    * `ANALYSIS_PARAMETER`, so that all of them drop the same columns.

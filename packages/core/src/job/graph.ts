@@ -71,6 +71,8 @@ export interface ProgramHost {
   readonly onTask?: (context: Context) => void;
   /** Yields the lines of a local file. */
   readonly readLines: (path: string) => Iterable<string>;
+  /** Returns the content of a local file. */
+  readonly readBytes: (path: string) => Uint8Array;
   /** The budget of a task whose engine sets none. */
   readonly memoryBytes: number;
   /** Present where a run is planned, unless the optimizer is off. Tasks have none. */

@@ -19,7 +19,13 @@ export type Results<K, A> = {
 } & {};
 
 /** The type of a sum of `V`. A sum of no values is the number 0, whatever their type would be. */
-type Total<V> = V extends null | 0 ? 0 : V extends number ? number : V extends bigint ? bigint : V;
+export type Total<V> = V extends null | 0
+  ? 0
+  : V extends number
+    ? number
+    : V extends bigint
+      ? bigint
+      : V;
 
 /**
  * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
@@ -49,6 +55,33 @@ export interface Aggregators<T, Empty> {
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /** The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
+  /**
+   * The number of distinct values, which are equal as keys are. Those of one group must fit in memory, or the run
+   * fails with `LISPING_E_GROUP_MEMORY`.
+   */
+  countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
+  /**
+   * An estimate of `countDistinct` from a HyperLogLog sketch of at most 16 KiB. The standard error is 0.8%, so
+   * 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
+   */
+  approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
+  /**
+   * The value below which the share `q` of the numbers lie, or null if there are none. 0.5 gives the median. Between
+   * two values it interpolates, as `quantile_cont` does in DuckDB. The numbers of one group must fit in memory, or
+   * the run fails with `LISPING_E_GROUP_MEMORY`.
+   */
+  quantile<V extends Value<T, number | null>>(
+    value: V,
+    q: number,
+  ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
+  /**
+   * An estimate of `quantile` from a DDSketch. Each of the two values between which it interpolates is within 0.8%
+   * of the true one. The smallest and the largest value are exact.
+   */
+  approxQuantile<V extends Value<T, number | null>>(
+    value: V,
+    q: number,
+  ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
   /** The first `n` rows in this order, with ties as in `sortBy`. */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
   /**

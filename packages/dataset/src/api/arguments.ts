@@ -11,17 +11,21 @@ import {
   type SortColumn,
 } from '../logical/expressions.ts';
 import type { Join, JoinNode } from '../logical/nodes.ts';
-import type { Groups, Sorted } from './types.ts';
+import type { Sorted, SortedGroups } from './types.ts';
 
 /** The arguments of each method, for hints. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   read: "'sales', lines()",
+  sideFile: "'geo', (bytes) => new Reader(bytes)",
   fromRows: '[{ id: 1 }]',
   outputs: '{ totals, rejected: rejected.write(lines()) }',
   map: '(row) => row.price * 2',
   flatMap: "(line) => line.split(' ')",
   filter: '(row) => row.price > 0',
   select: "'shop', 'price'",
+  sample: "0.01, { by: 'customer' }",
+  cache: '',
+  window: "(w) => ({ n: w.rowNumber(), spent: w.sum('total'), previous: w.lag('day') })",
   union: 'other',
   distinct: '',
   groupBy: "'shop', 'day'",
@@ -39,7 +43,12 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   iterate: '(current) => step(current), { times: 10 }',
   write: "jsonLines(), { partitionBy: ['day'] }",
 } satisfies Record<
-  keyof Sorted<unknown> | keyof Groups<unknown, unknown> | 'read' | 'fromRows' | 'outputs',
+  | keyof Sorted<unknown>
+  | keyof SortedGroups<unknown, unknown>
+  | 'read'
+  | 'fromRows'
+  | 'sideFile'
+  | 'outputs',
   string
 >;
 
@@ -71,6 +80,13 @@ export function asCount(call: MethodCall, n: unknown): number {
   const isCount = typeof n === 'number' && Number.isSafeInteger(n) && n >= 0;
   expectArgument(call, isCount, 'an integer of at least 0', n);
   return n;
+}
+
+/** `what` is the meaning of the number, such as `a fraction`. */
+export function asFraction(call: MethodCall, value: unknown, what: string): number {
+  const isFraction = typeof value === 'number' && value >= 0 && value <= 1;
+  expectArgument(call, isFraction, `${what} from 0 to 1`, value);
+  return value;
 }
 
 export function asColumns(call: MethodCall, names: readonly unknown[]): string[] {
@@ -117,7 +133,7 @@ export function asJoinKeys(call: MethodCall, left: unknown, other: unknown): Joi
   return { left: asJoinKey(call, left), other: asJoinKey(call, other) };
 }
 
-function asJoinKey(call: MethodCall, key: unknown): JoinKey {
+export function asJoinKey(call: MethodCall, key: unknown): JoinKey {
   return Array.isArray(key) ? key.map((each) => asSelector(call, each)) : asSelector(call, key);
 }
 

@@ -1,7 +1,7 @@
 // The classes behind the types. Each method checks its arguments, and adds a node to the logical plan.
 import {
   assertKnownOptions,
-  declaredInputs,
+  declarations,
   describeNonOutput,
   encodeRow,
   isLispingError,
@@ -15,20 +15,22 @@ import {
 import { jsonLines } from '@lisping/formats';
 import { compile } from '../compile.ts';
 import { callError, currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
-import type { GroupKey, Order } from '../logical/expressions.ts';
+import type { GroupBody, GroupKey, Order } from '../logical/expressions.ts';
 import type { Join, Node, Plan, VariableNode } from '../logical/nodes.ts';
-import { asAggregations } from './aggregators.ts';
 import {
   asColumns,
   asCount,
+  asFraction,
   asFunction,
   asGroupKey,
+  asJoinKey,
   asJoinKeys,
   asJoinStrategy,
   asOrder,
   asPartitionColumns,
   expectArgument,
 } from './arguments.ts';
+import { asAggregations, asWindowColumns } from './columns.ts';
 import type { Descending, Key } from './key-types.ts';
 import type { Dataset as TypedDataset, Output } from './types.ts';
 
@@ -47,7 +49,7 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
   expectArgument(call, isName, "the name of an input, such as 'sales', and not its path", name);
   const isFormat = typeof format?.open === 'function';
   expectArgument(call, isFormat, 'an input format, such as lines()', format);
-  declaredInputs()?.add(name);
+  declarations()?.inputs.add(name);
   return typed({ kind: 'read', call, name, format: asTable(call, format), columns: null });
 }
 
@@ -128,7 +130,11 @@ class Outputs implements Output {
   }
 
   [PROGRAM](host: ProgramHost): Pipeline {
-    return compile(this.plan, host, [...(declaredInputs() ?? [])]);
+    const { inputs = [], sideFiles = [] } = declarations() ?? {};
+    return compile(this.plan, host, {
+      declaredInputs: [...inputs],
+      declaredSideFiles: [...sideFiles],
+    });
   }
 }
 
@@ -163,6 +169,31 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     const call = currentCall('select');
     const columns = asColumns(call, names);
     return new Dataset({ kind: 'select', call, parent: this.#node, columns });
+  }
+
+  sample(fraction: unknown, options: Partial<Record<'by' | 'seed', unknown>> = {}): Dataset {
+    const call = currentCall('sample');
+    assertKnownOptions('sample', options, { code: 'LISPING_E_JOB_SHAPE', names: ['by', 'seed'] });
+    const { by, seed = '' } = options;
+    expectArgument(call, by !== undefined, 'a key in `by`, whose hash chooses the rows', by);
+    expectArgument(
+      call,
+      typeof seed === 'string' || typeof seed === 'number',
+      'a string or a number in `seed`',
+      seed,
+    );
+    return new Dataset({
+      kind: 'keyFilter',
+      call,
+      parent: this.#node,
+      key: asJoinKey(call, by),
+      fraction: asFraction(call, fraction, 'a fraction'),
+      seed: String(seed),
+    });
+  }
+
+  cache(): Dataset {
+    return new Dataset({ kind: 'cache', call: currentCall('cache'), parent: this.#node });
   }
 
   union(other: unknown, ...surplus: unknown[]): Dataset {
@@ -321,6 +352,32 @@ class Grouped {
 
   flatMapGroups(f: unknown): Dataset {
     const call = currentCall('flatMapGroups');
-    return new Dataset({ kind: 'flatMapGroups', call, ...this.#group, f: asFunction(call, f) });
+    return this.#stream(call, { kind: 'function', f: asFunction(call, f) });
+  }
+
+  limit(n: unknown): Dataset {
+    const call = this.#expectOrder(currentCall('limit'), 'limit(1)');
+    return this.#stream(call, { kind: 'limit', n: asCount(call, n) });
+  }
+
+  window(describe: unknown): Dataset {
+    const call = this.#expectOrder(currentCall('window'), 'window((w) => ({ n: w.rowNumber() }))');
+    return this.#stream(call, { kind: 'window', columns: asWindowColumns(call, describe) });
+  }
+
+  #stream(call: MethodCall, body: GroupBody): Dataset {
+    return new Dataset({ kind: 'flatMapGroups', call, ...this.#group, body });
+  }
+
+  #expectOrder(call: MethodCall, example: string): MethodCall {
+    if (this.#group.groupOrders.length > 0) return call;
+    throw callError(
+      call,
+      'LISPING_E_JOB_SHAPE',
+      `${call.method}() needs the order of the rows in each group`,
+      {
+        hint: `Write it as in \`groupBy('customer').sortBy(desc('day')).${example}\`.`,
+      },
+    );
   }
 }

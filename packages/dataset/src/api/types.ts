@@ -2,6 +2,7 @@
 import type { OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
+import type { NewNames, WindowColumns, WindowFunctions, WithWindow } from './window-types.ts';
 
 /**
  * The argument of a job file that exports a function.
@@ -18,11 +19,11 @@ export interface JobContext {
   parameter(this: void, name: string, fallback?: string): string;
 }
 
-/** The last argument of the function of `map`, `flatMap`, `filter` and `flatMapGroups`. */
+/** The last argument of the function of `map`, `flatMap`, `filter` and `flatMapGroups`. A side file needs it too. */
 export interface RowContext extends JobContext {
   /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
   counter(this: void, name: string, n?: number): void;
-  /** The row's file. It is valid only after a `read`, through `map`, `filter`, `flatMap` and `select`. */
+  /** The row's file. It is valid only after a `read`, through `map`, `filter`, `flatMap`, `sample` and `select`. */
   readonly input: { readonly file: string };
 }
 
@@ -72,12 +73,29 @@ export interface Dataset<out T> {
   map<U>(f: (row: T, context: RowContext) => U): Dataset<U>;
   /** Replaces each row by any number of rows. `f` returns an array, or is a generator. */
   flatMap<U>(f: (row: T, context: RowContext) => Iterable<U> & object): Dataset<U>;
-  /** Keeps the rows that have a narrower type. */
+  /** Keeps the rows for which `f` is true. With a type guard, the result has the narrower type. */
   filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
   /** Keeps the rows for which `f` is true. */
   filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
   /** Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed. */
   select<C extends Column<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
+  /**
+   * Keeps the rows of about this `fraction` of the keys, which are chosen by their hashes. Rows with equal keys stay
+   * together, also in two datasets with the same `seed`, so a join of two samples finds all its matches. A smaller
+   * fraction gives a subset of a larger one.
+   *
+   * @example
+   * orders.sample(0.01, { by: 'customer' }).join(customers.sample(0.01, { by: 'id' }), 'customer', 'id');
+   */
+  sample<K extends JoinKey<T>>(
+    fraction: number,
+    options: { by: K; seed?: string | number },
+  ): Dataset<T>;
+  /**
+   * Computes the rows once, and stores them for all uses of the result. Without it, each use repeats the steps
+   * since the last shuffle. It costs a pass, so it pays if those steps are slow.
+   */
+  cache(): Dataset<T>;
   /** The rows of both, including duplicates. */
   union<U>(other: Dataset<U>): Dataset<T | U>;
   /**
@@ -177,7 +195,7 @@ export interface Dataset<out T> {
   ): Output;
 }
 
-/** `map`, `flatMap`, `filter` and `select` keep the order until it is written. Nothing else does. */
+/** `map`, `flatMap`, `filter`, `sample` and `select` keep the order until it is written. Nothing else does. */
 export type Sorted<T> = Dataset<T> & {
   /** Keeps the first `n` rows, which must fit in memory. */
   limit(n: number): Sorted<T>;
@@ -189,10 +207,30 @@ export interface Groups<K, T> {
   aggregate<A extends Aggregates & Unused<KeyColumns<K>>>(
     f: (a: Aggregators<T, never>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
-  /** Orders the rows within each group, for `flatMapGroups` only. A second call replaces the first, with a warning. */
-  sortBy<O extends Order<T>>(...order: O): Groups<K, T>;
+  /** Orders the rows within each group, which `aggregate` does not use. A second call replaces the first, with a warning. */
+  sortBy<O extends Order<T>>(...order: O): SortedGroups<K, T>;
   /** Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the encoded bytes. */
   flatMapGroups<U>(
     f: (key: K, rows: Iterable<T>, context: RowContext) => Iterable<U> & object,
   ): Dataset<U>;
+}
+
+/** The result of `groupBy().sortBy()`. A group may be larger than memory. */
+export interface SortedGroups<K, T> extends Groups<K, T> {
+  /**
+   * Keeps the first `n` rows of each group. Their encoded bytes break ties.
+   *
+   * @example
+   * const latest = orders.groupBy('customer').sortBy(desc('day')).limit(1);
+   */
+  limit(n: number): Dataset<T>;
+  /**
+   * Adds columns to each row, which must be an object. Their values depend on its position in its group.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber(), previous: w.lag('day') }));
+   */
+  window<W extends WindowColumns & NewNames<T>>(
+    f: (w: WindowFunctions<T>) => W,
+  ): Dataset<WithWindow<T, W>>;
 }

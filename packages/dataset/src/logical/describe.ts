@@ -24,7 +24,8 @@ function describeArguments(node: Node): string {
     case 'flatMapGroups': {
       const order = node.groupOrders.at(-1);
       const sorted = order?.columns.length ? `, sorted by ${describeOrder(order)}` : '';
-      return describeGroupKey(node.key) + sorted;
+      const count = node.body.kind === 'limit' ? `${node.body.n} ` : '';
+      return count + describeGroupKey(node.key) + sorted;
     }
     case 'join':
       return describeJoin(node, { isBroadcast: node.strategy === 'broadcast' });
@@ -36,6 +37,8 @@ function describeArguments(node: Node): string {
     case 'totalSort':
     case 'sample':
       return describeOrder(node.order);
+    case 'keyFilter':
+      return `${node.fraction} by ${describeKey(node.key)}`;
     case 'limit':
       return String(node.n);
     case 'top':
@@ -45,6 +48,7 @@ function describeArguments(node: Node): string {
     case 'flatMap':
     case 'filter':
     case 'copy':
+    case 'cache':
     case 'union':
     case 'distinct':
     case 'loop':

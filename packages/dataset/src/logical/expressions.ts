@@ -42,5 +42,21 @@ export interface CustomFold {
 export type Aggregation =
   | { readonly kind: 'count'; readonly where: RowFunction | null }
   | { readonly kind: 'sum' | 'mean' | 'min' | 'max'; readonly value: Selector }
+  | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
+  | { readonly kind: 'quantile' | 'approxQuantile'; readonly value: Selector; readonly q: number }
   | { readonly kind: 'first'; readonly n: number; readonly order: Order }
   | { readonly kind: 'fold'; readonly fold: CustomFold };
+
+/** One column of a `window`, such as `w.lag('day')`. */
+export type WindowColumn =
+  | { readonly kind: 'rowNumber' | 'rank' | 'denseRank' }
+  | { readonly kind: 'lag' | 'lead'; readonly value: Selector; readonly offset: number }
+  | { readonly kind: 'sum'; readonly value: Selector };
+
+export type GroupFunction = (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
+
+/** What becomes of the rows of a sorted group. */
+export type GroupBody =
+  | { readonly kind: 'function'; readonly f: GroupFunction }
+  | { readonly kind: 'limit'; readonly n: number }
+  | { readonly kind: 'window'; readonly columns: Readonly<Record<string, WindowColumn>> };

@@ -1,5 +1,5 @@
 // Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is used
-// only by an output, by `limit`, or by the `flatMapGroups` of sorted groups.
+// only by an output, by `limit`, or by sorted groups.
 import { describeNode, describeOrder } from './describe.ts';
 import type { Aggregation, Order } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';

@@ -2,7 +2,14 @@
 // nodes whose rows it takes. A dataset that is used twice is one node, so the identity of nodes matters.
 import type { InputFormat, JoinSide, OutputFormat, Projection } from '@lisping/core';
 import type { MethodCall } from './call.ts';
-import type { Aggregation, GroupKey, JoinKey, Order, RowFunction } from './expressions.ts';
+import type {
+  Aggregation,
+  GroupBody,
+  GroupKey,
+  JoinKey,
+  Order,
+  RowFunction,
+} from './expressions.ts';
 
 /** The outputs of a program. */
 export type Plan = readonly WriteNode[];
@@ -12,6 +19,7 @@ export type Node =
   | StepNode
   | ShuffleNode
   | UnionNode
+  | CacheNode
   | LoopNode
   | VariableNode
   | SortNode
@@ -23,7 +31,7 @@ export type SourceNode = ReadNode | RowsNode;
 
 /** An operator that takes one row at a time, and so can run in any task. */
 export type StepNode =
-  MapNode | FlatMapNode | FilterNode | SelectNode | BroadcastJoinNode | CopyNode;
+  MapNode | FlatMapNode | FilterNode | KeyFilterNode | SelectNode | BroadcastJoinNode | CopyNode;
 
 /** An operator that brings rows together, and so needs a map and a reduce. */
 export type ShuffleNode =
@@ -87,6 +95,13 @@ interface FilterNode extends UnaryNode<'filter'> {
   readonly f: RowFunction;
 }
 
+/** Keeps the rows whose key has a hash within `fraction` of its range. This is the user's `sample()`. */
+export interface KeyFilterNode extends UnaryNode<'keyFilter'> {
+  readonly key: JoinKey;
+  readonly fraction: number;
+  readonly seed: string;
+}
+
 export interface SelectNode extends UnaryNode<'select'> {
   readonly columns: readonly string[];
 }
@@ -94,6 +109,9 @@ export interface SelectNode extends UnaryNode<'select'> {
 interface UnionNode extends BaseNode<'union'> {
   readonly parents: readonly Node[];
 }
+
+/** The rows of its parent are stored, and not computed again for each use. */
+type CacheNode = UnaryNode<'cache'>;
 
 type DistinctNode = UnaryNode<'distinct'>;
 
@@ -105,11 +123,12 @@ interface AggregateNode extends UnaryNode<'aggregate'> {
   readonly columns: Readonly<Record<string, Aggregation>>;
 }
 
+/** Streams the rows of each group in order. The `limit` and the `window` of sorted groups are such nodes too. */
 export interface FlatMapGroupsNode extends UnaryNode<'flatMapGroups'> {
   readonly key: GroupKey;
   /** The calls of `sortBy` on the groups. The last one orders their rows. */
   readonly groupOrders: readonly Order[];
-  readonly f: (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
+  readonly body: GroupBody;
 }
 
 /** What the ways to run a join have in common. */

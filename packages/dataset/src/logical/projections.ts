@@ -70,6 +70,10 @@ export class Projections {
         return [this.#projectionOf(node.f, WHOLE)];
       case 'filter':
         return [unionOf(result, this.#projectionOf(node.f, NOTHING))];
+      case 'keyFilter':
+        return [unionOf(result, this.#ofKey(node.key, node.parent))];
+      case 'cache':
+        return [result];
       case 'select':
         return [new Map(node.columns.map((name) => [name, projectionAt(result, name)]))];
       case 'union':
@@ -123,6 +127,10 @@ export class Projections {
       case 'mean':
       case 'min':
       case 'max':
+      case 'countDistinct':
+      case 'approxCountDistinct':
+      case 'quantile':
+      case 'approxQuantile':
         return this.#ofKey(aggregation.value, parent);
       case 'first':
       case 'fold':

@@ -12,6 +12,7 @@ const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
   map: { keepsOrder: true, isOneToOne: true },
   flatMap: { keepsOrder: true, isOneToOne: false },
   filter: { keepsOrder: true, isOneToOne: false },
+  keyFilter: { keepsOrder: true, isOneToOne: false },
   select: { keepsOrder: true, isOneToOne: true },
   copy: { keepsOrder: true, isOneToOne: true },
   broadcastJoin: { keepsOrder: false, isOneToOne: false },

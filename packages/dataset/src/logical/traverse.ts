@@ -12,7 +12,9 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'map':
     case 'flatMap':
     case 'filter':
+    case 'keyFilter':
     case 'select':
+    case 'cache':
     case 'distinct':
     case 'aggregate':
     case 'flatMapGroups':

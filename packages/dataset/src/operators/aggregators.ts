@@ -1,4 +1,4 @@
-// The aggregates. Each is a fold whose accumulator is a valid row, so that it can cross the shuffle.
+// Creates the aggregates. Each is a fold whose result does not depend on the order of rows.
 import {
   encodeOrderedValue,
   InvalidValueError,
@@ -9,6 +9,7 @@ import {
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { Aggregation, CustomFold, Selector } from '../logical/expressions.ts';
+import type { Aggregate } from './aggregate.ts';
 import {
   compareUtf8,
   createSortKey,
@@ -19,6 +20,9 @@ import {
   type SortKeyOf,
 } from './keys.ts';
 import type { Operator } from './operator.ts';
+import { approxQuantile } from './statistics/dd-sketch.ts';
+import { countDistinct, quantile } from './statistics/exact.ts';
+import { approxCountDistinct } from './statistics/hyper-log-log.ts';
 import {
   addToMean,
   addToSum,
@@ -29,19 +33,6 @@ import {
   sumOf,
   type Sum,
 } from './sum.ts';
-
-export interface Aggregate<A = unknown> {
-  start(): A;
-  add(total: A, row: unknown): A;
-  merge(left: A, right: A): A;
-  result(total: A): unknown;
-  /** The accumulator neither grows with the rows nor keeps one. */
-  readonly isBounded: boolean;
-  /** Present if the accumulator usually consists of numbers. */
-  readonly packing?: Packing<A>;
-  /** The user has written it, so it may break the laws of a fold. */
-  readonly isCustom?: true;
-}
 
 export function createAggregate(operator: Operator, aggregation: Aggregation): Aggregate {
   switch (aggregation.kind) {
@@ -55,6 +46,14 @@ export function createAggregate(operator: Operator, aggregation: Aggregation): A
       return extreme(getterOf(operator, aggregation.value), -1);
     case 'max':
       return extreme(getterOf(operator, aggregation.value), 1);
+    case 'countDistinct':
+      return countDistinct(getterOf(operator, aggregation.value));
+    case 'approxCountDistinct':
+      return approxCountDistinct(getterOf(operator, aggregation.value));
+    case 'quantile':
+      return quantile(getterOf(operator, aggregation.value), aggregation.q);
+    case 'approxQuantile':
+      return approxQuantile(getterOf(operator, aggregation.value), aggregation.q);
     case 'first':
       return first(aggregation.n, createSortKey(operator, aggregation.order.columns));
     case 'fold':

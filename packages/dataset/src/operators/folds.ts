@@ -9,7 +9,8 @@ import {
 } from '@lisping/core';
 import { createToObject } from '@lisping/formats';
 import type { Aggregation } from '../logical/expressions.ts';
-import { createAggregate, first, type Aggregate } from './aggregators.ts';
+import type { Aggregate } from './aggregate.ts';
+import { createAggregate, first } from './aggregators.ts';
 import { isObject, ONE_GROUP, type EncodedKey, type Grouping } from './grouping.ts';
 import { canonicalScalar, compareUtf8, type SortKeyOf } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
@@ -89,6 +90,10 @@ function folded(operator: Operator, { grouping, aggregates, finish }: Folding): 
   const resultsOf = checked((totals: Totals) =>
     aggregates.map((each, at) => each.result(totals[at])),
   );
+  const keepsValues = aggregates.some((each) => each.bytesOf !== undefined);
+  const bytesOf = (totals: Totals): number =>
+    aggregates.reduce((sum, each, at) => sum + (each.bytesOf?.(totals[at]) ?? 0), 0);
+  const showKey = (key: string): string => recordText(grouping.decode(key));
   return {
     openMap: [
       (emit) => (row) => {
@@ -102,14 +107,25 @@ function folded(operator: Operator, { grouping, aggregates, finish }: Folding): 
       isBuiltIn: aggregates.every(({ isCustom }) => isCustom !== true),
       packing: packingOf(aggregates),
     },
-    openReduce: (push) => (key, values: Iterable<Totals>) => {
-      let merged: Totals | undefined;
-      for (const totals of values) merged = merged === undefined ? totals : merge(merged, totals);
-      assert(merged !== undefined, 'a key has at least one value');
-      finish({ key, form: formOf(merged) ?? '' }, resultsOf(merged), push);
-    },
-    showKey: (key) => recordText(grouping.decode(key)),
+    openReduce:
+      (push, { memoryBytes }) =>
+      (key, values: Iterable<Totals>) => {
+        let merged: Totals | undefined;
+        for (const totals of values) {
+          merged = merged === undefined ? totals : merge(merged, totals);
+          if (keepsValues && bytesOf(merged) > memoryBytes)
+            throw groupTooLargeError(operator, showKey(key), memoryBytes);
+        }
+        assert(merged !== undefined, 'a key has at least one value');
+        finish({ key, form: formOf(merged) ?? '' }, resultsOf(merged), push);
+      },
+    showKey,
   };
+}
+
+function groupTooLargeError(operator: Operator, key: string, memoryBytes: number): Error {
+  const message = `The values of the group ${key} need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for an exact countDistinct() or quantile()`;
+  return operator.error('LISPING_E_GROUP_MEMORY', message);
 }
 
 export function aggregate(

@@ -1,7 +1,6 @@
 // Creates the code that runs each node. This is the first stage that makes closures.
 import type { GroupKey, Order } from '../logical/expressions.ts';
 import type { ShuffleNode, StepNode } from '../logical/nodes.ts';
-import { flatMapGroups } from './flat-map-groups.ts';
 import { aggregate, distinct, top } from './folds.ts';
 import { createGrouping, ONE_GROUP } from './grouping.ts';
 import { broadcastJoin, trial } from './joins/broadcast.ts';
@@ -9,7 +8,8 @@ import { shuffleJoin } from './joins/shuffle.ts';
 import { createSortKey } from './keys.ts';
 import type { CreateOperator } from './operator.ts';
 import { sampleKeys, sortRows } from './sort.ts';
-import { copy, filter, flatMap, map, select } from './steps.ts';
+import { sortedGroups } from './sorted-groups.ts';
+import { copy, filter, flatMap, keyFilter, map, select } from './steps.ts';
 import type { Shuffle, Step } from './task.ts';
 
 export function createStep(node: StepNode, createOperator: CreateOperator): Step {
@@ -21,6 +21,8 @@ export function createStep(node: StepNode, createOperator: CreateOperator): Step
       return flatMap(operator, node.f);
     case 'filter':
       return filter(operator, node.f);
+    case 'keyFilter':
+      return keyFilter(operator, node);
     case 'select':
       return select(operator, node.columns);
     case 'copy':
@@ -42,7 +44,12 @@ export function createShuffle(node: ShuffleNode, createOperator: CreateOperator)
       return distinct(operator);
     case 'flatMapGroups': {
       const order = node.groupOrders.at(-1);
-      return flatMapGroups(operator, grouping(node.key), order ? sortKey(order) : () => '', node.f);
+      return sortedGroups(
+        operator,
+        grouping(node.key),
+        order ? sortKey(order) : () => '',
+        node.body,
+      );
     }
     case 'join':
       return shuffleJoin(operator, node);

@@ -44,7 +44,14 @@ import { hashOf } from './keys.ts';
 import { Operator, type CreateOperator, type Push } from './operator.ts';
 import { createOutput, ENCODED_ROWS } from './output.ts';
 import { createRangePartitioner } from './sort.ts';
-import type { Emit, Reduce, Shuffle, Task } from './task.ts';
+import {
+  TASK_FILES,
+  type Emit,
+  type Reduce,
+  type Shuffle,
+  type Task,
+  type TaskFiles,
+} from './task.ts';
 
 const NAME_LENGTH_MAX = 60;
 
@@ -263,9 +270,20 @@ class JobBuilder {
     context: Context,
     { isRepeated, side, fileOf }: Partial<FusedStep> & { fileOf?: (() => string) | undefined } = {},
   ): Task {
-    const forRows: RowContext = {
-      parameter: (...args) => context.parameter(...args),
-      counter: isRepeated ? () => {} : (...args) => context.counter(...args),
+    const files: TaskFiles = {
+      task: context,
+      read: (name) => this.#options.host.readBytes(context.file(name)),
+    };
+    const forRows = {
+      [TASK_FILES]: files,
+      // The context of a `job()` has this method, so users try it.
+      file(name: unknown): never {
+        throw noFileMethodError(call, name);
+      },
+      parameter: (...args: Parameters<RowContext['parameter']>) => context.parameter(...args),
+      counter: isRepeated
+        ? () => {}
+        : (...args: Parameters<RowContext['counter']>) => context.counter(...args),
       get input() {
         if (fileOf === undefined) throw noFileError(call);
         return { file: fileOf() };
@@ -363,6 +381,12 @@ function formatOf(source: Source): InputFormat<unknown> | null {
 function silent(format: InputFormat<unknown>): InputFormat<unknown> {
   const quiet = { count() {}, warn() {} };
   return adaptParsers(format, ({ emit, context }) => ({ emit, context: { ...context, ...quiet } }));
+}
+
+function noFileMethodError(call: MethodCall, name: unknown): Error {
+  const message = `${call.method}() calls context.file(), which only a job() has`;
+  const hint = `Declare \`const file = sideFile('${String(name)}', (bytes) => ...)\`, and call \`file.get(context)\`.`;
+  return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 function noFileError(call: MethodCall): Error {

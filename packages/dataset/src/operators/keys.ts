@@ -13,7 +13,12 @@ import {
   ORDERED_END,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
-import { isDescending, type Selector, type SortColumn } from '../logical/expressions.ts';
+import {
+  isDescending,
+  type JoinKey,
+  type Selector,
+  type SortColumn,
+} from '../logical/expressions.ts';
 import type { Operator } from './operator.ts';
 
 /** Joins the fields of a shuffled value. It is in no encoded key or row. */
@@ -41,6 +46,13 @@ export function getterOf(operator: Operator, selector: Selector): Getter {
     return value === undefined || typeof value === 'function' ? otherwise(row) : value;
   });
   return createGetter(name, fail);
+}
+
+/** A list of selectors gives an array. */
+export function keyGetterOf(operator: Operator, key: JoinKey): Getter {
+  if (typeof key !== 'object') return getterOf(operator, key);
+  const getters = key.map((each) => getterOf(operator, each));
+  return (row) => getters.map((get) => get(row));
 }
 
 export function encodeKey(operator: Operator, key: unknown): string {

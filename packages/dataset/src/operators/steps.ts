@@ -2,7 +2,8 @@
 import { copyRow, type Projection } from '@lisping/core';
 import { createToObject, specialize } from '@lisping/formats';
 import type { RowFunction } from '../logical/expressions.ts';
-import { getterOf } from './keys.ts';
+import type { KeyFilterNode } from '../logical/nodes.ts';
+import { encodeKey, getterOf, hashOf, keyGetterOf, SEPARATOR } from './keys.ts';
 import type { Call, Operator, Push } from './operator.ts';
 import type { Step, Task } from './task.ts';
 
@@ -36,6 +37,16 @@ export function filter(operator: Operator, f: RowFunction): Step {
     if (test(row, context)) push(row);
   });
   return createStep(operator.bind(f));
+}
+
+/** The choice depends only on the seed and on the value of the key, which is encoded as for a join. */
+export function keyFilter(operator: Operator, { key, fraction, seed }: KeyFilterNode): Step {
+  const keyOf = keyGetterOf(operator, key);
+  const isChosen = (row: unknown): boolean =>
+    hashOf(seed + SEPARATOR + encodeKey(operator, keyOf(row))) < fraction * 2 ** 32;
+  return (push) => (row) => {
+    if (isChosen(row)) push(row);
+  };
 }
 
 export function select(operator: Operator, columns: readonly string[]): Step {

@@ -152,7 +152,8 @@ class Planner {
     const chain = this.#reduceChainOf(node);
     if (chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node))
       return this.#branchesOfAdaptive(node, chain.shuffle, chain.steps);
-    if (node.kind === 'loop' || chain !== null) return [branchReading(this.#store(node))];
+    if (node.kind === 'loop' || node.kind === 'cache' || chain !== null)
+      return [branchReading(this.#store(node))];
     if (node.kind === 'read' || node.kind === 'rows')
       return [branchFrom({ kind: 'input', node, isRepeated: this.#markCounted(node) })];
     if (node.kind === 'variable') return [branchFrom({ kind: 'variable', variable: node })];
@@ -187,6 +188,7 @@ class Planner {
 
   #planStorage(node: Node): Pass {
     if (node.kind === 'loop') return this.#planLoop(node).next;
+    if (node.kind === 'cache') return this.#store(node.parent);
     const pass = this.#storingPass(node);
     this.#blockOf(node).push(pass);
     return pass;

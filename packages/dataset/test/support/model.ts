@@ -108,6 +108,13 @@ function checkedSum(values: unknown[]): number {
   return total;
 }
 
+function quantileOf(values: number[], q: number): number | null {
+  const position = (values.sort((a, b) => a - b).length - 1) * q;
+  const [low, high] = [values[Math.floor(position)], values[Math.ceil(position)]];
+  if (low === undefined || high === undefined) return null;
+  return low === high ? low : low * (1 - (position % 1)) + high * (position % 1);
+}
+
 const ofValues =
   (f: Aggregate) =>
   (selector: Selector): Aggregate =>
@@ -121,6 +128,13 @@ const AGGREGATORS = {
   mean: ofValues((values) => (values.length === 0 ? null : exactSum(values) / values.length)),
   min: ofValues(extreme(0)),
   max: ofValues(extreme(-1)),
+  countDistinct: ofValues((values) => grouped(values, (value) => value).length),
+  // A group is too small for the estimate to differ.
+  approxCountDistinct: ofValues((values) => grouped(values, (value) => value).length),
+  quantile: (selector: Selector, q: number) =>
+    ofValues((values) => quantileOf(values as number[], q))(selector),
+  // Only the extremes are exact.
+  approxQuantile: (selector: Selector, q: 0 | 1) => ofValues(extreme(q === 0 ? 0 : -1))(selector),
   first:
     (n: number, ...order: Selector[]) =>
     (rows: unknown[]) =>
@@ -132,6 +146,34 @@ const AGGREGATORS = {
 
 const resultsOf = (f: Aggregates, rows: unknown[]): object =>
   Object.fromEntries(Object.entries(f(AGGREGATORS)).map(([name, each]) => [name, each(rows)]));
+
+type WindowColumn = (at: number) => unknown;
+
+function windowOf(group: unknown[], order: Selector[]) {
+  const keyAt = (at: number): unknown[] => order.map((by) => get(by, group[at]));
+  const firstPeer = (at: number): number =>
+    group.findIndex((_, other) => compare(keyAt(other), keyAt(at)) === 0);
+  const valueAt = (selector: Selector, at: number): unknown =>
+    at in group ? get(selector, group[at]) : null;
+  return {
+    rowNumber: (): WindowColumn => (at) => at + 1,
+    rank: (): WindowColumn => (at) => firstPeer(at) + 1,
+    denseRank: (): WindowColumn => (at) =>
+      new Set(group.slice(0, at + 1).map((_, each) => firstPeer(each))).size,
+    lag:
+      (selector: Selector, offset = 1): WindowColumn =>
+      (at) =>
+        valueAt(selector, at - offset),
+    lead:
+      (selector: Selector, offset = 1): WindowColumn =>
+      (at) =>
+        valueAt(selector, at + offset),
+    sum:
+      (selector: Selector): WindowColumn =>
+      (at) =>
+        AGGREGATORS.sum(selector)(group.slice(0, at + 1)),
+  };
+}
 
 function matches(row: unknown, others: unknown[], key: Selector, otherKey: Selector): unknown[] {
   const value = get(key, row);
@@ -168,6 +210,9 @@ export class Model {
     this.#ordered(this.isSorted, (rows) => rows.flatMap((row) => [...f(row, this.#context)]));
   sortBy = (...order: Selector[]) => this.#ordered(true, (rows) => sorted(rows, order));
   limit = (n: number) => this.#ordered(true, (rows) => rows.slice(0, n));
+  cache = () => this.#derive([], (rows) => rows);
+  /** The hash is not modeled, so only all or none of the rows can be chosen. */
+  sample = (fraction: 0 | 1) => this.filter(() => fraction === 1);
   union = (other: Model) => this.#derive([other], (rows) => [...rows, ...other.rows()]);
   aggregate = (f: Aggregates) => this.#derive([], (rows) => [resultsOf(f, rows)]);
   distinct = () =>
@@ -193,6 +238,20 @@ export class Model {
           grouped(rows, keyOf).map((group) => {
             const key = preferred(group.map(keyOf));
             return { ...(isObject(key) ? key : { key }), ...resultsOf(f, group) };
+          }),
+        ),
+      limit: (n: number) =>
+        this.#derive([], (rows) =>
+          grouped(sorted(rows, order), keyOf).flatMap((group) => group.slice(0, n)),
+        ),
+      window: (f: (w: ReturnType<typeof windowOf>) => Record<string, WindowColumn>) =>
+        this.#derive([], (rows) =>
+          grouped(sorted(rows, order), keyOf).flatMap((group) => {
+            const columns = Object.entries(f(windowOf(group, order)));
+            return group.map((row, at) => ({
+              ...(row as object),
+              ...Object.fromEntries(columns.map(([name, valueAt]) => [name, valueAt(at)])),
+            }));
           }),
         ),
       flatMapGroups: (f: (key: unknown, rows: unknown[], context: Context) => unknown[]) =>

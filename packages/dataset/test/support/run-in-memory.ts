@@ -30,6 +30,8 @@ interface EngineOptions {
   readonly splitBytes?: number | null;
   /** A task spills beyond this, and so do the rows of one key of a shuffle join. */
   readonly memoryBytes?: number;
+  /** What the operators of a task may hold. [default: no limit] */
+  readonly hostMemoryBytes?: number;
   /** Also the number of reduces of an intermediate pass, which only large inputs would raise. */
   readonly parallelism?: number;
   /** As in `Engine`. */
@@ -44,6 +46,7 @@ export const analyzer = createAnalyzer();
 export const HOST_WITHOUT_FILES: ProgramHost = {
   parametersRead: [],
   readLines: () => expect.unreachable(),
+  readBytes: () => expect.unreachable(),
   createSpillFile: () => expect.unreachable(),
   memoryBytes: Infinity,
 };
@@ -98,7 +101,12 @@ export async function runInMemory(
       delete: () => void (spilledRows += lines.length),
     };
   };
-  const loader = { parametersRead: [], readLines, createSpillFile, memoryBytes: Infinity };
+  const loader = {
+    ...HOST_WITHOUT_FILES,
+    readLines,
+    createSpillFile,
+    memoryBytes: options.hostMemoryBytes ?? Infinity,
+  };
   const planned = passesOf(exported, {
     ...loader,
     analyzer: options.optimize ? analyzer : undefined,

@@ -2,7 +2,7 @@
 import { describeValue, type JoinSide } from '@lisping/core';
 import type { JoinKey, Selector } from '../../logical/expressions.ts';
 import type { Join } from '../../logical/nodes.ts';
-import { encodeKey, getterOf, type Getter } from '../keys.ts';
+import { encodeKey, keyGetterOf, type Getter } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
 import type { Task } from '../task.ts';
 import { JoinKeyTypes } from './key-types.ts';
@@ -21,11 +21,7 @@ function isList(key: JoinKey): key is readonly Selector[] {
 export function keyGetter(operator: Operator, join: Join, side: JoinSide): Getter {
   const keys = join.keys ?? NO_KEYS;
   const [selector, opposite] = [keys[side], keys[oppositeOf(side)]];
-  if (isList(selector)) {
-    const getters = selector.map((each) => getterOf(operator, each));
-    return (row) => getters.map((get) => get(row));
-  }
-  const get = getterOf(operator, selector);
+  const get = keyGetterOf(operator, selector);
   if (typeof selector !== 'string' || !isList(opposite)) return get;
   return (row) => {
     const value = get(row);

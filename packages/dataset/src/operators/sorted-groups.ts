@@ -1,20 +1,21 @@
-// Streams the rows of each group, in order, through a function of the user's.
+// Streams the rows of each group, in order, through a function of the user's, a limit or a window.
 import { recordText, rejectArrayUse, type SpillFile } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
-import type { FlatMapGroupsNode } from '../logical/nodes.ts';
+import type { GroupBody, GroupFunction } from '../logical/expressions.ts';
 import type { Grouping } from './grouping.ts';
 import { rowOf, SEPARATOR, sortable, type SortKeyOf } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
 import type { Shuffle, Task } from './task.ts';
+import { createWindow, type SortedRow } from './window.ts';
 
 /** A shuffled value is a sortable row, followed by the form of its key. */
-export function flatMapGroups(
+export function sortedGroups(
   operator: Operator,
   grouping: Grouping,
   sortKeyOf: SortKeyOf,
-  f: FlatMapGroupsNode['f'],
+  body: GroupBody,
 ): Shuffle {
-  const callOnGroup = bindToGroups(operator, f);
+  const callOnGroup = createBody(operator, body);
   return {
     openMap: [
       (emit) => (row) => {
@@ -42,10 +43,38 @@ interface Group {
 
 type CallOnGroup = (group: Group, task: Task, push: Push) => void;
 
+function createBody(operator: Operator, body: GroupBody): CallOnGroup {
+  switch (body.kind) {
+    case 'function':
+      return bindToGroups(operator, body.f);
+    case 'limit':
+      return (group, _, push) => {
+        let taken = 0;
+        for (const { row } of sortedRowsOf(group)) {
+          if (taken++ === body.n) return;
+          push(row);
+        }
+      };
+    case 'window': {
+      const addColumns = createWindow(operator, body.columns);
+      return (group, _, push) => addColumns(sortedRowsOf(group), push);
+    }
+  }
+}
+
+function* sortedRowsOf({ head, rest }: Group): Generator<SortedRow> {
+  for (let value: unknown = head; typeof value === 'string'; value = rest.next().value)
+    yield { row: rowIn(value), sortKey: value.slice(0, value.indexOf(SEPARATOR)) };
+}
+
+function rowIn(value: string): unknown {
+  return rowOf(value.slice(0, value.lastIndexOf(SEPARATOR)));
+}
+
 /** An audit calls a function on a group again, so it keeps the rows: this many in memory, and the rest in a file. */
 const HELD_ROWS_MAX = 1000;
 
-function bindToGroups(operator: Operator, f: FlatMapGroupsNode['f']): CallOnGroup {
+function bindToGroups(operator: Operator, f: GroupFunction): CallOnGroup {
   const call = ({ key, head, rest }: Group, context: RowContext, push: Push): void =>
     operator.each(() => f(key, new Rows(operator, head, rest), context), key, context, push);
   const callOnKept = (
@@ -118,6 +147,6 @@ class Rows implements Iterable<unknown> {
 
   *#decode(head: string): Generator<unknown> {
     for (let value: unknown = head; typeof value === 'string'; value = this.#rest.next().value)
-      yield rowOf(value.slice(0, value.lastIndexOf(SEPARATOR)));
+      yield rowIn(value);
   }
 }

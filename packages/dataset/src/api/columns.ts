@@ -1,0 +1,120 @@
+// The `a` of `aggregate()` and the `w` of `window()`. Their methods only describe columns.
+import { isPlainObject } from '@lisping/core';
+import type { MethodCall } from '../logical/call.ts';
+import type { Aggregation, CustomFold, WindowColumn } from '../logical/expressions.ts';
+import type { Aggregators } from './aggregate-types.ts';
+import {
+  asCount,
+  asFraction,
+  asFunction,
+  asOrder,
+  asSelector,
+  expectArgument,
+} from './arguments.ts';
+import type { WindowFunctions } from './window-types.ts';
+
+type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
+
+/** Calls `describe`, and returns the columns that it has asked for. */
+export function asAggregations(call: MethodCall, describe: unknown): Record<string, Aggregation> {
+  const wording = { example: '(a) => ({ n: a.count() })', column: 'aggregate' };
+  return describeColumns(call, describe, createAggregators(call), wording);
+}
+
+/** Like `asAggregations`. */
+export function asWindowColumns(call: MethodCall, describe: unknown): Record<string, WindowColumn> {
+  const wording = { example: '(w) => ({ n: w.rowNumber() })', column: 'window function' };
+  return describeColumns(call, describe, createWindowFunctions(call), wording);
+}
+
+function describeColumns<Column>(
+  call: MethodCall,
+  describe: unknown,
+  methods: Methods<string, Column>,
+  wording: { readonly example: string; readonly column: string },
+): Record<string, Column> {
+  const created = new Set<unknown>();
+  const isColumn = (value: unknown): value is Column => created.has(value);
+  const recording = Object.entries(methods).map(([name, method]) => {
+    const record = (...args: unknown[]): Column => {
+      const column = method(...args);
+      created.add(column);
+      return column;
+    };
+    return [name, record] as const;
+  });
+  const columns = asFunction(call, describe)(Object.fromEntries(recording));
+  const expected = `a function such as \`${wording.example}\``;
+  const isObject = typeof columns === 'object' && columns !== null && isPlainObject(columns);
+  const hasColumns = isObject && !created.has(columns);
+  expectArgument(call, hasColumns, `${expected}, which returns an object`, columns);
+  const entries = Object.entries<unknown>({ ...columns }).map(([name, each]) => {
+    expectArgument(
+      call,
+      isColumn(each),
+      `${expected}, with one ${wording.column} in "${name}"`,
+      each,
+    );
+    return [name, each] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+function createAggregators(
+  call: MethodCall,
+): Methods<keyof Aggregators<unknown, never>, Aggregation> {
+  const ofValue =
+    (kind: 'sum' | 'mean' | 'min' | 'max' | 'countDistinct' | 'approxCountDistinct') =>
+    (value: unknown): Aggregation => ({ kind, value: asSelector(call, value) });
+  const ofQuantile =
+    (kind: 'quantile' | 'approxQuantile') =>
+    (value: unknown, q: unknown): Aggregation => ({
+      kind,
+      value: asSelector(call, value),
+      q: asFraction(call, q, 'a quantile'),
+    });
+  return {
+    count: (where) => ({
+      kind: 'count',
+      where: where === undefined ? null : asFunction(call, where),
+    }),
+    sum: ofValue('sum'),
+    mean: ofValue('mean'),
+    min: ofValue('min'),
+    max: ofValue('max'),
+    countDistinct: ofValue('countDistinct'),
+    approxCountDistinct: ofValue('approxCountDistinct'),
+    quantile: ofQuantile('quantile'),
+    approxQuantile: ofQuantile('approxQuantile'),
+    first: (n, ...order) => ({ kind: 'first', n: asCount(call, n), order: asOrder(call, order) }),
+    fold: (fold) => ({ kind: 'fold', fold: asFold(call, fold) }),
+  };
+}
+
+function createWindowFunctions(
+  call: MethodCall,
+): Methods<keyof WindowFunctions<unknown>, WindowColumn> {
+  const ofOtherRow =
+    (kind: 'lag' | 'lead') =>
+    (value: unknown, offset: unknown = 1): WindowColumn => ({
+      kind,
+      value: asSelector(call, value),
+      offset: asCount(call, offset),
+    });
+  return {
+    rowNumber: () => ({ kind: 'rowNumber' }),
+    rank: () => ({ kind: 'rank' }),
+    denseRank: () => ({ kind: 'denseRank' }),
+    lag: ofOtherRow('lag'),
+    lead: ofOtherRow('lead'),
+    sum: (value) => ({ kind: 'sum', value: asSelector(call, value) }),
+  };
+}
+
+function asFold(call: MethodCall, fold: unknown): CustomFold {
+  const method = (name: keyof CustomFold) => {
+    const f: unknown = Reflect.get(Object(fold), name);
+    return asFunction(call, f, `a fold whose ${name} is a function`).bind(fold);
+  };
+  return { start: method('start'), add: method('add'), merge: method('merge') };
+}

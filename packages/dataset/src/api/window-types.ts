@@ -1,0 +1,44 @@
+// The types of windows.
+import type { Total } from './aggregate-types.ts';
+import type { Numeric, TypeOf, Value } from './key-types.ts';
+
+/** One column that `window()` adds. */
+export interface WindowColumn<R> {
+  /** Carries the type of the column. It does not exist at run time. */
+  readonly value?: R;
+}
+
+export type WindowColumns = Record<string, WindowColumn<unknown>>;
+export type NewNames<T> = { [N in keyof T]?: 'This name is already a column of the row' };
+export type WithWindow<T, W> = {
+  [N in keyof T | keyof W]: N extends keyof T
+    ? T[N]
+    : W[N & keyof W] extends WindowColumn<infer R>
+      ? R
+      : never;
+} & {};
+
+/**
+ * What `window()` can add to each row of a sorted group. A `value` is the name of a column or a function of
+ * the row. Rows that `sortBy` does not tell apart are in the order of their encoded bytes.
+ *
+ * @example
+ * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber(), spent: w.sum('total') }));
+ */
+export interface WindowFunctions<T> {
+  /** The position of the row in its group, from 1. */
+  rowNumber(): WindowColumn<number>;
+  /** The position of the first row with the same sort key, as in 1, 1, 3. */
+  rank(): WindowColumn<number>;
+  /** The position of the row's sort key among the distinct ones, as in 1, 1, 2. */
+  denseRank(): WindowColumn<number>;
+  /** The value of the row that is `offset` rows earlier, or null if there is none. [default: 1] */
+  lag<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
+  /** The value of the row that is `offset` rows later, or null if there is none. [default: 1] */
+  lead<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
+  /**
+   * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows with the same
+   * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL.
+   */
+  sum<V extends Value<T, Numeric | null>>(value: V): WindowColumn<Total<TypeOf<T, V>>>;
+}

@@ -1,0 +1,17 @@
+// The interface of an aggregate. Its accumulator is a valid row, so that it can cross the shuffle.
+import type { Packing } from '@lisping/core';
+
+export interface Aggregate<A = unknown> {
+  start(): A;
+  add(total: A, row: unknown): A;
+  merge(left: A, right: A): A;
+  result(total: A): unknown;
+  /** The accumulator neither grows with the rows nor keeps one. */
+  readonly isBounded: boolean;
+  /** Present if the accumulator usually consists of numbers. */
+  readonly packing?: Packing<A>;
+  /** Present if the accumulator keeps the values of its group: returns about how much memory they take. */
+  bytesOf?(total: A): number;
+  /** The user has written it, so it may break the laws of a fold. */
+  readonly isCustom?: true;
+}

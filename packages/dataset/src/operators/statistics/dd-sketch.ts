@@ -1,0 +1,72 @@
+// Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of a bounded
+// relative width. A bucket is named by the leading bits of a double, so no logarithm can differ between hosts.
+// Buckets are never collapsed, which would depend on the order of rows.
+import type { Aggregate } from '../aggregate.ts';
+import type { Getter } from '../keys.ts';
+import { asMeasurement, interpolate } from './exact.ts';
+
+/** The middle of a bucket differs from its values by at most 2^-7, or 0.78%. */
+const FRACTION_BITS = 6;
+/** The upper word of a double has 20 bits of its fraction. */
+const DROPPED_BITS = 20 - FRACTION_BITS;
+
+/** The counts by bucket, and the extreme values, which are null until there is a value. */
+type Sketch = [counts: Record<number, number>, min: number | null, max: number | null];
+
+const bits = new DataView(new ArrayBuffer(8));
+
+export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
+  return {
+    start: () => [{}, null, null],
+    add(sketch, row) {
+      const value = asMeasurement('approxQuantile', get(row));
+      if (value === null) return sketch;
+      addCount(sketch, bucketOf(value), 1);
+      return including(sketch, value);
+    },
+    merge(sketch, [counts, min, max]) {
+      for (const [bucket, count] of Object.entries(counts)) addCount(sketch, Number(bucket), count);
+      return min === null || max === null ? sketch : including(including(sketch, min), max);
+    },
+    result: (sketch) => quantileOf(sketch, q),
+    isBounded: false,
+  };
+}
+
+function addCount([counts]: Sketch, bucket: number, count: number): void {
+  counts[bucket] = (counts[bucket] ?? 0) + count;
+}
+
+function including(sketch: Sketch, value: number): Sketch {
+  sketch[1] = Math.min(sketch[1] ?? value, value);
+  sketch[2] = Math.max(sketch[2] ?? value, value);
+  return sketch;
+}
+
+/** The buckets have the order of their values. Bucket 0 holds only 0. */
+function bucketOf(value: number): number {
+  bits.setFloat64(0, Math.abs(value));
+  return Math.sign(value) * ((bits.getUint32(0) >>> DROPPED_BITS) + 1);
+}
+
+function middleOf(bucket: number): number {
+  if (bucket === 0) return 0;
+  bits.setUint32(0, ((Math.abs(bucket) - 1) << DROPPED_BITS) | (1 << (DROPPED_BITS - 1)));
+  bits.setUint32(4, 0);
+  return Math.sign(bucket) * bits.getFloat64(0);
+}
+
+function quantileOf([counts, min, max]: Sketch, q: number): number | null {
+  if (min === null || max === null) return null;
+  const buckets = Object.entries(counts)
+    .map(([bucket, count]) => ({ bucket: Number(bucket), count }))
+    .sort((a, b) => a.bucket - b.bucket);
+  const total = buckets.reduce((sum, { count }) => sum + count, 0);
+  return interpolate(total, q, (rank) => {
+    if (rank === 0) return min;
+    if (rank === total - 1) return max;
+    let upTo = 0;
+    const { bucket = 0 } = buckets.find(({ count }) => (upTo += count) > rank) ?? {};
+    return Math.min(max, Math.max(min, middleOf(bucket)));
+  });
+}

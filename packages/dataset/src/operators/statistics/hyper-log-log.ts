@@ -1,0 +1,85 @@
+// Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007), and the estimator of Ertl
+// ("New cardinality estimation algorithms for HyperLogLog sketches", 2017), which needs no table of corrections.
+// A sketch depends only on the set of its values. No library has one that is a valid row.
+import { encodeOrdered, mix32 } from '@lisping/core';
+import type { Aggregate } from '../aggregate.ts';
+import type { Getter } from '../keys.ts';
+
+/** The standard error is 1.04 / √REGISTERS, or 0.81%. */
+const INDEX_BITS = 14;
+const REGISTERS = 2 ** INDEX_BITS;
+const RANK_BITS = 32;
+/** Up to this many distinct hashes are kept as they are, which takes less memory and gives their exact number. */
+const HASHES_MAX = 1024;
+
+/** Either the sorted hashes, or the registers. A hash has the index of its register above the bits for its rank. */
+type Sketch = number[] | Uint8Array;
+
+export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
+  return {
+    start: () => [],
+    add(sketch, row) {
+      const value = get(row);
+      return value === null ? sketch : withHash(sketch, longHashOf(encodeOrdered(value)));
+    },
+    merge(left, right) {
+      if (Array.isArray(right)) return right.reduce<Sketch>(withHash, left);
+      if (Array.isArray(left)) return left.reduce<Sketch>(withHash, Uint8Array.from(right));
+      return left.map((rank, index) => Math.max(rank, right[index] ?? 0));
+    },
+    result: (sketch) => (Array.isArray(sketch) ? sketch.length : estimate(sketch)),
+    isBounded: false,
+  };
+}
+
+/** Two multiplicative hashes with different constants, each with MurmurHash3's finalizer. */
+function longHashOf(text: string): number {
+  let [high, low] = [0x811c_9dc5, 0x9e37_79b9];
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    high = Math.imul(high ^ unit, 0x0100_0193);
+    low = Math.imul(low ^ unit, 0x5bd1_e995);
+    low ^= low >>> 15;
+  }
+  return (mix32(high) >>> (32 - INDEX_BITS)) * 2 ** RANK_BITS + (mix32(low) >>> 0);
+}
+
+function withHash(sketch: Sketch, hash: number): Sketch {
+  if (!Array.isArray(sketch)) {
+    const index = Math.floor(hash / 2 ** RANK_BITS);
+    sketch[index] = Math.max(sketch[index] ?? 0, Math.clz32(hash % 2 ** RANK_BITS) + 1);
+    return sketch;
+  }
+  let [from, to] = [0, sketch.length];
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    if ((sketch[middle] ?? 0) < hash) from = middle + 1;
+    else to = middle;
+  }
+  if (sketch[from] !== hash) sketch.splice(from, 0, hash);
+  return sketch.length > HASHES_MAX
+    ? sketch.reduce<Sketch>(withHash, new Uint8Array(REGISTERS))
+    : sketch;
+}
+
+/** Ertl's correction for full registers is left out, since they need about 2^46 values. */
+function estimate(registers: Uint8Array): number {
+  const counts = Array.from({ length: RANK_BITS + 2 }, () => 0);
+  for (const rank of registers) counts[rank] = (counts[rank] ?? 0) + 1;
+  const [empty = 0, ...byRank] = counts;
+  const sum = byRank.reduceRight((total, count) => (total + count) / 2, 0);
+  return Math.round(
+    (REGISTERS * REGISTERS) / (2 * Math.LN2) / (sum + REGISTERS * sigma(empty / REGISTERS)),
+  );
+}
+
+/** The series x + x² + 2x⁴ + 4x⁸ + …, for x below 1. */
+function sigma(x: number): number {
+  let [sum, power, factor] = [x, x, 1];
+  for (let before = Number.NaN; sum !== before; factor *= 2) {
+    before = sum;
+    power *= power;
+    sum += power * factor;
+  }
+  return sum;
+}

@@ -1,0 +1,152 @@
+// Adds the columns of `window()` to the rows of a sorted group. It holds only as many rows as `lag` and `lead` reach.
+import { describeValue } from '@lisping/core';
+import type { WindowColumn } from '../logical/expressions.ts';
+import { isObject } from './grouping.ts';
+import { getterOf, type Getter } from './keys.ts';
+import type { Operator, Push } from './operator.ts';
+import { addToSum, emptySum, sumOf } from './sum.ts';
+
+/** A row of a group, with the text by which `sortBy` has ordered it. */
+export interface SortedRow {
+  readonly row: unknown;
+  readonly sortKey: string;
+}
+
+/** Gives the value of a column for each row of one group in turn. `ahead(0)` is that row, and the others follow it. */
+type Column = (ahead: Lookahead) => unknown;
+type Lookahead = (offset: number) => SortedRow | undefined;
+
+export function createWindow(
+  operator: Operator,
+  columns: Readonly<Record<string, WindowColumn>>,
+): (rows: Iterator<SortedRow>, push: Push) => void {
+  const openers = Object.entries(columns).map(([name, column]) => ({
+    name,
+    open: openerOf(operator, column),
+  }));
+  return (rows, push) => {
+    const opened = openers.map(({ name, open }) => ({ name, valueOf: open() }));
+    const queue = new Queue<SortedRow>();
+    const ahead: Lookahead = (offset) => {
+      while (queue.length <= offset) {
+        const next = rows.next();
+        if (next.done === true) return undefined;
+        queue.push(next.value);
+      }
+      return queue.at(offset);
+    };
+    for (let current = ahead(0); current !== undefined; queue.shift(), current = ahead(0)) {
+      // A function of another column may still get the row as it was.
+      const result = copyOf(operator, current.row);
+      for (const { name, valueOf } of opened) {
+        if (Object.hasOwn(result, name)) throw takenError(operator, name);
+        result[name] = valueOf(ahead);
+      }
+      operator.pass(result, push);
+    }
+  };
+}
+
+/** Returns the function that starts a column for a new group. */
+function openerOf(operator: Operator, column: WindowColumn): () => Column {
+  switch (column.kind) {
+    case 'rowNumber':
+    case 'rank':
+    case 'denseRank':
+      return () => numbering(column.kind);
+    case 'lag': {
+      const get = getterOf(operator, column.value);
+      return () => lag(get, column.offset);
+    }
+    case 'lead': {
+      const get = getterOf(operator, column.value);
+      return () => (ahead) => {
+        const later = ahead(column.offset);
+        return later === undefined ? null : get(later.row);
+      };
+    }
+    case 'sum': {
+      const get = getterOf(operator, column.value);
+      return () => runningSum(operator, get);
+    }
+  }
+}
+
+function numbering(kind: 'rowNumber' | 'rank' | 'denseRank'): Column {
+  const numbers = { rowNumber: 0, rank: 0, denseRank: 0 };
+  let previous: string | undefined;
+  return (ahead) => {
+    const sortKey = ahead(0)?.sortKey;
+    numbers.rowNumber++;
+    if (sortKey !== previous) {
+      numbers.rank = numbers.rowNumber;
+      numbers.denseRank++;
+    }
+    previous = sortKey;
+    return numbers[kind];
+  };
+}
+
+function lag(get: Getter, offset: number): Column {
+  const values = new Queue<unknown>();
+  return (ahead) => {
+    values.push(get(ahead(0)?.row));
+    return values.length > offset ? values.shift() : null;
+  };
+}
+
+function runningSum(operator: Operator, get: Getter): Column {
+  const total = emptySum();
+  return (ahead) => {
+    try {
+      return sumOf(addToSum(total, get(ahead(0)?.row)));
+    } catch (error) {
+      throw operator.invalid('value', error);
+    }
+  };
+}
+
+function copyOf(operator: Operator, row: unknown): Record<string, unknown> {
+  // Without `__proto__`, Node 20 would give each of these objects its own hidden class.
+  if (isObject(row)) return { __proto__: Object.prototype, ...row };
+  const message = `window() adds columns to an object, but the row is ${describeValue(row)}`;
+  throw operator.error(
+    'LISPING_E_ROW',
+    message,
+    'Turn the rows into objects first, as in `map(([left, right]) => ({ ...left, ...right }))`.',
+  );
+}
+
+function takenError(operator: Operator, name: string): Error {
+  const message = `The window column "${name}" has the name of a column of the row`;
+  return operator.error('LISPING_E_JOB_SHAPE', message, 'Rename the window column.');
+}
+
+/** Unlike `Array.shift`, it takes constant time at any length. */
+class Queue<T> {
+  #items: T[] = [];
+  #start = 0;
+
+  get length(): number {
+    return this.#items.length - this.#start;
+  }
+
+  at(offset: number): T | undefined {
+    return this.#items[this.#start + offset];
+  }
+
+  push(item: T): void {
+    this.#items.push(item);
+  }
+
+  shift(): T | undefined {
+    const item = this.#items[this.#start++];
+    if (this.#start > this.length + QUEUE_SLACK) {
+      this.#items = this.#items.slice(this.#start);
+      this.#start = 0;
+    }
+    return item;
+  }
+}
+
+const QUEUE_SLACK = 64;
