@@ -2,7 +2,7 @@
 import type { OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
-import type { NewNames, WindowColumns, WindowFunctions, WithWindow } from './window-types.ts';
+import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**
  * The argument of a job file that exports a function.
@@ -232,5 +232,5 @@ export interface SortedGroups<K, T> extends Groups<K, T> {
    */
   window<W extends WindowColumns & NewNames<T>>(
     f: (w: WindowFunctions<T>) => W,
-  ): Dataset<WithWindow<T, W>>;
+  ): Dataset<T & WindowResults<W>>;
 }

@@ -10,12 +10,8 @@ export interface WindowColumn<R> {
 
 export type WindowColumns = Record<string, WindowColumn<unknown>>;
 export type NewNames<T> = { [N in keyof T]?: 'This name is already a column of the row' };
-export type WithWindow<T, W> = {
-  [N in keyof T | keyof W]: N extends keyof T
-    ? T[N]
-    : W[N & keyof W] extends WindowColumn<infer R>
-      ? R
-      : never;
+export type WindowResults<W> = {
+  [N in keyof W]: W[N] extends WindowColumn<infer R> ? R : never;
 } & {};
 
 /**
