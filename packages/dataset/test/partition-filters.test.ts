@@ -1,11 +1,12 @@
 // Skipping partitions changes neither the rows nor the user's counters. LISPING_DATASET_RUNS sets the
 // number of random cases.
 import { inspect } from 'node:util';
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import { passesOf, type InputFormat, type OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { outputs, read, type Dataset, type RowContext } from '../src/index.ts';
+import { outputs, read, sideFile, type Dataset, type RowContext } from '../src/index.ts';
+import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -306,4 +307,23 @@ describe('random filters on random tables', () => {
     await fc.assert(property, { numRuns });
     expect(skipping).toBeGreaterThan(numRuns / 20);
   });
+});
+
+test('a filter that asks a side file skips nothing, even if it catches errors', () => {
+  const days = sideFile('days', (bytes) => new Set<unknown>(bytes));
+  const isListed: Filter = (row, context) => {
+    try {
+      return days.get(context).has(row.day);
+    } catch {
+      return false;
+    }
+  };
+  const rejectsSecondDay = (f: Filter): boolean | undefined => {
+    const [pass] = passesOf(readRows(FORMATS.csv(SCHEMA)).filter(f), {
+      ...HOST_WITHOUT_FILES,
+      analyzer,
+    });
+    return pass?.partitionFilters?.get('t')?.({ path: 't/day=2/' }) ?? false;
+  };
+  expect([isFirstDay, isListed].map(rejectsSecondDay)).toEqual([true, false]);
 });

@@ -4,9 +4,9 @@ import type { Aggregate } from '../aggregate.ts';
 import { detached } from '../key-cache.ts';
 import { canonicalScalar, type Getter } from '../keys.ts';
 
-/** A number is held in an array, and also in a copy while that is sorted or decoded. */
-const NUMBER_BYTES = 24;
-const TEXT_BYTES = 48;
+/** A value is held in an array, and in several copies while that grows, or is decoded or sorted. */
+const NUMBER_BYTES = 40;
+const TEXT_BYTES = 80;
 /** A shorter list keeps its duplicates, since sorting it often would cost more than they do. */
 const UNSORTED_MAX = 1024;
 
