@@ -1,6 +1,13 @@
 // Keeps some of the groups that reach a shuffle, to test what no single call shows: the laws of a custom fold,
 // and keys that are grouped apart but written alike.
-import { assert, compareStrings, decodeRow, recordText, type AnyJob } from '@lisping/core';
+import {
+  assert,
+  compareStrings,
+  decodeRow,
+  estimateBytes,
+  recordText,
+  type AnyJob,
+} from '@lisping/core';
 import type { Budget } from '../budget.ts';
 import { guarded } from '../guard.ts';
 import { createSubject, type Subject, type SubjectOptions } from '../harness.ts';
@@ -13,7 +20,7 @@ import type { Monitor } from './monitor.ts';
 const KEYS_MAX = 4096;
 const ROWS_PER_KEY_MAX = 1000;
 const ROWS_MAX = 50_000;
-const BYTES_MAX = 16 * 2 ** 20;
+const BYTES_MAX = 64 * 2 ** 20;
 /** The test of the laws runs on at most this many rows, and costs about this many times their screening. */
 const SUSPECT_ROWS_MAX = 5000;
 const TEST_COST_FACTOR = 4;
@@ -53,7 +60,7 @@ export class GroupSample {
     const { input: file = '', offset = 0 } = this.#monitor.where() ?? {};
     group.push({ file, offset, value: snapshot(row) });
     this.#groups.set(key, group);
-    this.#bytes += recordText(row).length;
+    this.#bytes += estimateBytes(row);
     this.#rows++;
     this.#isFull =
       this.#rows >= Math.min(ROWS_MAX, KEYS_MAX * this.#rowsPerKey) || this.#bytes >= BYTES_MAX;

@@ -3,6 +3,8 @@ import { mixKey, textKey } from '@lisping/bundle/random';
 import {
   encodeRow,
   errorMessage,
+  estimateBytes,
+  isPlainObject,
   recordText,
   shorten,
   type Invocation,
@@ -19,6 +21,8 @@ export interface ProbeResult {
 
 const LINES_MAX = 8;
 const SHOWN_LENGTH = 200;
+const VALUE_BYTES_MAX = 8 * 2 ** 20;
+const CLIPPED_LENGTH = 10_000;
 
 /** `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
 export function runProbe(
@@ -47,16 +51,32 @@ export function differ(a: ProbeResult, b: ProbeResult): boolean {
 
 /** Returns text that differs for different values. A key or the result of a filter need not be a valid row. */
 export function fingerprintOf(value: unknown): string {
+  const bounded = withoutBulk(value);
   try {
-    return encodeRow(value);
+    return encodeRow(bounded);
   } catch {
-    return recordText(value);
+    return recordText(bounded);
   }
+}
+
+/** A probe must not cost far more than the call. So of a huge value, only the start of each string counts, and its length. */
+function withoutBulk(value: unknown): unknown {
+  if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
+  const clip = (item: unknown): unknown => {
+    if (typeof item === 'string')
+      return item.length > CLIPPED_LENGTH
+        ? `${item.slice(0, CLIPPED_LENGTH)}… ${item.length}`
+        : item;
+    if (Array.isArray(item)) return item.map(clip);
+    if (typeof item !== 'object' || item === null || !isPlainObject(item)) return item;
+    return Object.fromEntries(Object.entries(item).map(([name, inner]) => [name, clip(inner)]));
+  };
+  return clip(value);
 }
 
 export function show(value: unknown): string {
   return shorten(
-    typeof value === 'string' ? JSON.stringify(value) : recordText(value),
+    typeof value === 'string' ? JSON.stringify(value) : recordText(withoutBulk(value)),
     SHOWN_LENGTH,
   );
 }

@@ -214,7 +214,8 @@ describe.each([
         const args = argumentsOf(plan, flags, `${home}/in`);
         await killInSecondRound(args, env);
         const fresh = await sandbox.lispingWithEnv(env, ...args);
-        expect(fresh.stderr).toMatch(/lisping submit .* --resume\n.*\n.*lisping hdfs rm/s);
+        // The hint does not repeat a command with `--env`, whose values may be secret.
+        expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
         flags.push('--resume');
       }
       const checkPlaces = (passes: readonly Pass[]): void => {
