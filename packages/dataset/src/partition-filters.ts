@@ -4,7 +4,7 @@
 import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
 import type { RowContext } from './api/types.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
-import { TASK_FILES } from './operators/task.ts';
+import { TASK_FILES } from './logical/task-files.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 type Host = Pick<ProgramHost, 'parameter'>;

@@ -7,7 +7,7 @@ import {
   withSite,
 } from '@lisping/core';
 import { callError, currentCall, type MethodCall } from '../logical/call.ts';
-import { TASK_FILES, type TaskFiles } from '../operators/task.ts';
+import { TASK_FILES, type TaskFiles } from '../logical/task-files.ts';
 import { asFunction, expectArgument } from './arguments.ts';
 import type { RowContext } from './types.ts';
 

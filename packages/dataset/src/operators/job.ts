@@ -27,6 +27,7 @@ import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import { describeNode } from '../logical/describe.ts';
 import { groupsByKey, hasOneReduce, isGlobalAggregate } from '../logical/properties.ts';
+import { TASK_FILES, type TaskFiles } from '../logical/task-files.ts';
 import {
   branchesOf,
   mainNodeOf,
@@ -44,14 +45,7 @@ import { hashOf } from './keys.ts';
 import { Operator, type CreateOperator, type Push } from './operator.ts';
 import { createOutput, ENCODED_ROWS } from './output.ts';
 import { createRangePartitioner } from './sort.ts';
-import {
-  TASK_FILES,
-  type Emit,
-  type Reduce,
-  type Shuffle,
-  type Task,
-  type TaskFiles,
-} from './task.ts';
+import type { Emit, Reduce, Shuffle, Task } from './task.ts';
 
 const NAME_LENGTH_MAX = 60;
 

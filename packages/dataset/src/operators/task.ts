@@ -3,16 +3,6 @@ import type { AnyCombine, Context, ProgramHost, SampleSize, SpillFile } from '@l
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 
-/** The property of a `RowContext` that holds its `TaskFiles`. It is shared by all copies of Lisping. */
-export const TASK_FILES: unique symbol = Symbol.for('lisping.task-files') as never; // cast to unique
-
-export interface TaskFiles {
-  /** The same object for all operators of one task. */
-  readonly task: object;
-  /** Returns the content of a side file. */
-  readonly read: (name: string) => Uint8Array;
-}
-
 /** What a task offers to one operator. */
 export interface Task {
   readonly context: RowContext;

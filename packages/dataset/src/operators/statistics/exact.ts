@@ -1,5 +1,11 @@
 // The exact statistics. Their accumulators keep the values of a group, so a group must fit in memory.
-import { describeValue, encodeOrdered, InvalidValueError, isDecimal } from '@lisping/core';
+import {
+  compareStrings,
+  describeValue,
+  encodeOrdered,
+  InvalidValueError,
+  isDecimal,
+} from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { detached } from '../key-cache.ts';
 import { canonicalScalar, type Getter } from '../keys.ts';
@@ -50,7 +56,7 @@ function withoutDuplicates([numbers, texts]: Values): Values {
   const isNew = <T>(value: T, at: number, all: ArrayLike<T>): boolean =>
     at === 0 || value !== all[at - 1];
   const distinctNumbers = Array.from(Float64Array.from(numbers).sort().filter(isNew));
-  const distinctTexts = texts.sort().filter(isNew);
+  const distinctTexts = texts.sort(compareStrings).filter(isNew);
   return [distinctNumbers, distinctTexts, distinctNumbers.length + distinctTexts.length];
 }
 
