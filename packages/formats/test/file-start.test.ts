@@ -8,6 +8,7 @@ import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
 import { avro, csv, lines, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
+import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 function startOf(
@@ -16,11 +17,7 @@ function startOf(
   limit: number,
   path = 'f',
 ): FileStart {
-  const reading = readFileStart(format, { path, size: bytes.length }, limit);
-  let step = reading.next();
-  while (!step.done)
-    step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
-  return step.value;
+  return complete(bytes, readFileStart(format, { path, size: bytes.length }, limit));
 }
 
 function expectFirstRecords(

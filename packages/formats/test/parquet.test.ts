@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { job, pipeline, type InputFormat, type Reading } from '@lisping/core';
+import { job, pipeline, type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
@@ -11,6 +11,7 @@ import { run } from '../../runtime/src/index.ts';
 import { createDecoder, mapOf, nullable, parquet, type Schema } from '../src/index.ts';
 import { preview } from '../src/preview/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
+import { complete } from './support/complete.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -28,13 +29,6 @@ async function written(query: string, options = '', name = `${files++}.parquet`)
 function fileOf(pages: readonly Buffer[], thrift: string): Buffer {
   const [magic, footer] = [Buffer.from('PAR1'), Buffer.from(thrift.replaceAll(' ', ''), 'hex')];
   return Buffer.concat([magic, ...pages, footer, Buffer.of(footer.length, 0, 0, 0), magic]);
-}
-
-function complete<T>(bytes: Uint8Array, reading: Reading<T>): T {
-  let step = reading.next();
-  while (!step.done)
-    step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
-  return step.value;
 }
 
 /** Reads a file split by split. */

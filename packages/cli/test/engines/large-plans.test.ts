@@ -61,7 +61,7 @@ function resultOf({ files, splits, reduces, hasCombine, facts }: PassPlan): Pass
   const tasks = reduces === 0 ? splits.length : reduces;
   const parts = Array.from({ length: tasks }, (_, task) => {
     const size = 100 * Math.max(0, Math.ceil((rows - task) / tasks));
-    const path = `/work/part-${task}`;
+    const path = `/pass/part-${task}`;
     return { file: { path, location: ORIGIN + path, size, version: '1' } };
   });
   return { parts, counters: { 'lisping.reduce_output_records': rows } };
