@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { declarations } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { withOwnInputs } from './load-passes.ts';
+import { withOwnDeclarations } from './load-passes.ts';
 
 test('loads that overlap each collect their own inputs', async () => {
   const load = (name: string) =>
-    withOwnInputs(async () => {
+    withOwnDeclarations(async () => {
       declarations()?.inputs.add(`${name}1`);
       await setImmediate();
       return [...(declarations()?.inputs.add(`${name}2`) ?? [])];

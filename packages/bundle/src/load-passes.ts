@@ -69,7 +69,7 @@ export function dataBytesOf(heapBytes: number): number {
  * Calls `load`, which evaluates one job file and gets its passes. Those then know the inputs and side files that this
  * file has declared, and none of any other program in the process.
  */
-export function withOwnInputs<T>(load: () => T): T {
+export function withOwnDeclarations<T>(load: () => T): T {
   if (!(DECLARATION_SCOPE in globalThis))
     Object.defineProperty(globalThis, DECLARATION_SCOPE, { value: new AsyncLocalStorage() });
   const scope = Reflect.get(globalThis, DECLARATION_SCOPE) as AsyncLocalStorage<Declarations>;

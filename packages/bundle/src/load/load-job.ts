@@ -2,7 +2,7 @@
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import type { AnyJob } from '@lisping/core';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
-import { withOwnInputs } from '../load-passes.ts';
+import { withOwnDeclarations } from '../load-passes.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, jobsOf, loadError, unwrapTranspiled } from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';
@@ -46,7 +46,7 @@ export function loadJob(
     const context = { file, locator, running, watchers: factory.watchers };
     const instances = (): readonly AnyJob[] => {
       try {
-        return withOwnInputs(() =>
+        return withOwnDeclarations(() =>
           jobsOf(unwrapTranspiled(evaluate()), context, options.parameters, optimizer()),
         );
       } catch (error) {

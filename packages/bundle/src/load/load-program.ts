@@ -2,7 +2,7 @@
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
 import type { AnyJob, FunctionAnalyzer } from '@lisping/core';
 import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
-import { withOwnInputs, type Optimizer } from '../load-passes.ts';
+import { withOwnDeclarations, type Optimizer } from '../load-passes.ts';
 import { findPortableSourceLocation } from '../source-map.ts';
 import {
   evaluateJobFile,
@@ -73,7 +73,7 @@ export function loadProgram(
       const evaluate = imported;
       removeNewGlobals ??= trackGlobals();
       removeNewGlobals();
-      return withOwnInputs(async () => {
+      return withOwnDeclarations(async () => {
         const exported = await evaluateJobFile(evaluate, options);
         const analyzer = analysis === undefined ? await loadAnalyzer?.(exported) : undefined;
         const jobs = jobsOf(exported, options, parameters, { ...optimizer, analysis, analyzer });
