@@ -1,5 +1,5 @@
 // Tells which of the user's functions caused an error.
-import { functionThatThrew, type LispingError } from '@lisping/core';
+import { functionThatThrew, type LispingError, type RecordRef } from '@lisping/core';
 
 /** Whether `partition` threw, or returned an invalid partition. */
 export function isFromPartition(error: LispingError): boolean {
@@ -12,6 +12,11 @@ export function isFromReduce(error: LispingError | null): boolean {
   // The errors of `reduceSetup` and `reduceCleanup` have no record.
   return (
     functionThatThrew(error)?.startsWith('reduce') === true ||
-    /^reduce-\d+$/.test(error.record?.input ?? '')
+    (error.record !== undefined && isInReduce(error.record))
   );
+}
+
+/** Whether a position is a key of a reduce task, and not a record of a file. */
+export function isInReduce({ input }: RecordRef): boolean {
+  return /^reduce-\d+$/.test(input);
 }

@@ -24,7 +24,7 @@ import { Monitor } from './monitor.ts';
 import { PassAudit, type AuditContext } from './pass-audit.ts';
 import { recordsAt } from './rules.ts';
 import type { SkewCounter } from './skew.ts';
-import { Twins } from './twins.ts';
+import { ShadowInstances } from './shadow-instances.ts';
 
 /** The rest of the budget is for the comparisons. */
 const RUN_SHARE = 0.9;
@@ -48,7 +48,7 @@ function createContext(check: Check): AuditContext {
     monitor,
     instantiate,
     budget: check.budget.part(RUN_SHARE),
-    twins: new Twins(check, monitor, () => instantiate({ auditor: monitor })),
+    shadows: new ShadowInstances(check, monitor, () => instantiate({ auditor: monitor })),
     findings: new Findings(check.settings),
     rowCounts: new RowCounts(),
   };

@@ -27,7 +27,7 @@ import type { Change } from './monitor.ts';
 import type { AuditContext } from './pass-audit.ts';
 import { differ, runProbe, show } from './probe.ts';
 import { recordsAt, STATE_HINT } from './rules.ts';
-import { RETRY_HINT } from './twins.ts';
+import { RETRY_HINT } from './shadow-instances.ts';
 
 /** Of each input. */
 export const COMPARED_ROWS_MAX = 10_000;

@@ -22,13 +22,13 @@ import { GroupSample, hasCustomFold } from './groups.ts';
 import type { Monitor } from './monitor.ts';
 import { FunctionAudit, type RuleContext } from './rules.ts';
 import { SkewCounter } from './skew.ts';
-import type { Twins } from './twins.ts';
+import type { ShadowInstances } from './shadow-instances.ts';
 
 /** What the passes of an audit share. */
 export interface AuditContext {
   readonly check: Check;
   readonly monitor: Monitor;
-  readonly twins: Twins;
+  readonly shadows: ShadowInstances;
   readonly budget: Budget;
   /** Compiles a fresh instance of the program. */
   readonly instantiate: (options: RecompileOptions) => Recompiled;
@@ -47,7 +47,7 @@ export class PassAudit implements PassObserver {
   readonly #groups: GroupSample;
 
   constructor(context: AuditContext, plan: PassPlan) {
-    const { check, monitor, twins, findings } = context;
+    const { check, monitor, shadows, findings } = context;
     const job = check.jobs[plan.index];
     assert(job !== undefined, 'a plan has a job');
     this.#context = context;
@@ -58,7 +58,7 @@ export class PassAudit implements PassObserver {
       findings.add(name, finding, plan.pass);
       throw new LispingError('LISPING_E_NONDETERMINISTIC', finding.message);
     };
-    this.#rules = { monitor, twins, locate: check.locate, calls: [], fail };
+    this.#rules = { monitor, shadows, locate: check.locate, calls: [], fail };
   }
 
   createJob(): AnyJob {

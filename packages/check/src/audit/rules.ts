@@ -7,6 +7,7 @@ import {
   type RecordRef,
   type UserFunction,
 } from '@lisping/core';
+import { isInReduce } from '../error-origin.ts';
 import type { Finding } from '../properties/invariance.ts';
 import { snapshot } from '../records.ts';
 import type { Check } from '../request.ts';
@@ -22,14 +23,14 @@ import {
   showChange,
   type ProbeResult,
 } from './probe.ts';
-import type { Dependence, Twins } from './twins.ts';
+import type { Dependence, ShadowInstances } from './shadow-instances.ts';
 
 /** In each pass, a function is probed twice on this many rows. */
 const REPEATED_ROWS = 1000;
 /** In each task, this many of them are probed again later. */
 const REPLAYED_ROWS = 16;
-/** One row in this many is also given to another instance. It is prime, so that it meets no period of the input. */
-const TWIN_INTERVAL = 127;
+/** One row in this many is also given to a shadow instance. It is prime, so that it meets no period of the input. */
+const SHADOW_INTERVAL = 127;
 
 export const STATE_HINT =
   'Keep no variables between the calls of a function: each task has its own, and sees only some of the rows. Use distinct(), aggregate() or flatMapGroups() for what spans rows.';
@@ -37,7 +38,7 @@ export const STATE_HINT =
 /** What the functions of a pass share. */
 export interface RuleContext extends Pick<Check, 'locate'> {
   readonly monitor: Monitor;
-  readonly twins: Twins;
+  readonly shadows: ShadowInstances;
   /** The number of rows that each function has had in this pass. */
   readonly calls: number[];
   /** Notes the failure of a property, and ends the task. */
@@ -88,8 +89,8 @@ export class FunctionAudit {
       this.#nextReplay *= 2;
       this.replay();
     }
-    if (isPowerOfTwo || this.#rows % TWIN_INTERVAL === 0)
-      this.#compareWithTwin(silence({ ...invocation, wholeGroup: undefined }));
+    if (isPowerOfTwo || this.#rows % SHADOW_INTERVAL === 0)
+      this.#compareWithShadow(silence({ ...invocation, wholeGroup: undefined }));
     return result;
   }
 
@@ -118,23 +119,23 @@ export class FunctionAudit {
   }
 
   /** A cache with the wrong key gives each row the same result every time, but that of an earlier row. */
-  #compareWithTwin(invocation: Invocation): void {
-    const { monitor, twins } = this.#context;
-    const [own, unused] = [this.#probe(invocation), twins.probeUnused(this.#id, invocation)];
-    if (own.hasThrown || unused === null || !differ(own, unused)) return;
+  #compareWithShadow(invocation: Invocation): void {
+    const { monitor, shadows } = this.#context;
+    const [own, shadow] = [this.#probe(invocation), shadows.probeUnchanged(this.#id, invocation)];
+    if (own.hasThrown || shadow === null || !differ(own, shadow)) return;
     this.#fail('state', monitor.where(), {
       message: `${this.#name} keeps state between calls: its result for ${this.#describe(invocation)} depends on the ${this.#function.unit}s before it`,
       hint: STATE_HINT,
       outputs: [
         { label: 'in this task', lines: own.lines },
-        { label: 'in another task', lines: unused.lines },
+        { label: 'in another task', lines: shadow.lines },
       ],
     });
   }
 
   /** A function gives the same result twice, and leaves its row as it was. */
   #repeat(invocation: Invocation): void {
-    const { monitor, twins } = this.#context;
+    const { monitor, shadows } = this.#context;
     const { row } = invocation;
     const [before, copy] = [fingerprintOf(row), snapshot(row)];
     const first = this.#probe(invocation);
@@ -159,7 +160,7 @@ export class FunctionAudit {
         ],
       });
     }
-    this.#reject(twins.varyVariables(this.#id, invocation, this.#function), invocation);
+    this.#reject(shadows.varyVariables(this.#id, invocation, this.#function), invocation);
     if (this.#remembered.length < REPLAYED_ROWS) {
       const kept = { ...invocation, row: copy };
       this.#remembered.push({ invocation: kept, outcome: first, record: monitor.where() });
@@ -169,7 +170,7 @@ export class FunctionAudit {
   /** A function may read the clock or a random source, as for a log, but its result must not depend on it. */
   #vary(uses: Uses, invocation: Invocation, variations?: number): void {
     this.#reject(
-      this.#context.twins.varySources(this.#id, invocation, uses, variations),
+      this.#context.shadows.varySources(this.#id, invocation, uses, variations),
       invocation,
     );
   }
@@ -218,7 +219,7 @@ export class FunctionAudit {
 
 /** Returns the position of a map task as the records of a counterexample. That of a reduce task is only a key. */
 export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
-  return record === undefined || /^reduce-\d+$/.test(record.input)
+  return record === undefined || isInReduce(record)
     ? []
     : [{ file: record.input, offset: record.offset, text: record.text }];
 }

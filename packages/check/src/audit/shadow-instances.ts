@@ -1,5 +1,5 @@
-// Repeats a call on other instances of the program, each loaded and run under changed conditions. The instance
-// of the task would not do: it may have cached the time, or read it when it was loaded.
+// Repeats a call on shadow instances of the program, which run no task. Each is loaded and called under changed
+// conditions. The instance of the task would not do: it may have cached the time, or read it when it was loaded.
 import {
   isLispingError,
   type Invocation,
@@ -45,7 +45,7 @@ const CAUSES: Readonly<Record<Source, string>> = {
 
 const UNCHANGED = { change: {}, labels: ['first attempt', 'retry'] } as const;
 
-export class Twins {
+export class ShadowInstances {
   readonly #check: Check;
   readonly #monitor: Monitor;
   readonly #instantiate: () => Recompiled;
@@ -78,8 +78,8 @@ export class Twins {
     return null;
   }
 
-  /** Probes an instance under the usual conditions that has had few other rows. Returns null if there is none. */
-  probeUnused(id: number, invocation: Invocation): ProbeResult | null {
+  /** Probes the shadow instance that has the usual conditions. Returns null if the job file does not load. */
+  probeUnchanged(id: number, invocation: Invocation): ProbeResult | null {
     return this.#call('usual', {}, id, invocation);
   }
 
@@ -95,7 +95,7 @@ export class Twins {
 
   #find(id: number, invocation: Invocation, variations: readonly Variation[]): Dependence | null {
     if (variations.length === 0) return null;
-    const usual = this.probeUnused(id, invocation);
+    const usual = this.probeUnchanged(id, invocation);
     if (usual === null || usual.hasThrown) return null;
     for (const variation of variations) {
       const { change, labels, property } = variation;
@@ -116,10 +116,10 @@ export class Twins {
     const monitor = this.#monitor;
     const functions = this.#instances.get(name) ?? monitor.withChange(change, () => this.#load());
     this.#instances.set(name, functions);
-    const twin = functions[id];
-    if (twin === undefined) return null;
+    const shadow = functions[id];
+    if (shadow === undefined) return null;
     return monitor.withChange(change, () =>
-      monitor.runAs(this.#uses, () => runProbe(twin, invocation)),
+      monitor.runAs(this.#uses, () => runProbe(shadow, invocation)),
     );
   }
 
