@@ -218,10 +218,10 @@ function lineByLine(
   let at = start;
   return {
     start,
+    basePath,
     open: (onRecord, context) =>
       format.open(split, onRecord, {
         ...context,
-        basePath,
         header: start > 0 ? headerOf(format, path, head) : undefined,
       }),
     read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),

@@ -69,4 +69,6 @@ export interface Context {
 export interface MapContext extends Context {
   /** The location of the current record. */
   readonly input: InputPosition;
+  /** @internal Returns the `basePath` of the current file, as in `FormatContext`. */
+  readonly basePath?: () => string | undefined;
 }

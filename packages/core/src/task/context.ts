@@ -105,11 +105,11 @@ export function createMapContext(
   counters: CounterSet,
   failures: FailureTracker,
   position: () => InputPosition,
-  skipRest?: () => void,
+  internals?: Pick<MapContext, 'skipRest' | 'basePath'>,
 ): MapContext {
   return {
     ...commonContext('map', config, counters, failures),
-    skipRest,
+    ...internals,
     get attempt() {
       return attemptOf(config);
     },

@@ -90,11 +90,11 @@ function numberedLines({
   // The built-in formats count the lines they read. For a custom format, count them here.
   let [countedByFormat, lines] = [null as number | null, 0];
   return {
+    basePath,
     open(record, taskContext) {
       const context: FormatContext = {
         ...taskContext,
         header,
-        basePath,
         count(counter, n) {
           if (counter === NUMBERED_LINES) countedByFormat = (countedByFormat ?? 0) + n;
           else taskContext.count(counter, n);

@@ -1,5 +1,11 @@
 // Runs a planned pass on YARN, as one Streaming job.
-import { compressionOf, isLispingError, LispingError, slicesOf } from '@lisping/core';
+import {
+  compressionOf,
+  isLispingError,
+  LispingError,
+  slicesOf,
+  type InputFile,
+} from '@lisping/core';
 import { escapeName, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
 import { isSource, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
@@ -10,6 +16,7 @@ import {
   HDFS_ACCESS_NAME,
   planStreaming,
   PROGRAM_NAME,
+  type ChildSettings,
   type HdfsSettings,
 } from '../streaming/plan.ts';
 import { buildProgram } from '../streaming/program.ts';
@@ -178,13 +185,7 @@ export class HadoopEngine implements YarnRunner {
         manifest === null
           ? await readHeaders(program, plan, dividedFiles(files, plan.splits), read)
           : {},
-      aliases: Object.fromEntries(
-        (manifest === null ? plan.files : []).flatMap(({ path, basePath, input: number }, at) =>
-          path === files[at]!.path && basePath === undefined && number === 0
-            ? []
-            : [[files[at]!.path, { path, ...(basePath && { basePath }), input: number }]],
-        ),
-      ),
+      aliases: manifest === null ? aliasesOf(plan, files) : {},
       parameters,
       files: sideFiles.linkNames,
       environment,
@@ -281,4 +282,16 @@ export class HadoopEngine implements YarnRunner {
 function modeOf({ inputs, splits }: PassPlan): InputMode {
   if (splits.some(({ rest }) => rest !== undefined)) return 'manifest';
   return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) });
+}
+
+/** `onHadoop` are the files of the plan, with the paths that its tasks get. */
+function aliasesOf(plan: PassPlan, onHadoop: readonly InputFile[]): ChildSettings['aliases'] {
+  const aliases = plan.files.flatMap(({ path, basePath, input }, at) => {
+    const hadoopPath = onHadoop[at]?.path ?? path;
+    // A job may have very many files, and uses the base path only for `column=value` directories.
+    const usesBase = basePath !== undefined && (plan.facts.hasRows || basePath.includes('='));
+    if (path === hadoopPath && !usesBase && input === 0) return [];
+    return [[hadoopPath, { path, ...(usesBase && { basePath }), input }] as const];
+  });
+  return Object.fromEntries(aliases);
 }

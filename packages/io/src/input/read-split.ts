@@ -68,8 +68,8 @@ export function readSplit<T>(
     let at = start;
     const result = map({
       start,
-      open: (record, context) =>
-        openParser(format, file, split, record, { ...context, header, basePath: file.basePath }),
+      basePath: file.basePath,
+      open: (record, context) => openParser(format, file, split, record, { ...context, header }),
       next() {
         onRead?.(Math.min(at - start, length));
         if (at >= file.size) return null;

@@ -144,7 +144,9 @@ function mapRecords(
   const { job } = run;
   let last: Place = { file: run.splits[task]?.file ?? 0, offset: 0 };
   const position = { file: pathOf(run, last.file), offset: 0 };
-  const context = createContext(run, 'map', task, position);
+  const context = Object.assign(createContext(run, 'map', task, position), {
+    basePath: () => run.inputs[last.file]?.basePath,
+  });
   const emitAt =
     (place: Place) =>
     (key: unknown, value?: unknown, surplus?: unknown): void => {

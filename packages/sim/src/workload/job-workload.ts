@@ -301,11 +301,12 @@ export class JobWorkload {
     let at = start;
     return {
       start,
+      basePath,
       open(record, context) {
         const format = inputFormatOf(job);
         const header =
           start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined;
-        return format.open(range, record, { ...context, header, basePath });
+        return format.open(range, record, { ...context, header });
       },
       read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
       next() {

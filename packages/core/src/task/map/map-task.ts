@@ -37,8 +37,8 @@ export interface MapTask {
   readonly formatContext: FormatContext;
   /** Calls the job's `mapSetup`. */
   start(): void;
-  /** Sets the file of the records that follow. */
-  beginFile(path: string): void;
+  /** Sets the file of the records that follow. `basePath` is as in `FormatContext`. */
+  beginFile(path: string, basePath: string | undefined): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
@@ -77,6 +77,7 @@ export function beginMapTask(
 ): MapTask {
   const { job, decode = decodeUtf8 } = config;
   let { file } = config;
+  let basePath: string | undefined;
   const counters = new CounterSet();
   let current: unknown;
   const currentText = (): string => recordText(current);
@@ -89,7 +90,10 @@ export function beginMapTask(
     return { file, offset: position.offset };
   };
   const skipRest = (): void => void (skipsRest = true);
-  const context = createMapContext(config, counters, failures, inputPosition, skipRest);
+  const context = createMapContext(config, counters, failures, inputPosition, {
+    skipRest,
+    basePath: () => basePath,
+  });
   const collector = createCollector(config, { counters, position, failures, context });
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
@@ -123,8 +127,9 @@ export function beginMapTask(
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
-    beginFile(path) {
+    beginFile(path, base) {
       file = position.input = path;
+      basePath = base;
       position.offset = 0;
       current = undefined;
     },
