@@ -1,7 +1,8 @@
 // The exports of @lisping/dataset.
-export { desc, fromRows, outputs, read } from './api/dataset.ts';
+export { desc, fromRows, outputs, read, tryRead } from './api/dataset.ts';
 export { sideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
+export type { RejectedRecord, RejectedRow } from './api/rejected.ts';
 export type { Descending, Key, SortKey } from './api/key-types.ts';
 export type {
   Dataset,
@@ -10,6 +11,7 @@ export type {
   JoinOptions,
   Output,
   RowContext,
+  Separated,
   Sorted,
   SortedGroups,
 } from './api/types.ts';

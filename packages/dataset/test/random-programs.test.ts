@@ -9,6 +9,7 @@ import {
   fromRows,
   outputs,
   read,
+  tryRead,
   type Aggregators,
   type Dataset,
   type JoinOptions,
@@ -144,6 +145,14 @@ const OPERATORS = {
         return counted(c, all).map((row, at) => rowFrom([key, at, row], row));
       }),
   cache: ({ rows }) => rows.cache(),
+  tryMap: ({ rows, pick, counted }) => {
+    const tried = rows.tryMap(({ k, hash }, c) => {
+      if (counted(c, hash % 3 === 0)) throw new Error(`Rejected ${hash}`);
+      return { k, s: k, n: null, hash };
+    });
+    const rejected = tried.rejected.map(({ row, reason }) => rowFrom([row, reason], row));
+    return pick<Rows>([tried.rows, rejected, rejected.union(tried.rows)]);
+  },
   sample: ({ rows, pick }) =>
     rows.sample(pick([1, 1, 1, 0]), { by: pick<'k' | ['s', 'n']>(['k', ['s', 'n']]) }),
   groupLimit: ({ rows, pick }) =>
@@ -302,6 +311,9 @@ const cases = fc.record({
 });
 type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
 
+/** The first line of the input of `tryRead`. */
+const INVALID_LINE = '{"k":';
+
 function jsonField(value: Scalar): string {
   if (Object.is(value, -0)) return '-0';
   // Plain digits would spell an integer that the number only approximates.
@@ -326,7 +338,8 @@ function linesOf(files: [path: string, text: string][], isSorted: (path: string)
 function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) {
   const counters: Record<string, number> = {};
   const context = { counter: (name: string) => void (counters[name] = (counters[name] ?? 0) + 1) };
-  const sources = [inProgram, inJson, inCsv].map((rows) => new Model(context, () => rows));
+  const tried = [...inJson, rowFrom(['dirty', 0, INVALID_LINE, 'Invalid JSON'])];
+  const sources = [inProgram, tried, inJson, inCsv].map((rows) => new Model(context, () => rows));
   const datasets = apply(steps, sources as never); // a model has the methods of a dataset
   const results = sinks.map(({ from }) => back(datasets, from) as unknown as Model);
   const files = results.flatMap((result, at) =>
@@ -342,8 +355,10 @@ function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) 
 
 async function runDataset({ steps, sinks, tables: given, reduces, parts, engine }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
+  const tried = tryRead('dirty', jsonLines({ schema }));
   const datasets = apply(steps, [
     fromRows(given.inProgram),
+    tried.rows.union(tried.rejected.map((record) => rowFrom(Object.values(record)))),
     read('json', jsonLines({ schema })),
     read('csv', csv({ schema, header: true, nulls: ['null'] })),
   ]);
@@ -362,6 +377,7 @@ async function runDataset({ steps, sinks, tables: given, reduces, parts, engine 
         .join()}}\n`,
   );
   const inputs = {
+    dirty: [{ path: 'dirty', bytes: Buffer.from(`${INVALID_LINE}\n${objects.join('')}`) }],
     csv: [`k,s,n,hash\n${records.join('')}`],
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };

@@ -15,15 +15,17 @@ export interface MalformedOption {
 
 /** A record that cannot be parsed. */
 export interface MalformedRecord {
-  /** Says what is wrong, and where. */
-  readonly message: string;
+  /** Says what is wrong, but not where. It must depend only on the record, since `tryRead()` writes it. */
+  readonly problem: string;
+  /** Follows the place in a message. The same holds for it. */
+  readonly detail?: string;
   readonly record: { readonly input: string; readonly offset: number; readonly text: string };
   /** A remedy other than skipping the record. */
   readonly hint: string;
   readonly cause?: unknown;
 }
 
-/** Throws `LISPING_E_RECORD`, or returns if the record is to be skipped. */
+/** Throws `LISPING_E_RECORD`, or returns if the record is skipped or rejected. */
 export type OnMalformed = (malformed: MalformedRecord) => void;
 
 /** @throws `LISPING_E_FORMAT` if the option is invalid. */
@@ -34,19 +36,39 @@ export function skipsMalformed(format: string, { malformed = 'fail' }: Malformed
 
 /** Creates the handler for one split. */
 export function createMalformedHandler(skips: boolean, context: FormatContext): OnMalformed {
-  return ({ message, record, hint, cause }) => {
+  const { reject } = context;
+  if (reject !== undefined) {
+    return ({ problem, detail, record: { offset, text } }) =>
+      reject({ offset, text, reason: withDetail(problem, detail) });
+  }
+  return (malformed) => {
+    const { record, hint } = malformed;
     if (!skips) {
-      throw new LispingError('LISPING_E_RECORD', message, {
-        record,
-        cause,
-        hint: `${hint} To skip and count such records, set \`malformed: 'skip'\`.`,
-      });
+      const remedy =
+        "To skip and count such records, set `malformed: 'skip'`. To keep them, use tryRead().";
+      throw malformedError({ ...malformed, hint: `${hint} ${remedy}` });
     }
     context.count('lisping.malformed_records', 1);
     context.warn('LISPING_W_MALFORMED_RECORD', () => {
       const { text } = record;
       const sample = text.length > SAMPLE_LENGTH ? `${text.slice(0, SAMPLE_LENGTH)}…` : text;
-      return { message: `${message}. Skipped: \`${sample.replace(/\p{Cc}/gu, ' ')}\`` };
+      return {
+        message: `${messageOf(malformed)}. Skipped: \`${sample.replace(/\p{Cc}/gu, ' ')}\``,
+      };
     });
   };
+}
+
+/** The error for a record that is neither skipped nor rejected. */
+export function malformedError(malformed: MalformedRecord): LispingError {
+  const { record, cause, hint } = malformed;
+  return new LispingError('LISPING_E_RECORD', messageOf(malformed), { record, cause, hint });
+}
+
+function messageOf({ problem, detail, record }: MalformedRecord): string {
+  return withDetail(`${problem} in ${record.input} at byte ${record.offset}`, detail);
+}
+
+function withDetail(text: string, detail: string | undefined): string {
+  return detail === undefined ? text : `${text}: ${detail}`;
 }

@@ -165,7 +165,7 @@ describe('jsonLines', () => {
     'refuses to round %s, even when skipping',
     (line) => {
       expect(() => read(jsonLines({ malformed: 'skip' }), `1\n${line}`)).toThrow(
-        /^The integer -?\d+ in f at byte 2 /,
+        /^Inexact integer in f at byte 2: -?\d+ is too large/,
       );
     },
   );
@@ -174,7 +174,7 @@ describe('jsonLines', () => {
     'refuses a number that would become Infinity (%#)',
     (line) => {
       expect(() => read(jsonLines({ malformed: 'skip', bigints: 'string' }), line)).toThrow(
-        /^The number \S+ in f at byte 0 is too large/,
+        /^Inexact number in f at byte 0: \S+ is too large/,
       );
     },
   );

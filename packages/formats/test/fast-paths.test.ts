@@ -328,7 +328,8 @@ describe('CSV', () => {
       (options) => {
         const file = `${usual}5" disk\n`.repeat(3) + usual;
         const { bytes, parsers } = fallbackOf({ quotedNewlines, ...options }, file);
-        expect(parsers).toBe(3);
+        // A splittable file parses each invalid line again, to describe it.
+        expect(parsers).toBe(options.malformed && !quotedNewlines ? 6 : 3);
         expect(bytes).toBeLessThan(4000);
       },
     );

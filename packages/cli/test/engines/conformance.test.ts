@@ -143,6 +143,16 @@ test('the local engine gives the right answers', async () => {
   });
 });
 
+test('the local engine names a rejected record by its file within the input', () => {
+  const lines = Object.values(local.get('rejected.mjs')!.files).join('').split('\n').slice(0, -1);
+  expect(lines.sort()).toEqual([
+    '{"file":"day=1/a.jsonl","offset":144,"row":{"tags":1,"day":"1"},"reason":"A value is not iterable"}',
+    '{"file":"day=1/a.jsonl","offset":155,"text":"{\\"tags","reason":"Invalid JSON"}',
+    '{"file":"day=2/b.jsonl.gz","offset":12,"text":"{","reason":"Invalid JSON"}',
+    '{"file":"orders.csv","offset":94,"text":"\\"truncated","reason":"Invalid CSV: a quoted field is not closed before the end of the line"}',
+  ]);
+});
+
 test('the local engine abandons a trial, and broadcasts the other side', () => {
   const { files, passes } = local.get('joins.mjs')!;
   expect(passes).toMatchObject([
@@ -188,6 +198,7 @@ describe.each([
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],
   ['partitions.mjs', 'http', false, 'every pass'],
+  ['rejected.mjs', 'http', false, 'every pass'],
   ['one-pass.mjs', 'cli', false, 'every pass'],
   ['one-pass.mjs', 'http', true, 'every pass'],
 ] as const)('%s on YARN via %s, with Kerberos: %s, %s', (plan, via, secure, onYarn) => {

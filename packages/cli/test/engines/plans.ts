@@ -131,6 +131,13 @@ export default ({ parameter }) => parameter('throws', 'yes') && read('sales', cs
   .filter((sale, { counter }) => (counter(Object.entries(sale).flat().join(' ')), false))
   .write(parquet({ schema: { price: 'decimal(9,2)' } }));`,
 
+  // The reason of a TypeError would quote code, which the bundle for a cluster spells differently.
+  'rejected.mjs': `import { csv, jsonLines, tryRead } from 'lisping';
+const orders = tryRead('orders', csv({ header: true, quotedNewlines: false, schema: { user: 'string', amount: 'int' } }));
+const events = tryRead('events', jsonLines());
+const tagged = events.rows.tryMap((event) => { const tags = event.tags; return [...tags]; });
+export default ({ parameter }) => parameter('throws', 'yes') && orders.rejected.union(events.rejected).union(tagged.rejected);`,
+
   // It reads one partition of `visits`, and none of `archive`. The others would fail. One task reads its files.
   'partitions.mjs': `import { csv, outputs, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
@@ -172,6 +179,7 @@ export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS hal
 /** Returns the path of each input of a plan, within the directory `in`. */
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'parquet.mjs' || plan === 'types.mjs') return { trips: 'trips.parquet' };
+  if (plan === 'rejected.mjs') return { orders: 'orders.csv', events: 'events' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
   if (plan === 'partitions.mjs') return { visits: 'visits', archive: 'visits/day=*' };
   return { orders: 'orders.csv', users: 'users.jsonl', refunds: 'refunds.txt' };
@@ -190,6 +198,8 @@ export const INPUTS = {
   'in/visits/day=2/b.csv': 'n\n',
   'in/visits/day=2/c.csv.gz': gzipSync('n\n30\n'),
   'in/visits/day=2/d.csv': 'n\n200',
+  'in/events/day=1/a.jsonl': `${'{"tags":[]}\n'.repeat(12)}{"tags":1}\n{"tags\n`,
+  'in/events/day=2/b.jsonl.gz': gzipSync('{"tags":[]}\n{\n'),
   'in/orders.csv': `user,amount\n${orders.join('')}"truncated\n`,
   'in/users.jsonl': Object.entries(USERS)
     .map(

@@ -37,9 +37,11 @@ export interface FormatContext {
   readonly header?: Uint8Array | undefined;
   /**
    * The directories at the start of the file's path that the user has named as the input, with a final
-   * `/`. It may be absent if none of them is called `column=value`.
+   * `/`. It is absent if there are none.
    */
   readonly basePath?: string | undefined;
+  /** @internal Present in `tryRead()`. It takes each record that cannot be parsed, and the parser continues. */
+  readonly reject?: (record: { offset: number; text: string; reason: string }) => void;
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */

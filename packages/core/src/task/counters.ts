@@ -15,6 +15,9 @@ import { compareStrings } from '../strings.ts';
 /** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
 export type Counters = Readonly<Record<string, number>>;
 
+/** Counts the records and rows that `tryRead` and `tryMap` reject. */
+export const REJECTED_RECORDS = 'lisping.rejected_records';
+
 const WARNING_PREFIX = 'lisping.warning.';
 const MAX_WARNING_LENGTH = 1_000;
 

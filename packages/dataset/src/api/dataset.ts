@@ -16,7 +16,7 @@ import { jsonLines } from '@lisping/formats';
 import { compile } from '../compile.ts';
 import { callError, currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { GroupBody, GroupKey, Order } from '../logical/expressions.ts';
-import type { Join, Node, Plan, VariableNode } from '../logical/nodes.ts';
+import type { Join, Node, Plan, ReadNode, VariableNode } from '../logical/nodes.ts';
 import {
   asColumns,
   asCount,
@@ -32,7 +32,8 @@ import {
 } from './arguments.ts';
 import { asAggregations, asWindowColumns } from './columns.ts';
 import type { Descending, Key } from './key-types.ts';
-import type { Dataset as TypedDataset, Output } from './types.ts';
+import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from './rejected.ts';
+import type { Dataset as TypedDataset, Output, Separated } from './types.ts';
 
 /**
  * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
@@ -44,13 +45,34 @@ import type { Dataset as TypedDataset, Output } from './types.ts';
  * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
  */
 export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
-  const call = currentCall('read');
+  return typed(readNode(currentCall('read'), name, format));
+}
+
+/**
+ * Like `read`, but a record that cannot be parsed or does not fit the schema goes to `rejected`. A file
+ * that cannot be read at all, or whose header lacks a required column, still fails the run. Each result
+ * that is used reads the input, with all columns of the schema.
+ *
+ * @throws The same as `read`.
+ * @example
+ * const { rows, rejected } = tryRead('events', jsonLines({ schema: { id: 'int' } }));
+ * export default outputs({ events: rows, rejected });
+ */
+export function tryRead<R>(name: string, format: InputFormat<R>): Separated<R, RejectedRecord> {
+  const node = readNode(currentCall('tryRead'), name, format);
+  return {
+    rows: typed({ ...node, format: acceptedRecordsOf(node.format) }),
+    rejected: typed({ ...node, format: rejectedRecordsOf(node.format) }),
+  };
+}
+
+function readNode(call: MethodCall, name: string, format: InputFormat<unknown>): ReadNode {
   const isName = typeof name === 'string' && /^[\w-]+$/.test(name);
   expectArgument(call, isName, "the name of an input, such as 'sales', and not its path", name);
   const isFormat = typeof format?.open === 'function';
   expectArgument(call, isFormat, 'an input format, such as lines()', format);
   declarations()?.inputs.add(name);
-  return typed({ kind: 'read', call, name, format: asTable(call, format), columns: null });
+  return { kind: 'read', call, name, format: asTable(call, format), columns: null };
 }
 
 function asTable<R>(call: MethodCall, format: InputFormat<R>): InputFormat<R> {
@@ -158,6 +180,16 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   flatMap(f: unknown): Dataset {
     const call = currentCall('flatMap');
     return new Dataset({ kind: 'flatMap', call, parent: this.#node, f: asFunction(call, f) });
+  }
+
+  tryMap(f: unknown): Record<'rows' | 'rejected', Dataset> {
+    const call = currentCall('tryMap');
+    const outcomes: Node = { kind: 'tryMap', call, parent: this.#node, f: asFunction(call, f) };
+    const parent: Node = { kind: 'cache', call, parent: outcomes };
+    return {
+      rows: new Dataset({ kind: 'outcome', call, parent, keeps: 'rows' }),
+      rejected: new Dataset({ kind: 'outcome', call, parent, keeps: 'rejected' }),
+    };
   }
 
   filter(f: unknown): Dataset {

@@ -2,6 +2,7 @@
 import type { OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
+import type { RejectedRow } from './rejected.ts';
 import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**
@@ -19,7 +20,7 @@ export interface JobContext {
   parameter(this: void, name: string, fallback?: string): string;
 }
 
-/** The last argument of the function of `map`, `flatMap`, `filter` and `flatMapGroups`. A side file needs it too. */
+/** The last argument of the function of `map`, `tryMap`, `flatMap`, `filter` and `flatMapGroups`. A side file needs it too. */
 export interface RowContext extends JobContext {
   /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
   counter(this: void, name: string, n?: number): void;
@@ -40,6 +41,13 @@ export interface JoinOptions {
    * datasets are shuffled. [default: a dataset is broadcast if it turns out to fit in memory]
    */
   broadcast?: boolean;
+}
+
+/** The result of `tryRead()` and `tryMap()`. Each input row is in exactly one of the two. */
+export interface Separated<T, R> {
+  readonly rows: Dataset<T>;
+  /** The run counts them in `lisping.rejected_records`, whether or not the program uses them. */
+  readonly rejected: Dataset<R>;
 }
 
 /** When `iterate()` ends. */
@@ -73,6 +81,14 @@ export interface Dataset<out T> {
   map<U>(f: (row: T, context: RowContext) => U): Dataset<U>;
   /** Replaces each row by any number of rows. `f` returns an array, or is a generator. */
   flatMap<U>(f: (row: T, context: RowContext) => Iterable<U> & object): Dataset<U>;
+  /**
+   * Like `map`, but a row for which `f` throws goes to `rejected`. As with `cache`, the results are stored, so
+   * `f` runs once per row. An error that is not about the row, such as a missing parameter, still fails the run.
+   *
+   * @example
+   * const { rows, rejected } = orders.tryMap((order) => ({ ...order, host: new URL(order.page).host }));
+   */
+  tryMap<U>(f: (row: T, context: RowContext) => U): Separated<U, RejectedRow<T>>;
   /** Keeps the rows for which `f` is true. With a type guard, the result has the narrower type. */
   filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
   /** Keeps the rows for which `f` is true. */

@@ -39,6 +39,8 @@ function describeArguments(node: Node): string {
       return describeOrder(node.order);
     case 'keyFilter':
       return `${node.fraction} by ${describeKey(node.key)}`;
+    case 'outcome':
+      return `(${node.keeps})`;
     case 'limit':
       return String(node.n);
     case 'top':
@@ -46,6 +48,7 @@ function describeArguments(node: Node): string {
     case 'rows':
     case 'map':
     case 'flatMap':
+    case 'tryMap':
     case 'filter':
     case 'copy':
     case 'cache':

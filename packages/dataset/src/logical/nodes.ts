@@ -31,7 +31,15 @@ export type SourceNode = ReadNode | RowsNode;
 
 /** An operator that takes one row at a time, and so can run in any task. */
 export type StepNode =
-  MapNode | FlatMapNode | FilterNode | KeyFilterNode | SelectNode | BroadcastJoinNode | CopyNode;
+  | MapNode
+  | FlatMapNode
+  | TryMapNode
+  | OutcomeNode
+  | FilterNode
+  | KeyFilterNode
+  | SelectNode
+  | BroadcastJoinNode
+  | CopyNode;
 
 /** An operator that brings rows together, and so needs a map and a reduce. */
 export type ShuffleNode =
@@ -89,6 +97,16 @@ interface MapNode extends UnaryNode<'map'> {
 
 interface FlatMapNode extends UnaryNode<'flatMap'> {
   readonly f: RowFunction;
+}
+
+/** Gives the outcome of `f` for each row: its result, or the reason for which the row is rejected. */
+interface TryMapNode extends UnaryNode<'tryMap'> {
+  readonly f: RowFunction;
+}
+
+/** Gives one of the two results of a `tryMap`, from its outcomes. */
+export interface OutcomeNode extends UnaryNode<'outcome'> {
+  readonly keeps: 'rows' | 'rejected';
 }
 
 interface FilterNode extends UnaryNode<'filter'> {

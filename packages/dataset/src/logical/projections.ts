@@ -92,6 +92,8 @@ export class Projections {
         return node.changes === null ? [WHOLE, WHOLE] : [WHOLE, WHOLE, NOTHING];
       // These write whole rows, compare them, or break ties by their bytes.
       case 'write':
+      case 'tryMap':
+      case 'outcome':
       case 'distinct':
       case 'flatMapGroups':
       case 'sort':

@@ -11,6 +11,8 @@ interface StepProperties {
 const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
   map: { keepsOrder: true, isOneToOne: true },
   flatMap: { keepsOrder: true, isOneToOne: false },
+  tryMap: { keepsOrder: true, isOneToOne: true },
+  outcome: { keepsOrder: true, isOneToOne: false },
   filter: { keepsOrder: true, isOneToOne: false },
   keyFilter: { keepsOrder: true, isOneToOne: false },
   select: { keepsOrder: true, isOneToOne: true },

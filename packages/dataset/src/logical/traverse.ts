@@ -11,6 +11,8 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
       return node;
     case 'map':
     case 'flatMap':
+    case 'tryMap':
+    case 'outcome':
     case 'filter':
     case 'keyFilter':
     case 'select':

@@ -11,6 +11,7 @@ import { sampleKeys, sortRows } from './sort.ts';
 import { sortedGroups } from './sorted-groups.ts';
 import { copy, filter, flatMap, keyFilter, map, select } from './steps.ts';
 import type { Shuffle, Step } from './task.ts';
+import { outcome, tryMap } from './try-map.ts';
 
 export function createStep(node: StepNode, createOperator: CreateOperator): Step {
   const operator = createOperator(node.call);
@@ -19,6 +20,10 @@ export function createStep(node: StepNode, createOperator: CreateOperator): Step
       return map(operator, node.f);
     case 'flatMap':
       return flatMap(operator, node.f);
+    case 'tryMap':
+      return tryMap(operator, node.f);
+    case 'outcome':
+      return outcome(node);
     case 'filter':
       return filter(operator, node.f);
     case 'keyFilter':

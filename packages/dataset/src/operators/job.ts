@@ -23,6 +23,7 @@ import {
   type Mapper,
   type ProgramHost,
 } from '@lisping/core';
+import { relativePathOf } from '../api/rejected.ts';
 import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import { describeNode } from '../logical/describe.ts';
@@ -200,8 +201,8 @@ class JobBuilder {
   #mapper({ source, steps }: Branch, openLast: (emit: Emit, context: Context) => Push): Mapper {
     const node = source.kind === 'input' ? source.node : null;
     const task = new RunningTask((emit: Emit, context: MapContext): Push => {
-      const fileOf = node?.kind === 'read' ? () => context.input.file : undefined;
-      return this.#openSteps(steps, openLast(emit, context), context, fileOf);
+      const reader = node?.kind === 'read' ? context : undefined;
+      return this.#openSteps(steps, openLast(emit, context), context, reader);
     });
     const blamed = mainNodeOf(this.#pass)?.call;
     return {
@@ -226,13 +227,8 @@ class JobBuilder {
     };
   }
 
-  /** `fileOf` is given if the rows come straight from a file. */
-  #openSteps(
-    steps: readonly FusedStep[],
-    last: Push,
-    context: Context,
-    fileOf?: () => string,
-  ): Push {
+  /** `reader` is given if the rows come straight from a file. */
+  #openSteps(steps: readonly FusedStep[], last: Push, context: Context, reader?: MapContext): Push {
     this.#options.host.onTask?.(context);
     // Whether a row has a file must not depend on how the driver has chosen to join it.
     const isAfterJoin = (at: number): boolean =>
@@ -243,7 +239,7 @@ class JobBuilder {
       const task = this.#task(node.call, context, {
         isRepeated,
         side,
-        fileOf: isAfterJoin(at) ? undefined : fileOf,
+        reader: isAfterJoin(at) ? undefined : reader,
       });
       return createStep(node, this.#createOperator)(push, task);
     }, last);
@@ -262,7 +258,7 @@ class JobBuilder {
   #task(
     call: MethodCall,
     context: Context,
-    { isRepeated, side, fileOf }: Partial<FusedStep> & { fileOf?: (() => string) | undefined } = {},
+    { isRepeated, side, reader }: Partial<FusedStep> & { reader?: MapContext | undefined } = {},
   ): Task {
     const files: TaskFiles = {
       task: context,
@@ -279,12 +275,17 @@ class JobBuilder {
         ? () => {}
         : (...args: Parameters<RowContext['counter']>) => context.counter(...args),
       get input() {
-        if (fileOf === undefined) throw noFileError(call);
-        return { file: fileOf() };
+        if (reader === undefined) throw noFileError(call);
+        return { file: reader.input.file };
       },
     };
     return {
       context: forRows,
+      place() {
+        if (reader === undefined) return { file: null, offset: null };
+        const { file, offset } = reader.input;
+        return { file: relativePathOf(file, reader.basePath?.()), offset };
+      },
       memoryBytes: context.memoryBytes ?? this.#options.host.memoryBytes,
       warn: context.warn,
       sideRows: () => (side ? this.#read(side, context) : []),

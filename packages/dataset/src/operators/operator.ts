@@ -46,9 +46,8 @@ export class Operator {
     return callError(this.#call, code, message, { hint, cause });
   }
 
-  /** Returns the way to call a function that gives one result for a row. */
-  bind(f: RowFunction): Call {
-    const call = this.#specialize(f);
+  /** Returns the way to call a function that gives one result for a row. `call` may replace the plain call. */
+  bind(f: RowFunction, call: Call = this.#specialize(f)): Call {
     const watch = this.audit(f, {
       unit: 'row',
       probe: ({ row, context }, onResult) => onResult(call(row, context as RowContext | undefined)),

@@ -1,11 +1,14 @@
 // The interface between operators and the tasks in which they run.
 import type { AnyCombine, Context, ProgramHost, SampleSize, SpillFile } from '@lisping/core';
+import type { RejectedRow } from '../api/rejected.ts';
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 
 /** What a task offers to one operator. */
 export interface Task {
   readonly context: RowContext;
+  /** Returns the place of the current row, or nulls if it does not come straight from a file. */
+  readonly place: () => Pick<RejectedRow<unknown>, 'file' | 'offset'>;
   /** The budget for the rows that the operator holds. */
   readonly memoryBytes: number;
   readonly warn: Context['warn'];

@@ -257,8 +257,10 @@ class Planner {
   }
 }
 
-/** A rule may copy a step. The copy has the same call, and the same function, which does the counting. */
 function countsAlike(a: Node, b: Node): boolean {
+  // The two results of `tryRead` parse the same records.
+  if (a.kind === 'read' && b.kind === 'read') return a.call === b.call && a.columns === b.columns;
+  // A rule may copy a step. The copy has the same call, and the same function, which does the counting.
   return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
 }
 

@@ -211,6 +211,18 @@ export class Model {
   sortBy = (...order: Selector[]) => this.#ordered(true, (rows) => sorted(rows, order));
   limit = (n: number) => this.#ordered(true, (rows) => rows.slice(0, n));
   cache = () => this.#derive([], (rows) => rows);
+  /** The place of a rejected row is not modeled. */
+  tryMap = (f: RowFunction<unknown>) => {
+    const outcomes = this.cache().map((row, context) => {
+      try {
+        return { results: [f(row, context)], rejected: [] };
+      } catch (error) {
+        return { results: [], rejected: [{ row, reason: (error as Error).message }] };
+      }
+    });
+    const all = (name: string): Model => outcomes.flatMap((each) => get(name, each) as unknown[]);
+    return { rows: all('results'), rejected: all('rejected') };
+  };
   /** The hash is not modeled, so only all or none of the rows can be chosen. */
   sample = (fraction: 0 | 1) => this.filter(() => fraction === 1);
   union = (other: Model) => this.#derive([other], (rows) => [...rows, ...other.rows()]);

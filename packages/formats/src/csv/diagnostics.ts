@@ -1,9 +1,10 @@
 // The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
 import { type FormatContext, LispingError } from '@lisping/core';
-import type { OnMalformed } from '../malformed.ts';
+import { malformedError, type OnMalformed } from '../malformed.ts';
 import { guessDelimiter } from '../preview/guess.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { CheckedCsvOptions } from './options.ts';
+import { textOfRow, type CsvFields } from './parser.ts';
 
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;
@@ -70,7 +71,7 @@ export class CsvDiagnostics {
 
   warnOfSurplusFields(expected: number, actual: number, offset: number): void {
     this.#context.warn('LISPING_W_SURPLUS_FIELDS', () => {
-      const message = `${this.#describeWidth(expected, actual, offset)}. The surplus fields were dropped`;
+      const message = `${describeWidth(expected, actual)} in ${this.#input} at byte ${offset}. The surplus fields were dropped`;
       const { header, table } = this.#options;
       const hasColumnsInPath = !header && table !== null && expected < table.all.length;
       if (!hasColumnsInPath) return { message };
@@ -87,30 +88,29 @@ export class CsvDiagnostics {
   }
 
   /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
-  reportWidth(expected: number, fields: readonly string[], { number, offset }: RowPosition): void {
-    const { header, delimiter } = this.#options;
+  reportWidth(expected: number, row: CsvFields, { number, offset }: RowPosition): void {
+    const { header } = this.#options;
     const hints = [
       ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
       delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
       'To accept rows of any length, set `relaxColumnCount: true`.',
     ];
     this.#onMalformed({
-      message: this.#describeWidth(expected, fields.length, offset),
-      record: { input: this.#input, offset, text: fields.join(delimiter) },
+      problem: describeWidth(expected, row.fields.length),
+      record: { input: this.#input, offset, text: textOfRow(row, this.#options) },
       hint: hints.join(' '),
     });
   }
 
   /** Reports a syntax error. Returns only if the row is to be skipped, which a header never is. */
-  reportSyntax(problem: string, text: string, { number, offset }: RowPosition): void {
-    const message = `Invalid CSV in ${this.#input} at byte ${offset}: ${problem}`;
+  reportSyntax(detail: string, text: string, { number, offset }: RowPosition): void {
     const guessed = number <= DELIMITER_ROWS ? delimiterHint(text, this.#options) : null;
     const hint = `${guessed ?? ''} ${quoteHint(this.#options)}`.trim();
-    const details = { record: { input: this.#input, offset, text }, hint };
+    const record = { input: this.#input, offset, text };
+    const malformed = { problem: 'Invalid CSV', detail, record, hint };
     const { header, columns } = this.#options;
-    if (header && columns === null && number === 1)
-      throw new LispingError('LISPING_E_RECORD', message, details);
-    this.#onMalformed({ message, ...details });
+    if (header && columns === null && number === 1) throw malformedError(malformed);
+    this.#onMalformed(malformed);
   }
 
   duplicateColumnError(name: string, header: readonly string[], offset: number): LispingError {
@@ -126,10 +126,10 @@ export class CsvDiagnostics {
     const cause = delimiterHint(header.join(this.#options.delimiter), this.#options) ?? TITLE_HINT;
     return error.replacing({ hint: `${error.hint} ${cause}` });
   }
+}
 
-  #describeWidth(expected: number, actual: number, offset: number): string {
-    return `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual} in ${this.#input} at byte ${offset}`;
-  }
+function describeWidth(expected: number, actual: number): string {
+  return `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual}`;
 }
 
 /** Lists the remedies for a syntax error that the job does not use yet. */

@@ -22,6 +22,19 @@ export interface CsvRows {
   end(): void;
 }
 
+/** Returns a row as text, with quotes around the fields that had them. */
+export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedCsvOptions): string {
+  const textOf = (field: string, at: number): string => {
+    if (quote === false || !row.isQuoted(at)) return field;
+    const special = escape === false ? [] : [quote, escape];
+    const escaped = field.replace(/[^]/g, (char) =>
+      special.includes(char) ? `${escape}${char}` : char,
+    );
+    return quote + escaped + quote;
+  };
+  return row.fields.map(textOf).join(delimiter);
+}
+
 /** Returns the message of a csv-parse syntax error, or undefined for any other error. */
 export function csvProblem(error: unknown): string | undefined {
   // Its line numbers count from where the parser started, which need not be the start of the file.

@@ -5,7 +5,7 @@ import type { OnMalformed } from '../malformed.ts';
 import { locateColumn, mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
-import type { CsvFields } from './parser.ts';
+import { textOfRow, type CsvFields } from './parser.ts';
 import type { ScannedRecord } from './scanner.ts';
 import { shortcutOf } from './shortcuts.ts';
 
@@ -19,7 +19,7 @@ export interface TypedRecords {
 
 /** `names` are the columns of the file, and `columns` those to read. */
 export function createTypedRecords(
-  { nulls, delimiter }: CheckedCsvOptions,
+  options: CheckedCsvOptions,
   {
     columns,
     names,
@@ -28,6 +28,7 @@ export function createTypedRecords(
   context: FormatContext,
   onMalformed: OnMalformed,
 ): TypedRecords {
+  const { nulls } = options;
   const readers = columns.map((column) => {
     const { index, constant } = locateColumn(column, { input, names }, context);
     const { fromText, isText = false } = column.type;
@@ -47,7 +48,7 @@ export function createTypedRecords(
         const text = index < 0 ? undefined : fields[index];
         const value = text === undefined ? copyOfConstant(column, constant) : parse(text, row);
         if (value === undefined || (value === null && !column.isNullable)) {
-          const record = { input, offset, text: fields.join(delimiter) };
+          const record = { input, offset, text: textOfRow(row, options) };
           const mismatch = mismatchOf(column, text, record);
           const asNull = `If ${JSON.stringify(text)} means null, declare the column as '${column.type.name}?'${nulls.includes(text ?? '') ? '' : ', and list that text in `nulls`'}.`;
           onMalformed({

@@ -112,9 +112,8 @@ export function createJsonRowReader(
     read(parsed, text, offset) {
       const object = isLossy(text) ? parseExactly(text) : parsed;
       if (!isRow(object)) {
-        const message = `Expected a JSON object in ${input} at byte ${offset}`;
         return onMalformed({
-          message,
+          problem: 'Expected a JSON object',
           record: { input, offset, text },
           hint: 'With a schema, each line must be an object.',
         });
@@ -129,7 +128,11 @@ export function createJsonRowReader(
       }
     },
     reportMissing(searched) {
-      for (const column of columns.filter((_, at) => !isFound[at]))
+      // In `tryRead()`, each line that lacks a required column has been rejected.
+      const reported = columns.filter(
+        ({ isNullable }, at) => !isFound[at] && (isNullable || context.reject === undefined),
+      );
+      for (const column of reported)
         if (firstNames !== undefined) reportMissing(column, searched, firstNames, context);
     },
   };

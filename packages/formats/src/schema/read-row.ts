@@ -104,8 +104,7 @@ export function mismatchOf(
   field: unknown,
   record: MalformedRecord['record'],
 ): MalformedRecord {
-  const { problem, hint } = describeMismatch(column, field);
-  return { message: `${problem} in ${record.input} at byte ${record.offset}`, record, hint };
+  return { ...describeMismatch(column, field), record };
 }
 
 function shownOf(field: unknown): string {

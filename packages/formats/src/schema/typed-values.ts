@@ -1,5 +1,5 @@
 // Converts the values of a binary format to the rows of a schema.
-import { recordText, type FormatContext } from '@lisping/core';
+import type { FormatContext } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
 import type { ScalarType } from '../types/column-type.ts';
@@ -66,11 +66,20 @@ export function createRowBuilders(
       }
     } catch (error) {
       if (!(error instanceof MismatchError)) throw error;
-      const text = recordText(createToObject(names)(fields));
+      const text = JSON.stringify(createToObject(names)(fields), withoutLoss);
       onMalformed(mismatchOf(error.field, error.value, { input, offset, text }));
       return undefined;
     }
     return toObject(values);
   };
   return { toRow, toRows: createToRows(readers) };
+}
+
+/** Replaces the values that JSON cannot hold, so that a rejected record can be recovered from its text. */
+function withoutLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  const original = this[name]; // before its `toJSON`
+  if (original instanceof Uint8Array) return Buffer.from(original).toString('base64');
+  if (typeof value === 'bigint')
+    return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  return typeof value === 'number' && !Number.isFinite(value) ? String(value) : value;
 }

@@ -1,5 +1,5 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
-import { describePass, formatCount, plural, type Counters } from '@lisping/core';
+import { describePass, formatCount, plural, REJECTED_RECORDS, type Counters } from '@lisping/core';
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
@@ -141,9 +141,12 @@ function abridged(items: readonly string[]): readonly string[] {
     : [items[0]!, `${items.length - 2} more`, items.at(-1)!];
 }
 
+/** The built-in counters that say something about the user's data. */
+const SHOWN_COUNTERS = ['lisping.invalid_utf8_lines', REJECTED_RECORDS];
+
 function shownCounters(counters: Counters): string[] {
   return Object.entries(counters)
-    .filter(([name]) => !name.startsWith('lisping.') || name === 'lisping.invalid_utf8_lines')
+    .filter(([name]) => !name.startsWith('lisping.') || SHOWN_COUNTERS.includes(name))
     .map(([name, value]) => `${escapeControls(name)} ${formatCount(value)}`);
 }
 

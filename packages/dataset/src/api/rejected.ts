@@ -1,0 +1,82 @@
+// The rows that `tryRead` and `tryMap` reject, and the two formats with which `tryRead` reads an input.
+import {
+  adaptParsers,
+  REJECTED_RECORDS,
+  withOverrides,
+  type InputFormat,
+  type OnRecord,
+} from '@lisping/core';
+
+/** A record that `tryRead()` could not read. */
+export type RejectedRecord = {
+  /** The path of its file, relative to the directory of the input, such as `day=2026-03-02/events.jsonl`. */
+  file: string;
+  /** Its position in the uncompressed file, in bytes. In Parquet and Avro it is only an estimate. */
+  offset: number;
+  /** Its line, or for Parquet and Avro its values as JSON. */
+  text: string;
+  reason: string;
+};
+
+/** A row for which the function of `tryMap()` threw. */
+export type RejectedRow<T> = {
+  /** As in `RejectedRecord`. It is null wherever `context.input` is not valid. */
+  file: string | null;
+  offset: number | null;
+  row: T;
+  /** The message of the error. */
+  reason: string;
+};
+
+/** Returns a path as it is on every host. `basePath` is as in `FormatContext`. */
+export function relativePathOf(file: string, basePath = ''): string {
+  return file.slice(basePath.length);
+}
+
+/** A message may quote half of a surrogate pair, which no output format can write. */
+export function wellFormed(reason: string): string {
+  return reason.replace(/\p{Surrogate}/gu, '\uFFFD');
+}
+
+/** Returns a format that drops the records that `format` cannot parse. */
+export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
+  const accepting = separating(format, (emit) => ({ onRow: emit, onRejected() {} }));
+  if (format.table === undefined) return accepting;
+  // A bad value in any column rejects its record, so no rule may narrow the format.
+  return withOverrides(accepting, {
+    table: { ...format.table, select: null, prunable: undefined },
+  });
+}
+
+/** Returns a format that gives only the records that `format` cannot parse. */
+export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unknown> {
+  const rejecting = separating(format, (emit) => ({
+    onRow() {},
+    onRejected: (record) => emit(record, record.offset),
+  }));
+  return withOverrides(rejecting, { table: undefined });
+}
+
+interface Receivers<R> {
+  readonly onRow: OnRecord<R>;
+  readonly onRejected: (record: RejectedRecord) => void;
+}
+
+function separating<R>(
+  format: InputFormat<R>,
+  receiversOf: (emit: OnRecord<R>) => Receivers<R>,
+): InputFormat<R> {
+  const adapted = adaptParsers(format, ({ emit, context }, path) => {
+    const { onRow, onRejected } = receiversOf(emit);
+    const file = relativePathOf(path, context.basePath);
+    const reject: typeof context.reject = ({ offset, text, reason }) => {
+      context.count(REJECTED_RECORDS, 1);
+      onRejected({ file, offset, text, reason: wellFormed(reason) });
+    };
+    return { emit: onRow, context: { ...context, reject } };
+  });
+  // A scan finds the boundaries of records by their quotes, which a malformed record does not pair.
+  return format.csv
+    ? withOverrides(adapted, { csv: { ...format.csv, scanSplits: null } })
+    : adapted;
+}
