@@ -16,4 +16,4 @@ export type {
   SimulateProgress,
   SimulateResult,
 } from './api/simulate/options.ts';
-export type { InMemoryFile, TestInput } from './api/test-options.ts';
+export type { InMemoryFile, Input } from '@lisping/driver';

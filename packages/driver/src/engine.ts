@@ -20,6 +20,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly splitBytes: number | null;
   /** With 0, the pass is map-only, and each map task writes a part. */
   readonly reduces: number;
+  /** In a preview, the engine may end a pass that writes output once it has this many of its first records. */
+  readonly limit?: number | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   readonly sideFiles: Readonly<Record<string, FileRef>>;

@@ -30,12 +30,23 @@ export class LocalCopies {
   }
 
   /** Returns inputs whose files can all be opened on this thread. */
-  async ofInputs(inputs: ResolvedInputs): Promise<ResolvedInputs> {
+  ofInputs(inputs: ResolvedInputs): Promise<ResolvedInputs> {
+    return this.#copyInputs(inputs, (file) => !this.#fileSystems.canOpen(file));
+  }
+
+  /** Returns inputs without files in memory, which no other thread can read. */
+  ofInputsInMemory(inputs: ResolvedInputs): Promise<ResolvedInputs> {
+    return this.#copyInputs(inputs, (file) => this.#fileSystems.memory.holds(file));
+  }
+
+  async #copyInputs(
+    inputs: ResolvedInputs,
+    needsCopy: (file: FileRef) => boolean,
+  ): Promise<ResolvedInputs> {
     const files = new Map<string, FileRef[]>();
     for (const [name, list] of inputs.files) {
       const local: FileRef[] = [];
-      for (const file of list)
-        local.push(this.#fileSystems.canOpen(file) ? file : await this.#copy(file));
+      for (const file of list) local.push(needsCopy(file) ? await this.#copy(file) : file);
       files.set(name, local);
     }
     return { ...inputs, files };

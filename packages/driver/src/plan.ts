@@ -15,11 +15,11 @@ import type { ResolvedInputs } from './inputs.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import { reducesFor, type OutputSizer, type SizeRequest } from './sizes.ts';
-import { bytesOf, planMapTasks, usefulSlots, type Capacity } from './splits.ts';
+import { bytesOf, planMapTasks, planWholeFiles, usefulSlots, type Capacity } from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
 export interface PlanRequest
-  extends SizeRequest, Pick<PassPlan, 'splitBytes' | 'parameters' | 'environment'> {
+  extends SizeRequest, Pick<PassPlan, 'splitBytes' | 'parameters' | 'environment' | 'limit'> {
   readonly inputs: ResolvedInputs;
 }
 
@@ -93,9 +93,14 @@ export async function planPass(
   const allFiles = outline.inputs.flatMap((each, input) =>
     filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
-  const maps = await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
-
   const isOutput = outline.directory !== null;
+  const limit = isOutput ? request.limit : undefined;
+  const readsOnlyStart =
+    limit !== undefined && !outline.hasReduce && outline.facts.independentOfSplits;
+  const maps = readsOnlyStart
+    ? planWholeFiles(outline, allFiles)
+    : await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
+
   const wanted = isOutput ? (request.parts ?? request.reduces) : request.reduces;
   const sized = isOutput
     ? sizer.partsOf(outline)
@@ -106,6 +111,7 @@ export async function planPass(
     inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),
     step: cursor.step,
     pass: cursor.pass,
+    ...(limit !== undefined && { limit }),
     reduces: reducesOfPass(outline, program.passes, wanted, sized),
     parameters: { ...request.parameters, ...ownParametersOf(outline, sizer) },
     environment,

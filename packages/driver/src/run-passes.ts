@@ -238,8 +238,9 @@ class Run {
         this.#engine,
       );
       const plan = limitBytes === undefined ? planned : withQuota(planned, limitBytes);
-      this.#warnOfPlan(plan);
-      const headers = await sampleHeaders(program, plan);
+      const readsAll = plan.limit === undefined || plan.hasReduce;
+      if (readsAll) this.#warnOfPlan(plan);
+      const headers = readsAll ? await sampleHeaders(program, plan) : [];
       const result = await this.#engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
       );

@@ -15,6 +15,7 @@ import {
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
+import { isRowFile } from '@lisping/formats';
 import { MEMORY } from '@lisping/io';
 import type { Engine, PassPlan } from './engine.ts';
 import type { Program } from './program.ts';
@@ -61,6 +62,17 @@ export async function planMapTasks(
   const cost = bytes + files.length * OPEN_COST_BYTES;
   const taskBytes = requested ?? evenShare(cost, capacity) ?? BLOCK_BYTES_DEFAULT;
   return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
+}
+
+/** Keeps the order of the rows, and opens no file. It is for a pass that may read only the start of its input. */
+export function planWholeFiles(
+  outline: PassOutline,
+  allFiles: readonly PassFile[],
+): Pick<PassPlan, 'files' | 'splits' | 'splitBytes'> {
+  const files = withoutEmptyParts(allFiles, outline.inputs);
+  const ranges = planSplits(files, null, () => false);
+  const splits = packSplits(ranges, files, { taskBytes: BLOCK_BYTES_DEFAULT, keepsOrder: true });
+  return { files, splits, splitBytes: null };
 }
 
 export function bytesOf(files: readonly InputFile[]): number {
@@ -117,7 +129,7 @@ async function divide(
 ): Promise<FileRange[]> {
   const splittingOf = ({ input, location, path }: PassFile): InputOutline['splitting'] => {
     const { splitting } = inputs[input]!;
-    if (compressionOf(path) !== null) return 'none';
+    if (compressionOf(path) !== null || isRowFile(path)) return 'none';
     if (splitting !== 'scan') return splitting;
     const isLocal = !isUrl(location) || location.startsWith(MEMORY);
     return scans && isLocal ? 'format' : 'none';

@@ -2,13 +2,17 @@
 import type { AnyJob, InputFormat } from '@lisping/core';
 import { lines } from './lines/lines.ts';
 import { rows } from './lines/rows.ts';
+import { withRowFiles } from './row-files.ts';
 
 /**
  * Returns the job's input format, or the default: `lines()`, or `rows()` for the pairs of a pipeline.
+ * It also reads rows in memory.
  *
  * @example
  * const parser = inputFormatOf(job).open(split, task.record, task.formatContext);
  */
 export function inputFormatOf(job: AnyJob): InputFormat<unknown> {
-  return job.input ?? (job.readsRows ? rows() : lines());
+  const format = job.input ?? (job.readsRows ? rows() : lines());
+  // `read()` has already done this, beneath the formats with which a dataset wraps the user's.
+  return job.facts.hasRows ? format : withRowFiles(format);
 }

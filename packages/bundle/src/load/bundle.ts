@@ -12,6 +12,9 @@ import { displayPath } from './display-path.ts';
 /** The file URLs of the running Lisping installation, by import specifier. */
 export type RunningCopy = Readonly<Record<'lisping' | 'lisping/job', string>>;
 
+/** The default export of a bundle: that of the job file, or an object with all its exports. */
+type Entry = 'default' | 'all';
+
 /** A bundled job file. */
 export interface Bundle {
   /** The absolute path of the job file. */
@@ -31,8 +34,12 @@ export interface Bundle {
  *
  * @throws `LISPING_E_JOB_COMPILE` with the location of the first error.
  */
-export async function bundleJob(file: string, running: RunningCopy): Promise<Bundle> {
-  const result = await build(file, running);
+export async function bundleJob(
+  file: string,
+  running: RunningCopy,
+  entry: Entry = 'default',
+): Promise<Bundle> {
+  const result = await build(file, running, entry);
   const [map, code] = result.outputFiles;
   if (map === undefined || code === undefined) throw new Error('esbuild produced no output');
   return {
@@ -44,14 +51,14 @@ export async function bundleJob(file: string, running: RunningCopy): Promise<Bun
   };
 }
 
-async function build(file: string, running: RunningCopy): Promise<BuiltModule> {
+async function build(file: string, running: RunningCopy, entry: Entry): Promise<BuiltModule> {
   try {
     return await buildModule({
       directory: process.cwd(),
       lisping: (name) => ({ path: running[name], external: true }),
       localJobFile: file,
       esbuildOptions: {
-        stdin: entryOf(file),
+        stdin: entryOf(file, entry),
         outfile: `${file}.bundle.mjs`,
         // The inline map is for debuggers, and the separate one is for error locations.
         sourcemap: 'both',
@@ -63,9 +70,13 @@ async function build(file: string, running: RunningCopy): Promise<BuiltModule> {
 }
 
 /** Re-exports the job file from a stub, because esbuild treats a `*` in an entry point as a glob. */
-function entryOf(file: string): { contents: string; resolveDir: string; sourcefile: string } {
+function entryOf(
+  file: string,
+  entry: Entry,
+): { contents: string; resolveDir: string; sourcefile: string } {
   const path = JSON.stringify(`./${basename(file)}`);
-  const contents = `import * as lispingJobFile from ${path};\nexport default lispingJobFile.default;`;
+  const exported = entry === 'default' ? 'lispingJobFile.default' : '{ ...lispingJobFile }';
+  const contents = `import * as lispingJobFile from ${path};\nexport default ${exported};`;
   return { contents, resolveDir: dirname(file), sourcefile: 'lisping:entry' };
 }
 

@@ -7,7 +7,7 @@ import {
   type AnyJob,
 } from '@lisping/core';
 import type { Watchers } from '../host.ts';
-import { loadPasses, type Optimizer } from '../load-passes.ts';
+import { loadPasses } from '../load-passes.ts';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
 import { watchCallbacks } from '../pending-work.ts';
 import type { RunningCopy } from './bundle.ts';
@@ -113,7 +113,7 @@ export function jobsOf(
   exported: unknown,
   options: ImportOptions,
   parameters: JobParameters,
-  optimizer: Optimizer,
+  optimizer: Parameters<typeof loadPasses>[2],
 ): readonly AnyJob[] {
   try {
     const jobs = loadPasses(exported, parameters, optimizer);

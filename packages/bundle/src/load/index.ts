@@ -5,3 +5,4 @@ export { trackGlobals } from './evaluate.ts';
 export { makeJobDirectory, removeJobDirectories, withJobDirectory } from './job-directory.ts';
 export { loadProgram, type JobFactory } from './load-program.ts';
 export { createSourceLocator, type SourceLocator } from './source-locator.ts';
+export { hasJobExtension } from './job-file.ts';

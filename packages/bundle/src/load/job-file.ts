@@ -25,8 +25,12 @@ export function findJobFile(path: string): string {
   });
 }
 
+export function hasJobExtension(path: string): boolean {
+  return EXTENSIONS.includes(extname(path));
+}
+
 function checkedExtension(path: string): string {
-  if (EXTENSIONS.includes(extname(path))) return readable(path);
+  if (hasJobExtension(path)) return readable(path);
   throw new LispingError(
     'LISPING_E_NO_JOB',
     `Job file must end in .ts, .mts, .js or .mjs: ${path}`,

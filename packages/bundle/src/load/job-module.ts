@@ -15,6 +15,8 @@ export interface JobModule extends Omit<Bundle, 'code'> {
   /** The unchanged bundle. */
   readonly bundleUrl: string;
   readonly running: RunningCopy;
+  /** The export, or the member of `outputs()`, to load. If it is set, the module gives all exports. */
+  readonly exportName?: string | undefined;
 }
 
 /**
@@ -26,14 +28,16 @@ export async function compileJobModule(
   path: string,
   running: RunningCopy,
   directory: string,
+  exportName?: string,
 ): Promise<JobModule> {
   const [{ code, ...bundle }, lexer] = await Promise.all([
-    bundleJob(findJobFile(path), running),
+    bundleJob(findJobFile(path), running, exportName === undefined ? 'default' : 'all'),
     loadLexer(),
   ]);
   return {
     ...bundle,
     running,
+    exportName,
     url: writeModule(directory, 'job.mjs', toFactory(code, lexer.parse(code), 'async ()')),
     bundleUrl: writeModule(directory, 'bundle.mjs', code),
   };

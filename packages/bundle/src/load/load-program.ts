@@ -4,6 +4,7 @@ import type { AnyJob, FunctionAnalyzer } from '@lisping/core';
 import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
 import { withOwnDeclarations, type Optimizer } from '../load-passes.ts';
 import { findPortableSourceLocation } from '../source-map.ts';
+import { compileExport } from './choose-export.ts';
 import {
   evaluateJobFile,
   importDefault,
@@ -75,8 +76,14 @@ export function loadProgram(
       removeNewGlobals();
       return withOwnDeclarations(async () => {
         const exported = await evaluateJobFile(evaluate, options);
-        const analyzer = analysis === undefined ? await loadAnalyzer?.(exported) : undefined;
-        const jobs = jobsOf(exported, options, parameters, { ...optimizer, analysis, analyzer });
+        let analyzer: FunctionAnalyzer | undefined;
+        const compile = async (program: unknown, member?: string): Promise<readonly AnyJob[]> => {
+          analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
+          return jobsOf(program, options, parameters, { ...optimizer, analysis, analyzer, member });
+        };
+        const jobs = await (isPortable || module.exportName === undefined
+          ? compile(exported)
+          : compileExport({ file, exports: exported }, module.exportName, compile));
         optimizer = {
           analyzer,
           ...optimizer,

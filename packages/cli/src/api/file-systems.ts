@@ -49,18 +49,16 @@ export async function inSession<T>(
   call: () => Promise<T>,
 ): Promise<T> {
   const hasUrl = (value: unknown): boolean =>
-    typeof value === 'string'
-      ? /(?<!\bs3):\/\//.test(value)
-      : isContainer(value) && Object.values(value).some(hasUrl);
+    typeof value === 'string' ? /(?<!\bs3):\/\//.test(value) : partsOf(value).some(hasUrl);
   if (![options.input, options.output, options.files].some(hasUrl)) return await call();
   const environment = { ...process.env };
   const { withKerberosSession } = await import('@lisping/hdfs');
   return await withKerberosSession(environment, call);
 }
 
-/** The content of a file in memory is not searched. */
-function isContainer(value: unknown): value is object {
-  return (
-    typeof value === 'object' && value !== null && !('lines' in value) && !('content' in value)
-  );
+/** Rows and the content of a file in memory are not searched. */
+function partsOf(value: unknown): unknown[] {
+  if (Array.isArray(value)) return value.filter((item) => typeof item === 'string');
+  if (typeof value !== 'object' || value === null) return [];
+  return 'lines' in value || 'content' in value ? [] : Object.values(value);
 }

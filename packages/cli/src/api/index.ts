@@ -2,8 +2,8 @@
 export { ERRORS, isLispingError, LispingError } from '@lisping/core';
 export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
 export type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
-export type { RunProgress } from '@lisping/driver';
-export type { RunOptions, RunResult, RunResults } from '@lisping/runtime';
+export type { InMemoryFile, Input, RunProgress } from '@lisping/driver';
+export type { RunOptions, RunOutputs, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
 export { check, type CheckOptions } from './check/check.ts';
 export { withHdfsCopy } from './hdfs-copy.ts';
@@ -12,4 +12,3 @@ export { submit } from './submit/submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
 export { simulate } from './simulate/simulate.ts';
 export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate/options.ts';
-export type { InMemoryFile, TestInput } from './test-options.ts';

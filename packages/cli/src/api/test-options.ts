@@ -1,36 +1,16 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { CallerWatch, inputArguments, type InputArgument } from '@lisping/driver';
+import { CallerWatch, inputsOf, type Input, type InputArgument } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from './file-systems.ts';
-
-/** An input file that exists only in memory. The job parses it with its input format. */
-export type InMemoryFile = {
-  /** The path that the job and the results see. [default: `input-1`, `input-2`, ...] */
-  readonly name?: string | undefined;
-} & (
-  | {
-      /** One record per line, after the header if the format has one. Objects are written as JSON. */
-      readonly lines: readonly (string | object)[];
-    }
-  | {
-      /** The bytes of the file. A string is stored as UTF-8. */
-      readonly content: string | Uint8Array;
-    }
-);
-
-/** A string is always a file, directory, glob or comma-separated list, local, in HDFS or in S3. */
-type TestFiles = string | InMemoryFile | readonly (string | InMemoryFile)[];
-
-/** The files of a job's input. For a program with named inputs, an object gives those of each. */
-export type TestInput = TestFiles | Readonly<Record<string, TestFiles>>;
+import { isInMemoryFile } from './options/in-memory-file.ts';
 
 /** The options that `check()` and `simulate()` share. */
 export interface TestOptions<Progress> {
-  /** Paths, or records as in `{ lines: ['a b', 'c'] }`. Omit it for a job with a `source`. */
-  readonly input?: TestInput | undefined;
+  /** Paths, rows, or files in memory such as `{ lines: ['a b', 'c'] }`. Omit it for a job with a `source`. */
+  readonly input?: Input | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads] */
@@ -65,26 +45,9 @@ export interface TestOptions<Progress> {
   readonly jobOutput?: NodeJS.WritableStream | undefined;
 }
 
-export function inputsOf(input: TestInput = []): InputArgument[] {
-  let count = 0;
-  const convert = (files: TestFiles) =>
-    [files].flat().map((file) => {
-      count++;
-      if (typeof file === 'string') return file;
-      const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
-      const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
-      return { path: file.name ?? `input-${count}`, bytes };
-    });
-  if (isFiles(input)) return convert(input);
-  return inputArguments(
-    Object.fromEntries(Object.entries(input).map(([name, files]) => [name, convert(files)])),
-  );
-}
-
-function isFiles(input: TestInput): input is TestFiles {
-  return (
-    typeof input === 'string' || Array.isArray(input) || 'lines' in input || 'content' in input
-  );
+/** An array may list several files in memory, as a test from `--as-test` does. Any other array of objects holds rows. */
+export function testInputsOf(input: Input | undefined): InputArgument[] {
+  return inputsOf(input, isInMemoryFile);
 }
 
 /** Calls `use` with the file systems of one test. */
@@ -100,10 +63,6 @@ export function withFileSystems<T>(
       await fileSystems.close();
     }
   });
-}
-
-function toLine(record: string | object): string {
-  return `${typeof record === 'string' ? record : JSON.stringify(record)}\n`;
 }
 
 /** Ten digits make collisions unlikely and are still easy to copy. */

@@ -1,18 +1,26 @@
-// `lisping head`: shows the first rows of a file, and the call that reads it.
+// `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows of a program.
 import { BaseCommand } from '../base-command.ts';
-import { namenodeFlag, recursiveFlag } from '../flags/common.ts';
-import { integerFlag, stringArg } from '../flags/types.ts';
+import {
+  inputFlag,
+  jobFlags,
+  namenodeFlag,
+  recursiveFlag,
+  toTaskOptions,
+} from '../flags/common.ts';
+import { integerFlag, nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class HeadCommand extends BaseCommand {
-  static override summary = 'Show the first rows of a file, and the call that reads it';
-  static override usage = 'head PATH [-n N] [FLAGS]';
-  static override description = `Recognizes Parquet, Avro, SequenceFiles, CSV and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON Lines, the types are a guess from up to 1,000 rows.
+  static override summary = 'Show the first rows of a data file or of a program';
+  static override usage = 'head PATH|JOB [-n N] [FLAGS]';
+  static override description = `For a data file, it also prints the call that reads it. It recognizes Parquet, Avro, SequenceFiles, CSV and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON Lines, the types are a guess from up to 1,000 rows.
 
-With --json, bigints, NaN and infinities are strings, and bytes are hexadecimal.
+The argument is a job file if it ends in .ts, .mts, .js or .mjs, or with --input, --export, --param, --file or --env. The program runs on this machine, and stops once it has enough rows. The passes before a shuffle run completely. Nothing is written, and a job() shows its keys and values.
 
-Exit codes: 0 success, 1 a value cannot be read, 2 invalid usage, path or format, 4 corrupt file, or file system error.`;
+With --json, bigints, decimals, NaN and infinities are strings, and bytes are hexadecimal.
+
+Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usage, path or format, 4 corrupt file, or file system error.`;
 
   static override examples = [
     { description: 'Show a local file', command: 'lisping head orders.csv.gz' },
@@ -20,13 +28,17 @@ Exit codes: 0 success, 1 a value cannot be read, 2 invalid usage, path or format
       description: 'Show three rows of a partitioned table',
       command: 'lisping head hdfs://prod/warehouse/trips -n 3',
     },
+    {
+      description: 'Show a step of a program',
+      command: 'lisping head job.ts --input store --export cleaned',
+    },
   ];
 
   static override args = {
     path: stringArg({
       required: true,
       description:
-        'Path or URL. A directory or a quoted glob stands for its first file that is not empty',
+        'Job file, or the path or URL of data. A directory or a quoted glob stands for its first file that is not empty',
     }),
   };
 
@@ -40,12 +52,28 @@ Exit codes: 0 success, 1 a value cannot be read, 2 invalid usage, path or format
     }),
     namenode: namenodeFlag,
     recursive: recursiveFlag,
+    input: inputFlag('Input of the program, as for "lisping run"'),
+    export: nonEmptyFlag({
+      helpValue: 'NAME',
+      summary: 'Named export, or member of outputs(), to show [default: the default export]',
+    }),
+    param: jobFlags.param,
+    file: jobFlags.file,
+    env: jobFlags.env,
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(HeadCommand);
-    const { head } = await import('../handlers/head.ts');
     const { rows = 10, namenode: nameNode, recursive } = flags;
+    const { hasJobExtension } = await import('@lisping/bundle/load');
+    const programFlags = [flags.input, flags.export, flags.param, flags.file, flags.env];
+    if (hasJobExtension(args.path) || programFlags.some((flag) => flag !== undefined)) {
+      const { headProgram } = await import('../handlers/head-program.ts');
+      const request = { exportName: flags.export ?? 'default', limit: rows };
+      const options = { input: flags.input, recursive, nameNode, ...toTaskOptions(flags) };
+      return await headProgram(args.path, request, options, io);
+    }
+    const { head } = await import('../handlers/head.ts');
     return await head({ input: args.path, rows, nameNode, recursive }, io);
   }
 }

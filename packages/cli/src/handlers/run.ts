@@ -59,7 +59,7 @@ export async function runJob(
   return await outcome;
 }
 
-function showProgress(progress: Progress): (event: RunProgress) => void {
+export function showProgress(progress: Progress): (event: RunProgress) => void {
   let current: { readonly phase: string; readonly began: number } | null = null;
   return (event) => {
     if (current?.phase !== event.phase) current = { phase: event.phase, began: performance.now() };

@@ -1,5 +1,5 @@
 // Formats the result of `lisping head`.
-import { isDate, shorten, type Warning } from '@lisping/core';
+import { isDate, isDecimal, shorten, type Warning } from '@lisping/core';
 import type { Preview } from '@lisping/formats/preview';
 import { warningLines } from './diagnostics/warnings.ts';
 import { escapeLine } from './terminal/escape.ts';
@@ -19,19 +19,52 @@ interface Head extends Preview {
   readonly warnings: readonly Warning[];
 }
 
+export type Table = Pick<Preview, 'columns' | 'rows'>;
+
+interface ProgramHead {
+  readonly title: readonly string[];
+  /** By the name of their output, which is empty if the program has only one. */
+  readonly tables: ReadonlyMap<string, Table>;
+  readonly warnings: readonly Warning[];
+}
+
 export function formatHead(head: Head, output: Output): string {
-  const { file, format, columns, rows, call, notes, warnings } = head;
+  const { file, format, call, notes, warnings } = head;
+  const sections = [
+    formatTable(head, output),
+    call,
+    notes.map((note) => wrap(note, 0, output.width)).join('\n'),
+  ];
+  return formatPage([file, format], sections, warnings, output);
+}
+
+export function formatProgramHead(
+  { title, tables, warnings }: ProgramHead,
+  output: Output,
+): string {
+  const sections = [...tables].map(([name, each]) => {
+    const text = each.rows.length === 0 ? 'No rows to show' : formatTable(each, output);
+    return name === '' || title.at(-1) === name ? text : `${output.style('bold', name)}\n${text}`;
+  });
+  return formatPage(title, sections, warnings, output);
+}
+
+function formatPage(
+  title: readonly string[],
+  sections: readonly string[],
+  warnings: readonly Warning[],
+  output: Output,
+): string {
+  const all = [...sections, warningLines(warnings, output).join('\n')];
+  const text = all.filter((section) => section !== '').join('\n\n');
+  return `${header('lisping head', title.map(escapeLine), output)}${text}\n`;
+}
+
+function formatTable({ columns, rows }: Table, output: Output): string {
   const cells = rows.map((row) =>
     columns.map((name) => (Object.hasOwn(row, name) ? cellOf(row[name]) : '')),
   );
-  const sections = [
-    table(columns.map(escapeLine), cells, output),
-    call,
-    notes.map((note) => wrap(note, 0, output.width)).join('\n'),
-    warningLines(warnings, output).join('\n'),
-  ];
-  const text = sections.filter((section) => section !== '').join('\n\n');
-  return `${header('lisping head', [escapeLine(file), format], output)}${text}\n`;
+  return table(columns.map(escapeLine), cells, output);
 }
 
 function cellOf(value: unknown): string {
@@ -44,6 +77,7 @@ function cellOf(value: unknown): string {
 export function toJson(value: unknown): unknown {
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)))
     return String(value);
+  if (isDecimal(value)) return value.toString();
   if (isDate(value)) return value.toISOString().replace('T00:00:00.000Z', '');
   if (value instanceof Uint8Array) return `0x${Buffer.from(value).toString('hex')}`;
   if (Array.isArray(value)) return value.map(toJson);

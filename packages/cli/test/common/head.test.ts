@@ -18,6 +18,7 @@ const sandbox = createSandbox({
   'regions.csv': 'id,region\n1,NA\n2,EU\n',
   'events.jsonl':
     '{"id":9007199254740993,"code":"12","tags":[],"any":1}\n{"id":1,"at":"2026-03-02T08:30:00Z","any":"x"}\n',
+  'cut.jsonl': 'd":0}\n{"id":1}\n{"id":2}\n{"i\n{"id":3}\n',
   'avro/a-empty': '',
   'avro/b': testdata('avro/sales-snappy.avro'),
   'words.seq': testdata('sequence-file/words-block-gzip.seq'),
@@ -114,6 +115,13 @@ test('reads only the start of a file', async () => {
   expect(parseJson(await sandbox.lisping('head', 'large.csv.gz', '-n1', '--json'))['rows']).toEqual(
     [{ n: '1' }],
   );
+});
+
+test('gives a schema for JSON Lines of which a few are cut', async () => {
+  expect(parseJson(await sandbox.lisping('head', 'cut.jsonl', '--json'))).toMatchObject({
+    format: 'jsonLines',
+    options: { malformed: 'skip', schema: { id: 'int' } },
+  });
 });
 
 test('refuses ORC', async () => {

@@ -138,6 +138,8 @@ export interface TableInput {
   readonly prunable?: readonly string[] | undefined;
   /** Returns the columns whose values are the same in every row below a directory, whatever its files hold. */
   constantsBelow(directory: InputDirectory): ReadonlyMap<string, unknown>;
+  /** Present with a schema. The result returns a row in memory as a parser would give it, or throws `LISPING_E_VALUE`. */
+  readonly createRowChecker?: () => (row: unknown) => unknown;
   /** A record may be something other than an object, such as a number. It then has none of those columns. */
   readonly mayHaveNonRows?: boolean;
 }

@@ -81,10 +81,17 @@ export interface ProgramHost {
   readonly analysis?: string | undefined;
   /** The job file was bundled again after it was analyzed, which has changed the text of its functions. */
   readonly isRebundled?: boolean | undefined;
+  /** If the program's `outputs()` has a member with this name, the others are left out. */
+  readonly member?: string | undefined;
   /** If present, it gets the first rows of each function that spreads an object. That makes the function faster. */
   readonly warmUpSpread?: ((row: unknown) => void) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
+}
+
+/** Whether the `directory` of a pass belongs to this member of `outputs()`. */
+export function isInOutput(directory: string, member: string | undefined): boolean {
+  return member !== undefined && `${directory}/`.startsWith(`${member}/`);
 }
 
 /** A temporary file of lines. It is gone when its task ends. */

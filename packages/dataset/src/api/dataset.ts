@@ -4,6 +4,7 @@ import {
   declarations,
   describeNonOutput,
   encodeRow,
+  isInOutput,
   isLispingError,
   isOutputFormat,
   PROGRAM,
@@ -12,7 +13,7 @@ import {
   type Pipeline,
   type ProgramHost,
 } from '@lisping/core';
-import { jsonLines } from '@lisping/formats';
+import { jsonLines, withRowFiles } from '@lisping/formats';
 import { compile } from '../compile.ts';
 import { callError, currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { GroupBody, GroupKey, Order } from '../logical/expressions.ts';
@@ -33,7 +34,7 @@ import {
 import { asAggregations, asWindowColumns } from './columns.ts';
 import type { Descending, Key } from './key-types.ts';
 import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from './rejected.ts';
-import type { Dataset as TypedDataset, Output, Separated } from './types.ts';
+import type { Dataset as TypedDataset, Output, RowsByName, Separated } from './types.ts';
 
 /**
  * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
@@ -75,10 +76,10 @@ function readNode(call: MethodCall, name: string, format: InputFormat<unknown>):
   return { kind: 'read', call, name, format: asTable(call, format), columns: null };
 }
 
-function asTable<R>(call: MethodCall, format: InputFormat<R>): InputFormat<R> {
+function asTable(call: MethodCall, format: InputFormat<unknown>): InputFormat<unknown> {
   try {
     format.csv?.assertReadable();
-    return format.table?.forDataset(format) ?? format;
+    return withRowFiles(format.table?.forDataset(format) ?? format);
   } catch (error) {
     throw isLispingError(error) ? withSite(error, call.site) : error;
   }
@@ -111,7 +112,9 @@ export function fromRows<T>(rows: Iterable<T>): TypedDataset<T> {
  * @example
  * export default outputs({ totals, rejected: rejected.write(lines()) });
  */
-export function outputs(results: Record<string, TypedDataset<unknown> | Output>): Output {
+export function outputs<M extends Record<string, TypedDataset<unknown> | Output>>(
+  results: M,
+): Output<RowsByName<M>> {
   const call = currentCall('outputs');
   const entries = Object.entries(typeof results === 'object' ? (results ?? {}) : {});
   const hasEntries = entries.length > 0 && !Array.isArray(results);
@@ -143,7 +146,7 @@ function typed<T>(node: Node): TypedDataset<T> {
   return new Dataset(node) as never; // the class is the interface without its type parameters
 }
 
-class Outputs implements Output {
+class Outputs implements Output<never> {
   readonly kind = 'output';
   readonly plan: Plan;
 
@@ -153,7 +156,8 @@ class Outputs implements Output {
 
   [PROGRAM](host: ProgramHost): Pipeline {
     const { inputs = [], sideFiles = [] } = declarations() ?? {};
-    return compile(this.plan, host, {
+    const chosen = this.plan.filter(({ directory }) => isInOutput(directory, host.member));
+    return compile(chosen.length > 0 ? chosen : this.plan, host, {
       declaredInputs: [...inputs],
       declaredSideFiles: [...sideFiles],
     });

@@ -28,11 +28,24 @@ export interface RowContext extends JobContext {
   readonly input: { readonly file: string };
 }
 
-/** The result of `write()` or `outputs()`, which a job file can export. */
-export interface Output {
+declare const RESULTS: unique symbol;
+
+/** The result of `write()` or `outputs()`, which a job file can export. `R` is its rows, or its members by name. */
+export interface Output<out R = unknown> {
   /** Tells it from a dataset. */
   readonly kind: 'output';
+  /** Only the type checker knows this property. */
+  readonly [RESULTS]?: R;
 }
+
+/** The rows of each member of `outputs()`. */
+export type RowsByName<M> = {
+  -readonly [N in keyof M]: M[N] extends Output<infer R>
+    ? R
+    : M[N] extends Dataset<infer T>
+      ? T[]
+      : never;
+} & {}; // `& {}` makes errors show the plain object
 
 /** The options of a join. */
 export interface JoinOptions {
@@ -208,7 +221,7 @@ export interface Dataset<out T> {
     this: Dataset<R>,
     format: OutputFormat<NoInfer<R>>,
     options?: { partitionBy?: readonly (keyof R & string)[] },
-  ): Output;
+  ): Output<R[]>;
 }
 
 /** `map`, `flatMap`, `filter`, `sample` and `select` keep the order until it is written. Nothing else does. */

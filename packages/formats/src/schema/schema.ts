@@ -17,6 +17,7 @@ import {
 } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import { createRowChecker } from './check-row.ts';
 import { typedConstantsBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
 
@@ -92,12 +93,13 @@ export function tableOf(
   return { ...inputOf(format, columns, reader, options), ...outputOf(format, columns, writer) };
 }
 
-/** The input half of `tableOf`. */
+/** The input half of `tableOf`. `schema` has the columns before any `select`. */
 export function inputOf(
   format: string,
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
   options: MalformedOption,
+  schema: readonly Column[] = columns,
 ): InputFormat<unknown> {
   const find = (name: string): Column => {
     const column = columns.find((each) => each.name === name);
@@ -109,10 +111,11 @@ export function inputOf(
   const table: TableInput = {
     forDataset: (input) =>
       readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
-    select: (names) => inputOf(format, names.map(find), reader, options),
+    select: (names) => inputOf(format, names.map(find), reader, options, schema),
     // A bad value in any column that is read removes its record.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     constantsBelow: (directory) => typedConstantsBelow(columns, directory),
+    createRowChecker: () => createRowChecker(schema, columns),
   };
   const own: InputFormat<unknown> = { ...reader(columns), table };
   return own;

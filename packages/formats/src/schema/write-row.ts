@@ -92,7 +92,7 @@ export function createFieldWriter(field: Field, encoder: Encoder): Convert {
       const encode = encoder(scalar);
       return (value) => (scalar.type.fits(value) ? encode(value, scalar.path) : undefined);
     },
-    refuse,
+    refuse: refuseValue,
     checkStruct({ path, type: { fields } }, struct) {
       const names = Object.keys(struct);
       if (names.length <= fields.length) return;
@@ -123,7 +123,7 @@ function surplusColumnError(path: string): InvalidValueError {
   );
 }
 
-function refuse(field: Field, value: unknown): never {
+export function refuseValue(field: Field, value: unknown): never {
   throw new InvalidValueError(
     `column "${field.path}" has the type ${field.type.name}, but its value is ${describeValue(value)}`,
     value === null

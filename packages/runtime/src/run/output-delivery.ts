@@ -1,9 +1,9 @@
-// Delivers the output of a run: as a directory, on stdout, or as an async iterable.
+// Delivers the output of a run: as a directory, on stdout, as an async iterable, or as arrays.
 import { createReadStream, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makeJobDirectory } from '@lisping/bundle/load';
-import { errorCode, isUrl, LispingError, type PassOutline } from '@lisping/core';
+import { errorCode, isUrl, LispingError, type PassOutline, type Result } from '@lisping/core';
 import { commitOutputs, type CallerWatch } from '@lisping/driver';
 import {
   OutputCommitter,
@@ -46,8 +46,15 @@ interface DeliveredOutput {
   readonly parts: readonly Part[];
   readonly partitions: PartitionChanges | null;
   /** The option `output`, or the results if the option is not set. */
-  readonly destination: { readonly output: string } | AsyncIterable<unknown>;
+  readonly destination: { readonly output: string } | Results;
 }
+
+/** The rows of each member of `outputs()`. A member that is an `outputs()` itself is an object. */
+interface NamedRows {
+  [name: string]: unknown[] | NamedRows;
+}
+
+type Results = AsyncIterable<unknown> & { readonly outputs?: NamedRows };
 
 /** Owns the committer and the temporary directory of a run. Call `abort` if the run fails. */
 export class OutputDelivery {
@@ -106,7 +113,8 @@ export class OutputDelivery {
     return { staging, workspace: this.#temporary ?? staging.workspace };
   }
 
-  async deliver({ passes, outputs, staging, workspace }: PendingOutput): Promise<DeliveredOutput> {
+  async deliver(pending: PendingOutput): Promise<DeliveredOutput> {
+    const { passes, outputs, staging } = pending;
     const { options, files, watch } = this.#context;
     const { output, compress } = options;
     const committer = this.#committer;
@@ -121,17 +129,27 @@ export class OutputDelivery {
       await watch.race(printParts(staging.directory, parts, header, watch.stopped));
     }
     watch.stopped.throwIfAborted();
-    if (output === undefined) {
-      const results = outputs.flatMap(({ step, parts: ofTasks }) =>
-        resultsOf({ workspace }, step, ofTasks.length),
-      );
-      const hasRows = passes.some(({ facts }) => facts.hasRows);
-      const destination = iterateOnce(results, hasRows, () => removeTemporary(this.#temporary));
-      return { parts, partitions: null, destination };
-    }
+    if (output === undefined)
+      return { parts, partitions: null, destination: this.#resultsOf(pending) };
     const partitions = output === STANDARD_STREAM ? null : await committer.commitJob();
     removeTemporary(this.#temporary);
     return { parts, partitions, destination: { output } };
+  }
+
+  /** Members of `outputs()` are read at once, so that the files can be removed whichever of them the caller uses. */
+  #resultsOf(pending: PendingOutput): Results {
+    const { passes, outputs, workspace } = pending;
+    const discard = (): void => removeTemporary(this.#temporary);
+    const hasRows = passes.some(({ facts }) => facts.hasRows);
+    if (hasRows && outputs.some(({ directory }) => directory !== '')) {
+      const byName = rowsByName(collectResults(pending));
+      discard();
+      return { outputs: byName, [Symbol.asyncIterator]: () => refuseIteration(byName) };
+    }
+    const files = outputs.flatMap(({ step, parts }) =>
+      resultsOf({ workspace }, step, parts.length),
+    );
+    return iterateOnce(files, hasRows, discard);
   }
 
   /** Removes what the run has written. No worker may be running. */
@@ -184,6 +202,39 @@ async function printParts(
       });
     }
   }
+}
+
+/** Reads the captured pairs of each output into memory, by its directory. */
+export function collectResults({ outputs, workspace }: PendingOutput): Map<string, Result[]> {
+  return new Map(
+    outputs.map(({ directory, step, parts }) => [
+      directory,
+      [...readResults(resultsOf({ workspace }, step, parts.length))],
+    ]),
+  );
+}
+
+function rowsByName(results: ReadonlyMap<string, readonly Result[]>): NamedRows {
+  const root: NamedRows = {};
+  const add = (parent: NamedRows, [name = '', ...below]: string[], rows: unknown[]): NamedRows => {
+    const known = Object.hasOwn(parent, name) ? parent[name] : undefined;
+    const members = known === undefined || Array.isArray(known) ? {} : known;
+    parent[name] = below.length === 0 ? rows : add(members, below, rows);
+    return parent;
+  };
+  for (const [directory, pairs] of results)
+    add(
+      root,
+      directory.split('/'),
+      pairs.map(([row]) => row),
+    );
+  return root;
+}
+
+function refuseIteration(outputs: NamedRows): never {
+  throw new LispingError('LISPING_E_USAGE', 'Cannot iterate over the results of outputs()', {
+    hint: `The property \`outputs\` of the result has the rows of each member: ${Object.keys(outputs).join(', ')}.`,
+  });
 }
 
 /** The files are removed when the iteration ends, or else by a run after this process has ended. */

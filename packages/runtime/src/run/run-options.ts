@@ -1,15 +1,14 @@
 // The options of `run()`.
-import type { RunProgress } from '@lisping/driver';
+import type { Input, RunProgress } from '@lisping/driver';
 import type { OverwriteOptions } from '@lisping/io';
 
 /** The options of `run()`. */
 export interface RunOptions extends OverwriteOptions {
   /**
-   * Files, directories, globs or comma-separated lists, local, in HDFS or in S3. `-` reads stdin. Omit it
-   * for a job with a `source`. For a program with named inputs, an object gives the paths of each.
+   * Paths, rows, or a file in memory. `-` reads stdin. For a program with named inputs, an object gives the
+   * data of each, as in `{ orders: [{ id: 1 }], users: 'users.csv' }`. Omit it for a job with a `source`.
    */
-  readonly input?:
-    string | readonly string[] | Readonly<Record<string, string | readonly string[]>> | undefined;
+  readonly input?: Input | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /**

@@ -16,7 +16,7 @@ import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { testInputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { CheckOptions } from './options.ts';
 
 const TIME_LIMIT_DEFAULT = 30;
@@ -45,7 +45,7 @@ export async function checkJob(
     sample,
     seed,
     startedAt,
-    inputs: inputsOf(options.input),
+    inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },
     warnings: [...processWarnings(job, { env }), ...propertyWarnings(ofTypes)],
   };

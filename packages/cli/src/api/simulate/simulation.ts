@@ -24,7 +24,7 @@ import {
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
-import { inputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { testInputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
@@ -142,7 +142,7 @@ function requestOf(
   return {
     running: RUNNING_COPY,
     subject,
-    inputs: inputsOf(options.input),
+    inputs: testInputsOf(options.input),
     pass: options.pass,
     recursive: options.recursive ?? false,
     replicas: options.replicas ?? 50,

@@ -4,7 +4,8 @@ import type { CheckResult, PropertyResult } from '@lisping/check';
 import { isLispingError, splitPathList, type InputBytes } from '@lisping/core';
 import type { JobTest } from '@lisping/testing';
 import { check, type CheckOptions } from '../../api/check/check.ts';
-import { inputsOf, type InMemoryFile } from '../../api/test-options.ts';
+import type { InMemoryFile } from '@lisping/driver';
+import { testInputsOf } from '../../api/test-options.ts';
 
 /** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
 export async function checkTest(
@@ -23,7 +24,7 @@ export async function checkTest(
     return splitPathList(list).map((source) => ({ name, source }));
   });
   const inMemory =
-    embedded && (inputsOf(embedded) as InputBytes[]).map((source) => ({ name: '', source }));
+    embedded && (testInputsOf(embedded) as InputBytes[]).map((source) => ({ name: '', source }));
   return {
     title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
     matcher: 'toPassCheck',

@@ -1,5 +1,6 @@
 // Formats the command line of a run for its report, which is often shared, so it hides secrets.
 import { shellQuote } from '@lisping/core';
+import { inputsOf, type InputArgument } from '@lisping/driver';
 import type { RunOptions } from '@lisping/runtime';
 
 /** Returns the `lisping run` command without the values of `--param` and `--env`. */
@@ -10,13 +11,7 @@ export function commandOf(jobFile: string, options: RunOptions): string {
   };
   const hidden = (name: string, values: RunOptions['env'] = {}): string[] =>
     Object.keys(values).map((key) => `--${name} ${shellQuote(key)}=…`);
-  const { input: given = [] } = options;
-  const input =
-    typeof given === 'string' || Array.isArray(given)
-      ? [given as string | string[]].flat()
-      : Object.entries(given).flatMap(([name, paths]) =>
-          [paths].flat().map((path) => `${name}=${path}`),
-        );
+  const input = inputsOf(options.input).map(describeInput);
   return [
     `lisping run ${shellQuote(jobFile)}`,
     ...input.flatMap((path) => flag('input', withoutCredentials(path))),
@@ -41,6 +36,12 @@ export function commandOf(jobFile: string, options: RunOptions): string {
     ...flag('on', options.on),
     ...flag('secret-file', options.secretFile),
   ].join(' ');
+}
+
+/** Data in memory appears only by its name. */
+function describeInput(input: InputArgument): string {
+  if (typeof input === 'string') return input;
+  return 'source' in input ? `${input.name}=${describeInput(input.source)}` : input.path;
 }
 
 /** Removes the user information and any delegation token from the URLs in `text`. */

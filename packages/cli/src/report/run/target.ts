@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { LispingError, splitPathList } from '@lisping/core';
 import { isPattern, withFileErrors } from '@lisping/io';
+import { inputsOf } from '@lisping/driver';
 import type { RunOptions } from '@lisping/runtime';
 import { validateTraceFiles } from '../trace-files.ts';
 
@@ -44,8 +45,10 @@ export function validateReportTarget(report: string, options: RunOptions): void 
   }
 }
 
-function pathsOf(input: RunOptions['input'] = []): string[] {
-  return typeof input === 'string' ? [input] : Object.values(input).flat();
+function pathsOf(input: RunOptions['input']): string[] {
+  return inputsOf(input)
+    .map((each) => (typeof each === 'object' && 'source' in each ? each.source : each))
+    .filter((source) => typeof source === 'string');
 }
 
 /** Returns the names that lead from `directory` to `path`, or null if it is not inside. */

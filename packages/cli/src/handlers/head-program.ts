@@ -1,0 +1,59 @@
+// Implements `lisping head` for a job file.
+import { isRow } from '@lisping/formats';
+import { preview, type PreviewRequest, type RunOptions } from '@lisping/runtime';
+import { connector, inSession, settingsOf } from '../api/file-systems.ts';
+import type { CommandIO } from '../lifecycle.ts';
+import { success, type Outcome } from '../outcome.ts';
+import { formatProgramHead, toJson, type Table } from '../render/head.ts';
+import { RUNNING_COPY } from '../running-copy.ts';
+import { showProgress } from './run.ts';
+import { enterTimeZone } from './time-zone.ts';
+
+export async function headProgram(
+  job: string,
+  request: PreviewRequest,
+  options: RunOptions,
+  io: CommandIO,
+): Promise<Outcome> {
+  enterTimeZone(options.env);
+  const interrupt = new AbortController();
+  const observed = {
+    ...options,
+    signal: interrupt.signal,
+    jobOutput: io.jobOutput,
+    onProgress: showProgress(io.progress),
+    onNotice: io.progress.note,
+  };
+  const outcome = inSession(options, async () => {
+    const { outputs, hasRows, warnings } = await preview(job, request, observed, {
+      running: RUNNING_COPY,
+      connector: (onWait) => connector(settingsOf(options), onWait),
+    });
+    const tables = new Map(
+      [...outputs].map(([name, results]) => [name, tableOf(results, hasRows)]),
+    );
+    const title = request.exportName === 'default' ? [job] : [job, request.exportName];
+    const text = formatProgramHead({ title, tables, warnings }, io.stdout);
+    const only = tables.get('') ?? tables.get(request.exportName);
+    const shown = toJson(only ?? { outputs: Object.fromEntries(tables) });
+    return success(Object.assign({ file: job, warnings }, shown), text);
+  });
+  io.onInterrupt(() => {
+    interrupt.abort();
+    return outcome;
+  });
+  return await outcome;
+}
+
+/** The pairs of a job have the columns `key` and `value`. Rows that are not objects have only `value`. */
+function tableOf(results: readonly (readonly [unknown, unknown])[], hasRows: boolean): Table {
+  const keys = results.map(([key]) => key);
+  const rows = hasRows
+    ? asObjects(keys)
+    : results.map(([key, value]) => (value === undefined ? { key } : { key, value }));
+  return { columns: [...new Set(rows.flatMap(Object.keys))], rows };
+}
+
+function asObjects(rows: readonly unknown[]): Table['rows'] {
+  return rows.every(isRow) ? rows : rows.map((value) => ({ value }));
+}

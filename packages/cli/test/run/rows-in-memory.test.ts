@@ -1,0 +1,149 @@
+// Rows in memory as the input of `run()`, `check()` and `simulate()`, and the members of `outputs()` as a result.
+import { createRequire } from 'node:module';
+import type * as Lisping from 'lisping';
+import { afterAll, expect, expectTypeOf, test } from 'vitest';
+import { createSandbox } from '../support/lisping.ts';
+
+// Worker threads need the built package, whereas vitest would resolve an import to the sources.
+const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { avro, check, csv, decimal, job, jsonLines, lines, mapOf, outputs, parquet } = lisping;
+const { read, run, simulate, tryRead } = lisping;
+
+const sandbox = createSandbox({
+  'names.csv': 'id,name\n1,Ada\n',
+  'join.ts': `import { csv, outputs, parquet, read } from 'lisping';
+const names = read('names', csv({ header: true, schema: { id: 'int', name: 'string' } }));
+const visits = read('visits', parquet({ schema: { id: 'int' } }));
+export default outputs({ seen: names.semiJoin(visits, 'id', 'id').select('name') });`,
+});
+afterAll(() => sandbox.remove());
+
+async function rowsOf<T>(dataset: Lisping.Dataset<T>, input: Lisping.Input): Promise<T[]> {
+  return (await run(outputs({ dataset }), { input, splitBytes: 16 })).outputs.dataset;
+}
+
+const schema = {
+  id: 'bigint',
+  total: 'decimal(9,2)',
+  at: 'date',
+  day: 'day',
+  note: 'string?',
+  ratio: 'number',
+  isPaid: 'boolean',
+  hash: 'bytes',
+} as const;
+const order = {
+  id: 2n ** 60n,
+  total: decimal('9.5'),
+  at: new Date(86_400_001),
+  day: '2026-03-02',
+  note: '~a,"b"\n',
+  ratio: 0.5,
+  isPaid: true,
+  hash: Uint8Array.of(0, 255),
+};
+const orders = [order, { ...order, note: null }, { ...order, note: '' }];
+
+test.for<[string, Lisping.InputFormat<unknown>]>([
+  ['csv', csv({ header: true, schema })],
+  ['jsonLines', jsonLines({ schema })],
+  ['parquet', parquet({ schema })],
+  ['avro', avro({ schema })],
+  ['jsonLines without a schema', jsonLines()],
+])('%s takes rows with all their types', async ([, format]) => {
+  expect(await rowsOf(read('orders', format), { orders })).toEqual(orders);
+});
+
+test('rows get the form that a reader gives them', async () => {
+  const format = parquet({
+    schema: { f: 'float32', n: 'bigint', tags: mapOf('string', ['int']), late: 'int?' },
+    optional: ['late'],
+  });
+  const tags = [['a', [1]]];
+  expect(await rowsOf(read('t', format), [{ other: 1, tags, n: 0, f: 0.1 }])).toEqual([
+    { f: Math.fround(0.1), n: 0n, tags, late: null },
+  ]);
+});
+
+test('a filter on a partition column applies to rows, and select() keeps its columns', async () => {
+  const days = read('orders', parquet({ schema })).filter(({ day }) => day > '2026-03-02');
+  const input = { orders: [order, { ...order, day: '2026-03-03' }] };
+  expect(await rowsOf(days.select('day'), input)).toEqual([{ day: '2026-03-03' }]);
+  expect(await rowsOf(days, { orders: [] })).toEqual([]);
+});
+
+test('text is given as lines, and a row may look like a file', async () => {
+  expect(await rowsOf(read('log', lines()), { log: { lines: ['a b'] } })).toEqual(['a b']);
+  await expect(rowsOf(read('log', lines()), { log: [{}] })).rejects.toThrow(
+    'Invalid row log[0]: lines() reads strings',
+  );
+  const pages = [{ name: 'a', content: 'see s3://b and hdfs://c' }];
+  expect(await rowsOf(read('pages', jsonLines()), { pages })).toEqual(pages);
+});
+
+// prettier-ignore
+test.for<[object, string]>([
+  [{ ...order, total: 9.5 }, 'column "total" has the type decimal(9,2), but its value is 9.5'],
+  [{ ...order, day: null }, 'column "day" has the type day, but its value is null'],
+  [{ ...order, note: undefined }, 'in column "note", undefined is not allowed in a row'],
+  [{ id: 1n }, 'column "total" is missing'],
+  [[1], 'the row is an array'],
+])('an invalid row is an error, even in a column that is not used: %#', async ([row, problem]) => {
+  const ids = read('orders', parquet({ schema })).select('id');
+  await expect(rowsOf(ids, { orders: [order, row] })).rejects.toMatchObject({
+    code: 'LISPING_E_RECORD',
+    message: expect.stringContaining(`Invalid row orders[1]: ${problem}`),
+  });
+});
+
+test('tryRead() rejects the rows that do not fit', async () => {
+  const { rows, rejected } = tryRead('t', jsonLines({ schema: { n: 'int' } }));
+  const result = await run(outputs({ rows, rejected }), { input: [{ n: 1 }, { n: 'x' }] });
+  expect(result.outputs).toMatchObject({
+    rows: [{ n: 1 }],
+    rejected: [{ text: '{"n":"x"}', reason: expect.stringContaining('column "n"') }],
+  });
+});
+
+test('outputs() gives its members by name, whatever their formats', async () => {
+  const numbers = read('numbers', jsonLines({ schema: { n: 'int', kind: 'string' } }));
+  const program = outputs({
+    table: numbers.write(parquet({ schema: { n: 'int' } }), { partitionBy: ['kind'] }),
+    more: outputs({ none: numbers.filter(() => false), n: numbers.map(({ n }) => n) }),
+  });
+  const rows = [{ n: 1, kind: 'odd' }];
+  const result = await run(program, { input: { numbers: rows } });
+  expectTypeOf(result.outputs).toEqualTypeOf<{
+    table: typeof rows;
+    more: { none: typeof rows; n: number[] };
+  }>();
+  expect(result.outputs).toEqual({ table: rows, more: { none: [], n: [1] } });
+});
+
+test('a job file takes rows beside paths', async () => {
+  const input = { names: sandbox.file('names.csv'), visits: [{ id: 1 }] };
+  const result = await run(sandbox.file('join.ts'), { input });
+  expect(result.outputs).toEqual({ seen: [{ name: 'Ada' }] });
+  expect(() => result[Symbol.asyncIterator]()).toThrow('Cannot iterate');
+});
+
+test('check() and simulate() take rows, for a dataset and for a job', async () => {
+  const format = csv({ header: true, schema });
+  const byDay = job({
+    input: format,
+    map: ({ day }, emit) => emit(day, 1),
+    reduce: (day, ones, emit) => emit(day, [...ones].length),
+  });
+  const programs = [
+    byDay,
+    read('orders', format).select('id'),
+    read('orders', parquet({ schema })).select('note').distinct(),
+  ];
+  for (const program of programs) {
+    const options = { input: orders, seed: '1' };
+    const simulated = await simulate(program, { ...options, replicas: 2, splitBytes: 64 });
+    const checked = await check(program, { ...options, types: false });
+    expect([simulated.error, checked.error]).toEqual([undefined, undefined]);
+    expect([simulated.verdict, checked.verdict]).toEqual(['passed', 'passed']);
+  }
+}, 60_000);

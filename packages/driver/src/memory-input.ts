@@ -1,0 +1,75 @@
+// The option `input` of `run()`, `check()` and `simulate()`: paths, or files and rows in memory.
+import { createRowFile } from '@lisping/formats';
+import type { InputArgument, InputSource } from './input-request.ts';
+
+/** An input file that exists only in memory. The job parses it with its input format. */
+export type InMemoryFile = {
+  /** The path that the job and the results see. [default: `input-1`, `input-2`, ...] */
+  readonly name?: string | undefined;
+} & (
+  | {
+      /** One record per line, after the header if the format has one. Objects are written as JSON. */
+      readonly lines: readonly (string | object)[];
+    }
+  | {
+      /** The bytes of the file. A string is stored as UTF-8. */
+      readonly content: string | Uint8Array;
+    }
+);
+
+/**
+ * The data of one input. A string is always a file, directory, glob or comma-separated list, local, in HDFS or
+ * in S3. An array of objects holds rows, as the input's format would give them. They are checked against its schema.
+ */
+type InputData = string | InMemoryFile | readonly (string | InMemoryFile)[] | readonly object[];
+
+/**
+ * The data of a job's input. For a program with named inputs, an object gives that of each.
+ *
+ * @example
+ * { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b', 'c'] }, users: 'users.csv' }
+ */
+export type Input = InputData | Readonly<Record<string, InputData>>;
+
+/**
+ * @param isFile - Whether an object in an array is a file, rather than a row. [default: never]
+ * @throws `LISPING_E_RECORD` for a row that cannot be encoded.
+ */
+export function inputsOf(
+  input: Input | undefined,
+  isFile?: (item: unknown) => item is InMemoryFile,
+): InputArgument[] {
+  let count = 0;
+  const toSource = (file: string | InMemoryFile): InputSource => {
+    count++;
+    if (typeof file === 'string') return file;
+    const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
+    const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
+    return { path: file.name ?? `input-${count}`, bytes };
+  };
+  const sourcesOf = (name: string, data: InputData): InputSource[] => {
+    if (!isList(data)) return [toSource(data)];
+    const files = data.filter(
+      (item): item is string | InMemoryFile => typeof item === 'string' || isFile?.(item) === true,
+    );
+    const hasRows = data.length === 0 || files.length < data.length;
+    return hasRows ? [createRowFile(name, data)] : files.map(toSource);
+  };
+  if (input === undefined || (isList(input) && input.length === 0)) return [];
+  if (isUnnamed(input)) return sourcesOf('input', input);
+  return Object.entries(input).flatMap(([name, data]) =>
+    sourcesOf(name, data).map((source) => ({ name, source })),
+  );
+}
+
+function isList(input: Input): input is Extract<InputData, readonly unknown[]> {
+  return Array.isArray(input);
+}
+
+function isUnnamed(input: Input): input is InputData {
+  return typeof input === 'string' || isList(input) || 'lines' in input || 'content' in input;
+}
+
+function toLine(record: string | object): string {
+  return `${typeof record === 'string' ? record : JSON.stringify(record)}\n`;
+}

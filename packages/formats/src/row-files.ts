@@ -1,0 +1,102 @@
+// Rows in memory, which a test passes in place of an input's files. They travel as a file with one encoded row
+// per line, so that every engine can read them. The file's name tells it from those in the input's own format.
+import {
+  decodeRow,
+  describeValue,
+  encodeRow,
+  InvalidValueError,
+  LispingError,
+  withOverrides,
+  type InputFormat,
+} from '@lisping/core';
+import { lineFormat } from './lines/line-format.ts';
+import { isRow } from './types/convert.ts';
+
+const SUFFIX = ' (rows in memory)';
+
+/** A line holds the index too, since a reader may not get the lines before it. */
+type IndexedRow = readonly [index: number, row: unknown];
+
+export function isRowFile(path: string): boolean {
+  return path.endsWith(SUFFIX);
+}
+
+/** @throws `LISPING_E_RECORD` if a row holds a value that no row can. */
+export function createRowFile(
+  input: string,
+  rows: readonly unknown[],
+): { readonly path: string; readonly bytes: Uint8Array } {
+  const path = input + SUFFIX;
+  const lines = Array.from(rows, (row, index) => {
+    try {
+      return `[${index},${encodeNamingColumn(row)}]\n`;
+    } catch (error) {
+      throw error instanceof InvalidValueError ? invalidRowError(path, index, error) : error;
+    }
+  });
+  return { path, bytes: Buffer.from(lines.join('')) };
+}
+
+function encodeNamingColumn(row: unknown): string {
+  for (const [name, value] of isRow(row) ? Object.entries(row) : []) {
+    try {
+      encodeRow(value);
+    } catch (error) {
+      if (!(error instanceof InvalidValueError)) throw error;
+      throw new InvalidValueError(`in column "${name}", ${error.problem}`, error.hint);
+    }
+  }
+  return encodeRow(row);
+}
+
+/** Returns a format that also reads row files. It checks their rows against its schema, if it has one. */
+export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown> {
+  const { table } = format;
+  const select = table?.select;
+  const rows = rowFileFormat(format);
+  const planSplits = format.planSplits?.bind(format);
+  return withOverrides(format, {
+    open: (split, emit, context) =>
+      (isRowFile(split.file) ? rows : format).open(split, emit, context),
+    ...(table && select && { table: { ...table, select: (names) => withRowFiles(select(names)) } }),
+    ...(planSplits && {
+      *planSplits(file, splitBytes) {
+        if (isRowFile(file.path)) return [{ start: 0, length: file.size }];
+        return yield* planSplits(file, splitBytes);
+      },
+    }),
+  });
+}
+
+/** In `tryRead()`, a row that does not fit is rejected like any other record. */
+function rowFileFormat({ name, table }: InputFormat<unknown>): InputFormat<unknown> {
+  return lineFormat('rows', (path, emit, { reject }) => {
+    const check = name === 'lines' ? refuseAsLine : table?.createRowChecker?.();
+    return {
+      line(text, offset) {
+        const [index, given] = decodeRow(text) as IndexedRow; // written by `createRowFile`
+        let row: unknown;
+        try {
+          row = check === undefined ? given : check(given);
+        } catch (error) {
+          if (!(error instanceof InvalidValueError)) throw error;
+          if (reject === undefined) throw invalidRowError(path, index, error);
+          return reject({ offset, text: encodeRow(given), reason: error.problem });
+        }
+        emit(row, offset);
+      },
+    };
+  });
+}
+
+function refuseAsLine(row: unknown): never {
+  throw new InvalidValueError(
+    `lines() reads strings, but the row is ${describeValue(row)}`,
+    "Pass the input as in `{ lines: ['a b', 'c'] }`.",
+  );
+}
+
+function invalidRowError(path: string, index: number, { problem, hint }: InvalidValueError): Error {
+  const message = `Invalid row ${path.slice(0, -SUFFIX.length)}[${index}]: ${problem}`;
+  return new LispingError('LISPING_E_RECORD', message, { hint });
+}
