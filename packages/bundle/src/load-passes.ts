@@ -29,7 +29,7 @@ export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled
 export function loadPasses(
   exported: unknown,
   parameters: Readonly<Record<string, string>> = {},
-  optimizer: Optimizer & Pick<ProgramHost, 'member'> = {},
+  optimizer: Optimizer & Pick<ProgramHost, 'member' | 'isPreview'> = {},
 ): readonly AnyJob[] | null {
   const parametersRead: string[] = [];
   let task: Context | undefined;

@@ -69,7 +69,8 @@ export function compile(plan: Plan, host: ProgramHost, declared: Declared): Pipe
 
 function createLinker(plan: Plan, host: ProgramHost, declared: Declared): Linker {
   const analysis = analysisOf(plan, host);
-  const context = { projectionOf: analysis?.projectionOf, analyzer: host.analyzer };
+  const { analyzer, isPreview } = host;
+  const context = { projectionOf: analysis?.projectionOf, analyzer, isPreview };
   const block = planPasses(applyRules(plan, context));
   const program: ProgramFacts = {
     name: 'dataset',

@@ -2,7 +2,7 @@
 export { desc, fromRows, outputs, read, tryRead } from './api/dataset.ts';
 export { sideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
-export type { RejectedRecord, RejectedRow } from './api/rejected.ts';
+export type { RejectedRecord, RejectedRow } from './logical/rejected.ts';
 export type { Descending, Key, SortKey } from './api/key-types.ts';
 export type {
   Dataset,

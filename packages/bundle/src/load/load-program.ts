@@ -79,7 +79,13 @@ export function loadProgram(
         let analyzer: FunctionAnalyzer | undefined;
         const compile = async (program: unknown, member?: string): Promise<readonly AnyJob[]> => {
           analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
-          return jobsOf(program, options, parameters, { ...optimizer, analysis, analyzer, member });
+          const shown = { member, isPreview: !isPortable && module.exportName !== undefined };
+          return jobsOf(program, options, parameters, {
+            ...optimizer,
+            analysis,
+            analyzer,
+            ...shown,
+          });
         };
         const jobs = await (isPortable || module.exportName === undefined
           ? compile(exported)

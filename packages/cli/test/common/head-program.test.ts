@@ -12,6 +12,7 @@ const sandbox = createSandbox({
   'steps.ts': `import { csv, desc, outputs, parquet, read } from 'lisping';
 export const numbers = read('numbers', csv({ header: true, schema: { n: 'int' } }));
 export const sorted = numbers.sortBy(desc('n'));
+export const tried = numbers.tryMap(({ n }) => n).rows.cache();
 export const total = (rows) => rows.aggregate((a) => ({ total: a.sum('n') }));
 export default outputs({
   total: total(numbers),
@@ -49,6 +50,7 @@ test.concurrent('shows each member of outputs(), and leaves no files', async () 
 // prettier-ignore
 test.concurrent.for<[string, string, unknown[]]>([
   ['stops at the last row that it shows', 'steps.ts --export numbers --input broken -n 3', [{ n: 3 }, { n: 1 }, { n: 4 }]],
+  ['does not fill a cache', 'steps.ts --export tried --input broken -n 1', [{ value: 3 }]],
   ['runs only the chosen member', 'steps.ts --export odd --input broken -n 2', [{ n: 3 }, { n: 1 }]],
   ['prefers a member to a step of its name', 'steps.ts --export total --input numbers', [{ total: 10 }]],
   ['shows the first rows of a sort', 'steps.ts --export sorted --input numbers -n 2', [{ n: 4 }, { n: 3 }]],
@@ -61,7 +63,7 @@ test.concurrent.for<[string, string, unknown[]]>([
 // prettier-ignore
 test.concurrent.for([
   ['steps.ts --export numbers --input broken', 'not a number'],
-  ['steps.ts --export even --input numbers', 'with one of: default, numbers, sorted, total, odd.'],
+  ['steps.ts --export even --input numbers', 'with one of: default, numbers, sorted, tried, total, odd.'],
   ['units.ts --input numbers', 'units.ts has no default export'],
   ['steps.ts', 'is not bound'],
   ['numbers/a.csv --export numbers', 'Job file must end in'],

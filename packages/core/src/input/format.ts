@@ -91,7 +91,7 @@ export interface InputFormat<R> extends TextInput<R> {
   /** @internal About how much larger the rows that a program shuffles are than their file. [default: 1] */
   readonly compressionRatio?: number;
   /** @internal Present if the records are rows with named columns. */
-  readonly table?: TableInput;
+  readonly table?: TableInput | undefined;
   /** @internal Present for `csv()`. */
   readonly csv?: CsvInput;
 }

@@ -81,6 +81,8 @@ export interface ProgramHost {
   readonly analysis?: string | undefined;
   /** The job file was bundled again after it was analyzed, which has changed the text of its functions. */
   readonly isRebundled?: boolean | undefined;
+  /** Only the first rows of each output are needed, as in `lisping head`. */
+  readonly isPreview?: boolean | undefined;
   /** If the program's `outputs()` has a member with this name, the others are left out. */
   readonly member?: string | undefined;
   /** If present, it gets the first rows of each function that spreads an object. That makes the function faster. */

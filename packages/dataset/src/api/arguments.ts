@@ -16,11 +16,13 @@ import type { Sorted, SortedGroups } from './types.ts';
 /** The arguments of each method, for hints. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   read: "'sales', lines()",
+  tryRead: "'sales', jsonLines()",
   sideFile: "'geo', (bytes) => new Reader(bytes)",
   fromRows: '[{ id: 1 }]',
   outputs: '{ totals, rejected: rejected.write(lines()) }',
   map: '(row) => row.price * 2',
   flatMap: "(line) => line.split(' ')",
+  tryMap: '(row) => new URL(row.page).host',
   filter: '(row) => row.price > 0',
   select: "'shop', 'price'",
   sample: "0.01, { by: 'customer' }",
@@ -46,6 +48,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   | keyof Sorted<unknown>
   | keyof SortedGroups<unknown, unknown>
   | 'read'
+  | 'tryRead'
   | 'fromRows'
   | 'sideFile'
   | 'outputs',

@@ -33,7 +33,7 @@ import {
 } from './arguments.ts';
 import { asAggregations, asWindowColumns } from './columns.ts';
 import type { Descending, Key } from './key-types.ts';
-import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from './rejected.ts';
+import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from '../logical/rejected.ts';
 import type { Dataset as TypedDataset, Output, RowsByName, Separated } from './types.ts';
 
 /**

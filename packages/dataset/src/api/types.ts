@@ -2,7 +2,7 @@
 import type { OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
-import type { RejectedRow } from './rejected.ts';
+import type { RejectedRow } from '../logical/rejected.ts';
 import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**

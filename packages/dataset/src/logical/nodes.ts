@@ -228,6 +228,8 @@ interface TrialNode extends BaseNode<'trial'>, Join {}
 /** Copies the `projection` of each row, which then has exactly the form that it would have after a shuffle. */
 interface CopyNode extends UnaryNode<'copy'> {
   readonly projection: Projection;
+  /** As if they had been stored, its rows no longer come straight from a file. */
+  readonly replacesCache?: true;
 }
 
 /** Gives rows an order that does not depend on how earlier passes were divided. */

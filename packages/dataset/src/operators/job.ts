@@ -23,7 +23,7 @@ import {
   type Mapper,
   type ProgramHost,
 } from '@lisping/core';
-import { relativePathOf } from '../api/rejected.ts';
+import { relativePathOf } from '../logical/rejected.ts';
 import type { RowContext } from '../api/types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import { describeNode } from '../logical/describe.ts';
@@ -230,16 +230,11 @@ class JobBuilder {
   /** `reader` is given if the rows come straight from a file. */
   #openSteps(steps: readonly FusedStep[], last: Push, context: Context, reader?: MapContext): Push {
     this.#options.host.onTask?.(context);
-    // Whether a row has a file must not depend on how the driver has chosen to join it.
-    const isAfterJoin = (at: number): boolean =>
-      steps
-        .slice(0, at)
-        .some(({ node }) => node.kind === 'broadcastJoin' && node.measured !== undefined);
     return steps.reduceRight((push, { node, isRepeated, side }, at) => {
       const task = this.#task(node.call, context, {
         isRepeated,
         side,
-        reader: isAfterJoin(at) ? undefined : reader,
+        reader: steps.slice(0, at).some(replacesPass) ? undefined : reader,
       });
       return createStep(node, this.#createOperator)(push, task);
     }, last);
@@ -340,6 +335,12 @@ function reportingRows(auditor: Auditor, open: (emit: Emit) => Push, emit: Emit)
     emit(key, value);
   });
   return (row) => push((current = row));
+}
+
+/** Whether a row has a file must not depend on whether a step has taken the place of a pass. */
+function replacesPass({ node }: FusedStep): boolean {
+  if (node.kind === 'broadcastJoin') return node.measured !== undefined;
+  return node.kind === 'copy' && node.replacesCache === true;
 }
 
 function nameOf(pass: Pass): string {

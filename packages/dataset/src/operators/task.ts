@@ -1,6 +1,6 @@
 // The interface between operators and the tasks in which they run.
 import type { AnyCombine, Context, ProgramHost, SampleSize, SpillFile } from '@lisping/core';
-import type { RejectedRow } from '../api/rejected.ts';
+import type { RejectedRow } from '../logical/rejected.ts';
 import type { RowContext } from '../api/types.ts';
 import type { Push } from './operator.ts';
 

@@ -1,7 +1,7 @@
 // The two steps of `tryMap`. The first gives an outcome for each row, which is stored. The second takes
 // one kind of outcome.
 import { describeThrown, InvalidValueError, isLispingError, REJECTED_RECORDS } from '@lisping/core';
-import { wellFormed, type RejectedRow } from '../api/rejected.ts';
+import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
 import type { RowFunction } from '../logical/expressions.ts';
 import type { OutcomeNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';

@@ -1,4 +1,4 @@
-// What rules may ask about the user's functions.
+// What rules may ask about the user's functions and the run.
 import type { FunctionAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
@@ -6,4 +6,6 @@ export interface RuleContext {
   readonly analyzer?: FunctionAnalyzer | undefined;
   /** Absent if the optimizer is off. It gives the same answers in every task. */
   readonly projectionOf?: FunctionAnalyzer['projectionOf'] | undefined;
+  /** As in `ProgramHost`. */
+  readonly isPreview?: boolean | undefined;
 }

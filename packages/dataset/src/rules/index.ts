@@ -9,6 +9,7 @@ import { pushFiltersIntoRead } from './push-filters-into-read.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
 import { removeEmptyLoops } from './remove-empty-loops.ts';
 import { removeUnusedSorts } from './remove-unused-sorts.ts';
+import { skipCaches } from './skip-caches.ts';
 import { skipSortAfterTop } from './skip-sort-after-top.ts';
 import { sortOutputs } from './sort-outputs.ts';
 
@@ -25,8 +26,9 @@ const RULES: readonly Rule[] = [
   sortOutputs,
   removeUnusedSorts,
   skipSortAfterTop,
-  // It comes last, since an unused sort would need whole rows.
+  // It comes after those, since an unused sort would need whole rows.
   pruneColumns,
+  skipCaches,
 ];
 
 export function applyRules(plan: Plan, context: RuleContext): Plan {

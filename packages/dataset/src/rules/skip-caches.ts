@@ -1,0 +1,17 @@
+// cache  →  copy, in a preview of a program without a shuffle
+//
+// A preview can end early only in the pass that writes, and a cache would read all its input before that.
+import { WHOLE } from '@lisping/core';
+import type { Node, Plan } from '../logical/nodes.ts';
+import { isShuffle } from '../logical/properties.ts';
+import { nodesOf, transformUp } from '../logical/traverse.ts';
+import type { RuleContext } from './context.ts';
+
+export function skipCaches(plan: Plan, { isPreview }: RuleContext): Plan {
+  if (isPreview !== true || nodesOf(plan).some(isShuffle)) return plan;
+  return transformUp(plan, (node): Node => {
+    if (node.kind !== 'cache') return node;
+    const { projection = WHOLE } = node;
+    return { ...node, kind: 'copy', projection, replacesCache: true };
+  });
+}
