@@ -188,6 +188,7 @@ class Linker {
       alternatives: branches.map((branch) => this.#describeAlternative(branch)),
       join: this.#describeJoin(pass),
       finalShuffle: pass.finalShuffle && this.#describeFinalShuffle(pass.finalShuffle),
+      sample: pass.kind === 'shuffle' && pass.sample ? this.#indexOf(pass.sample) : undefined,
       auxiliaryOf: owner && this.#indexOf(owner),
       sideFiles: Object.fromEntries(sides),
       directory: pass.output?.directory ?? null,
@@ -262,7 +263,7 @@ class Linker {
       inputs: branchesOf(pass).map((branch) => (isDefault(branch) ? ofBranch(branch) : [])),
       reduce:
         pass.kind === 'shuffle'
-          ? [this.#describe(pass.shuffle, pass.sample), ...visibleSteps(pass.steps).map(ofStep)]
+          ? [this.#describe(pass.shuffle, null), ...visibleSteps(pass.steps).map(ofStep)]
           : [],
       format: pass.output && (pass.output.format.builtIn ?? 'custom'),
     };

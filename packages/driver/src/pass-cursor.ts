@@ -56,9 +56,9 @@ type PassOrigin = { readonly pass: number; readonly carried?: number };
 
 /** Returns the most passes that a run can take. */
 export function stepsMax(passes: readonly PassOutline[]): number {
-  return passes.reduce((sum, { join, finalShuffle }, at) => {
+  return passes.reduce((sum, { join, finalShuffle, sample }, at) => {
     const trials = join === undefined ? 0 : 2;
-    const stepsPerRound = 1 + trials + (finalShuffle?.store ? 1 : 0);
+    const stepsPerRound = 1 + trials + (sample ? 1 : 0) + (finalShuffle?.store ? 1 : 0);
     return sum + loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, stepsPerRound);
   }, 0);
 }

@@ -49,6 +49,8 @@ export interface PassSummary extends PassRef {
    * abandoned trial are empty, since its rows are read again.
    */
   readonly trial?: 'collected' | 'abandoned';
+  /** Present if it has only sampled the keys of a sort. */
+  readonly isSample?: true;
   /** Present if it has only divided the rows of the step before it into parts. */
   readonly isFinalShuffle?: true;
 }
@@ -211,11 +213,11 @@ class Run {
     return true;
   }
 
-  /** Returns the cursor's pass, or those that run in its place. The run may need none. */
+  /** Returns the cursor's pass, with those that run before it or in its place. The run may need none. */
   #passesToRun(): PassOutline[] {
     const { outline } = this.#cursor;
-    const { facts, join, finalShuffle } = outline;
-    if (facts.isSample && this.#sizer.partsOf(outline) === 1) return [];
+    const { sample, join, finalShuffle } = outline;
+    if (sample !== undefined && this.#sizer.partsOf(sample) > 1) return [sample, outline];
     if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
       return [finalShuffle.store, finalShuffle.write].filter((each) => each !== null);
     if (outline.inputs.some((input) => this.#cursor.isActive(input))) return [outline];
@@ -336,6 +338,7 @@ function summarize(
       counters,
       wallMilliseconds,
       ...(trial && { trial }),
+      ...(plan.facts.isSample && { isSample: true }),
       ...(plan.auxiliaryOf !== undefined &&
         plan.directory !== null &&
         plan.inputs.every(({ origin }) => origin?.pass !== undefined) && { isFinalShuffle: true }),

@@ -162,7 +162,10 @@ function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): reado
 
 function withoutAuxiliaryPasses(job: AnyJob): AnyJob {
   if (job.links === undefined) return job;
-  return { ...job, links: { ...job.links, join: undefined, finalShuffle: undefined } };
+  return {
+    ...job,
+    links: { ...job.links, join: undefined, finalShuffle: undefined, sample: undefined },
+  };
 }
 
 function jobMismatch(message: string): LispingError {

@@ -84,9 +84,9 @@ export function checkedPasses(
   steps: readonly PassSummary[],
 ): CheckedPass[] {
   const checked = new Map<number, CheckedPass>();
-  for (const { index, name, counters, trial, isFinalShuffle } of steps) {
-    const { facts, operators } = program.passes[index] ?? {};
-    if (trial || isFinalShuffle || facts?.isSample || checked.get(index)?.recordsIn) continue;
+  for (const { index, name, counters, trial, isSample, isFinalShuffle } of steps) {
+    const { operators } = program.passes[index] ?? {};
+    if (trial || isFinalShuffle || isSample || checked.get(index)?.recordsIn) continue;
     const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);
     const where = operator && locate(errorAt(operator.site));
     const recordsIn = counters['lisping.map_input_records'] ?? 0;

@@ -105,7 +105,7 @@ function explainReduces(
 }
 
 function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {
-  const { index, name, inputs, directory, operators, facts, sideFiles } = pass;
+  const { index, name, inputs, directory, operators, sideFiles } = pass;
   const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
     side,
@@ -124,7 +124,7 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
     sideInputs: Object.values(sideFiles),
     reduce: operators?.reduce.map(located) ?? reducing,
     mayBroadcast: pass.join !== undefined && isOptimized(pass),
-    isSample: facts.isSample,
+    maySample: pass.sample !== undefined,
     output:
       directory === null
         ? null

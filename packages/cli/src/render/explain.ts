@@ -40,8 +40,8 @@ export interface ExplainedPass {
   readonly reduce: readonly Operator[];
   /** The shuffle is a join that becomes a broadcast if one of its datasets turns out to be small. */
   readonly mayBroadcast: boolean;
-  /** The pass runs only if the output has several parts. */
-  readonly isSample: boolean;
+  /** The shuffle is a sort that samples its keys first if the output has several parts. */
+  readonly maySample: boolean;
   /** Null for an intermediate pass. `parts` is null if it depends on the input. */
   readonly output: {
     readonly directory: string;
@@ -151,7 +151,7 @@ function partitionRows({ read, skipped, firstSkipped }: InputPartitions, output:
 
 /** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */
 function edgesOf(
-  { index, inputs, reduce, mayBroadcast, isSample, output }: ExplainedPass,
+  { index, inputs, reduce, mayBroadcast, maySample, output }: ExplainedPass,
   passes: readonly ExplainedPass[],
 ): [edge: string, items: string[]][] {
   const describe = ({ text, side }: Operator): string =>
@@ -164,7 +164,8 @@ function edgesOf(
       return ['├─ ', [...source, ...operators.map(describe)]];
     })
     .filter(([, items]) => items.length > 0);
-  const exchange = mayBroadcast ? 'shuffle, or broadcast if a side is small' : 'shuffle';
+  const shuffle = maySample ? 'shuffle, after a sample if there are several parts' : 'shuffle';
+  const exchange = mayBroadcast ? 'shuffle, or broadcast if a side is small' : shuffle;
   if (reduce.length > 0) edges.push(['╞═ ', [exchange, ...reduce.map(describe)]]);
   const readers = passes.filter(
     (other) =>
@@ -177,7 +178,6 @@ function edgesOf(
           readers.length === 0
             ? 'the test of the loop'
             : `${readers.length > 1 ? 'passes' : 'pass'} ${readers.map((other) => other.index + 1).join(', ')}`,
-          isSample && 'only if the output has several parts',
         ]
       : [
           `output${output.directory && `/${output.directory}`}`,

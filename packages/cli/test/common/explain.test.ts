@@ -27,8 +27,11 @@ test('--json has the passes, their edges and the places of their operators', asy
       { inputs: [{ input: 'numbers' }], reduce: [], output: null },
       { name: 'collect for broadcast' },
       { inputs: [{ pass: 0, carried: 2, operators: [crossJoin, { text: 'map' }] }] },
-      { isSample: true },
-      { reduce: [{ text: 'sortBy a function' }], output: { format: 'jsonLines', parts: 1 } },
+      {
+        maySample: true,
+        reduce: [{ text: 'sortBy a function' }],
+        output: { format: 'jsonLines', parts: 1 },
+      },
     ],
     loops: [{ first: 2, last: 2, rounds: 3, where: { line: 3 } }],
   });
@@ -44,7 +47,7 @@ test('the summary of a run has one row for all rounds of a pass', async () => {
     '--output=out',
   );
   expect(stdout).toMatch(
-    /Pass {2}3: map \| crossJoin: broadcast \| 3 rounds \| 6 → 6 records\s.*\n +Pass {2}5: sortBy/,
+    /Pass {2}3: map \| crossJoin: broadcast \| 3 rounds \| 6 → 6 records\s.*\n +Pass {2}4: sortBy/,
   );
   expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
 });

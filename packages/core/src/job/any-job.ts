@@ -100,7 +100,7 @@ export interface PassFacts {
   readonly readsPartitions: boolean;
   /** Its reduce brings together the records that have the same key of the user's. */
   readonly groupsByKey: boolean;
-  /** It repeats the map of a later pass to sample its keys, and is needed only if the output has several parts. */
+  /** It is the `sample` of a sort, and repeats the map of that. */
   readonly isSample: boolean;
 }
 
@@ -169,7 +169,9 @@ export interface PassLinks {
   /** Present if the shuffle is a join that the driver may replace by a broadcast. */
   readonly join?: AdaptiveJoin | undefined;
   readonly finalShuffle?: FinalShuffle | undefined;
-  /** For a member of a `join` or a `finalShuffle`: the pass that has it. Such passes come after all others. */
+  /** For a sort: the pass that samples its keys first, if the output has several parts. */
+  readonly sample?: number | undefined;
+  /** For a `sample`, or a member of a `join` or a `finalShuffle`: the pass that has it. Such passes come after all others. */
   readonly auxiliaryOf?: number | undefined;
   /** The passes whose output is a side file, by the file's name. See `sideFileOfPart`. */
   readonly sideFiles: Readonly<Record<string, number>>;

@@ -134,11 +134,12 @@ export function withInput(job: AnyJob, input = 0): AnyJob {
 /** What the driver needs to know about a pass, as plain data. */
 export interface PassOutline
   extends
-    Omit<PassLinks, 'origins' | 'alternatives' | 'join' | 'finalShuffle'>,
+    Omit<PassLinks, 'origins' | 'alternatives' | 'join' | 'finalShuffle' | 'sample'>,
     Pick<AnyJob, 'name' | 'reduces' | 'facts'> {
   readonly inputs: readonly InputOutline[];
   readonly join?: AdaptiveJoin<PassOutline> | undefined;
   readonly finalShuffle?: FinalShuffle<PassOutline> | undefined;
+  readonly sample?: PassOutline | undefined;
   readonly hasCombine: boolean;
   /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
   readonly shuffle: {
@@ -194,10 +195,11 @@ export function outlinesOf(jobs: readonly AnyJob[]): PassOutline[] {
   const optional = (index: number | null): PassOutline | null =>
     index === null ? null : outlineAt(index);
   const withAuxiliary = (outline: PassOutline): PassOutline => {
-    const { join, finalShuffle } = jobs[outline.index]?.links ?? {};
+    const { join, finalShuffle, sample } = jobs[outline.index]?.links ?? {};
     return {
       ...outline,
       join: join && { ...join, trial: outlineAt(join.trial), standIn: optional(join.standIn) },
+      sample: sample === undefined ? undefined : outlineAt(sample),
       finalShuffle: finalShuffle && {
         store: optional(finalShuffle.store),
         write: outlineAt(finalShuffle.write),
@@ -220,7 +222,14 @@ export function isDefaultInput({ alternative }: InputOutline): boolean {
 /** Describes a pass by itself. `index` is the position of the job among those that run. */
 export function outlineOf(job: AnyJob, index: number): PassOutline {
   const { name, reduces, facts, output } = job;
-  const { origins, alternatives, join: _, finalShuffle: __, ...links } = job.links ?? ONLY_PASS;
+  const {
+    origins,
+    alternatives,
+    join: _,
+    finalShuffle: __,
+    sample: ___,
+    ...links
+  } = job.links ?? ONLY_PASS;
   const inputs = origins.map((origin, at): InputOutline => {
     const { source, input } = withInput(job, at);
     const splitting = input?.planSplits === undefined ? 'bytes' : 'format';

@@ -36,7 +36,7 @@ export interface ShufflePass extends BasePass {
   readonly inputs: readonly (readonly Branch[])[];
   /** The steps in the reduce tasks, after the shuffle. */
   readonly steps: readonly FusedStep[];
-  /** For a total sort: the pass with the keys from which it takes the ranges of its parts. */
+  /** For a total sort: the pass with the keys from which it takes the ranges of its parts. It is in no block. */
   readonly sample: Pass | null;
   /** For a join that the driver may replace by a broadcast. These passes are in no block. */
   readonly auxiliary: AuxiliaryPasses | null;
@@ -123,7 +123,10 @@ export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
 export function auxiliaryPassesOf(pass: Pass): Pass[] {
   const { trial, standIn } = (pass.kind === 'shuffle' && pass.auxiliary) || {};
   const { store, write } = pass.finalShuffle ?? {};
-  return [trial, standIn, store, write].filter((each) => each !== undefined && each !== null);
+  const sample = pass.kind === 'shuffle' ? pass.sample : null;
+  return [sample, trial, standIn, store, write].filter(
+    (each) => each !== undefined && each !== null,
+  );
 }
 
 /** Lists the passes of a block in order, with those of its loops. */

@@ -102,7 +102,7 @@ class Planner {
       this.#branchesFor(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
     );
     const sample =
-      shuffle.kind === 'totalSort' ? this.#store({ ...shuffle, kind: 'sample' }) : null;
+      shuffle.kind === 'totalSort' ? this.#storingPass({ ...shuffle, kind: 'sample' }) : null;
     const fused = steps.map((step) => this.#fuse(step));
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
   }

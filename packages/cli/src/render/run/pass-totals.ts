@@ -11,8 +11,10 @@ export function passTotals(steps: readonly PassSummary[]): {
   counters: Counters;
 } {
   const counters = sumCounters(steps.map((step) => step.counters));
-  // A trial only prepares a join, and a final shuffle repeats the rows.
-  const main = steps.filter(({ trial, isFinalShuffle }) => (trial ?? isFinalShuffle) === undefined);
+  // A trial only prepares a join. A sample and a final shuffle repeat the rows.
+  const main = steps.filter(
+    ({ trial, isSample, isFinalShuffle }) => !(trial || isSample || isFinalShuffle),
+  );
   const read = sumCounters(main.map((step) => step.counters))['lisping.map_input_records'];
   const written = main.reduce((sum, step) => sum + recordsWritten(step.counters), 0);
   const rounds = new Set(steps.flatMap(({ round }) => round ?? [])).size;

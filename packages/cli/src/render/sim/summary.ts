@@ -66,13 +66,20 @@ function dataflowLines({ title, passes }: SimReply, { style, width }: Output): s
     return `  ${wrapItems(items, style('dim', ' ─▸ '), 2, width)}`;
   };
   // A loop shows its last round.
-  return [...new Map(passes.map((pass) => [pass.index, pass])).values()].map((pass) => {
-    const { index, name, round } = pass;
+  const latest = new Map(passes.map((pass) => [pass.index, pass]));
+  const reached = title.passes.slice(0, Math.max(-1, ...latest.keys()) + 1);
+  return reached.map(({ job }, index) => {
+    const pass = latest.get(index);
+    const titled = (facts: string): string =>
+      `  ${escapeLine(`Pass ${index + 1}: ${job}`)}  ${style('dim', facts)}`;
+    // A join needs no tasks of its own if it broadcasts the output of an earlier pass.
+    if (pass === undefined) return titled('broadcast');
+    const { round } = pass;
     const [map, reduce] = [formatCount(pass.maps), formatCount(pass.reduces)];
     if (title.hasRows) {
       const counts = [plural(pass.maps, 'map'), plural(pass.reduces, 'reduce')];
       if (round !== undefined) counts.push(plural(round, 'round'));
-      return `  ${escapeLine(`Pass ${index + 1}: ${name}`)}  ${style('dim', counts.join(', '))}`;
+      return titled(counts.join(', '));
     }
     return pass.reduces === 0
       ? line({ splits: map, map, output: map })
