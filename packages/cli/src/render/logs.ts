@@ -7,8 +7,8 @@ import type { Output } from './terminal/output.ts';
 /** Gives each attempt a heading, as `tail` does for files. */
 export function formatLogs({ attempts }: JobLogs, { style }: Output): string {
   const blocks = attempts.map(({ job, task, attempt, state, replica, text }) => {
-    const [, pass] = /-(\d+)of\d+$/.exec(job) ?? [];
-    const name = `${pass === undefined ? '' : `pass ${pass}, `}${task}, attempt ${attempt}`;
+    const [, , number] = job.split('-');
+    const name = `${number === undefined ? '' : `job ${number}, `}${task}, attempt ${attempt}`;
     const heading = style('bold', escapeLine(`==> ${name} on ${replica} (${state}) <==`));
     // Tabs are harmless, and common in records.
     const body = text.split('\t').map(escapeControls).join('\t');

@@ -263,8 +263,13 @@ describe('canceling', () => {
 
   test('the id of a finished pass cancels the rest of its pipeline', async () => {
     const before = storedOutputs();
-    const { result, id } = await startRun(/-2of2/, 'stuck.ts', ...args.slice(1), ...cluster.flags);
-    expect(id).toMatch(/-1of2$/);
+    const { result, id } = await startRun(
+      /job \w+-\w+-2\b/,
+      'stuck.ts',
+      ...args.slice(1),
+      ...cluster.flags,
+    );
+    expect(id).toMatch(/^\w+-\w+-1$/);
     expect(await cancel(id, cluster)).toMatchObject({ code: 0, stdout: `Canceled job ${id}\n` });
     expect(await result).toMatchObject({
       code: 1,
@@ -274,7 +279,12 @@ describe('canceling', () => {
   });
 
   test('a pipeline can be canceled between two passes', async () => {
-    const { result, id } = await startRun(/-1of2/, 'pauses.ts', ...args.slice(1), ...cluster.flags);
+    const { result, id } = await startRun(
+      /job \w+-\w+-1\b/,
+      'pauses.ts',
+      ...args.slice(1),
+      ...cluster.flags,
+    );
     const hasEnded = (): boolean =>
       cluster.primary.events.some((event) => event['event'] === 'job-ended' && event['job'] === id);
     await expect.poll(hasEnded, { timeout: 120_000 }).toBe(true);
@@ -282,17 +292,22 @@ describe('canceling', () => {
     writeFileSync(sandbox.file('resume'), '');
     expect(await result).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('2of2 was canceled'),
+      stderr: expect.stringContaining('-2 was canceled'),
     });
   });
 
   test('the id of a later pass cancels the one that runs', async () => {
-    const { result, id } = await startRun(/-1of2/, 'pipeline.ts', ...args.slice(1), ...idle.flags);
+    const { result, id } = await startRun(
+      /job \w+-\w+-1\b/,
+      'pipeline.ts',
+      ...args.slice(1),
+      ...idle.flags,
+    );
     const isSubmitted = (): boolean => idle.primary.events.some((event) => event['job'] === id);
     await expect.poll(isSubmitted, { timeout: 120_000 }).toBe(true);
-    const later = id.replace('1of2', '2of2');
+    const later = id.replace(/-1$/, '-2');
     expect(await cancel(later, idle)).toMatchObject({ code: 0, stdout: `Canceled job ${later}\n` });
-    expect((await result).stderr).toContain('1of2 was canceled');
+    expect((await result).stderr).toContain('-1 was canceled');
   });
 
   test.each(['0123456789-01234567', '../x'])('the unknown job %s is an error', async (id) => {

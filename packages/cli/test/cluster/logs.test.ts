@@ -58,7 +58,7 @@ function logs(...args: string[]): ReturnType<typeof sandbox.lisping> {
 
 test('shows what each attempt of each pass printed, in order', async () => {
   const maps = Array.from({ length: 12 }, (_, task) => ({
-    job: printingJob.replace('2of2', '1of2'),
+    job: printingJob.replace(/-2$/, '-1'),
     task: `map-${task}`,
     attempt: 0,
     state: 'succeeded',
@@ -79,7 +79,7 @@ test('--task selects one task, and the text escapes control characters', async (
   const on = `on ${cluster.replicas[0]!.address} (succeeded)`;
   expect(await logs(printingJob, '--task=reduce-0')).toMatchObject({
     code: 0,
-    stdout: `==> pass 1, reduce-0, attempt 0 ${on} <==\n\\x1b[2Jkey\ta\n`,
+    stdout: `==> job 1, reduce-0, attempt 0 ${on} <==\n\\x1b[2Jkey\ta\n`,
     stderr: '',
   });
   const { attempts } = parseJson(await logs(printingJob, '--task=map-1', '--json'));
@@ -92,7 +92,7 @@ test('--task selects one task, and the text escapes control characters', async (
 });
 
 test.each([
-  [['0123456789-01234567-1of2'], 'has no record of job'],
+  [['0123456789-012345672-1'], 'has no record of job'],
   [['nonsense'], 'is not a job id'],
   [['0123456789-01234567', '--task=3'], 'map-3 or reduce-0'],
 ])('%j is an error', async (args, text) => {

@@ -1,6 +1,7 @@
-// The ids of a run's jobs: `DIGEST-RANDOM`, or `DIGEST-RANDOM-1of2` for a pass of a pipeline. The
+// The ids of a run's jobs: `DIGEST-RANDOM`, or `DIGEST-RANDOM-1`, `-2` and so on if it may have several. The
 // digest covers everything that determines the output, so that a client can attach only with the
-// same command. The id of any pass gives those of the others (ADR 40).
+// same command. In the second form, RANDOM ends with the most jobs that the run may have, so the id
+// of any job gives those of the others (ADR 40). Many runs need fewer, so that number is not set apart.
 import { randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
 import { formatCount, LispingError } from '@lisping/core';
@@ -8,7 +9,7 @@ import { jobId, type JobId } from '@lisping/protocol';
 import { tooLargeError } from '../manifest.ts';
 
 const PASSES_MAX = 99_999;
-const ID = /^([\da-f]{10}-[\da-f]{8})(?:-([1-9]\d{0,4})of([1-9]\d{0,4}))?$/;
+const ID = /^([\da-f]{10}-[\da-f]{8})(?:([1-9]\d{0,4})-[1-9]\d{0,4})?$/;
 
 /** Returns the ids of a run's passes: new ones, or those of the run that `attach` belongs to. */
 export function passIds(identity: unknown, passes: number, attach: string | undefined): JobId[] {
@@ -33,7 +34,7 @@ export function passIds(identity: unknown, passes: number, attach: string | unde
  * @throws LISPING_E_JOB_UNKNOWN if no client can have created the id.
  */
 export function parseJobId(id: string): JobId[] {
-  const [, run, , passes = 1] = ID.exec(id) ?? [];
+  const [, run, passes = 1] = ID.exec(id) ?? [];
   const ids = run === undefined ? [] : idsOf(run, Number(passes));
   if (ids.some((each) => each === id)) return ids;
   throw new LispingError('LISPING_E_JOB_UNKNOWN', `${JSON.stringify(id)} is not a job id`);
@@ -41,5 +42,5 @@ export function parseJobId(id: string): JobId[] {
 
 function idsOf(run: string, passes: number): JobId[] {
   if (passes === 1) return [jobId(run)];
-  return Array.from({ length: passes }, (_, pass) => jobId(`${run}-${pass + 1}of${passes}`));
+  return Array.from({ length: passes }, (_, pass) => jobId(`${run}${passes}-${pass + 1}`));
 }
