@@ -24,12 +24,13 @@ export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled
 
 /**
  * Returns the passes of a job, a pipeline, a dataset or a function that returns one of these, and null
- * for anything else.
+ * for anything else. `name` is that of the job file.
  */
 export function loadPasses(
   exported: unknown,
   parameters: Readonly<Record<string, string>> = {},
   optimizer: Optimizer & Pick<ProgramHost, 'member' | 'isPreview'> = {},
+  name?: string,
 ): readonly AnyJob[] | null {
   const parametersRead: string[] = [];
   let task: Context | undefined;
@@ -46,6 +47,7 @@ export function loadPasses(
   if (!isProgram(program)) return null;
   const passes = passesOf(program, {
     ...optimizer,
+    name,
     parametersRead,
     parameter,
     onTask: (context) => void (task = context),

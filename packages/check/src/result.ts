@@ -112,7 +112,7 @@ export interface CheckedFunction {
 
 /** The outcome of `lisping check`. */
 export interface CheckResult {
-  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
+  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
   readonly job: string;
   /** Present if the passes take and give rows, as those of a dataset do, and not pairs. */
   readonly hasRows?: true;

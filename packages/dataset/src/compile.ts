@@ -73,7 +73,7 @@ function createLinker(plan: Plan, host: ProgramHost, declared: Declared): Linker
   const context = { projectionOf: analysis?.projectionOf, analyzer, isPreview };
   const block = planPasses(applyRules(plan, context));
   const program: ProgramFacts = {
-    name: 'dataset',
+    name: host.name ?? 'dataset',
     warnings: warningsOf(plan),
     parametersRead: host.parametersRead,
     ...declared,

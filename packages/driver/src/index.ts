@@ -32,6 +32,7 @@ export {
   type TaskPart,
 } from './engine.ts';
 export {
+  jobNameOf,
   nameOf,
   type PassOutput,
   type PassSummary,

@@ -57,7 +57,7 @@ export interface PassSummary extends PassRef {
 
 /** What the results of `run()` and `submit()` have in common. */
 export interface RunSummary {
-  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, `dataset`. */
+  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
   readonly job: string;
   /** The number of input files. */
   readonly inputFiles: number;
@@ -290,6 +290,11 @@ function abandoned(trial: FinishedPass): FinishedPass {
 /** Returns the name under which a run is reported. */
 export function nameOf(passes: readonly PassOutline[]): string {
   return passes[0]?.program?.name ?? passes.map(({ name }) => name).join(' + ');
+}
+
+/** Returns the name under which a cluster lists the job of a pass, such as `sales.ts: join on id`. */
+export function jobNameOf({ name, program }: Pick<PassOutline, 'name' | 'program'>): string {
+  return program === undefined ? name : `${program.name}: ${name}`;
 }
 
 function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] {

@@ -1,4 +1,5 @@
 // Evaluates a bundled job file, explains its failures, and checks its default export.
+import { basename } from 'node:path';
 import {
   errorMessage,
   isLispingError,
@@ -116,7 +117,7 @@ export function jobsOf(
   optimizer: Parameters<typeof loadPasses>[2],
 ): readonly AnyJob[] {
   try {
-    const jobs = loadPasses(exported, parameters, optimizer);
+    const jobs = loadPasses(exported, parameters, optimizer, basename(options.file));
     if (jobs !== null) return jobs;
   } catch (error) {
     throw loadError(error, options);

@@ -18,6 +18,7 @@ import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol
 import {
   allFilesOf,
   isSource,
+  jobNameOf,
   type PassPlan,
   type PassResult,
   type ResolvedInputs,
@@ -191,7 +192,8 @@ class Session implements ClusterSession {
     plan: PassPlan,
   ): Promise<PassResult> {
     const { connection, signal } = context;
-    const { index, step, name, reduces, parameters, splitBytes } = plan;
+    const { index, step, reduces, parameters, splitBytes } = plan;
+    const name = jobNameOf(plan);
     const { on, attach } = this.#options;
     const job = this.#ids[step]!;
     // Later passes are submitted even when attaching. The primary runs each id only once.

@@ -63,6 +63,8 @@ export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; //
 
 /** What a dataset program, which is pure, gets from the code that loads it. */
 export interface ProgramHost {
+  /** The name of the program's file, if it has one. */
+  readonly name?: string | undefined;
   /** The parameters that the program has read while it described its passes. */
   readonly parametersRead: readonly string[];
   /** Reads a parameter outside a task, and adds it to `parametersRead`. */

@@ -8,7 +8,7 @@ import {
 } from '@lisping/core';
 import { escapeName, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
-import { isSource, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
+import { isSource, jobNameOf, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
@@ -156,7 +156,7 @@ export class HadoopEngine implements YarnRunner {
 
   async #streamingJob(plan: PassPlan, output: string): Promise<StreamingJob> {
     const { program, bundle, launcher, hdfs, fileSystems, memory, node, queue } = this.#options;
-    const { index, name, reduces, parameters, environment, directory, writesArchives } = plan;
+    const { index, reduces, parameters, environment, directory, writesArchives } = plan;
     const input = await this.#inputOf(plan);
     const { manifest, files } = input;
     const sideFiles = await prepareSideFiles(fileSystems, plan.sideFiles);
@@ -197,7 +197,7 @@ export class HadoopEngine implements YarnRunner {
     const marksSuccess = directory === null || this.#options.marksSuccess;
     return {
       ...streaming,
-      name,
+      name: jobNameOf(plan),
       properties: {
         ...this.#options.properties,
         ...memory.properties,
