@@ -40,6 +40,7 @@ import {
   auxiliaryPassesOf,
   branchesOf,
   branchReading,
+  firstReadsOf,
   isDefault,
   visibleSteps,
   listLoops,
@@ -158,7 +159,10 @@ class Linker {
     const measured = this.#findMeasured();
     const isMeasured = (pass: Pass): boolean =>
       measured.has(this.#indexOf(this.#owners.get(pass) ?? pass));
-    return { host: this.#host, sideFileOf, isMeasured, registry };
+    const firstReads = firstReadsOf(this.#passes);
+    const isCounted = (source: Source): boolean =>
+      source.kind === 'input' && !source.isRepeated && firstReads.has(source.node);
+    return { host: this.#host, sideFileOf, isMeasured, isCounted, registry };
   }
 
   /** Returns the passes that must measure their output, because it is a side of a join as it is. */

@@ -1,7 +1,7 @@
 // The number of parts of an output, and how a sort fills them.
 import { lines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { outputs, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const text = read('t', lines());
@@ -45,4 +45,36 @@ test('`parts` adds a shuffle to an output without one', async () => {
     passes: [{ index: 0 }],
     counters: { rows: 90 },
   });
+});
+
+test('the sample of a sort has the number of its pass', async () => {
+  const sorted = text.distinct().sortBy((line) => line);
+  const passesWith = async (parts: number) =>
+    (await runInMemory(sorted, { t: linesOf(9, String) }, { parts })).summary.passes;
+  expect(await passesWith(1)).toMatchObject([{ index: 0 }, { index: 1 }]);
+  expect(await passesWith(2)).toMatchObject([
+    { index: 0 },
+    { index: 1, isSample: true },
+    { index: 1 },
+  ]);
+});
+
+test.each([
+  ['two outputs', outputs({ a: text, b: text })],
+  ['two reads', text.union(read('t', lines()))],
+  ['a sort', text.sortBy((line) => line)],
+  [
+    'a join with itself',
+    text.join(
+      text,
+      (line) => line,
+      (line) => line,
+    ),
+  ],
+])('an input that is read twice counts once: %s', async (_, program) => {
+  for (const taskMemoryBytes of [0, 1e6]) {
+    const options = { parts: 2, optimize: true, taskMemoryBytes };
+    const { summary } = await runInMemory(program, { t: linesOf(9, String) }, options);
+    expect(summary.inputRecords).toBe(9);
+  }
 });

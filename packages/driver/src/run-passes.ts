@@ -5,6 +5,7 @@ import {
   createWarning,
   isAboutWholeRun,
   emptyOutputWarning,
+  INPUT_RECORDS,
   isLispingError,
   LispingError,
   passWarnings,
@@ -63,7 +64,7 @@ export interface RunSummary {
   readonly inputFiles: number;
   /** The number of `column=value` directories that were not read, since the filters reject all their rows. */
   readonly skippedPartitions: number;
-  /** The number of records that were read from the input, each time that it was read. */
+  /** The number of records that were read from the input. An input that is read twice counts once. */
   readonly inputRecords: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
   readonly passes: readonly PassSummary[];
@@ -87,8 +88,6 @@ interface FinishedPass extends Pick<PassSummary, 'trial'> {
   readonly plan: PassPlan;
   readonly result: PassResult;
   readonly wallMilliseconds: number;
-  /** The records that earlier passes have given it. */
-  readonly received: number;
   readonly headers: readonly Header[];
 }
 
@@ -246,13 +245,8 @@ class Run {
       const result = await this.#engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
       );
-      const received = plan.inputs
-        .map(({ origin, isActive }) =>
-          isActive && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined,
-        )
-        .reduce((sum, output) => sum + (output?.records ?? 0), 0);
       const wallMilliseconds = Math.round(performance.now() - began);
-      this.finished.push({ plan, result, received, headers, wallMilliseconds });
+      this.finished.push({ plan, result, headers, wallMilliseconds });
       cursor.step++;
       return result;
     } catch (error) {
@@ -282,7 +276,6 @@ function abandoned(trial: FinishedPass): FinishedPass {
     ...trial,
     trial: 'abandoned',
     result: { ...trial.result, counters: {} },
-    received: 0,
     headers: [],
   };
 }
@@ -300,6 +293,12 @@ export function jobNameOf({ name, program }: Pick<PassOutline, 'name' | 'program
 function warningsBeforeRun({ passes }: Program, request: RunRequest): Warning[] {
   const ofProgram = passes[0]?.program?.warnings ?? [];
   return [...request.warnings, ...(request.inputs.warnings ?? []), ...ofProgram];
+}
+
+function inputRecordsOf({ plan, result: { counters } }: FinishedPass): number {
+  if (plan.facts.hasRows) return counters[INPUT_RECORDS] ?? 0;
+  const readsInput = plan.inputs.some(({ origin }) => origin?.pass === undefined);
+  return readsInput ? (counters['lisping.map_input_records'] ?? 0) : 0;
 }
 
 function summarize(
@@ -367,12 +366,6 @@ function summarize(
     } else if (isEmpty)
       addWarnings(empty[0]!.plan, [emptyOutputWarning(empty[0]!.result.counters)]);
   }
-  const inputRecords = ({ plan, result, received }: FinishedPass): number => {
-    const isRepeated =
-      plan.facts.isSample ||
-      plan.inputs.every(({ origin, isActive }) => !isActive || origin?.pass !== undefined);
-    return isRepeated ? 0 : (result.counters['lisping.map_input_records'] ?? 0) - received;
-  };
   const forced = (program.passes[0]?.program?.joins ?? []).flatMap(({ strategy, ...join }) =>
     strategy === 'auto' ? [] : [{ ...join, strategy }],
   );
@@ -380,7 +373,7 @@ function summarize(
     job: nameOf(program.passes),
     inputFiles: [...request.inputs.files.values()].flat().length,
     skippedPartitions: skipped.reduce((sum, { locations }) => sum + locations.length, 0),
-    inputRecords: finished.reduce((sum, each) => sum + inputRecords(each), 0),
+    inputRecords: finished.reduce((sum, each) => sum + inputRecordsOf(each), 0),
     passes,
     joins: [...forced, ...joins].sort((a, b) => a.pass - b.pass),
     counters: sumCounters(passes.map(({ counters }) => counters)),

@@ -140,6 +140,9 @@ export function isOptimized({ program }: Pick<PassLinks, 'program'>): boolean {
 
 export const ANALYSIS_PARAMETER = 'lisping.analysis';
 
+/** The counter of a dataset's input records. An input that it reads several times counts once. */
+export const INPUT_RECORDS = 'lisping.input_records';
+
 /** A join of a program. */
 export interface JoinRef {
   /** For people, such as `join on id`. */

@@ -7,7 +7,7 @@ import {
   type WarningKind,
 } from '../errors/warnings.ts';
 import { QUOTA_PARAMETER, STOPPED_TASKS, TABLE_BYTES } from '../job/adaptive-join.ts';
-import { ANALYSIS_PARAMETER } from '../job/any-job.ts';
+import { ANALYSIS_PARAMETER, INPUT_RECORDS } from '../job/any-job.ts';
 import { SAMPLE_PARAMETER } from '../job/output-parts.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
@@ -42,7 +42,12 @@ const OWN_PARAMETERS: ReadonlySet<string> = new Set([
   SAMPLE_PARAMETER,
 ]);
 /** Only the driver reads these counters. */
-const OWN_COUNTERS: ReadonlySet<string> = new Set([READS_FILE_NAME, TABLE_BYTES, STOPPED_TASKS]);
+const OWN_COUNTERS: ReadonlySet<string> = new Set([
+  READS_FILE_NAME,
+  INPUT_RECORDS,
+  TABLE_BYTES,
+  STOPPED_TASKS,
+]);
 
 function trackedNames(given: Named): string[] {
   const names = Object.keys(given).filter((name) => !OWN_PARAMETERS.has(name));

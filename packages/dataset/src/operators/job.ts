@@ -12,6 +12,7 @@ import {
   shorten,
   sideFileOfPart,
   stringCodec,
+  INPUT_RECORDS,
   TABLE_BYTES,
   text,
   type AnyJob,
@@ -56,6 +57,8 @@ export interface JobOptions {
   readonly sideFileOf: (pass: Pass) => string;
   /** Whether a join may load the output of a pass as it is. That pass then measures its rows. */
   readonly isMeasured: (pass: Pass) => boolean;
+  /** Whether the records of a source count as the input of the run. */
+  readonly isCounted: (source: Source) => boolean;
   /** Present in an audit. */
   readonly registry: FunctionRegistry | undefined;
 }
@@ -205,15 +208,19 @@ class JobBuilder {
       return this.#openSteps(steps, openLast(emit, context), context, reader);
     });
     const blamed = mainNodeOf(this.#pass)?.call;
+    const isCounted = this.#options.isCounted(source);
+    let records = 0;
     return {
       input: formatOf(source),
       readsRows: node === null,
       source: node?.kind === 'rows' ? node.rows : null,
       mapSetup: (context) => {
-        this.#endActions = [];
+        records = 0;
+        this.#endActions = isCounted ? [() => context.count?.(INPUT_RECORDS, records)] : [];
         task.open(context);
       },
       map(row, emit) {
+        records++;
         try {
           task.to(emit)(row);
         } catch (error) {

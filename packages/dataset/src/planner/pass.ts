@@ -143,6 +143,17 @@ export function branchesOf(pass: Pass): readonly Branch[] {
   return pass.kind === 'shuffle' ? pass.inputs.flat() : pass.branches;
 }
 
+/** Returns the nodes that first give the records of each input. A program may `read` an input several times. */
+export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
+  const first = new Map<string | SourceNode, SourceNode>();
+  for (const { source } of passes.flatMap(branchesOf)) {
+    if (source.kind !== 'input') continue;
+    const input = source.node.kind === 'read' ? source.node.name : source.node;
+    if (!first.has(input)) first.set(input, source.node);
+  }
+  return new Set(first.values());
+}
+
 /** Returns the node that a pass is named after: its shuffle, or else its last one. A copy has none. */
 export function mainNodeOf(pass: Pass): Node | undefined {
   if (pass.kind === 'shuffle') return pass.shuffle;
