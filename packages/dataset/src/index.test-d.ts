@@ -77,3 +77,35 @@ trips.iterate((current) => current.select('stop'), { times: 2 });
 trips.write(csv({ schema: { delay: 'number' } }));
 // @ts-expect-error A line is a string.
 trips.write(lines());
+
+// A wrong name is the only error of its chain.
+trips
+  // @ts-expect-error A misspelled column.
+  .groupBy('sotp')
+  .aggregate((a) => ({ delay: a.sum('delay'), n: a.count() }))
+  .map((row) => row.stop + row.n);
+// @ts-expect-error A function is the whole key.
+trips.groupBy((trip) => trip.stop, 'at');
+
+// A generic step may name the columns of its constraint.
+function totalsOf<T extends { stop: number; at: Date }, U extends Stop>(
+  rows: Dataset<T>,
+  names: Dataset<U>,
+) {
+  const latest: Dataset<T> = rows.groupBy('stop').sortBy(desc('at')).limit(1);
+  latest.select('stop').distinct().groupBy('stop');
+  latest
+    .groupBy('stop')
+    .sortBy('at')
+    .window((w) => ({ previous: w.lag('at') }));
+  // @ts-expect-error The constraint has no such column.
+  latest.sortBy('delay');
+  // @ts-expect-error An int never equals a string.
+  latest.join(names, 'stop', 'name');
+  return latest
+    .semiJoin(names, 'stop', 'id')
+    .groupBy('at')
+    .aggregate((a) => ({ total: a.sum('stop') }))
+    .sortBy(desc('total'), 'at');
+}
+expectTypeOf(rowOf(totalsOf(trips, stops))).toEqualTypeOf<{ at: Date; total: number }>();

@@ -11,6 +11,8 @@ export default read('orders', csv({ header: true, schema: { status: 'string' } }
 const sandbox = createSandbox({
   'orders.csv': 'status\npaid\n',
   'misspelled.ts': program('', "order.staus !== 'void'"),
+  'optional.ts': `${program('', 'true').slice(0, -1)}
+  .map((order) => ({ state: order.status.at(0) })).groupBy('state').aggregate((a) => ({ n: a.count() }));`,
   'broken.ts': 'export default (;',
   'project/tsconfig.json': JSON.stringify({
     compilerOptions: {
@@ -48,6 +50,12 @@ test('a misspelled column fails, unless the compiler is skipped', async () => {
     },
   });
   expect(await check('misspelled.ts', '--no-types')).toMatchObject({ code: 0 });
+});
+
+test('the error about a key that may be undefined says so', async () => {
+  expect(parseJson(await check('optional.ts'))).toMatchObject({
+    error: { message: expect.stringContaining('state may be undefined') as unknown },
+  });
 });
 
 test("the project's aliases and globals apply, and missing declarations and other files do not matter", async () => {

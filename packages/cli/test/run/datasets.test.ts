@@ -50,6 +50,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
   ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
   ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
+  ['sales.map(({ id, m }) => ({ id, m })).sortBy("m")', 'ROW', 'the column "m", but its value is undefined'],
   ['sales.sortBy("m")', 'ROW', 'sortBy() needs the column "m", but the row is an object with id, n'],
   ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],
   ['sales.join(items, () => NaN, "id")', 'KEY', 'Invalid key in join(): NaN is not allowed in a key'],

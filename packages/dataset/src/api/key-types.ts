@@ -11,20 +11,41 @@ export type Scalar = string | Numeric | boolean | Date | null;
  */
 export type Key = Scalar | readonly [] | readonly Key[];
 
-/** The names of the columns that hold a `V`. Only objects have columns: the pairs of a join do not. */
-export type Column<T, V = Key> = [T] extends [Scalar | readonly unknown[]]
-  ? never
-  : { [C in keyof T]-?: T[C] extends V ? C : never }[keyof T] & string;
+/** Makes an error list the members of a union, and not the name of its alias. */
+export type Listed<Union> = [Union][0];
+
+/**
+ * The names of the columns that hold a `V`. Only objects have columns: the pairs of a join do not.
+ *
+ * In a generic function, TypeScript defers a conditional type. It does evaluate a distributive one with the
+ * constraint of its parameter if that is the operand of `keyof` or of an index. So these types have that form.
+ */
+export type Column<T, V = Key> = Listed<keyof ColumnsOf<T, V> & string>;
+type ColumnsOf<T, V> = T extends Scalar | readonly unknown[]
+  ? {}
+  : { [C in keyof T & string as NameOf<C, T[C], V> | GenericNameOf<C, T[C], V>]: unknown };
+/** The second name exists only to appear in the error about the first. */
+type NameOf<C extends string, Actual, V> = [Actual] extends [V]
+  ? C
+  : [Actual] extends [V | undefined]
+    ? `${C} may be undefined: use ?? null`
+    : never;
+/** For a column whose own type is generic, as in `{ id: T['id'] }`. */
+type GenericNameOf<C extends string, Actual, V> = C &
+  keyof (Actual extends V ? Record<C, unknown> : {});
+
 export type Value<T, V> = Column<T, V> | ((row: T) => V);
-export type JoinKey<T> = Value<T, Key> | readonly Column<T>[];
 /** What a function, a name or a list of names gives for a row. A list gives an array. */
-export type TypeOf<T, S> = S extends (row: T) => infer V
-  ? V
-  : S extends keyof T
-    ? T[S]
+export type TypeOf<T, S> = S extends string
+  ? T[S & keyof T]
+  : S extends (row: never) => infer V
+    ? V
     : { [I in keyof S]: T[S[I] & keyof T] };
-/** The other side of a join must give a key of the same shape as `K`. Any part may be null. */
-export type SameKey<U, K> = [K] extends [Scalar]
+/** The other side of a join must give a key of the same shape as `K` gives for `T`. Any part may be null. */
+export type OtherKey<U, T, K> = (T extends unknown
+  ? { key: SameKey<U, TypeOf<T, K>> }
+  : never)['key'];
+type SameKey<U, K> = [K] extends [Scalar]
   ? Column<U, Like<K>> | ((row: U) => Like<K>)
   : Value<U, Like<K>> | SameColumns<U, K> | ArrayColumn<U, K>;
 /** The columns that hold an array with the items of `K`, and whose length TypeScript does not know. */

@@ -1,8 +1,8 @@
 // The interface of datasets, after FlumeJava (Chambers et al., PLDI 2010) and Spark.
 import type { OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
-import type { Column, JoinKey, Key, Order, SameKey, TypeOf } from './key-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
+import type { Column, Key, Listed, Order, OtherKey } from './key-types.ts';
 import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**
@@ -63,6 +63,10 @@ export interface Separated<T, R> {
   readonly rejected: Dataset<R>;
 }
 
+/** A `Column`. An error would show an imported alias by its name, and not list the columns. */
+type Name<T, V = Key> = Listed<Column<T, V> & string>;
+type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[]>;
+
 /** When `iterate()` ends. */
 type Stop<R> =
   | { times: number }
@@ -107,7 +111,7 @@ export interface Dataset<out T> {
   /** Keeps the rows for which `f` is true. */
   filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
   /** Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed. */
-  select<C extends Column<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
+  select<C extends Name<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
   /**
    * Keeps the rows of about this `fraction` of the keys, which are chosen by their hashes. Rows with equal keys stay
    * together, also in two datasets with the same `seed`, so a join of two samples finds all its matches. A smaller
@@ -134,12 +138,16 @@ export interface Dataset<out T> {
   distinct(): Dataset<T>;
 
   /**
-   * Groups by a key, which may also be a flat object. Null is a key like any other. The keys 1 and 1n form
-   * one group, and every run gives it the same one of the two.
+   * Groups by an object with these columns, or by the result of a function, which may also be a flat object. Null is
+   * a key like any other. The keys 1 and 1n form one group, and every run gives it the same one of the two.
    */
-  groupBy<const K extends Key | Record<string, Key>>(key: (row: T) => K): Groups<K, T>;
-  /** Groups by an object with these columns. */
-  groupBy<C extends Column<T>>(...columns: [C, ...C[]]): Groups<{ [N in C]: T[N & keyof T] }, T>;
+  groupBy<
+    const K extends Key | Record<string, Key> = never,
+    C extends Name<T> | KeyFunction<T, K> = never,
+  >(
+    key: C | KeyFunction<T, K>,
+    ...columns: [K] extends [never] ? C[] : []
+  ): GroupsBy<T, K, C>;
   /** Gives exactly one row, even if the dataset is empty. */
   aggregate<A extends Aggregates>(f: (a: Aggregators<T, null>) => A): Dataset<Results<{}, A>>;
 
@@ -155,34 +163,34 @@ export interface Dataset<out T> {
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: SameKey<U, TypeOf<T, K>>,
+    otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<[T, U]>;
   /** Like `join`, and also gives `[row, null]` for a row without a match. */
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: SameKey<U, TypeOf<T, K>>,
+    otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<[T, U | null]>;
   /** Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match. */
   fullJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: SameKey<U, TypeOf<T, K>>,
+    otherKey: OtherKey<U, T, K>,
   ): Dataset<[T | null, U | null]>;
   /** Keeps the rows that have a match, once each. */
   semiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: SameKey<U, TypeOf<T, K>>,
+    otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<T>;
   /** Keeps the rows that have no match. */
   antiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: SameKey<U, TypeOf<T, K>>,
+    otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<T>;
   /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */
@@ -230,10 +238,21 @@ export type Sorted<T> = Dataset<T> & {
   limit(n: number): Sorted<T>;
 };
 
-/** The result of `groupBy()`. */
-export interface Groups<K, T> {
+type KeyFunction<T, K> = (row: T) => K;
+/**
+ * `C` is a function, or the names of columns. After a wrong name it is its whole constraint, which has both. The
+ * key then has every column and takes no name, so that the next steps add no errors to the first.
+ */
+type GroupsBy<T, K, C> = [Extract<C, string>] extends [never]
+  ? Groups<K, T>
+  : [C] extends [string]
+    ? Groups<{ [N in C]: T[N & keyof T] }, T>
+    : Groups<T, T, {}>;
+
+/** The result of `groupBy()`. An aggregate cannot have the name of a column of `Taken`. */
+export interface Groups<K, T, Taken = KeyColumns<K>> {
   /** Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else `{ key, ...aggregates }`. */
-  aggregate<A extends Aggregates & Unused<KeyColumns<K>>>(
+  aggregate<A extends Aggregates & Unused<Taken>>(
     f: (a: Aggregators<T, never>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
   /** Orders the rows within each group, which `aggregate` does not use. A second call replaces the first, with a warning. */

@@ -9,7 +9,10 @@ export interface WindowColumn<R> {
 }
 
 export type WindowColumns = Record<string, WindowColumn<unknown>>;
-export type NewNames<T> = { [N in keyof T]?: 'This name is already a column of the row' };
+/** It has this form for generic functions, as explained at `Column`. */
+export type NewNames<T> = (T extends unknown
+  ? { names: { [N in keyof T]?: 'This name is already a column of the row' } }
+  : never)['names'];
 export type WindowResults<W> = {
   [N in keyof W]: W[N] extends WindowColumn<infer R> ? R : never;
 } & {};

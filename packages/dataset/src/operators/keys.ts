@@ -30,15 +30,7 @@ export function getterOf(operator: Operator, selector: Selector): Getter {
   if (typeof selector === 'function') return operator.bind(selector);
   const name = selector;
   const fail: Getter = (row) => {
-    const isObject = typeof row === 'object' && row !== null && isPlainObject(row);
-    const message = `${operator.name}() needs the column "${name}", but the row is ${isObject ? `an object ${Object.keys(row).length === 0 ? 'without it' : `with ${Object.keys(row).join(', ')}`}` : describeValue(row)}`;
-    throw operator.error(
-      'LISPING_E_ROW',
-      message,
-      Array.isArray(row)
-        ? `The rows of a join are pairs. Say which side you mean, as in \`([left, right]) => left.${name}\`, or first pick columns with map().`
-        : 'Correct the name; with `--no-optimize`, this message lists unused columns too. If some rows lack the column, add it first, as in `map((row) => ({ name: null, ...row }))`.',
-    );
+    throw columnError(operator, name, row);
   };
   const createGetter = specialize(name, (column: string, otherwise: Getter): Getter => (row) => {
     if (typeof row !== 'object' || row === null) return otherwise(row);
@@ -46,6 +38,31 @@ export function getterOf(operator: Operator, selector: Selector): Getter {
     return value === undefined || typeof value === 'function' ? otherwise(row) : value;
   });
   return createGetter(name, fail);
+}
+
+function columnError(operator: Operator, name: string, row: unknown): Error {
+  const error = (problem: string, hint: string): Error =>
+    operator.error(
+      'LISPING_E_ROW',
+      `${operator.name}() needs the column "${name}", but ${problem}`,
+      hint,
+    );
+  const hint =
+    'Correct the name; with `--no-optimize`, this message lists unused columns too. If some rows lack the column, add it first, as in `map((row) => ({ name: null, ...row }))`.';
+  if (Array.isArray(row))
+    return error(
+      `the row is ${describeValue(row)}`,
+      `The rows of a join are pairs. Say which side you mean, as in \`([left, right]) => left.${name}\`, or first pick columns with map().`,
+    );
+  if (typeof row !== 'object' || row === null || !isPlainObject(row))
+    return error(`the row is ${describeValue(row)}`, hint);
+  if (Object.hasOwn(row, name))
+    return error(
+      `its value is ${describeValue(Reflect.get(row, name))}`,
+      'Use null for a missing value: add `?? null` where the column is computed.',
+    );
+  const columns = Object.keys(row).join(', ');
+  return error(`the row is an object ${columns === '' ? 'without it' : `with ${columns}`}`, hint);
 }
 
 /** A list of selectors gives an array. */
