@@ -1,12 +1,12 @@
 // Gives each bundled module its own `import.meta`, which would otherwise describe the bundle. The
 // plugin appends an import to every module that uses it. Appending keeps source positions unchanged,
 // and imports are hoisted, so the value is available from the first line. CommonJS cannot import, so
-// `__dirname` and `__filename` are replaced in the module's text.
+// `__dirname`, `__filename` and `require.resolve` are replaced in the module's text.
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
-import { PLACEHOLDER_ROOT } from './unbundled.ts';
+import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from './unbundled.ts';
 
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';
@@ -16,7 +16,8 @@ const IS_MODULE = /(^|[;}\n])\s*(import|export)\b\s*[\w{*"'$]/;
 const IS_COMMONJS = /\b(require\s*\(|module\.exports\b|exports\.)/;
 const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 'ts', tsx: 'tsx' };
 
-const USES_COMMONJS_PATHS = /\b__(dir|file)name\b/;
+const USES_COMMONJS_PATHS = /\b(__dirname|__filename|require\.resolve)\b/;
+const RESOLVE = '__lispingResolve';
 /** It is nested so that a path is still recognized after `../..`. */
 const PLACEHOLDER = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
 
@@ -41,6 +42,18 @@ function importMetaOf(file: string): { url: string; dirname: string; filename: s
   return { url: pathToFileURL(file).href, dirname: dirname(file), filename: file };
 }
 
+/**
+ * Declares the `require.resolve` of a module. A library may resolve one of its files when it loads, and never use
+ * it, as jsdom does with a worker. The call is still reported, since it fails in a portable bundle.
+ */
+function resolveFunction(file: string): string {
+  return `function ${RESOLVE}(name, options) {
+  if (!name.startsWith('.')) return require.resolve(name);
+  globalThis['${REQUIRE_HOOK}']?.(name);
+  return process.getBuiltinModule('node:module').createRequire(${JSON.stringify(file)}).resolve(name, options);
+}`;
+}
+
 export function importMetaPlugin(): Plugin {
   return {
     name: 'import-meta',
@@ -56,6 +69,7 @@ export function importMetaPlugin(): Plugin {
             const define = {
               __dirname: JSON.stringify(dirname(path)),
               __filename: JSON.stringify(path),
+              'require.resolve': RESOLVE,
             };
             const options = {
               define,
@@ -67,6 +81,7 @@ export function importMetaPlugin(): Plugin {
             contents =
               (await build.esbuild.transform(text, options).catch(() => null))?.code ?? text;
           }
+          if (contents.includes(RESOLVE)) contents += `\n${resolveFunction(path)}\n`;
           if (USES_IMPORT_META.test(text) && (IS_MODULE.test(text) || !IS_COMMONJS.test(text)))
             contents += `\nimport { ${NAME} } from ${JSON.stringify(`${NAMESPACE}:${path}`)};\n`;
           return contents === text ? undefined : { contents, loader };

@@ -100,7 +100,7 @@ function withWarnings(counters: Counters, warnings: readonly UnbundledWarning[])
 }
 
 function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): LispingError {
-  const cause = takeWarnings(watch, locate, []).find(
+  const cause = takeWarnings(watch, locate, []).findLast(
     // A local run finds an unbundled file, so only a portable bundle can fail for lack of one.
     ({ kind }) => kind === 'LISPING_W_UNBUNDLED.module' || watch.jobFile === null,
   );
@@ -176,16 +176,21 @@ function existedAt(time: number, path: string): boolean {
 
 function warningOf(kind: Use['kind'], target: string, where: ReturnType<Locate>): UnbundledWarning {
   const caller = where === undefined ? 'A library' : `The code at ${where.file}:${where.line}`;
+  const [, library] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(where?.file ?? '') ?? [];
   if (kind === 'module') {
     const message = `${caller} requires "${target}", which is not in the job's bundle`;
-    return withKind('LISPING_W_UNBUNDLED.module', message);
+    const hint =
+      library &&
+      `If that is an optional part of ${library}, such as a locale, import it in the job file. Otherwise ${library} cannot be bundled: on a cluster, use another package.`;
+    return withKind('LISPING_W_UNBUNDLED.module', message, hint);
   }
   return withKind(
     'LISPING_W_UNBUNDLED.file',
     `${caller} looks for ${target}, which is not bundled with the job, so tasks on a cluster do not find it`,
     target.endsWith('.wasm')
       ? `Import it, as in \`import bytes from './${basename(target)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
-      : undefined,
+      : library &&
+          `The package ${library} reads files at run time, so it works only on this machine. On a cluster, use a package that can be bundled.`,
   );
 }
 

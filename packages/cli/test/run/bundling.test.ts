@@ -51,6 +51,8 @@ const sandbox = createSandbox({
 exports.alias = (name) => { try { return load(name); } catch { return 0; } };
 exports.glob = (name) => { try { return require('./locale/' + name); } catch { return 0; } };
 exports.wasm = () => require('fs').readFileSync(__dirname + '/add.wasm');`,
+  'node_modules/library/eager.js': `module.exports = require.resolve('./locale/de');`,
+  'resolves.mjs': jobOf(`import path from 'library/eager.js';`, 'path'),
   'throws.mjs': jobOf(`if (!library.alias('./locale/de')) throw new Error('No locale');`),
   'correct.mjs': jobOf(
     `import bytes from 'library/add.wasm';
@@ -79,6 +81,13 @@ test('adds the module to the error that the job throws instead', async () => {
   await expect(runJob('throws')).rejects.toMatchObject({
     message: expect.stringContaining('No locale'),
     hint: expect.stringContaining(`requires "./locale/de", which is not in the job's bundle`),
+  });
+});
+
+test('a package that resolves one of its files loads, with a warning that names it', async () => {
+  expect(await runJob('resolves')).toMatchObject({
+    pairs: [['41', expect.stringMatching(/library\/locale\/de\.js$/)]],
+    warnings: [{ code, hint: expect.stringContaining('library cannot be bundled') }],
   });
 });
 

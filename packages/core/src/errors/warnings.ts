@@ -161,7 +161,7 @@ const VARIANTS = {
   'LISPING_W_UNBUNDLED.module': {
     code: 'LISPING_W_UNBUNDLED',
     summary: 'The job required a module that is not in its bundle',
-    hint: "The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file, such as moment/locale/de.js for moment's German locale.",
+    hint: 'The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file. If a package needs it and offers no such import, use another package.',
   },
 } as const;
 
