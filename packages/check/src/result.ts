@@ -91,10 +91,14 @@ export interface Skew {
 export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
   /** In a dataset program, the place of the operator that it is named after. */
   readonly where?: SourceRef;
-  /** The number of records that it ran on. If it is 0, the pass was not tested. */
+  /** The number of records that it ran on.  */
   readonly recordsIn: number;
   /** The number of records that it wrote. */
   readonly recordsOut: number;
+  /** For a join that has become a broadcast: the rows of its table. If it has run on no others, a later pass joins them. */
+  readonly broadcastRows?: number;
+  /** Present if it has left out some of its records or groups to save time. */
+  readonly isCutShort?: true;
 }
 
 /** A function that a dataset program has passed to a method such as `filter`. */

@@ -159,10 +159,8 @@ class Audit {
     const isWhole = isComplete && !this.#engine.isPartial;
     const error = findings.error ?? (isWhole ? undefined : unreachedError(unreached));
     // The counters of a pass that has failed lack the task that has failed.
-    const passes = checkedPasses(
-      check,
-      this.#engine.failure ? summary.passes.slice(0, -1) : summary.passes,
-    );
+    const steps = this.#engine.failure ? summary.passes.slice(0, -1) : summary.passes;
+    const passes = checkedPasses(check, { ...summary, passes: steps }, this.#engine.cutShort);
     const rounds = this.#rounds;
     return {
       job: summary.job,

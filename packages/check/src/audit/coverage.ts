@@ -1,6 +1,6 @@
 // Says what an audit has tested: the share of the input, and the rows of each pass and function.
 import { compareStrings, errorAt, shorten, type UserFunction } from '@lisping/core';
-import type { PassSummary } from '@lisping/driver';
+import type { PassSummary, RunSummary } from '@lisping/driver';
 import { totalBytes, type Check } from '../request.ts';
 import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
 import type { Coverage } from './tasks.ts';
@@ -78,21 +78,43 @@ export function checkedFunctions(
   );
 }
 
-/** Leaves out the steps that only prepare a join, a sort or the parts of an output. */
+/**
+ * Lists each pass once, without the steps that only prepare a join, a sort or the parts of an output.
+ * `cutShort` has the indexes of the passes that have not finished their work.
+ */
 export function checkedPasses(
   { program, locate }: Check,
-  steps: readonly PassSummary[],
+  { passes: steps, joins }: Pick<RunSummary, 'passes' | 'joins'>,
+  cutShort: ReadonlySet<number>,
 ): CheckedPass[] {
-  const checked = new Map<number, CheckedPass>();
-  for (const { index, name, counters, trial, isSample, isFinalShuffle } of steps) {
-    const { operators } = program.passes[index] ?? {};
-    if (trial || isFinalShuffle || isSample || checked.get(index)?.recordsIn) continue;
+  const main = steps.filter(
+    ({ trial, isSample, isFinalShuffle }) => !(trial || isSample || isFinalShuffle),
+  );
+  return program.passes.flatMap(({ index, name, operators }): CheckedPass[] => {
+    const rounds = main.filter((step) => step.index === index).map(recordsOf);
+    const records = rounds.find(({ recordsIn }) => recordsIn > 0) ?? rounds[0];
+    const join = joins.find(({ pass, loaded }) => pass === index && loaded !== undefined);
+    const table = join?.loaded;
+    if (records === undefined && table === undefined) return [];
     const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);
     const where = operator && locate(errorAt(operator.site));
-    const recordsIn = counters['lisping.map_input_records'] ?? 0;
-    const recordsOut =
-      counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
-    checked.set(index, { index, name, ...(where && { where }), recordsIn, recordsOut });
-  }
-  return [...checked.values()];
+    return [
+      {
+        index,
+        name,
+        ...(where && { where }),
+        ...(records ?? { recordsIn: 0, recordsOut: 0 }),
+        ...(table && { broadcastRows: table.rows }),
+        ...(cutShort.has(index) && { isCutShort: true }),
+      },
+    ];
+  });
+}
+
+function recordsOf({ counters }: PassSummary): Pick<CheckedPass, 'recordsIn' | 'recordsOut'> {
+  return {
+    recordsIn: counters['lisping.map_input_records'] ?? 0,
+    recordsOut:
+      counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0,
+  };
 }

@@ -74,6 +74,8 @@ export class BudgetedEngine implements Engine {
   failure: TaskFailure | undefined;
   /** For each input of the program: what the pass that read the least of it has processed. */
   readonly inputs: Map<string, Coverage> = new Map();
+  /** The indexes of the passes that have left out rows or keys to save time. */
+  readonly cutShort: Set<number> = new Set();
   readonly #check: Check;
   readonly #options: EngineOptions;
   #isPartial = false;
@@ -224,6 +226,7 @@ export class BudgetedEngine implements Engine {
       }
     }
     this.#isPartial ||= !isWhole;
+    if (!isWhole) this.cutShort.add(plan.auxiliaryOf ?? plan.index);
     return { rows, share: isWhole ? 1 : bytesRead / Math.max(1, total), isWhole };
   }
 

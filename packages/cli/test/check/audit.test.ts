@@ -340,3 +340,13 @@ describe('with a limit', () => {
     expect(verdicts.map(({ verdict }) => verdict)).toEqual(['passed', 'inconclusive', 'failed']);
   });
 });
+
+test('the passes include a broadcast, and say if they were cut short', async () => {
+  const program = () => count(table().join(fromRows([{ group: 1 }]), 'group', 'group'));
+  const { passes } = await audit(program, { rows: 2000 });
+  expect(passes).toMatchObject([
+    { index: 0, broadcastRows: 1, recordsIn: 0 },
+    { index: 1, isCutShort: true },
+  ]);
+  expect(passes[0]).not.toHaveProperty('isCutShort');
+});

@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest';
 import { CounterSet, sumCounters, type Counters } from './counters.ts';
-import { passWarnings, trackReads, unusedWarnings } from './job-warnings.ts';
+import {
+  createWarning,
+  passWarnings,
+  rejectWarnings,
+  trackReads,
+  unusedWarnings,
+} from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
 
@@ -48,4 +54,12 @@ test('a side file is tracked apart from a parameter of the same name', () => {
   expect(unusedWarnings('file', files, counters.snapshot())).toMatchObject([
     { message: 'The job never read --file a' },
   ]);
+});
+
+test('--strict gives the hint of several warnings once', () => {
+  const warnings = ['a', 'b'].map((pass) =>
+    createWarning('LISPING_W_EMPTY_OUTPUT', pass, 'Fix it.'),
+  );
+  const hint = 'Fix it. Without --strict, this is only a warning.';
+  expect(() => rejectWarnings(warnings)).toThrow(expect.objectContaining({ hint }));
 });

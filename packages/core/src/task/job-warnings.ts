@@ -143,7 +143,8 @@ export function rejectWarnings(warnings: readonly Warning[]): void {
     ({ code, message, count, pass }) =>
       `${message} (${code}${pass ? ` in pass ${describePass(pass)}` : ''}${count > 1 ? `, ${count} times` : ''})`,
   );
+  const hints = new Set(warnings.map(({ hint }) => hint));
   throw new LispingError('LISPING_E_STRICT', messages.join('; '), {
-    hint: `${warnings.map(({ hint }) => hint).join(' ')} Without --strict, this is only a warning.`,
+    hint: `${[...hints].join(' ')} Without --strict, this is only a warning.`,
   });
 }

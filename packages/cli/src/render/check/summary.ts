@@ -148,9 +148,18 @@ function formatShare(share: number): string {
   return `${share < 0.1 ? Math.floor(1000 * share) / 10 : Math.floor(100 * share)}%`;
 }
 
-function rowCounts({ where, recordsIn, recordsOut }: CheckedPass, { style }: Output): string {
+function rowCounts(pass: CheckedPass, { style }: Output): string {
+  const { where, recordsIn, recordsOut, broadcastRows, isCutShort } = pass;
   const place = where === undefined ? '' : `${escapeLine(where.file)}:${where.line}  `;
-  return style('dim', `  ${place}${plural(recordsIn, 'row')} in, ${formatCount(recordsOut)} out`);
+  const isJoinedLater = broadcastRows !== undefined && recordsIn === 0;
+  const facts = [
+    broadcastRows !== undefined && `${plural(broadcastRows, 'row')} broadcast`,
+    isJoinedLater
+      ? 'joined in a later pass'
+      : `${plural(recordsIn, 'row')} in, ${formatCount(recordsOut)} out`,
+    isCutShort && 'stopped early to save time',
+  ];
+  return style('dim', `  ${place}${facts.filter(Boolean).join(', ')}`);
 }
 
 /** The properties to which an error of the job is attributed. */
