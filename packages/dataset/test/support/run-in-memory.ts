@@ -53,12 +53,19 @@ export const HOST_WITHOUT_FILES: ProgramHost = {
 
 class Bytes {
   all: Buffer;
+  /** Starts with `all`, and has room to grow. */
+  #room: Buffer;
 
   constructor(text: string | Uint8Array = '') {
-    this.all = Buffer.from(text);
+    this.all = this.#room = Buffer.from(text);
   }
 
-  readonly append = (chunk: Uint8Array): void => void (this.all = Buffer.concat([this.all, chunk]));
+  readonly append = (chunk: Uint8Array): void => {
+    const length = this.all.length + chunk.length;
+    if (length > this.#room.length) this.#room = Buffer.concat([this.all], 2 * length);
+    this.#room.set(chunk, this.all.length);
+    this.all = this.#room.subarray(0, length);
+  };
   readonly read = (buffer: Uint8Array, position: number): number =>
     this.all.copy(buffer, 0, Math.min(position, this.all.length));
 }
