@@ -1,7 +1,7 @@
 // The number of parts of an output, and how a sort fills them.
-import { lines } from '@lisping/formats';
+import { jsonLines, lines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
-import { outputs, read } from '../src/index.ts';
+import { outputs, read, tryRead } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const text = read('t', lines());
@@ -76,5 +76,13 @@ test.each([
     const options = { parts: 2, optimize: true, taskMemoryBytes };
     const { summary } = await runInMemory(program, { t: linesOf(9, String) }, options);
     expect(summary.inputRecords).toBe(9);
+  }
+});
+
+test('the input of tryRead() counts once, with its rejected records', async () => {
+  const { rows, rejected } = tryRead('t', jsonLines());
+  for (const results of [{ rows }, { rejected }, { rejected, rows }, { text, rows }]) {
+    const { summary } = await runInMemory(outputs(results), { t: ['1\n2\nbad\n'] });
+    expect(summary.inputRecords).toBe(3);
   }
 });

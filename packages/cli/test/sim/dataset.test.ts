@@ -123,6 +123,7 @@ test('check() goes on after an empty pass, and tells which passes got no rows', 
       .sortBy('n');
   const { passes } = await check(counted, { input, parameters: { skip: 'b' } });
   expect(passes.map(({ recordsIn, recordsOut }) => `${recordsIn} ${recordsOut}`)).toEqual([
+    '0 0',
     '3 0',
     '0 1',
     '1 1',

@@ -1,6 +1,7 @@
 // The rows that `tryRead` and `tryMap` reject, and the two formats with which `tryRead` reads an input.
 import {
   adaptParsers,
+  INPUT_RECORDS,
   REJECTED_RECORDS,
   withOverrides,
   type InputFormat,
@@ -40,7 +41,7 @@ export function wellFormed(reason: string): string {
 
 /** Returns a format that drops the records that `format` cannot parse. */
 export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
-  const accepting = separating(format, (emit) => ({ onRow: emit, onRejected() {} }));
+  const accepting = separating(format, (emit, drop) => ({ onRow: emit, onRejected: drop }));
   if (format.table === undefined) return accepting;
   // A bad value in any column rejects its record, so no rule may narrow the format.
   return withOverrides(accepting, {
@@ -50,8 +51,8 @@ export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
 
 /** Returns a format that gives only the records that `format` cannot parse. */
 export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unknown> {
-  const rejecting = separating(format, (emit) => ({
-    onRow() {},
+  const rejecting = separating(format, (emit, drop) => ({
+    onRow: drop,
     onRejected: (record) => emit(record, record.offset),
   }));
   return withOverrides(rejecting, { table: undefined });
@@ -64,10 +65,11 @@ interface Receivers<R> {
 
 function separating<R>(
   format: InputFormat<R>,
-  receiversOf: (emit: OnRecord<R>) => Receivers<R>,
+  receiversOf: (emit: OnRecord<R>, drop: () => void) => Receivers<R>,
 ): InputFormat<R> {
   const adapted = adaptParsers(format, ({ emit, context }, path) => {
-    const { onRow, onRejected } = receiversOf(emit);
+    // The task counts only the records that it receives.
+    const { onRow, onRejected } = receiversOf(emit, () => context.count(INPUT_RECORDS, 1));
     const file = relativePathOf(path, context.basePath);
     const reject: typeof context.reject = ({ offset, text, reason }) => {
       context.count(REJECTED_RECORDS, 1);

@@ -211,7 +211,7 @@ class JobBuilder {
     const isCounted = this.#options.isCounted(source);
     let records = 0;
     return {
-      input: formatOf(source),
+      input: formatOf(source, isCounted),
       readsRows: node === null,
       source: node?.kind === 'rows' ? node.rows : null,
       mapSetup: (context) => {
@@ -375,9 +375,21 @@ function valueCodec(call: MethodCall, { fold }: Shuffle): Codec<unknown> {
   return fold.packing === undefined ? asRows : packedCodec(fold.packing, asRows);
 }
 
-function formatOf(source: Source): InputFormat<unknown> | null {
+function formatOf(source: Source, isCounted: boolean): InputFormat<unknown> | null {
   if (source.kind !== 'input' || source.node.kind !== 'read') return null;
-  return source.isRepeated ? silent(source.node.format) : source.node.format;
+  const { format } = source.node;
+  if (source.isRepeated) return silent(format);
+  return isCounted ? format : withoutInputCount(format);
+}
+
+/** For a second `read` of an input, which has its own counters otherwise. */
+function withoutInputCount(format: InputFormat<unknown>): InputFormat<unknown> {
+  return adaptParsers(format, ({ emit, context }) => {
+    const count: typeof context.count = (name, n) => {
+      if (name !== INPUT_RECORDS) context.count(name, n);
+    };
+    return { emit, context: { ...context, count } };
+  });
 }
 
 /** Keeps a format that reads its files a second time from counting and warning again. */

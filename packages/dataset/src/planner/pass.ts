@@ -147,7 +147,7 @@ export function branchesOf(pass: Pass): readonly Branch[] {
 export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
   const first = new Map<string | SourceNode, SourceNode>();
   for (const { source } of passes.flatMap(branchesOf)) {
-    if (source.kind !== 'input') continue;
+    if (source.kind !== 'input' || source.isRepeated) continue;
     const input = source.node.kind === 'read' ? source.node.name : source.node;
     if (!first.has(input)) first.set(input, source.node);
   }
