@@ -42,4 +42,4 @@ export {
 } from './run-passes.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
 export { commitOutputs, commitPart, outputLayouts } from './commit.ts';
-export { inputsOf, type InMemoryFile, type Input } from './memory-input.ts';
+export { inputsOf, isInMemoryFile, type InMemoryFile, type Input } from './memory-input.ts';

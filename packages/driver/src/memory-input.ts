@@ -31,13 +31,27 @@ type InputData = string | InMemoryFile | readonly (string | InMemoryFile)[] | re
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
 
-/**
- * @param isFile - Whether an object in an array is a file, rather than a row. [default: never]
- * @throws `LISPING_E_RECORD` for a row that cannot be encoded.
- */
+/** It has `lines` or `content`, perhaps a `name`, and nothing else. */
+export function isInMemoryFile(value: unknown): value is InMemoryFile {
+  if (typeof value !== 'object' || value === null) return false;
+  const { name = '', lines, content, ...others }: Record<string, unknown> = { ...value };
+  if (typeof name !== 'string' || Object.keys(others).length > 0) return false;
+  if ('lines' in value)
+    return !('content' in value) && Array.isArray(lines) && !lines.includes(undefined);
+  return typeof content === 'string' || content instanceof Uint8Array;
+}
+
+interface InputOptions {
+  /** An array may list files in memory. [default: its objects are rows] */
+  readonly listsFiles?: boolean;
+  /** The names of the program's inputs, if they are known. One may be called `lines` or `content`. */
+  readonly names?: readonly (string | undefined)[];
+}
+
+/** @throws `LISPING_E_RECORD` for a row that cannot be encoded. */
 export function inputsOf(
   input: Input | undefined,
-  isFile?: (item: unknown) => item is InMemoryFile,
+  { listsFiles = false, names = [] }: InputOptions = {},
 ): InputArgument[] {
   let count = 0;
   const toSource = (file: string | InMemoryFile): InputSource => {
@@ -50,13 +64,14 @@ export function inputsOf(
   const sourcesOf = (name: string, data: InputData): InputSource[] => {
     if (!isList(data)) return [toSource(data)];
     const files = data.filter(
-      (item): item is string | InMemoryFile => typeof item === 'string' || isFile?.(item) === true,
+      (item): item is string | InMemoryFile =>
+        typeof item === 'string' || (listsFiles && isInMemoryFile(item)),
     );
     const hasRows = data.length === 0 || files.length < data.length;
     return hasRows ? [createRowFile(name, data)] : files.map(toSource);
   };
   if (input === undefined || (isList(input) && input.length === 0)) return [];
-  if (isUnnamed(input)) return sourcesOf('input', input);
+  if (isUnnamed(input, names)) return sourcesOf('input', input);
   return Object.entries(input).flatMap(([name, data]) =>
     sourcesOf(name, data).map((source) => ({ name, source })),
   );
@@ -66,8 +81,9 @@ function isList(input: Input): input is Extract<InputData, readonly unknown[]> {
   return Array.isArray(input);
 }
 
-function isUnnamed(input: Input): input is InputData {
-  return typeof input === 'string' || isList(input) || 'lines' in input || 'content' in input;
+function isUnnamed(input: Input, names: readonly (string | undefined)[]): input is InputData {
+  if (typeof input === 'string' || isList(input)) return true;
+  return isInMemoryFile(input) && !Object.keys(input).some((key) => names.includes(key));
 }
 
 function toLine(record: string | object): string {

@@ -80,8 +80,9 @@ function rowFileFormat({ name, table }: InputFormat<unknown>): InputFormat<unkno
           row = check === undefined ? given : check(given);
         } catch (error) {
           if (!(error instanceof InvalidValueError)) throw error;
-          if (reject === undefined) throw invalidRowError(path, index, error);
-          return reject({ offset, text: encodeRow(given), reason: error.problem });
+          const record = { input: path, offset, text: encodeRow(given) };
+          if (reject === undefined) throw invalidRowError(path, index, error).with({ record });
+          return reject({ offset, text: record.text, reason: error.problem });
         }
         emit(row, offset);
       },
@@ -96,7 +97,11 @@ function refuseAsLine(row: unknown): never {
   );
 }
 
-function invalidRowError(path: string, index: number, { problem, hint }: InvalidValueError): Error {
+function invalidRowError(
+  path: string,
+  index: number,
+  { problem, hint }: InvalidValueError,
+): LispingError {
   const message = `Invalid row ${path.slice(0, -SUFFIX.length)}[${index}]: ${problem}`;
   return new LispingError('LISPING_E_RECORD', message, { hint });
 }

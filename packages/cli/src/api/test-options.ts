@@ -5,7 +5,6 @@ import { CallerWatch, inputsOf, type Input, type InputArgument } from '@lisping/
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
 import { connector, inSession, settingsOf } from './file-systems.ts';
-import { isInMemoryFile } from './options/in-memory-file.ts';
 
 /** The options that `check()` and `simulate()` share. */
 export interface TestOptions<Progress> {
@@ -47,7 +46,7 @@ export interface TestOptions<Progress> {
 
 /** An array may list several files in memory, as a test from `--as-test` does. Any other array of objects holds rows. */
 export function testInputsOf(input: Input | undefined): InputArgument[] {
-  return inputsOf(input, isInMemoryFile);
+  return inputsOf(input, { listsFiles: true });
 }
 
 /** Calls `use` with the file systems of one test. */

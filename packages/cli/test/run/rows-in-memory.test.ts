@@ -147,3 +147,10 @@ test('check() and simulate() take rows, for a dataset and for a job', async () =
     expect([simulated.verdict, checked.verdict]).toEqual(['passed', 'passed']);
   }
 }, 60_000);
+
+test('an input may be called like the properties of a file in memory', async () => {
+  const format = csv({ header: true, schema: { id: 'int' } });
+  const content = sandbox.file('names.csv');
+  expect(await rowsOf(read('content', format), { content })).toEqual([{ id: 1 }]);
+  expect(await rowsOf(read('lines', format), { lines: [{ id: 2 }] })).toEqual([{ id: 2 }]);
+});
