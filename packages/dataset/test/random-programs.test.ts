@@ -388,10 +388,11 @@ async function runDataset({ steps, sinks, tables: given, reduces, parts, engine 
   return runs;
 }
 
-/** A random program may produce no rows, sort to no effect, or join keys of different types. */
+/** A random program may produce no rows, sort to no effect, drop rejected rows, or join keys of different types. */
 const EXPECTED_WARNINGS = new Set([
   'LISPING_W_EMPTY_OUTPUT',
   'LISPING_W_SORT_IGNORED',
+  'LISPING_W_REJECTED_UNUSED',
   'LISPING_W_JOIN_KEY_TYPES',
 ]);
 

@@ -50,6 +50,11 @@ describe('tryRead', () => {
 
   test.each([
     [jsonLines({ schema }), '{"id":1}', 'Column "name" must be a string, but is missing'],
+    [
+      jsonLines({ schema }),
+      '{"id":1,"name":"\\ud83d"}',
+      'Column "name" must be a string, but is "\\ud83d"',
+    ],
     [jsonLines(), '9007199254740993', expect.stringContaining('9007199254740993 is too large')],
     [csv({ header: false, schema }), '"a,""b""",c', expect.stringContaining('must be an int')],
     [csv({ header: false, schema }), '"a,b"', 'Expected 2 columns, got 1'],
@@ -162,4 +167,12 @@ describe('tryMap', () => {
   ])('an error that is not about the row fails the run: %#', (f, code) =>
     expect(separate(fromRows([1]).tryMap(f))).rejects.toMatchObject({ code }),
   );
+});
+
+test.each([
+  [tryRead('t', jsonLines()), 'tryRead() dropped the record in file-0 at byte 2: Invalid JSON'],
+  [read('t', lines()).tryMap((line) => BigInt(line)), 'tryMap() dropped a row: Cannot convert x'],
+])('rejected rows that nothing uses are a warning: %#', async ({ rows }, message) => {
+  const { summary } = await runInMemory(rows, { t: ['1\nx\ny\n'] });
+  expect(summary.warnings).toMatchObject([{ count: 2, message: expect.stringContaining(message) }]);
 });

@@ -104,6 +104,10 @@ export const WARNINGS = {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
   },
+  LISPING_W_REJECTED_UNUSED: {
+    summary: 'Rows were rejected, and no output has them',
+    hint: 'Write them too, as in `outputs({ rows, rejected })`. If no row should be rejected, use read() or map(), which fail instead.',
+  },
   LISPING_W_SORT_IGNORED: {
     summary: 'Nothing uses the order of a sortBy()',
     hint: 'Only map(), flatMap(), filter(), select() and limit() keep an order, so sort last, or remove the call. Break ties in one call, as in `sortBy("day", "rank")`. To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`.',

@@ -32,7 +32,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   distinct: '',
   groupBy: "'shop', 'day'",
   aggregate:
-    "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price'), top: a.first(3, desc('price')) })",
+    "(a) => ({ paid: a.count((row) => row.price > 0), total: a.sum('price'), median: a.quantile('price', 0.5), top: a.first(3, desc('price')) })",
   flatMapGroups: '(key, rows) => [...rows].slice(0, 3)',
   join: "other, 'id', 'otherId'",
   leftJoin: "other, 'id', 'otherId'",

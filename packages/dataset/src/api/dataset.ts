@@ -62,8 +62,8 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
 export function tryRead<R>(name: string, format: InputFormat<R>): Separated<R, RejectedRecord> {
   const node = readNode(currentCall('tryRead'), name, format);
   return {
-    rows: typed({ ...node, format: acceptedRecordsOf(node.format) }),
-    rejected: typed({ ...node, format: rejectedRecordsOf(node.format) }),
+    rows: typed({ ...node, keeps: 'rows', format: acceptedRecordsOf(node.format) }),
+    rejected: typed({ ...node, keeps: 'rejected', format: rejectedRecordsOf(node.format) }),
   };
 }
 

@@ -59,7 +59,7 @@ export interface JoinOptions {
 /** The result of `tryRead()` and `tryMap()`. Each input row is in exactly one of the two. */
 export interface Separated<T, R> {
   readonly rows: Dataset<T>;
-  /** The run counts them in `lisping.rejected_records`, whether or not the program uses them. */
+  /** The run counts them in `lisping.rejected_records`. If no output uses them, it also warns. */
   readonly rejected: Dataset<R>;
 }
 

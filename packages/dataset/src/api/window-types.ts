@@ -10,9 +10,9 @@ export interface WindowColumn<R> {
 
 export type WindowColumns = Record<string, WindowColumn<unknown>>;
 /** It has this form for generic functions, as explained at `Column`. */
-export type NewNames<T> = (T extends unknown
-  ? { names: { [N in keyof T]?: 'This name is already a column of the row' } }
-  : never)['names'];
+export type NewNames<T> = (T extends readonly unknown[]
+  ? { names: Record<string, 'The row must be an object: map() the pairs of a join first'> }
+  : { names: { [N in keyof T]?: 'This name is already a column of the row' } })['names'];
 export type WindowResults<W> = {
   [N in keyof W]: W[N] extends WindowColumn<infer R> ? R : never;
 } & {};

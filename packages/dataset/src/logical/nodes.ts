@@ -70,6 +70,8 @@ export interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
+  /** Which of the two results of a `tryRead` it is. */
+  readonly keeps?: OutcomeNode['keeps'];
   /** The columns that `format` has been narrowed to, or null. */
   readonly columns: readonly string[] | null;
   /** The operator that needs whole rows, if that has kept `pruneColumns` from narrowing the format. */
@@ -100,8 +102,10 @@ interface FlatMapNode extends UnaryNode<'flatMap'> {
 }
 
 /** Gives the outcome of `f` for each row: its result, or the reason for which the row is rejected. */
-interface TryMapNode extends UnaryNode<'tryMap'> {
+export interface TryMapNode extends UnaryNode<'tryMap'> {
   readonly f: RowFunction;
+  /** Nothing uses its rejected rows. `warnOfDroppedRows` sets it. */
+  readonly warns?: true;
 }
 
 /** Gives one of the two results of a `tryMap`, from its outcomes. */

@@ -29,7 +29,7 @@ export type RejectedRow<T> = {
   reason: string;
 };
 
-/** Returns a path as it is on every host. `basePath` is as in `FormatContext`. */
+/** Returns a path as it is on every host. `basePath` is as in `FormatContext`, so `file` starts with it. */
 export function relativePathOf(file: string, basePath = ''): string {
   return file.slice(basePath.length);
 }
@@ -58,6 +58,17 @@ export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unk
   return withOverrides(rejecting, { table: undefined });
 }
 
+/** Takes the result of `acceptedRecordsOf`, and returns a format that warns of the records that it drops. */
+export function warningOfRejected<R>(accepting: InputFormat<R>): InputFormat<R> {
+  return adaptParsers(accepting, ({ emit, context }, file) => {
+    const reject: typeof context.reject = ({ offset, reason }) =>
+      context.warn('LISPING_W_REJECTED_UNUSED', () => ({
+        message: `tryRead() dropped the record in ${file} at byte ${offset}: ${reason}`,
+      }));
+    return { emit, context: { ...context, reject } };
+  });
+}
+
 interface Receivers<R> {
   readonly onRow: OnRecord<R>;
   readonly onRejected: (record: RejectedRecord) => void;
@@ -73,6 +84,7 @@ function separating<R>(
     const file = relativePathOf(path, context.basePath);
     const reject: typeof context.reject = ({ offset, text, reason }) => {
       context.count(REJECTED_RECORDS, 1);
+      context.reject?.({ offset, text, reason }); // see `warningOfRejected`
       onRejected({ file, offset, text, reason: wellFormed(reason) });
     };
     return { emit: onRow, context: { ...context, reject } };

@@ -21,7 +21,7 @@ export function createStep(node: StepNode, createOperator: CreateOperator): Step
     case 'flatMap':
       return flatMap(operator, node.f);
     case 'tryMap':
-      return tryMap(operator, node.f);
+      return tryMap(operator, node);
     case 'outcome':
       return outcome(node);
     case 'filter':

@@ -2,8 +2,7 @@
 // one kind of outcome.
 import { describeThrown, InvalidValueError, isLispingError, REJECTED_RECORDS } from '@lisping/core';
 import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
-import type { RowFunction } from '../logical/expressions.ts';
-import type { OutcomeNode } from '../logical/nodes.ts';
+import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';
 import type { Step } from './task.ts';
 
@@ -12,7 +11,7 @@ type Outcome = [result: unknown] | RejectedRow<unknown>;
 /** What one call of the function gives. */
 type Attempt = { readonly result: unknown } | { readonly reason: string };
 
-export function tryMap(operator: Operator, f: RowFunction): Step {
+export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
   const attempt: Call = (row, context): Attempt => {
     let result: unknown;
     try {
@@ -31,6 +30,8 @@ export function tryMap(operator: Operator, f: RowFunction): Step {
       const tried = call(row, task.context) as Attempt; // `call` only watches `attempt`
       if ('result' in tried) return operator.pass(tried.result, pushResult);
       task.count(REJECTED_RECORDS, 1);
+      if (warns)
+        task.warn?.('LISPING_W_REJECTED_UNUSED', `tryMap() dropped a row: ${tried.reason}`);
       push({ ...task.place(), row, reason: tried.reason } satisfies Outcome);
     };
   };
@@ -47,11 +48,12 @@ export function outcome({ keeps }: OutcomeNode): Step {
 /** These depend on the stack and the memory of the host. */
 const EXHAUSTED = /^(?:Maximum call stack size exceeded|Array buffer allocation failed)/;
 
-/** False for a mistake in the program or its arguments, and for a limit of the host. */
+/** False for a mistake in the program or its arguments, and for anything that depends on the host. */
 function isAboutRow(thrown: unknown): boolean {
   if (isLispingError(thrown)) return thrown instanceof InvalidValueError;
   if (thrown instanceof RangeError) return !EXHAUSTED.test(thrown.message);
-  return !(thrown instanceof ReferenceError);
+  const isOfSystem = thrown instanceof Error && 'syscall' in thrown;
+  return !isOfSystem && !(thrown instanceof ReferenceError);
 }
 
 function reasonOf(thrown: unknown): string {

@@ -12,12 +12,14 @@ import { removeUnusedSorts } from './remove-unused-sorts.ts';
 import { skipCaches } from './skip-caches.ts';
 import { skipSortAfterTop } from './skip-sort-after-top.ts';
 import { sortOutputs } from './sort-outputs.ts';
+import { warnOfDroppedRows } from './warn-of-dropped-rows.ts';
 
 type Rule = (plan: Plan, context: RuleContext) => Plan;
 
 /** Each runs once, in this order. */
 const RULES: readonly Rule[] = [
   removeEmptyLoops,
+  warnOfDroppedRows,
   pushSelectIntoRead,
   pushFiltersIntoRead,
   broadcastJoins,

@@ -44,6 +44,15 @@ const FROM_JSON: Conversion = {
     membersOf(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
 };
 
+/** For `tryRead()`. JSON can escape half of a surrogate pair, which would fail the run in an output. */
+const FROM_WELL_FORMED_JSON: Conversion = {
+  ...FROM_JSON,
+  scalar:
+    ({ type }) =>
+    (value) =>
+      typeof value === 'string' && /\p{Surrogate}/u.test(value) ? undefined : fromJson(type, value),
+};
+
 function fromJson(type: ScalarType, value: unknown): unknown {
   if (typeof value === 'string') return type.json === 'bare' ? undefined : type.fromText(value);
   if (value instanceof PropertyName) return type.fromText(value.text);
@@ -97,7 +106,8 @@ export function createJsonRowReader(
   const overridden = overriddenColumns(input, context.basePath);
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
-  const converters = columns.map((column) => createConverter(column, FROM_JSON));
+  const conversion = context.reject === undefined ? FROM_JSON : FROM_WELL_FORMED_JSON;
+  const converters = columns.map((column) => createConverter(column, conversion));
   const hasExactColumn = columns.some(needsExactParse);
   const isLossy = (text: string): boolean =>
     hasExactColumn || mayHaveBigInteger(text) || NEARLY_INTEGER.test(text);

@@ -29,7 +29,7 @@ export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
       return min === null || max === null ? sketch : including(including(sketch, min), max);
     },
     result: (sketch) => quantileOf(sketch, q),
-    isBounded: false,
+    isBounded: false, // it gains a bucket for each new magnitude
   };
 }
 

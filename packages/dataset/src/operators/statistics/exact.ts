@@ -43,6 +43,7 @@ export function countDistinct(get: Getter): Aggregate<Values> {
     result: (total) => withoutDuplicates(total)[2],
     isBounded: false,
     bytesOf([numbers, texts, distinct]) {
+      // Measuring every text after each merge would take quadratic time.
       const textBytes = TEXT_BYTES + (texts[0]?.length ?? 0);
       const mean =
         (numbers.length * NUMBER_BYTES + texts.length * textBytes) /
