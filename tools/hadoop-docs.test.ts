@@ -1,4 +1,4 @@
-// Runs the example job and the commands of docs/hadoop.md on a real cluster.
+// Runs the example job and the commands of docs/deploy/hadoop.md on a real cluster.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ import {
 import { blocksIn } from './markdown.ts';
 
 const PAGE_MS = 300_000;
-const blocks = blocksIn(join(ROOT, 'docs/hadoop.md'));
+const blocks = blocksIn(join(ROOT, 'docs/deploy/hadoop.md'));
 const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('yours'));
 
 // This takes half a minute, so it runs only in CI.
@@ -33,7 +33,7 @@ describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('on a rea
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
   test(
-    'the commands in docs/hadoop.md succeed',
+    'the commands in docs/deploy/hadoop.md succeed',
     () => {
       expect(commands.length).toBeGreaterThan(1);
       const { status, stderr } = spawnSync(

@@ -21,15 +21,15 @@ import { searchPath, testPage } from './snippets.ts';
 
 /** The guide's pages in reading order, since later pages use the files of earlier ones. */
 const guide = Array.from(
-  readFileSync(join(ROOT, 'docs/guide/README.md'), 'utf8').matchAll(/^\d+\. \[.*?\]\((.*?)\)/gm),
-  ([, name]) => `docs/guide/${name}`,
+  readFileSync(join(ROOT, 'docs/README.md'), 'utf8').matchAll(/^\d+\. \[.*?\]\((.*?)\)/gm),
+  ([, name]) => `docs/${name}`,
 );
 
 const pages = [
   'README.md',
   ...guide,
-  'docs/mrjob-and-spark.md',
-  'docs/simulating-your-own-machine.md',
+  'docs/guide/mrjob-and-spark.md',
+  'docs/guide/simulating-your-own-protocol.md',
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
@@ -37,7 +37,7 @@ const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-snippets-')));
 const bin = join(scratch, 'bin');
 /** The working directory of a page. The guide's pages share one. */
 const homeOf = (path: string): string =>
-  join(scratch, path.startsWith('docs/guide/') ? 'guide' : path.replaceAll(/[/.]/g, '-'));
+  join(scratch, guide.includes(path) ? 'guide' : path.replaceAll(/[/.]/g, '-'));
 
 beforeAll(() => {
   mkdirSync(bin);

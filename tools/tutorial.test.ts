@@ -1,4 +1,4 @@
-// Follows docs/tutorial.md as a newcomer would: in a directory that has nothing but the tarball.
+// Follows docs/guide/tutorial.md as a newcomer would: in a directory that has nothing but the tarball.
 // @module-tag long
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
@@ -21,7 +21,7 @@ beforeAll(() => {
 }, 120_000);
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), 120_000);
 
-testPage('docs/tutorial.md', {
+testPage('docs/guide/tutorial.md', {
   home,
   env: {
     PATH: searchPath(join(prefix, 'bin')),

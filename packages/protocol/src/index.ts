@@ -1,7 +1,7 @@
 /**
  * The cluster protocol: the primary, replica and client state machines, with their messages and
  * effects. The primary schedules tasks and commits their results; a replica is a worker.
- * See docs/protocol.md for an overview.
+ * See docs/internals/protocol.md for an overview.
  */
 export * from './ids.ts';
 export * from './config.ts';

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { replayTranscript } from './support/transcript/replay.ts';
 
 const directory = fileURLToPath(new URL('../testdata', import.meta.url));
-const protocolDoc = fileURLToPath(new URL('../../../docs/protocol.md', import.meta.url));
+const protocolDoc = fileURLToPath(new URL('../../../docs/internals/protocol.md', import.meta.url));
 const names = readdirSync(directory).filter((name) => name.endsWith('.txt'));
 const isRewriting = process.env['REWRITE'] === '1';
 
@@ -21,7 +21,7 @@ describe('golden transcripts', () => {
     else expect(replayed).toBe(recorded);
   });
 
-  test('docs/protocol.md links to every transcript', () => {
+  test('docs/internals/protocol.md links to every transcript', () => {
     const text = readFileSync(protocolDoc, 'utf8');
     expect(names.filter((name) => !text.includes(`testdata/${name}`))).toEqual([]);
   });

@@ -1,5 +1,5 @@
 // `npm run soak -- clusters [--secure] [NAME...]` repeats the runs of "What was tested" in
-// docs/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
+// docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
 // own, and compares the bytes and counters of a word count with those of `lisping run`.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

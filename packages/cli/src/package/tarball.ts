@@ -1,4 +1,4 @@
-// Packs the running copy of Lisping as one npm package. See docs/adr/0043-one-tarball.md.
+// Packs the running copy of Lisping as one npm package. See docs/internals/adr/0043-one-tarball.md.
 import { Header, Pack, ReadEntry } from 'tar';
 import { packageContents } from './contents.ts';
 

@@ -1,5 +1,5 @@
 // Plans programs for input of a cluster's size, with the real driver. The file system only has
-// listings, and the engine only reports sizes. docs/hadoop.md shows these figures.
+// listings, and the engine only reports sizes. docs/deploy/hadoop.md shows these figures.
 // @module-tag long
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { passesOf } from '@lisping/core';

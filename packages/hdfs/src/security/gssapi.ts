@@ -1,6 +1,6 @@
 // Gets a SPNEGO token from the user's ticket cache, and verifies the server's reply. GSSAPI blocks
 // while it waits for the KDC. It runs in a child process, because Node cannot exit while one of its
-// threads is in a native call (docs/adr/0041-spnego.md).
+// threads is in a native call (docs/internals/adr/0041-spnego.md).
 import { fork } from 'node:child_process';
 import type { GssapiResult } from './gssapi-process.ts';
 import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './kerberos-error.ts';

@@ -3,7 +3,7 @@
  *
  * These are the prefixes that the latest epoch adopted, followed by the log of that epoch.
  * Entries that an older epoch writes beyond its adopted prefix are durable but never committed.
- * This is an independent implementation of the rules in docs/protocol.md.
+ * This is an independent implementation of the rules in docs/internals/protocol.md.
  */
 import type {
   AttemptId,
