@@ -37,16 +37,17 @@ function lisping(name: string, job: string, flags = '--input "$1"'): Contender {
 }
 
 /** Lists the contenders of a workload. The first one's answer is the reference. */
-export function contendersOf({ program, format, coreutils }: Workload): Contender[] {
+export function contendersOf({ suite, name: program, format, coreutils }: Workload): Contender[] {
   const args = `${program} "$@"`;
   const duckDb = python('DuckDB', 'duckdb', 'with_duckdb.py', args);
+  const spark = python('Spark', 'pyspark', 'with_spark.py', args);
   if (format !== undefined) {
-    return [
-      duckDb,
-      lisping('Lisping', program, `--input "\${1%/*}" --param format=${format}`),
-      python('Spark DataFrames', 'pyspark', 'with_spark.py', `dataframe ${args}`),
-      python('Spark RDDs', 'pyspark', 'with_spark.py', `rdd ${args}`),
-    ];
+    const flags = `--input "\${1%/*}" --param format=${format}`;
+    return [duckDb, lisping('Lisping', program.replace('-', '/'), flags), spark];
+  }
+  if (suite === 'Logic in code') {
+    const inSql = python('DuckDB in pure SQL', 'duckdb', 'with_duckdb.py', 'sessions-in-sql "$@"');
+    return [duckDb, ...(program === 'sessions' ? [inSql] : []), lisping('Lisping', program), spark];
   }
   const sort = `SORT='sort -S 512M'`;
   return [

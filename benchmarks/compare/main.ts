@@ -2,7 +2,7 @@
 // answers agree. benchmarks/README.md lists the options.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { availableParallelism, cpus, tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -17,15 +17,16 @@ const SLOW_SECONDS = 10;
 
 const { values: options } = parseArgs({
   options: {
+    scale: { type: 'string', default: '1' },
     mb: { type: 'string', default: '256' },
     rounds: { type: 'string', default: '3' },
-    timeout: { type: 'string', default: '90' },
+    timeout: { type: 'string', default: '150' },
     skip: { type: 'string', default: '' },
     output: { type: 'string', default: 'benchmarks/results' },
     redraw: { type: 'boolean', default: false },
   },
 });
-const megabytes = positive(options.mb);
+const size = { scale: positive(options.scale), bytes: positive(options.mb) * 1e6 };
 const rounds = positive(options.rounds);
 const timeout = positive(options.timeout);
 const skipped = options.skip.toLowerCase().split(',').filter(Boolean);
@@ -50,17 +51,11 @@ function isIncluded(name: string, probe = 'true'): boolean {
   return false;
 }
 
-/** The CPU time of the whole machine. That of child processes would miss Spark's JVM and workers. */
-function busySeconds(): number {
-  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0) / 1000;
-}
-
 /** Runs a contender once, and adds its times or its problem to `result`. */
 function time({ command }: Contender, inputs: readonly string[], result: Result): void {
   rmSync(out, { recursive: true, force: true });
   execFileSync('sync'); // so that the run does not wait for earlier writes
   const script = `set -eo pipefail; TIMEFORMAT='wall seconds: %R'; time { ${command}; }`;
-  const busy = busySeconds();
   const { status, stderr, error } = spawnSync(
     'timeout',
     [String(timeout), 'bash', ...BASH_FLAGS, script, 'bash', ...inputs],
@@ -76,8 +71,9 @@ function time({ command }: Contender, inputs: readonly string[], result: Result)
   } else if (status === 0) {
     const reported = (name: string): number =>
       Number(new RegExp(`${name} seconds: (.+)`).exec(stderr)?.[1] ?? 0);
-    const cpu = Number((busySeconds() - busy).toFixed(2));
-    result.runs.push({ wall: reported('wall'), startUp: reported('start-up'), cpu });
+    const repeat = reported('repeat');
+    const wall = Number((reported('wall') - repeat).toFixed(3));
+    result.runs.push({ wall, startUp: reported('start-up'), repeat });
   } else {
     console.error(stderr);
     fail(result, 'failed');
@@ -90,7 +86,7 @@ function fail(result: Result, problem: string): void {
 }
 
 async function compare(workload: Workload): Promise<Comparison> {
-  const inputs = workload.generate(scratch, megabytes * 1e6);
+  const inputs = workload.generate(scratch, size);
   const contenders = contendersOf(workload).filter(({ name, probe }) => isIncluded(name, probe));
   const results = contenders.map(({ name }): Result => ({ contender: name, runs: [] }));
   const isSame = (a: Buffer, b: Buffer): boolean =>
@@ -112,11 +108,13 @@ async function compare(workload: Workload): Promise<Comparison> {
         if (!isSame(expected.answer, answer)) fail(result, `differs from ${expected.contender}`);
       }
       const outcome = result.problem ?? `${result.runs.at(-1)?.wall} s`;
-      console.error(`${workload.name}, round ${round + 1}: ${result.contender}: ${outcome}`);
+      console.error(
+        `${workload.suite}, ${workload.name}, round ${round + 1}: ${result.contender}: ${outcome}`,
+      );
     }
   }
   const bytes = inputs.reduce((sum, path) => sum + statSync(path).size, 0);
-  return { workload: workload.name, bytes, results };
+  return { suite: workload.suite, workload: workload.name, bytes, results };
 }
 
 const fileOf = (extension: string): string => join(options.output, `compare.${extension}`);
@@ -132,10 +130,11 @@ if (options.redraw) {
   save(JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report);
 } else {
   const machine = `${availableParallelism()} cores, Node ${process.versions.node}`;
-  const caption = `Wall time with start-up and default settings. ${machine}. Medians of up to ${rounds} runs. Parquet has the rows of the CSV.`;
+  const caption = `Default settings on ${machine}. TPC-H at scale ${size.scale}. Medians of up to ${rounds} runs.`;
   const comparisons: Comparison[] = [];
   for (const workload of WORKLOADS) {
-    if (!isIncluded(workload.name, workload.format && 'type tpchgen-cli')) continue;
+    const name = `${workload.suite}, ${workload.name}`;
+    if (!isIncluded(name, workload.format && 'type tpchgen-cli')) continue;
     comparisons.push(await compare(workload));
     save({ caption, comparisons });
   }

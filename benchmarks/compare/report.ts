@@ -1,8 +1,12 @@
-// Formats the results of the comparison as a Markdown table and an SVG bar chart.
+// Formats the results of the comparison as Markdown tables and an SVG bar chart.
 import { median } from '../median.ts';
+import type { Suite } from './workloads.ts';
 
-/** The times of one run, in seconds. `startUp` is the part of `wall` before Spark has a session. */
-type Run = Readonly<Record<'wall' | 'cpu' | 'startUp', number>>;
+/**
+ * The times of one run, in seconds. Only Spark has the last two: `startUp` is the part of `wall` before it has
+ * a session, and `repeat` is the time of the same work when that session then does it again.
+ */
+type Run = Readonly<Record<'wall' | 'startUp' | 'repeat', number>>;
 
 export interface Result {
   readonly contender: string;
@@ -12,6 +16,7 @@ export interface Result {
 }
 
 export interface Comparison {
+  readonly suite: Suite;
   readonly workload: string;
   readonly bytes: number;
   readonly results: readonly Result[];
@@ -22,40 +27,79 @@ export interface Report {
   readonly comparisons: readonly Comparison[];
 }
 
-/** Returns the median, or NaN if there is no valid result. */
-function seconds(result: Result | undefined, measure: keyof Run = 'wall'): number {
-  if (result === undefined || result.problem !== undefined) return Number.NaN;
-  return median(result.runs.map((run) => run[measure]));
+/** One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there is none. */
+interface Row {
+  readonly title: string;
+  readonly times: ReadonlyMap<string, number | string>;
 }
 
-function resultOf({ results }: Comparison, name: string): Result | undefined {
-  return results.find(({ contender }) => contender === name);
+function rowOf({ workload, bytes, results }: Comparison): Row {
+  const times = new Map<string, number | string>([['Lisping', 'skipped']]);
+  for (const { contender, runs, problem } of results) {
+    const add = (name: string, secondsOf: (run: Run) => number): void =>
+      void times.set(name, problem ?? median(runs.map(secondsOf)));
+    add(contender, ({ wall }) => wall);
+    if (contender !== 'Spark') continue;
+    add('Spark without start-up', ({ wall, startUp }) => wall - startUp);
+    add('Spark, running session', ({ repeat }) => repeat);
+  }
+  return { title: `${workload}, ${Math.round(bytes / 1e6)} MB`, times };
 }
 
-const megabytesOf = ({ bytes }: Comparison): string => `${Math.round(bytes / 1e6)} MB`;
-
-export function formatTable({ caption, comparisons }: Report): string {
-  const figure = (value: number): string => (value > 0 ? value.toFixed(2) : '');
-  const rows = comparisons.flatMap((comparison) =>
-    comparison.results.map((result) => [
-      comparison.workload,
-      megabytesOf(comparison),
-      result.contender,
-      result.problem ?? figure(seconds(result)),
-      figure(seconds(result, 'startUp')),
-      figure(seconds(result, 'cpu')),
-      figure(seconds(result) / seconds(resultOf(comparison, 'Lisping'))),
-    ]),
-  );
-  const times = ['seconds', "Spark's start-up", 'CPU seconds', 'time against Lisping'];
-  const header = ['workload', 'input', 'program', ...times];
-  const lines = [header, ['---', '--:', '---', ...times.map(() => '--:')], ...rows];
-  return `${caption}\n\n${lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}`;
+function contendersIn(rows: readonly Row[]): string[] {
+  return [...new Set(rows.flatMap(({ times }) => [...times.keys()]))];
 }
 
-const COLUMNS = 3;
-const LABELS_WIDTH = 136;
-const PANEL_WIDTH = 224;
+function geometricMean(title: string, rows: readonly Row[]): Row {
+  const meanOf = (name: string): number | string => {
+    const times = rows.map((row) => row.times.get(name));
+    if (!times.every((time) => typeof time === 'number')) return 'incomplete';
+    return Math.exp(times.reduce((sum, time) => sum + Math.log(time), 0) / times.length);
+  };
+  return { title, times: new Map(contendersIn(rows).map((name) => [name, meanOf(name)])) };
+}
+
+function rowsBySuite({ comparisons }: Report): [Suite, Row[]][] {
+  const suites = new Set(comparisons.map(({ suite }) => suite));
+  return [...suites].map((suite) => [
+    suite,
+    comparisons.filter((each) => each.suite === suite).map(rowOf),
+  ]);
+}
+
+const isTpch = (suite: Suite): boolean => suite.startsWith('TPC-H');
+
+/** Returns a time as a multiple of Lisping's, or NaN. */
+function ratioOf({ times }: Row, name: string): number {
+  return Number(times.get(name)) / Number(times.get('Lisping'));
+}
+
+export function formatTable(report: Report): string {
+  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |\n`;
+  const cell = (row: Row, name: string): string => {
+    const time = row.times.get(name) ?? '';
+    if (typeof time === 'string') return time;
+    if (name === 'Lisping') return time.toFixed(1);
+    const text = `${time.toFixed(1)} (${ratioOf(row, name).toFixed(2)})`;
+    return ratioOf(row, name) < 1 ? `**${text}**` : text;
+  };
+  const tables = rowsBySuite(report).map(([suite, rows]) => {
+    const names = contendersIn(rows);
+    const all = isTpch(suite) ? [...rows, geometricMean('geometric mean', rows)] : rows;
+    const body = all.map((row) => line([row.title, ...names.map((name) => cell(row, name))]));
+    const header = line(['workload', ...names]) + line(['---', ...names.map(() => '--:')]);
+    return `## ${suite}\n\n${header}${body.join('')}`;
+  });
+  const legend =
+    "Each figure is seconds of wall time, and then a multiple of Lisping's. It is bold where Lisping loses.";
+  return ['# Benchmark results\n', `${report.caption}\n${legend}\n`, ...tables].join('\n');
+}
+
+const COLUMNS = 2;
+const LABELS_WIDTH = 170;
+const PANEL_WIDTH = 320;
+/** The longest bar leaves this much of its panel to its label. */
+const LABEL_SPACE = 170;
 const ROW = 20;
 const COLORS = { lisping: '#0969da', faster: '#bc4c00', slower: '#8c959f' };
 
@@ -67,57 +111,46 @@ function bar(x: number, y: number, width: number, fill: string): string {
   return `<rect x="${x}" y="${y - 12}" width="${Math.max(1, Math.round(width))}" height="15" fill="${fill}"/>`;
 }
 
-/** Draws the bar of a result. Each panel has its own linear scale, the largest at which all labels fit. */
-function drawResult(x: number, y: number, result: Result, comparison: Comparison): string {
-  if (result.problem !== undefined) return text(x, y, result.problem, 'font-style="italic"');
-  const ours = seconds(resultOf(comparison, 'Lisping'));
-  const times = comparison.results.map((each) => seconds(each)).filter(Boolean);
-  const scale = Math.min(...times.map((each) => (PANEL_WIDTH - (each < ours ? 150 : 60)) / each));
-  const time = seconds(result);
-  const speedup = ours / time;
-  const peer = speedup > 1 ? 'faster' : 'slower';
-  const kind = result.contender.startsWith('Lisping') ? 'lisping' : peer;
-  const startUp = seconds(result, 'startUp');
-  const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">, ${speedup.toFixed(1)}× as fast</tspan>`;
-  return [
-    bar(x, y, time * scale, COLORS[kind]),
-    startUp > 0 ? bar(x, y, startUp * scale, '#ffffffa0') : '',
-    text(
-      x + Math.round(time * scale) + 5,
-      y,
-      `${time.toFixed(1)} s${kind === 'faster' ? loss : ''}`,
-    ),
-  ].join('');
+/** Each panel has its own linear scale. */
+function drawTime(x: number, y: number, panel: Row, name: string): string {
+  const time = panel.times.get(name) ?? '';
+  if (typeof time === 'string') return text(x, y, time, 'font-style="italic"');
+  const longest = Math.max(...[...panel.times.values()].filter((each) => typeof each === 'number'));
+  const width = (time / longest) * (PANEL_WIDTH - LABEL_SPACE);
+  const ratio = ratioOf(panel, name);
+  const peerColor = ratio < 1 ? COLORS.faster : COLORS.slower;
+  const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">, ${(1 / ratio).toFixed(1)}× as fast</tspan>`;
+  const label = `${time.toFixed(1)} s${ratio < 1 ? loss : ''}`;
+  return (
+    bar(x, y, width, name === 'Lisping' ? COLORS.lisping : peerColor) +
+    text(x + Math.round(width) + 5, y, label)
+  );
 }
 
-/** Draws a grid with one panel per workload. Its own background keeps it legible on a dark page. */
-export function formatChart({ caption, comparisons }: Report): string {
-  const shapes = [
-    bar(12, 26, 15, COLORS.lisping) + text(32, 26, 'Lisping'),
-    bar(102, 26, 15, COLORS.faster) + text(122, 26, 'faster than Lisping'),
-    bar(262, 26, 15, COLORS.slower) + text(282, 26, 'slower than Lisping'),
-    bar(427, 26, 15, `${COLORS.slower}5f`) + text(447, 26, "Spark's start-up"),
-  ];
-  let y = 30;
-  for (let first = 0; first < comparisons.length; first += COLUMNS) {
-    const panels = comparisons.slice(first, first + COLUMNS);
-    const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
-    y += 1.7 * ROW;
-    for (const [column, panel] of panels.entries()) {
-      const title = `<tspan font-weight="bold">${panel.workload}</tspan> · ${megabytesOf(panel)}`;
-      shapes.push(text(xOf(column), y, title));
-    }
-    const names = panels.flatMap(({ results }) => results.map(({ contender }) => contender));
-    for (const name of new Set(names)) {
-      shapes.push(text(LABELS_WIDTH - 8, (y += ROW), name, 'text-anchor="end"'));
-      for (const [column, panel] of panels.entries()) {
-        const result = resultOf(panel, name);
-        if (result !== undefined) shapes.push(drawResult(xOf(column), y, result, panel));
-      }
+/** Draws the suites of dataset programs. Its own background keeps it legible on a dark page. */
+export function formatChart(report: Report): string {
+  const panels = rowsBySuite(report).flatMap(([suite, rows]) => {
+    if (isTpch(suite)) return [geometricMean(`${suite}, mean of ${rows.length} queries`, rows)];
+    return suite === 'Logic in code' ? rows : [];
+  });
+  const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
+  const shapes: string[] = [];
+  let y = 0;
+  for (let first = 0; first < panels.length; first += COLUMNS) {
+    const beside = panels.slice(first, first + COLUMNS);
+    y += 1.5 * ROW;
+    shapes.push(
+      ...beside.map(({ title }, column) => text(xOf(column), y, title, 'font-weight="bold"')),
+    );
+    for (const name of contendersIn(beside)) {
+      y += ROW;
+      shapes.push(text(LABELS_WIDTH - 8, y, name, 'text-anchor="end"'));
+      shapes.push(...beside.map((panel, column) => drawTime(xOf(column), y, panel, name)));
     }
   }
-  shapes.push(text(12, (y += 1.7 * ROW), caption, 'font-size="12"'));
-  const [width, height] = [LABELS_WIDTH + COLUMNS * PANEL_WIDTH, y + 14];
+  y += 1.5 * ROW;
+  shapes.push(text(12, y, `Wall time; shorter is better. ${report.caption}`, 'font-size="12"'));
+  const [width, height] = [xOf(COLUMNS), y + 14];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="13">
 <rect width="100%" height="100%" rx="6" fill="white"/>
 ${shapes.join('\n')}

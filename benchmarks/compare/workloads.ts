@@ -4,20 +4,29 @@ import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { hash } from '../measure.ts';
 
+/** The workloads of a suite have the same peers, and share a table in the report. */
+export type Suite = 'TPC-H from Parquet' | 'TPC-H from CSV' | 'Logic in code' | 'Hand-written jobs';
+
+/** How much input to generate. */
+export interface Size {
+  /** The scale factor of TPC-H. */
+  readonly scale: number;
+  /** For the other workloads. */
+  readonly bytes: number;
+}
+
 export interface Workload {
+  readonly suite: Suite;
+  /** The argument that selects it in the peers. It also names the job file. */
   readonly name: string;
-  /** The name of its job file, and the argument that selects it in the peers. */
-  readonly program: string;
   /** The format of the tables. Only TPC-H has one. */
   readonly format?: 'csv' | 'parquet';
-  /** Writes at least `bytes` of input, and returns the paths. Parquet has the rows of that much CSV. */
-  readonly generate: (directory: string, bytes: number) => string[];
+  /** Writes the input, and returns its paths. */
+  readonly generate: (directory: string, size: Size) => string[];
   /** A bash pipeline that reads the input `$1`. `$SORT` is `sort` with Lisping's memory limit. */
   readonly coreutils?: string;
 }
 
-/** A lower bound on the size of lineitem.csv per unit of scale factor. Every query reads that table. */
-const LINEITEM_BYTES = 725e6;
 const VOCABULARY = 50_000;
 
 /** Returns a distinct key for each number: multiplying by an odd factor is a bijection. */
@@ -41,17 +50,41 @@ function writeLines(path: string, bytes: number, lineOf: (row: number) => string
   return path;
 }
 
-/** Writes lines of 5 to 15 words whose frequencies follow Zipf's law. Frequent words are shorter. */
+/** Frequent words are shorter. */
+const WORDS = Array.from({ length: VOCABULARY }, (_, rank) =>
+  letters(rank, 2 + Math.floor(Math.log10(rank + 1)) + (rank % 5)),
+);
+
+/** Returns words whose frequencies follow Zipf's law. */
+function wordsOf(seed: number, length: number): string[] {
+  return Array.from(
+    { length },
+    (_, i) => WORDS[Math.floor(VOCABULARY ** (hash(seed, i) / 2 ** 32)) - 1]!,
+  );
+}
+
+/** Writes lines of 5 to 15 words. */
 export function writeText(path: string, bytes: number): string {
-  const words = Array.from({ length: VOCABULARY }, (_, rank) =>
-    letters(rank, 2 + Math.floor(Math.log10(rank + 1)) + (rank % 5)),
-  );
-  return writeLines(path, bytes, (row) =>
-    Array.from(
-      { length: 5 + (hash(row, 99) % 11) },
-      (_, i) => words[Math.floor(VOCABULARY ** (hash(row, i) / 2 ** 32)) - 1],
-    ).join(' '),
-  );
+  return writeLines(path, bytes, (row) => wordsOf(row, 5 + (hash(row, 99) % 11)).join(' '));
+}
+
+/** A document of 200 words. Every tenth is a copy of an earlier one, with a few words changed. */
+function document(id: number): string {
+  const isCopy = id % 10 === 9;
+  const words = wordsOf(isCopy ? hash(id, -1) % id : id, 200);
+  for (let edit = 0; isCopy && edit < id % 13; edit++)
+    words[hash(id, edit) % words.length] = 'changed';
+  return JSON.stringify({ id, text: words.join(' ') });
+}
+
+/** A line of a web server's log. 200 of 50,000 visitors are active at a time, and one line in 1,000 is cut. */
+function request(row: number): string {
+  const visitor = hash(Math.floor(row / 2000), hash(row, 0) % 200) % 50_000;
+  const time = new Date(1.7e12 + row * 200).toISOString().slice(0, 19);
+  const page = `/${WORDS[hash(row, 1) % 40]}/${WORDS[hash(row, 2) % 25]}${row % 3 ? '' : `?ref=${keyOf(row)}`}`;
+  const agent = `Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/${100 + (visitor % 40)}.0`;
+  const line = `10.0.${visitor >> 8}.${visitor % 256} [${time}+00:00] "GET ${page} HTTP/1.1" 200 ${hash(row, 3) % 50_000} "${agent}"`;
+  return row % 1000 === 999 ? line.slice(0, 50) : line;
 }
 
 const CITIES = Array.from({ length: 1000 }, (_, seed) => letters(seed, 5 + (seed % 9)));
@@ -71,36 +104,56 @@ function order(row: number): Record<string, string | number> {
   };
 }
 
-function tpch(query: number, format: 'csv' | 'parquet', tables: readonly string[]): Workload {
-  return {
-    name: `tpch-${query}-${format}`,
-    program: `tpch-${query}`,
+const TABLES_OF_QUERY = {
+  1: ['lineitem'],
+  3: ['lineitem', 'orders', 'customer'],
+  5: ['lineitem', 'orders', 'customer', 'supplier', 'nation', 'region'],
+  6: ['lineitem'],
+  13: ['orders', 'customer'],
+  18: ['lineitem', 'orders', 'customer'],
+  21: ['lineitem', 'orders', 'supplier', 'nation'],
+};
+
+function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
+  return Object.entries(TABLES_OF_QUERY).map(([query, tables]) => ({
+    suite,
+    name: `tpch-${query}`,
     format,
-    generate(directory, bytes) {
+    generate(directory, { scale }) {
       const output = join(directory, format);
-      const flags = ['--scale-factor', `${bytes / LINEITEM_BYTES}`, '--tables', tables.join()];
+      const flags = ['--scale-factor', `${scale}`, '--tables', tables.join()];
       // The generator keeps the tables that an earlier query wrote.
       execFileSync('tpchgen-cli', [format, ...flags, '--output-dir', output, '--quiet']);
       return tables.map((table) => join(output, `${table}.${format}`));
     },
-  };
+  }));
 }
 
 export const WORKLOADS: readonly Workload[] = [
-  ...(['csv', 'parquet'] as const).flatMap((format) => [
-    tpch(1, format, ['lineitem']),
-    ...[3, 18].map((query) => tpch(query, format, ['lineitem', 'orders', 'customer'])),
-  ]),
+  ...tpch('TPC-H from Parquet', 'parquet'),
+  ...tpch('TPC-H from CSV', 'csv'),
   {
+    suite: 'Logic in code',
+    name: 'sessions',
+    generate: (directory, { bytes }) => [writeLines(join(directory, 'log'), bytes, request)],
+  },
+  {
+    suite: 'Logic in code',
+    name: 'minhash',
+    generate: (directory, { bytes }) => [
+      writeLines(join(directory, 'documents.jsonl'), bytes / 2, document),
+    ],
+  },
+  {
+    suite: 'Hand-written jobs',
     name: 'word-count',
-    program: 'word-count',
-    generate: (directory, bytes) => [writeText(join(directory, 'text'), bytes)],
+    generate: (directory, { bytes }) => [writeText(join(directory, 'text'), bytes)],
     coreutils: `tr -s ' ' '\\n' < "$1" | $SORT | uniq -c | awk '{ print $2 "\\t" $1 }'`,
   },
   {
+    suite: 'Hand-written jobs',
     name: 'sort',
-    program: 'sort',
-    generate(directory, bytes) {
+    generate(directory, { bytes }) {
       const payloads = Array.from({ length: 4096 }, (_, seed) => letters(seed, 88));
       const lineOf = (row: number): string =>
         `${keyOf(row).padEnd(10, '_')}\t${payloads[hash(row, 0) % payloads.length]}`;
@@ -109,9 +162,9 @@ export const WORKLOADS: readonly Workload[] = [
     coreutils: '$SORT "$1"',
   },
   {
+    suite: 'Hand-written jobs',
     name: 'json-lines',
-    program: 'json-lines',
-    generate: (directory, bytes) => [
+    generate: (directory, { bytes }) => [
       writeLines(join(directory, 'orders.jsonl'), bytes, (row) => JSON.stringify(order(row))),
     ],
   },

@@ -1,19 +1,21 @@
-"""The TPC-H queries in PySpark. Usage: with_spark.py rdd|dataframe QUERY TABLE..."""
+"""The workloads in PySpark. It runs the workload twice, to time a running session. Usage: with_spark.py WORKLOAD INPUT..."""
 import time
 
 began = time.time()
 
-import csv
 import sys
-from operator import add
+from itertools import combinations
 from pathlib import Path
 
 from pyspark.sql import SparkSession
 from tpch import QUERIES
 
-api, query, *inputs = sys.argv[1:]
-paths = {Path(path).stem: path for path in inputs}
+workload, *inputs = sys.argv[1:]
 SCHEMAS = {
+    "region": "r_regionkey long, r_name string, r_comment string",
+    "nation": "n_nationkey long, n_name string, n_regionkey long, n_comment string",
+    "supplier": """s_suppkey long, s_name string, s_address string, s_nationkey long, s_phone string,
+        s_acctbal double, s_comment string""",
     "customer": """c_custkey long, c_name string, c_address string, c_nationkey long, c_phone string,
         c_acctbal double, c_mktsegment string, c_comment string""",
     "orders": """o_orderkey long, o_custkey long, o_orderstatus string, o_totalprice double, o_orderdate date,
@@ -25,64 +27,48 @@ SCHEMAS = {
 }
 
 
-def frame(table):
+def frame(path):
     """Reads decimals as doubles, because Spark rounds the average of decimals to six places."""
-    if paths[table].endswith(".csv"):
-        return spark.read.csv(paths[table], SCHEMAS[table], header=True)
-    data = spark.read.parquet(paths[table])
+    if path.endswith(".csv"):
+        return spark.read.csv(path, SCHEMAS[Path(path).stem], header=True)
+    data = spark.read.parquet(path)
     return data.withColumns({name: data[name].cast("double") for name, kind in data.dtypes if "decimal" in kind})
 
 
-def rdd(table, **types):
-    """Returns tuples of the given columns. Dates are strings. RDDs have no Parquet reader of their own."""
-    if paths[table].endswith(".parquet"):
-        data = frame(table)
-        return data.select([data[name].cast("string") if kind is str else name for name, kind in types.items()]).rdd
-    header = SCHEMAS[table].split()[::2]
-    columns = [(header.index(name), kind) for name, kind in types.items()]
-    rows = spark.sparkContext.textFile(paths[table]).mapPartitions(csv.reader).filter(lambda row: row != header)
-    return rows.map(lambda row: [kind(row[index]) for index, kind in columns])
+def tpch():
+    for path in inputs:
+        frame(path).createOrReplaceTempView(Path(path).stem)
+    return spark.sql(QUERIES[workload]).collect()
 
 
-def tpch_1():
-    def measures(item):
-        _, flag, status, quantity, price, discount, tax = item
-        discounted = price * (1 - discount)
-        return (flag, status), (quantity, price, discounted, discounted * (1 + tax), discount, 1)
+def sessions():
+    import functions
 
-    numbers = dict.fromkeys(["l_quantity", "l_extendedprice", "l_discount", "l_tax"], float)
-    items = rdd("lineitem", l_shipdate=str, l_returnflag=str, l_linestatus=str, **numbers)
-    pairs = items.filter(lambda item: item[0] <= "1998-09-02").map(measures)
-    for key, (*sums, discount, count) in sorted(pairs.reduceByKey(lambda a, b: tuple(map(add, a, b))).collect()):
-        yield *key, *sums, sums[0] / count, sums[1] / count, discount / count, count
+    requests = spark.sparkContext.textFile(inputs[0]).map(functions.parse).filter(bool)
+    found = requests.map(lambda request: (request[0], request[1:])).groupByKey().values().flatMap(functions.sessions)
+    totals = found.map(lambda each: (each[0], (1, *each[1:]))).reduceByKey(lambda a, b: [x + y for x, y in zip(a, b)])
+    return sorted((page, *sums) for page, sums in totals.collect())
 
 
-def tpch_3():
-    segment = rdd("customer", c_custkey=int, c_mktsegment=str).filter(lambda c: c[1] == "BUILDING").map(tuple)
-    orders = rdd("orders", o_custkey=int, o_orderkey=int, o_orderdate=str, o_shippriority=int)
-    ordered = orders.filter(lambda o: o[2] < "1995-03-15").map(lambda o: (o[0], o[1:])).join(segment)
-    items = rdd("lineitem", l_orderkey=int, l_extendedprice=float, l_discount=float, l_shipdate=str)
-    revenues = items.filter(lambda i: i[3] > "1995-03-15").map(lambda i: (i[0], i[1] * (1 - i[2]))).reduceByKey(add)
-    joined = revenues.join(ordered.values().map(lambda pair: (pair[0][0], pair[0][1:])))
-    return joined.map(lambda j: (j[0], j[1][0], *j[1][1])).takeOrdered(10, lambda row: (-row[1], row[2]))
+def minhash():
+    import functions
+    from pyspark.sql.functions import collect_list, explode, size, udf
 
-
-def tpch_18():
-    large = rdd("lineitem", l_orderkey=int, l_quantity=float).reduceByKey(add).filter(lambda pair: pair[1] > 300)
-    orders = rdd("orders", o_custkey=int, o_orderkey=int, o_orderdate=str, o_totalprice=float)
-    ordered = orders.keyBy(lambda o: o[1]).join(large).values().map(lambda pair: (pair[0][0], (*pair[0], pair[1])))
-    joined = rdd("customer", c_custkey=int, c_name=str).join(ordered).values()
-    return joined.map(lambda pair: (pair[0], *pair[1])).takeOrdered(100, lambda row: (-row[4], row[3]))
+    buckets = udf(functions.buckets, "array<string>")
+    pairs = udf(lambda ids: list(combinations(sorted(ids), 2)), "array<array<long>>")
+    members = spark.read.json(inputs[0], "id long, text string").select("id", explode(buckets("text")).alias("bucket"))
+    shared = members.groupBy("bucket").agg(collect_list("id").alias("ids")).where(size("ids") > 1)
+    return sorted(pair for (pair,) in shared.select(explode(pairs("ids"))).distinct().collect())
 
 
 local = {"spark.ui.enabled": "false", "spark.driver.host": "127.0.0.1", "spark.driver.bindAddress": "127.0.0.1"}
 spark = SparkSession.builder.master("local[*]").config(map=local).getOrCreate()
+spark.sparkContext.addPyFile(str(Path(__file__).with_name("functions.py")))
 print(f"\nstart-up seconds: {time.time() - began:.3f}", file=sys.stderr)
-if api == "rdd":
-    answer = {"tpch-1": tpch_1, "tpch-3": tpch_3, "tpch-18": tpch_18}[query]()
-else:
-    for table in paths:
-        frame(table).createOrReplaceTempView(table)
-    answer = spark.sql(QUERIES[query]).collect()
+run = {"sessions": sessions, "minhash": minhash}.get(workload, tpch)
+run()
+began = time.time()
+answer = run()
+print(f"\nrepeat seconds: {time.time() - began:.3f}", file=sys.stderr)
 for row in answer:
     print(*row, sep="\t")

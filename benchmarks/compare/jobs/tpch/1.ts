@@ -1,6 +1,7 @@
 // TPC-H 1: a scan with eight aggregates over four groups.
 import type { JobContext } from 'lisping/job';
-import { asText, discountedPrice, tables } from './tpch-tables.ts';
+import { asText } from '../as-text.ts';
+import { discountedPrice, tables } from './tables.ts';
 
 const LAST_DAY = new Date('1998-09-02');
 

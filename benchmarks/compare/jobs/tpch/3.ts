@@ -1,6 +1,7 @@
 // TPC-H 3: two joins of filtered tables, and the ten unshipped orders with the highest revenue.
 import { desc, type JobContext } from 'lisping/job';
-import { asText, discountedPrice, tables } from './tpch-tables.ts';
+import { asText } from '../as-text.ts';
+import { discountedPrice, tables } from './tables.ts';
 
 const DAY = new Date('1995-03-15');
 

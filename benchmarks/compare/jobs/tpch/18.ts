@@ -1,6 +1,7 @@
 // TPC-H 18: an aggregate with one group per order, and two joins that find the largest orders.
 import { desc, type JobContext } from 'lisping/job';
-import { asText, tables } from './tpch-tables.ts';
+import { asText } from '../as-text.ts';
+import { tables } from './tables.ts';
 
 export default (context: JobContext) => {
   const { customer, orders, lineitem } = tables(context);
