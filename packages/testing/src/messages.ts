@@ -118,6 +118,8 @@ export interface SimReply extends Omit<
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */
   readonly output: { readonly records: number; readonly sha256: string };
+  /** For the built-in word count: the words with the highest counts. */
+  readonly commonWords?: readonly { readonly word: string; readonly count: number }[];
   /** The bytes of the output, if the request asks for them and the job has passed. */
   readonly outputs?:
     readonly (Omit<PassOutput, 'parts'> & Pick<SimulationResult['output'], 'parts'>)[] | undefined;

@@ -75,6 +75,7 @@ export function replyOf(
       reduces: plan.reduces,
     })),
     output: summarize(outputs?.map(({ step }) => outputAt(step)) ?? [output]),
+    ...(loaded.isBuiltIn === true && { commonWords: commonWordsIn(output) }),
     outputs: (request.withOutput ? outputs : null)?.map((each) => ({
       ...each,
       parts: outputAt(each.step).parts,
@@ -91,6 +92,18 @@ export function replyOf(
     warnings: summary.warnings.filter((warning) => !(isPartial && needsWholeInput(warning))),
     isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
   };
+}
+
+const COMMON_WORDS = 5;
+
+function commonWordsIn({ parts }: SimulationResult['output']): { word: string; count: number }[] {
+  const text = Buffer.concat(parts.map(({ bytes }) => bytes)).toString();
+  return Array.from(text.matchAll(/^(.+)\t(\d+)$/gm), ([, word = '', count]) => ({
+    word,
+    count: Number(count),
+  }))
+    .sort((a, b) => b.count - a.count)
+    .slice(0, COMMON_WORDS);
 }
 
 function summarize(outputs: readonly SimulationResult['output'][]): SimReply['output'] {

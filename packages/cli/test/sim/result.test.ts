@@ -13,6 +13,12 @@ const HASH = expect.stringMatching(/^[0-9a-f]{16}$/);
 const SUMS = { total: expect.any(Number), attempts: expect.any(Number), lost: expect.any(Number) };
 
 describe('lisping sim', () => {
+  it('shows the most common words of the built-in word count', async () => {
+    sandbox = createSandbox({ 'in.txt': 'b a b\nb c a\n' });
+    const { stdout } = await sandbox.lisping('sim', '--replicas', '3', '--input', 'in.txt');
+    expect(stdout).toMatch(/The most common of 3 words:\n +3 {2}b\n +2 {2}a\n +1 {2}c\n/);
+  });
+
   it('prints all documented JSON fields', async () => {
     sandbox = createSandbox({});
     const result = await sandbox.lisping(

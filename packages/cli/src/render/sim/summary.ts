@@ -45,6 +45,7 @@ export function formatSimSummary(reply: SimReply, options: SummaryOptions, outpu
       : failureLines(reply, error, invocation, output);
   const groups = [
     dataflowLines(reply, output),
+    resultLines(reply, output),
     checkLines(reply, invocation.allChecks, error?.message ?? '', output),
     statisticsRows(reply, options, output),
     warningLines(otherWarnings(reply.warnings), output),
@@ -85,6 +86,16 @@ function dataflowLines({ title, passes }: SimReply, { style, width }: Output): s
       ? line({ splits: map, map, output: map })
       : line({ splits: map, map, shuffle: `${map}×${reduce}`, reduce, output: reduce });
   });
+}
+
+/** Shows a newcomer what the built-in word count has computed. */
+function resultLines(
+  { verdict, commonWords = [], output: { records } }: SimReply,
+  { style }: Output,
+): string[] {
+  if (verdict !== 'passed' || commonWords.length === 0) return [];
+  const rows = commonWords.map(({ word, count }) => `${formatCount(count).padStart(11)}  ${word}`);
+  return [`  ${style('dim', `The most common of ${plural(records, 'word')}:`)}`, ...rows];
 }
 
 function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output): string[] {
