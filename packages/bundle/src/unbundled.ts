@@ -1,5 +1,5 @@
 // Notices the modules and files that a job uses but its bundle lacks, even if the job catches the
-// error (ADR 53). It ships with the job, so it must not import esbuild.
+// error (ADR 59). It ships with the job, so it must not import esbuild.
 import fs from 'node:fs';
 import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * Workload models: jobs described by task durations and byte counts instead of user code and
- * records. They run on the real protocol (ADR 11).
+ * records. They run on the real protocol.
  */
 import { jobId, type JobSpec, type Microseconds } from '@lisping/protocol';
 import { transferTime } from '../../../src/kernel/network.ts';
