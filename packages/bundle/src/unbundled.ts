@@ -158,6 +158,8 @@ function mayResolve(name: string, caller: string): boolean {
 }
 
 function isBeside(path: string, sources: readonly string[]): boolean {
+  // Every host has its own Node, which npm may have installed under node_modules.
+  if (path === process.execPath) return false;
   if (!isAbsolute(path) || path.includes(`${sep}node_modules${sep}`)) return true;
   return sources.some((source) => join(path, sep).startsWith(join(packageOf(source), sep)));
 }
