@@ -6,31 +6,55 @@ import { unwrapTranspiled } from './evaluate.ts';
 /** Returns the passes of an export, or only those that one member of its `outputs()` needs. */
 type Compile = (exported: unknown, member?: string) => Promise<readonly AnyJob[]>;
 
-/**
- * An exported function comes last, since it may be a step that has the name of its result.
- *
- * @throws `LISPING_E_USAGE` if nothing has this name.
- */
+/** @throws `LISPING_E_USAGE` if no program has this name. */
 export async function compileExport(
   { file, exports }: { readonly file: string; readonly exports: unknown },
   name: string,
   compile: Compile,
 ): Promise<readonly AnyJob[]> {
-  const all = new Map<string, unknown>(Object.entries(exports ?? {}));
+  const all = membersOf(exports);
   const exported = unwrapTranspiled(all.get(name));
+  // An invalid default export gets the same error as from any other command.
   if (isProgram(exported) || (name === 'default' && all.has(name))) return await compile(exported);
+
+  // The members of `outputs()` are known only from the passes of the default export.
   const jobs = all.has('default') ? await compile(unwrapTranspiled(all.get('default')), name) : [];
   const members = jobs.flatMap(({ links }) => links?.directory || []);
   if (members.some((directory) => isInOutput(directory, name))) return jobs;
-  if (typeof exported === 'function') return await compile(exported);
 
-  const programs = [...all.keys()].filter((each) => isProgram(all.get(each)));
-  const names = new Set([...programs, ...members]);
+  // A function comes after the members, since it may be a step that has the name of its result.
+  const path = displayPath(file);
+  if (typeof exported === 'function') {
+    return await compile((context: unknown) => {
+      const program: unknown = exported(context);
+      if (isProgram(program)) return program;
+      const message = `The function "${name}" of ${path} does not return a dataset`;
+      throw new LispingError('LISPING_E_JOB_SHAPE', message, {
+        hint: `If it is a step, export its result, as in \`export const shown = ${name}(rows)\`, and pass that.`,
+      });
+    });
+  }
+
+  const inner = programsIn(membersOf(exported)).join(', ');
+  if (inner !== '') {
+    throw new LispingError('LISPING_E_USAGE', `The export "${name}" of ${path} is not a dataset`, {
+      hint: `Export its members, as in \`export const { ${inner} } = ${name}\`, and pass one of those.`,
+    });
+  }
+  const names = new Set([...programsIn(all), ...members]);
   const missing = name === 'default' ? 'default export' : `dataset or output called "${name}"`;
-  throw new LispingError('LISPING_E_USAGE', `${displayPath(file)} has no ${missing}`, {
+  throw new LispingError('LISPING_E_USAGE', `${path} has no ${missing}`, {
     hint:
       names.size > 0
         ? `Pass \`--export NAME\` with one of: ${[...names].join(', ')}.`
         : 'Export a dataset from the file, as in `export const totals = ...`.',
   });
+}
+
+function membersOf(value: unknown): Map<string, unknown> {
+  return new Map<string, unknown>(Object.entries(value ?? {}));
+}
+
+function programsIn(members: ReadonlyMap<string, unknown>): string[] {
+  return [...members.keys()].filter((name) => isProgram(members.get(name)));
 }

@@ -21,6 +21,8 @@ export default outputs({
   'units.ts': `import { decimal, sideFile } from 'lisping';
 import { numbers } from './steps.ts';
 const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
+export const pair = numbers.tryMap(({ n }) => n);
+export const step = (rows) => rows;
 export const weights = ({ parameter }) =>
   numbers.map(({ n }, context) => [decimal(parameter('each')).times(n), unit.get(context)]);`,
   'count/job.ts': `import { job, sum } from 'lisping';
@@ -65,6 +67,8 @@ test.concurrent.for([
   ['steps.ts --export numbers --input broken', 'not a number'],
   ['steps.ts --export even --input numbers', 'with one of: default, numbers, sorted, tried, total, odd.'],
   ['units.ts --input numbers', 'units.ts has no default export'],
+  ['units.ts --export pair --input numbers', 'export const { rows, rejected } = pair'],
+  ['units.ts --export step --input numbers', 'of units.ts does not return a dataset'],
   ['steps.ts', 'is not bound'],
   ['numbers/a.csv --export numbers', 'Job file must end in'],
 ] as const)('%s fails', async ([flags, text]) => {
