@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { cachedBuild } from './build-cache.ts';
-import { buildModule } from './index.ts';
+import { buildModule } from './build-module.ts';
 
 let root: string;
 let cache: string;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { buildModule, sourcesOf } from './index.ts';
+import { buildModule, sourcesOf } from './build-module.ts';
 
 let directory: string;
 let loads = 0;

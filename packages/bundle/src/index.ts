@@ -1,9 +1,6 @@
 // The exports of @lisping/bundle.
-export { buildModule, sourcesOf } from './build-module.ts';
-export type { BuiltModule } from './build-cache.ts';
 export type { ModuleOptions } from './build-module.ts';
 export { evict, privateDirectory } from './cache-directory.ts';
-export { encodingWarnings } from './invalid-sources.ts';
 export { bundleJob, type RunningCopy } from './load/bundle.ts';
 export { findJobFile } from './load/job-file.ts';
 export { compileJobModule, toAsyncFactory, type JobModule } from './load/job-module.ts';

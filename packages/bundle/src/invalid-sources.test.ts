@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { buildModule, encodingWarnings } from './index.ts';
+import { buildModule } from './build-module.ts';
+import { encodingWarnings } from './invalid-sources.ts';
 
 test('counts the imported files with invalid UTF-8, and locates the first', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));

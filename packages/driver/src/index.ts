@@ -13,7 +13,7 @@ export {
   type SplitRequest,
 } from './program.ts';
 export { ReadCache } from './read-cache.ts';
-export { type InputArgument, inputArguments } from './input-request.ts';
+export type { InputArgument } from './input-request.ts';
 export { validateInputs } from './bind-inputs.ts';
 export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
 export { countPartitions, type InputPartitions } from './skipped-partitions.ts';

@@ -7,16 +7,6 @@ export type InputSource = string | FileRef | { readonly path: string; readonly b
 /** A string may also name its input, as in `NAME=PATH`. */
 export type InputArgument = InputSource | { readonly name: string; readonly source: InputSource };
 
-/** Converts the option `input`, which is one source, a list of them, or an object of such by name. */
-export function inputArguments<T extends InputSource>(
-  input: string | readonly T[] | Readonly<Record<string, string | readonly T[]>> = [],
-): InputArgument[] {
-  if (typeof input === 'string' || Array.isArray(input)) return [input as string | T[]].flat();
-  return Object.entries(input as Record<string, string | T[]>).flatMap(([name, sources]) =>
-    [sources].flat().map((source) => ({ name, source })),
-  );
-}
-
 export interface InputRequest {
   /** The command, for hints. */
   readonly command: string;

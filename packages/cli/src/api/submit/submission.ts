@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describePass, isLispingError, LispingError, type PassRef } from '@lisping/core';
-import { CallerWatch, inputArguments } from '@lisping/driver';
+import { CallerWatch, type InputArgument } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { isS3 } from '@lisping/io';
 import { Planner } from '@lisping/runtime';
@@ -83,7 +83,7 @@ export class JobSubmission {
       reduces: options.reduces,
       parts: options.parts,
       bundle,
-      inputs: inputArguments(options.input),
+      inputs: pathArguments(options.input),
       recursive: options.recursive ?? false,
       output: options.output,
       overwrite: options.overwrite,
@@ -176,4 +176,13 @@ function relocate(error: LispingError, jobFile: string): LispingError {
   const file = relative('', join(dirname(jobFile), where.file));
   if (!existsSync(file)) return error;
   return error.replacing({ where: { ...where, file } });
+}
+
+/** Unlike `inputsOf`, this takes only paths, since a cluster cannot read files or rows in memory. */
+function pathArguments(input: SubmitOptions['input'] = []): InputArgument[] {
+  if (typeof input === 'string') return [input];
+  if (Array.isArray(input)) return input;
+  return Object.entries(input).flatMap(([name, paths]) =>
+    [paths].flat().map((source) => ({ name, source })),
+  );
 }

@@ -16,31 +16,33 @@ const TEXT_BYTES = 80;
 /** A shorter list keeps its duplicates, since sorting it often would cost more than they do. */
 const UNSORTED_MAX = 1024;
 
-/** The lists may have duplicates. `distinct` is their total length when those were last removed. */
+/**
+ * The lists may have duplicates. `distinct` is their total length when those were last removed. It is a tuple
+ * because the shuffle would repeat the property names of an object for every group.
+ */
 type Values = [numbers: number[], texts: string[], distinct: number];
 
 /** Values are equal as keys are, so 1 equals 1n. */
 export function countDistinct(get: Getter): Aggregate<Values> {
-  const compacted = (total: Values): Values => {
-    const [numbers, texts, distinct] = total;
-    return numbers.length + texts.length > 2 * distinct + UNSORTED_MAX
-      ? withoutDuplicates(total)
-      : total;
-  };
   return {
     start: () => [[], [], 0],
     add(total, row) {
+      const [numbers, texts] = total;
       const value = canonicalScalar(get(row));
-      if (typeof value === 'number' && Number.isFinite(value)) total[0].push(value);
-      else if (value !== null) total[1].push(detached(encodeOrdered(value)));
+      if (typeof value === 'number' && Number.isFinite(value)) numbers.push(value);
+      else if (value !== null) texts.push(detached(encodeOrdered(value)));
       return compacted(total);
     },
-    merge(total, [numbers, texts]) {
-      for (const number of numbers) total[0].push(number);
-      for (const text of texts) total[1].push(text);
+    merge(total, [otherNumbers, otherTexts]) {
+      const [numbers, texts] = total;
+      for (const number of otherNumbers) numbers.push(number);
+      for (const text of otherTexts) texts.push(text);
       return compacted(total);
     },
-    result: (total) => withoutDuplicates(total)[2],
+    result(total) {
+      const [numbers, texts] = withoutDuplicates(total);
+      return numbers.length + texts.length;
+    },
     isBounded: false,
     bytesOf([numbers, texts, distinct]) {
       // Measuring every text after each merge would take quadratic time.
@@ -51,6 +53,13 @@ export function countDistinct(get: Getter): Aggregate<Values> {
       return distinct * mean;
     },
   };
+}
+
+/** Removes the duplicates whenever the lists have doubled. */
+function compacted(values: Values): Values {
+  const [numbers, texts, distinct] = values;
+  const hasDoubled = numbers.length + texts.length > 2 * distinct + UNSORTED_MAX;
+  return hasDoubled ? withoutDuplicates(values) : values;
 }
 
 function withoutDuplicates([numbers, texts]: Values): Values {
