@@ -75,14 +75,14 @@ describe('lisping replay', () => {
     cachedId = String(run['replay']);
   });
 
-  it('reproduces a job file and prints the same ID', { tags: 'long' }, async () => {
+  it('reproduces a job file and prints the same ID', async () => {
     const run = await sim(...JOB_ARGS, '--seed', 's', '--fail-rate', '0.5', '--param', 'x=y');
     const again = await replay(run['replay'], 'wc.ts');
     expect(comparableFields(again)).toEqual(comparableFields(run));
     expect(again['replay']).toBe(run['replay']);
   });
 
-  it('reproduces the minimized failure of a map-only job', { tags: 'long' }, async () => {
+  it('reproduces the minimized failure of a map-only job', async () => {
     const throwing = `map(line) { if (line === 'b') throw new Error('no'); }, reduce() {},`;
     writeFileSync(sandbox.file('throws.ts'), jobFile(throwing));
     const args = ['throws.ts', '--input', 'in', '--reduces', '0', '--replicas', '3'];
@@ -91,7 +91,7 @@ describe('lisping replay', () => {
     expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_JOB_THREW' } });
   });
 
-  it('reproduces the last of several schedules', { tags: 'long' }, async () => {
+  it('reproduces the last of several schedules', async () => {
     const many = await sim(...JOB_ARGS, '--seed', 's', '--fail-rate', '0.5', '--schedules', '3');
     const { seed, traceHash } = decodeReplayId(String(many['replay']));
     const alone = await sim(...JOB_ARGS, '--seed', seed, '--fail-rate', '0.5');
@@ -100,7 +100,7 @@ describe('lisping replay', () => {
     expect(again['traceHash']).toBe(traceHash);
   });
 
-  it('reproduces a list of faults from the file with its long ID', { tags: 'long' }, async () => {
+  it('reproduces a list of faults from the file with its long ID', async () => {
     const faults = Array.from({ length: 400 }, (_, i) => ({
       at: i * 1013,
       kind: 'delay',
@@ -116,7 +116,7 @@ describe('lisping replay', () => {
     expect(comparableFields(await replay('id.replay', 'wc.ts'))).toEqual(comparableFields(run));
   });
 
-  it('refuses a changed protocol, input or job without --anyway', { tags: 'long' }, async () => {
+  it('refuses a changed protocol, input or job without --anyway', async () => {
     const { replay: id } = await sim(...JOB_ARGS, '--seed', 's');
     const other = encodeReplayId({
       ...decodeReplayId(String(id)),
@@ -142,7 +142,7 @@ describe('lisping replay', () => {
     });
   });
 
-  it('replays the ID of a job object with its file and --anyway', { tags: 'long' }, async () => {
+  it('replays the ID of a job object with its file and --anyway', async () => {
     const object = job({ map: (line: string, emit) => emit(line, 1) });
     const { replay: id } = await simulate(object, { input: { lines: ['a'] }, replicas: 1 });
     expect(await replay(id, 'wc.ts', '--anyway')).toMatchObject({ verdict: 'passed' });
@@ -161,7 +161,7 @@ describe('lisping replay', () => {
     });
   });
 
-  it('fails if the replay diverges from the recorded run', { tags: 'long' }, async () => {
+  it('fails if the replay diverges from the recorded run', async () => {
     const random = `map(line, emit) { emit('n', Math.floor(Math.random() * 1000)); },
       reduce(key, values, emit) { emit(key, [...values].sort()); },`;
     writeFileSync(sandbox.file('random.ts'), jobFile(random));
@@ -172,7 +172,7 @@ describe('lisping replay', () => {
     expect(await replay(id, 'random.ts', '--anyway')).toHaveProperty('verdict');
   });
 
-  it('accepts new locations for the job and the input', { tags: 'long' }, async () => {
+  it('accepts new locations for the job and the input', async () => {
     const { replay: id, traceHash } = await sim(...JOB_ARGS, '--seed', 's');
     renameSync(sandbox.file('wc.ts'), sandbox.file('moved.ts'));
     renameSync(sandbox.file('in'), sandbox.file('elsewhere'));
@@ -194,7 +194,7 @@ describe('lisping replay', () => {
     expect(stdout).toContain(`Rerun with: lisping replay ${String(id)} moved.ts --input elsewhere`);
   });
 
-  it('rejects a corrupt or truncated ID', { tags: 'long' }, async () => {
+  it('rejects a corrupt or truncated ID', async () => {
     const text = await builtInJobId();
     for (const wrong of [
       'nonsense',

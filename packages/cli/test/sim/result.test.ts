@@ -75,45 +75,41 @@ describe('lisping sim', () => {
     expect(parseJson(sim)).toMatchObject({ output: { records: 3, sha256 } });
   });
 
-  it(
-    'reports the record, the source line and a replay ID if map throws',
-    { tags: 'long' },
-    async () => {
-      sandbox = createSandbox({
-        'bad.ts': jobFile(`map(line) { throw new Error('no ' + line); }, reduce() {},`),
-        'in.txt': 'x\ny\n',
-      });
-      const result = await sandbox.lisping(
-        'sim',
-        'bad.ts',
-        '--input',
-        'in.txt',
-        '--output',
-        'out',
-        '--json',
-      );
-      expect(result.code).toBe(1);
-      expect(parseJson(result)).toMatchObject({
-        verdict: 'failed',
-        replay: expect.stringMatching(/^r1\./),
-        error: {
-          code: 'LISPING_E_JOB_THREW',
-          where: { file: 'bad.ts', line: 4 },
-          record: { input: 'in.txt', offset: 0, text: 'x' },
-        },
-      });
-      expect(sandbox.listFiles()).toEqual(['bad.ts', 'in.txt']);
-      const plain = await sandbox.lisping('sim', 'bad.ts', '--input', 'in.txt');
-      expect(plain.code).toBe(1);
-      expect(plain.stdout).toMatch(
-        /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay bad\.ts\n/,
-      );
-      expect(plain.stdout.match(/no x/g)).toHaveLength(1);
-      // Without output, the checks on the output are skipped rather than passed.
-      expect(plain.stdout).not.toContain('✓');
-      expect(plain.stdout).toMatch(/Checks {2}\d+ passed \| [1-9]\d* skipped\n/);
-    },
-  );
+  it('reports the record, the source line and a replay ID if map throws', async () => {
+    sandbox = createSandbox({
+      'bad.ts': jobFile(`map(line) { throw new Error('no ' + line); }, reduce() {},`),
+      'in.txt': 'x\ny\n',
+    });
+    const result = await sandbox.lisping(
+      'sim',
+      'bad.ts',
+      '--input',
+      'in.txt',
+      '--output',
+      'out',
+      '--json',
+    );
+    expect(result.code).toBe(1);
+    expect(parseJson(result)).toMatchObject({
+      verdict: 'failed',
+      replay: expect.stringMatching(/^r1\./),
+      error: {
+        code: 'LISPING_E_JOB_THREW',
+        where: { file: 'bad.ts', line: 4 },
+        record: { input: 'in.txt', offset: 0, text: 'x' },
+      },
+    });
+    expect(sandbox.listFiles()).toEqual(['bad.ts', 'in.txt']);
+    const plain = await sandbox.lisping('sim', 'bad.ts', '--input', 'in.txt');
+    expect(plain.code).toBe(1);
+    expect(plain.stdout).toMatch(
+      /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay bad\.ts\n/,
+    );
+    expect(plain.stdout.match(/no x/g)).toHaveLength(1);
+    // Without output, the checks on the output are skipped rather than passed.
+    expect(plain.stdout).not.toContain('✓');
+    expect(plain.stdout).toMatch(/Checks {2}\d+ passed \| [1-9]\d* skipped\n/);
+  });
 
   it.each([
     [
@@ -135,7 +131,7 @@ describe('lisping sim', () => {
   });
 
   // This waits for the ten-second watchdog, and again while minimizing.
-  it('reports the record on which a map loops forever', { tags: 'long' }, async () => {
+  it('reports the record on which a map loops forever', async () => {
     sandbox = createSandbox({
       'endless.ts': jobFile(`map(line) { if (line === 'y') for (;;); }, reduce() {},`),
       'in.txt': 'x\ny\n',
@@ -163,7 +159,7 @@ describe('lisping sim', () => {
     expect(result.stderr).toContain('Missing required flag --input');
   });
 
-  it('simulates and replays a pipeline', { tags: 'long' }, async () => {
+  it('simulates and replays a pipeline', async () => {
     sandbox = createSandbox({
       'in.txt': 'a b a c\n',
       'job.ts': `import { job, keyValue, pipeline, sum } from 'lisping';
@@ -205,7 +201,7 @@ describe('lisping sim', () => {
     expect(sandbox.listFiles()).toEqual(['faults.json', 'in.txt', 'wc.ts']);
   });
 
-  it('reports faults with no effect and forced restarts', { tags: 'long' }, async () => {
+  it('reports faults with no effect and forced restarts', async () => {
     const crash = { kind: 'crash', disk: 'kept', until: null };
     const faults = [
       { ...crash, at: 1_000_000, target: 'primary' },
@@ -225,7 +221,7 @@ describe('lisping sim', () => {
     expect(json).toMatchObject({ faults: { crash: 1 }, ineffectiveFaults: 1, forcedRestarts: 1 });
   });
 
-  it('fits into 80 columns, except for the command to copy', { tags: 'long' }, async () => {
+  it('fits into 80 columns, except for the command to copy', async () => {
     sandbox = createSandbox({});
     const result = await sandbox.lisping(
       'sim',
