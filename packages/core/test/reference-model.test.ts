@@ -2,6 +2,7 @@
 // inputs and splits.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { runRecords } from './support/run-records.ts';
 import { sum } from '../src/fold/sum.ts';
 import { type AnyJob } from '../src/job/any-job.ts';
@@ -99,7 +100,7 @@ test("the engine's output equals the reference model's", () => {
       expect(run.counters['lisping.map_input_records'] ?? 0).toBe(g.inputs.flat().length);
       expect(run.counters['lisping.map_output_records'] ?? 0).toBe(2 * g.inputs.flat().length);
     }),
-    { numRuns: 300 },
+    { numRuns: caseCount(300) },
   );
 });
 
@@ -112,6 +113,6 @@ test('running a map task again produces the same bytes', () => {
       );
       expect(second!.maps).toEqual(first!.maps);
     }),
-    { numRuns: 50 },
+    { numRuns: caseCount(50) },
   );
 });

@@ -9,6 +9,7 @@ import {
 } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { fromRows } from '../src/index.ts';
 import { currentCall } from '../src/logical/call.ts';
 import type { GroupKey } from '../src/logical/expressions.ts';
@@ -24,7 +25,7 @@ import {
 } from '../src/operators/sum.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
-const numRuns = Number(process.env['FC_RUNS'] ?? 300);
+const numRuns = caseCount(300);
 
 const finite = fc.oneof(
   fc.double({ noNaN: true, noDefaultInfinity: true }),

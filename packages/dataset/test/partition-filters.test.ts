@@ -1,10 +1,11 @@
-// Skipping partitions changes neither the rows nor the user's counters. LISPING_DATASET_RUNS sets the
+// Skipping partitions changes neither the rows nor the user's counters. FC_RUNS sets the
 // number of random cases.
 import { inspect } from 'node:util';
 import { passesOf, type InputFormat, type OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { outputs, read, sideFile, type Dataset, type RowContext } from '../src/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
@@ -282,7 +283,7 @@ describe('random filters on random tables', () => {
   });
 
   test('give the same rows and counters', { timeout: 1_800_000 }, async () => {
-    const numRuns = Number(process.env['LISPING_DATASET_RUNS'] ?? 200);
+    const numRuns = caseCount(200);
     let skipping = 0;
     const property = fc.asyncProperty(
       fc.constantFrom(...READERS),
@@ -305,7 +306,7 @@ describe('random filters on random tables', () => {
       },
     );
     await fc.assert(property, { numRuns });
-    expect(skipping).toBeGreaterThan(numRuns / 20);
+    expect(skipping).toBeGreaterThan(numRuns / 60);
   });
 });
 

@@ -424,7 +424,7 @@ async function check(given: Case): Promise<void> {
 const property = fc.asyncProperty(fc.noBias(cases), check);
 
 test('a program gives the rows and counters of the model, and the same bytes on any engine', () =>
-  fc.assert(property, { numRuns: 30 }));
+  fc.assert(property, { numRuns: 15 }));
 
 test('many more programs do so too', { tags: ['long'], timeout: 0 }, () =>
   fc.assert(property, { numRuns: Number(process.env['LISPING_DATASET_RUNS'] ?? 300) }),

@@ -5,13 +5,14 @@ import { type FormatContext, type InputFormat, LispingError } from '@lisping/cor
 import { Parser } from 'csv-parse';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { utf8Csv } from '../src/csv/csv.ts';
 import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
 import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
 import { textFormat } from '../src/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
 
-const numRuns = Number(process.env['FC_RUNS'] ?? 500);
+const numRuns = caseCount(500);
 const TIMEOUT = 300_000 + 50 * numRuns;
 const HOSTILE_NAMES = ['"', '\\', '`${process.exit(9)}`', '": process.exit(9), "', '\\u0061', '.*'];
 const NAMES = [

@@ -5,6 +5,7 @@ import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
 import { ByteWriter } from 'hyparquet-writer';
 import { writeRleBitPackedHybrid } from 'hyparquet-writer/src/encoding.js';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { readRuns } from '../src/parquet/runs.ts';
 import { converterOf } from '../src/parquet/values.ts';
 import { vectorValues } from '../src/parquet/vectors.ts';
@@ -13,7 +14,7 @@ import { createToRows } from '../src/schema/vectors.ts';
 import type { ScalarType } from '../src/types/column-type.ts';
 import { parseScalar, SCALAR_NAMES } from '../src/types/declaration.ts';
 
-const numRuns = Number(process.env['FC_RUNS'] ?? 500);
+const numRuns = caseCount(500);
 
 const few = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T[]> =>
   fc.array(value, { minLength: 1, maxLength: 3 });

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
@@ -268,7 +269,7 @@ describe('input', () => {
       expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
       expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
     });
-    fc.assert(property, { numRuns: 500, seed: 1 });
+    fc.assert(property, { numRuns: caseCount(500), seed: 1 });
   });
 });
 

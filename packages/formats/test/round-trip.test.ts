@@ -6,13 +6,14 @@ import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { preview } from '../src/preview/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const numRuns = Number(process.env['FC_RUNS'] ?? 300);
+const numRuns = caseCount(300);
 /** Like the default, this only catches hangs. */
 const timeout = 1000 * numRuns;
 const root = mkdtempSync(join(tmpdir(), 'lisping-round-trip-'));
@@ -265,7 +266,6 @@ test(
   "DuckDB reads the same values and types from Parquet, and from a copy with head's schema",
   { timeout },
   async () => {
-    const path = join(root, 'table.parquet');
     const unpartitioned = tables(3).filter(({ fields }) => fields.every(([name]) => name !== 'p'));
     const property = fc.asyncProperty(unpartitioned, async ({ fields, rows }) => {
       const [original] = write(parquet({ schema: schemaOf(fields) }), rows) ?? [];
@@ -280,13 +280,14 @@ test(
         const isSame = `"${name}"::VARCHAR IS NOT DISTINCT FROM CASE file_row_number ${cases.join(' ')} END`;
         return `bool_and(${isSame} AND typeof("${name}") = typeof(${type.sql(null)}))`;
       });
-      for (const { bytes } of [original, copy!]) {
+      const queries = [original, copy!].map(({ bytes }, at) => {
+        const path = join(root, `table-${at}.parquet`);
         writeFileSync(path, bytes);
         const source = `read_parquet('${path}', file_row_number = true) WHERE file_row_number < 3`;
-        expect(await duckdb(`SELECT ${checks.join()} FROM ${source}`)).toEqual([
-          fields.map(() => true),
-        ]);
-      }
+        return `SELECT ${checks.join()} FROM ${source}`;
+      });
+      const allTrue = fields.map(() => true);
+      expect(await duckdb(queries.join(' UNION ALL '))).toEqual([allTrue, allTrue]);
     });
     await fc.assert(property, { numRuns: Math.ceil(numRuns / 3) });
   },

@@ -2,6 +2,7 @@
 import { decimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -218,6 +219,6 @@ test('the splits of a CSV file give the records of one reader, or else an error 
     };
     expect(outcome(size)).toEqual(outcome(1e6));
   });
-  fc.assert(property, { numRuns: 1500 });
-  expect(scanned).toBeGreaterThan(50);
+  fc.assert(property, { numRuns: caseCount(1500) });
+  expect(scanned).toBeGreaterThan(caseCount(1500) / 30);
 });

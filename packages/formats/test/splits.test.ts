@@ -2,6 +2,7 @@
 // naive reader of the whole file.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { allRecords, type OffsetRecord, readSplits } from './support/read-splits.ts';
 import { bytes, csv, jsonLines, keyValue, lines } from '../src/index.ts';
 
@@ -79,7 +80,7 @@ test('bytes() matches the naive reader', () => {
         naiveLines(input),
       );
     }),
-    { numRuns: 400 },
+    { numRuns: caseCount(400) },
   );
 });
 
@@ -97,7 +98,7 @@ test('lines() matches the naive reader, and counts lines with invalid UTF-8', ()
       );
       expect(counters).toBe(naive.filter(([line]) => isInvalid(line)).length);
     }),
-    { numRuns: 400 },
+    { numRuns: caseCount(400) },
   );
 });
 
@@ -113,7 +114,7 @@ test('a split reads the lines that start in (start, end]', () => {
         expect(records).toEqual(owned);
       }
     }),
-    { numRuns: 400 },
+    { numRuns: caseCount(400) },
   );
 });
 
@@ -173,7 +174,7 @@ describe('csv()', () => {
         });
         expect(allRecords(readSplits(csv(), Buffer.from(input), 10, chunkBytes))).toEqual(expected);
       }),
-      { numRuns: 400 },
+      { numRuns: caseCount(400) },
     );
   });
 
@@ -198,7 +199,7 @@ describe('csv()', () => {
           expected,
         );
       }),
-      { numRuns: 200 },
+      { numRuns: caseCount(200) },
     );
   });
 });

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isLispingError, type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { avro, sequenceFile } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -71,7 +72,7 @@ describe.each(CASES)('%s', (name, format, expected) => {
 
   test('has all its records, or is refused, after a byte has changed', () => {
     const change = fc.tuple(fc.nat(bytes.length - 1), fc.nat(255));
-    for (const [at, byte] of fc.sample(change, { seed: 1, numRuns: 25 })) {
+    for (const [at, byte] of fc.sample(change, { seed: 1, numRuns: caseCount(25) })) {
       let outcome: unknown;
       try {
         outcome = read(format, new Uint8Array(bytes).fill(byte, at, at + 1), 150).length;

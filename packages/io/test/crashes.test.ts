@@ -3,6 +3,7 @@
 import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { repairTable, type FileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import type { Processes } from '../src/output/lock.ts';
@@ -17,7 +18,7 @@ import { treeOf } from './support/contract.ts';
 import { FaultyProcess, type Faults } from './support/faulty-process.ts';
 
 const TABLE = `${MEMORY}/table`;
-const RUNS = Number(process.env['FC_RUNS'] ?? 300);
+const RUNS = caseCount(300);
 const NO_FAULTS: Faults = { crash: null, lost: [] };
 
 /** A run that writes two files for each of its days. `partition` names its first day in `--output`. */

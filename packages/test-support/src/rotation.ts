@@ -1,11 +1,17 @@
-// Chooses which subset of a slow suite runs. The commit decides, so that running it again repeats
-// its result. Different commits pick their subsets at random, and so cover the suite over time.
+// Chooses how much of a slow suite runs.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { RUNS_LONG } from './hadoop/runs-long.ts';
+
+/** Returns the number of random cases: `full` with the long tests, otherwise a quarter. `FC_RUNS` overrides both. */
+export function caseCount(full: number): number {
+  return Number(process.env['FC_RUNS'] ?? (RUNS_LONG ? full : Math.ceil(full / 4)));
+}
 
 /**
  * Returns a number from 0 to `subsets - 1` that depends only on the commit that is checked out in
- * `directory`. Outside a git checkout, or without git, it is 0.
+ * `directory`, so that a second run repeats the first and many commits cover the whole suite.
+ * Outside a git checkout, or without git, it is 0.
  */
 export function subsetOfCommit(
   subsets: number,

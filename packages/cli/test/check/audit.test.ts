@@ -42,6 +42,7 @@ const count = <T>(rows: Dataset<T>) => rows.aggregate((a) => ({ n: a.count() }))
 
 const lists = () =>
   table()
+    .filter(({ group }) => group < 20)
     .groupBy('group')
     .aggregate((a) => ({
       ids: a.fold<number[]>({

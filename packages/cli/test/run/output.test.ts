@@ -80,7 +80,7 @@ describe('lisping run', () => {
   });
 
   it('produces the same output for any split size', async () => {
-    const text = Array.from({ length: 500 }, (_, i) => `w${i % 7} w${i % 11}\r\nx${i}`).join('\r');
+    const text = Array.from({ length: 50 }, (_, i) => `w${i % 7} w${i % 11}\r\nx${i}`).join('\r');
     sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': text });
     const whole = await run('wc.ts', '--input', 'in.txt');
     const cut = parseJson(

@@ -1,6 +1,7 @@
 // Tests the UTF-8 encoder and decoder against TextEncoder and TextDecoder.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { LispingError } from '../errors/lisping-error.ts';
 import { decodeUtf8, isValidUtf8 } from './utf8-decode.ts';
 import { encodeUtf8 } from './utf8-encode.ts';
@@ -31,7 +32,7 @@ test('decodes arbitrary bytes like TextDecoder', () => {
       expect(decodeUtf8(input)).toBe(reference.decode(input));
       expect(isValidUtf8(input, 0, input.length)).toBe(isStrictlyValid(input));
     }),
-    { numRuns: 5000 },
+    { numRuns: caseCount(5000) },
   );
 });
 
@@ -58,7 +59,7 @@ test('encodes well-formed text like TextEncoder, and rejects a lone surrogate', 
         else expect([...encodeUtf8(text)]).toEqual([...new TextEncoder().encode(text)]);
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: caseCount(2000) },
   );
   expect(() => encodeUtf8('a\ud800')).toThrow(/lone surrogate/);
   expect(() => encodeUtf8('\udc00')).toThrow(/lone surrogate/);

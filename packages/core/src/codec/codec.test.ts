@@ -2,6 +2,7 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { bytesCodec } from './bytes.ts';
@@ -51,7 +52,7 @@ describe('json', () => {
         if (value !== undefined) expect(survivesJson(value)).toBe(true);
         expect(back).toStrictEqual(normalizeZero(value));
       }),
-      { numRuns: 3000 },
+      { numRuns: caseCount(3000) },
     );
   });
 

@@ -1,6 +1,7 @@
 // The fast paths for integers and plain strings must agree with the general code.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
@@ -54,7 +55,7 @@ test('encodes and decodes integers as JSON does', () => {
       expect(written(json(), value)).toBe(JSON.stringify(value));
       expect(json().decode(encodeUtf8(JSON.stringify(value)))).toBe(value + 0);
     }),
-    { numRuns: 500 },
+    { numRuns: caseCount(500) },
   );
 });
 

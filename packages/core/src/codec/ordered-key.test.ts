@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { decimal, fromDouble, fromUnscaled, isDecimal } from '../decimal/decimal.ts';
 import { decodeOrdered, encodeOrdered, numericTypesOf, ORDERED_CODEC } from './ordered-key.ts';
 
@@ -80,7 +81,7 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
         expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
     },
   );
-  fc.assert(property, { numRuns: 5000 });
+  fc.assert(property, { numRuns: caseCount(5000) });
 });
 
 test.each([[NaN], [undefined], [{}], [new Date(NaN)], [[1, undefined]]])('rejects %o', (value) => {

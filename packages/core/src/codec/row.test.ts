@@ -1,6 +1,7 @@
 // The law that lets a copy of a row stand for its encoding.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { decimal } from '../decimal/decimal.ts';
 import { NOTHING, projectionOnto, WHOLE } from './projection.ts';
 import { copyRow, decodeRow, encodeRow } from './row.ts';
@@ -36,7 +37,7 @@ test('a copy of a whole row is what encoding and decoding it gives, or the same 
     const copied = outcomeOf(() => copyRow(value, WHOLE));
     expect(copied).toStrictEqual(outcomeOf(() => decodeRow(encodeRow(value))));
   };
-  fc.assert(fc.property(values, law), { numRuns: 1000 });
+  fc.assert(fc.property(values, law), { numRuns: caseCount(1000) });
 });
 
 test('a projection keeps the order of properties and the length of an array', () => {

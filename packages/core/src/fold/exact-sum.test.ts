@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { exactSum } from './exact-sum.ts';
 
 /** Checks with BigInt arithmetic that neither neighbor of `result` is closer to the exact total. */
@@ -59,7 +60,7 @@ test('returns the double nearest to the exact total, ties to even', () => {
       }
       expect(isNearest(result, values)).toBe(true);
     }),
-    { numRuns: 5000 },
+    { numRuns: caseCount(5000) },
   );
 });
 

@@ -1,5 +1,6 @@
 // emitRange must give the same bytes, partitions, counters and errors as emitting a subarray, for
 // every kind of job and collector.
+import { deepStrictEqual } from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { runMap, runRecords, taskConfigOf } from '../../test/support/run-records.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
@@ -92,7 +93,7 @@ describe.each(KINDS)('%s', (_what, more) => {
       });
       return [parts, counters, maps];
     };
-    expect(run(asRange)).toEqual(run(asObject));
+    deepStrictEqual(run(asRange), run(asObject)); // `toEqual` is slow on large byte arrays
   });
 
   test.each([false, true])(

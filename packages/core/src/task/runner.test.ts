@@ -2,6 +2,7 @@
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { runRecords, taskConfigOf } from '../../test/support/run-records.ts';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
@@ -161,7 +162,7 @@ describe('any memory budget', () => {
           if (name in COMBINED && memoryBytes < ROOMY) return; // each spill is combined separately
           expect(actual.counters).toEqual(expected.counters);
         }),
-        { numRuns: 60 },
+        { numRuns: caseCount(60) },
       );
     },
   );

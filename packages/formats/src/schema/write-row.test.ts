@@ -1,10 +1,11 @@
 // Compares the generated code for one object with the general path.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { parseScalar } from '../types/declaration.ts';
 import { createValuesOf } from './write-row.ts';
 
-const numRuns = Number(process.env['LISPING_FAST_PATH_RUNS'] ?? 500);
+const numRuns = caseCount(500);
 const FITTING = { string: 'a', int: 1, number: -0.5, bigint: 1n, boolean: true, date: new Date(1) };
 const NAMES = ['a', '', '0', '__proto__', 'constructor', '\\', '\u2028', '"+process.exit(9)+"'];
 

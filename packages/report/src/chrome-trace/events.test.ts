@@ -38,12 +38,9 @@ test('the fixture produces every kind of event', () => {
 
 test('events are plain JSON, sorted, with non-negative integer times', () => {
   expect(JSON.parse(JSON.stringify(chrome))).toEqual(chrome);
-  for (const { ts, dur, pid, tid, name } of chrome) {
-    for (const figure of [ts, dur ?? 0, pid, tid]) {
-      expect(Number.isSafeInteger(figure) && figure >= 0).toBe(true);
-    }
-    expect(name).not.toBe('');
-  }
+  const figures = chrome.flatMap(({ ts, dur, pid, tid }) => [ts, dur ?? 0, pid, tid]);
+  expect(figures.filter((figure) => !Number.isSafeInteger(figure) || figure < 0)).toEqual([]);
+  expect(chrome.filter(({ name }) => name === '')).toEqual([]);
   const times = chrome.filter(({ ph }) => ph !== 'M').map(({ ts }) => ts);
   expect(times).toEqual([...times].sort((a, b) => a - b));
 });
@@ -55,8 +52,8 @@ test('every process has a unique name, and every thread is named', () => {
   const threads = new Set(
     of('M').flatMap((event) => (event.name === 'thread_name' ? [thread(event)] : [])),
   );
-  for (const event of chrome) expect(processes.has(event.pid)).toBe(true);
-  for (const event of of('X', 's', 'f')) expect(threads.has(thread(event))).toBe(true);
+  expect(chrome.filter(({ pid }) => !processes.has(pid))).toEqual([]);
+  expect(of('X', 's', 'f').filter((event) => !threads.has(thread(event)))).toEqual([]);
 });
 
 test('the slices of a thread are disjoint or nested', () => {

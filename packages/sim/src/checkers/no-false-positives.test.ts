@@ -1,6 +1,7 @@
 // The unmodified protocol must pass every checker under the swarm, for any shape of job.
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { swarmFaults } from '../search/swarm/swarm.ts';
 import { swarmKnobs } from '../search/swarm/swarm-knobs.ts';
 import { simulate } from '../run/simulate.ts';
@@ -37,7 +38,7 @@ test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => 
     reduces,
     splitBytes,
     seed: 'no false positives',
-    schedules: 60,
+    schedules: caseCount(60),
     keepGoing: true,
     faults: swarmFaults,
     knobs: swarmKnobs,

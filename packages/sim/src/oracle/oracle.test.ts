@@ -15,6 +15,7 @@ import {
 import { csv, lines } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { expectedOutput } from './oracle.ts';
 import { JobWorkload } from '../workload/job-workload.ts';
 
@@ -336,6 +337,6 @@ test('agrees with the engine on any input, split and number of reduces', () => {
         });
       },
     ),
-    { numRuns: 200 },
+    { numRuns: caseCount(200) },
   );
 });

@@ -6,7 +6,8 @@ import type { SimulationOptions } from './options.ts';
 import type { RunAhead, SchedulePool } from './run-schedules.ts';
 import { runAhead, simulate } from './simulate.ts';
 
-const SCHEDULES = 24;
+/** Enough for each of 7 threads to run one after the first schedule. */
+const SCHEDULES = 9;
 const CLUSTER = { replicas: 4, slots: 2, failRate: 0.5, seed: 'a', schedules: SCHEDULES };
 
 function optionsFor(subject: AnyJob, overrides: Partial<SimulationOptions>): SimulationOptions {

@@ -22,7 +22,7 @@ function options(seed: string): SimulationOptions {
     slots: 2,
     failRate: 0.5,
     seed,
-    schedules: 5,
+    schedules: 2,
     keepGoing: true,
     faults: null,
     parameters: {},

@@ -2,6 +2,7 @@
 import { type AnyJob, type Emit, job, sum } from '@lisping/core';
 import { bytes } from '@lisping/formats';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import { simulate } from '../../src/run/simulate.ts';
@@ -22,11 +23,11 @@ test.each([0, 3])('a job with no input and %i reduces finishes under any faults'
     ...defaults,
     inputs: [],
     reduces,
-    schedules: 100,
+    schedules: caseCount(100),
     faults: swarmFaults,
     knobs: swarmKnobs,
   });
-  expect([verdict, schedules]).toEqual(['passed', 100]);
+  expect([verdict, schedules]).toEqual(['passed', caseCount(100)]);
 });
 
 test('the oracle assigns a line after a lone CR to the same split as the engine', () => {

@@ -2,6 +2,7 @@
 import { job, sum } from '@lisping/core';
 import { DEFAULT_TIMING, type JobId, type JournalEntry } from '@lisping/protocol';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { NO_KNOBS, timingWithKnobs, type Knobs } from '../../src/cluster/knobs.ts';
 import type { Observer } from '../../src/cluster/protocol.ts';
@@ -84,7 +85,8 @@ test('the swarm sets every knob sometimes, and often none', () => {
 
 test('the seed, the faults and the knobs reproduce a schedule', () => {
   const hashes = new Set<string>();
-  for (let i = 0; i < 12; i++) {
+  const seeds = caseCount(12);
+  for (let i = 0; i < seeds; i++) {
     const seed = `replay ${i}`;
     const { resolved } = simulate({ ...common, seed, faults: swarmFaults, knobs: swarmKnobs });
     const { faults, knobs, traceHash } = resolved;
@@ -92,7 +94,7 @@ test('the seed, the faults and the knobs reproduce a schedule', () => {
     expect(again.resolved.traceHash).toBe(traceHash);
     hashes.add(traceHash);
   }
-  expect(hashes.size).toBe(12);
+  expect(hashes.size).toBe(seeds);
 });
 
 /** Runs one schedule, and records each job's final status and the journaled map output versions. */
@@ -183,7 +185,7 @@ test('the output of a job that shows the order of values is exact under any faul
     faults: swarmFaults,
     knobs: (seed, context) => ({ ...swarmKnobs(seed, context), nondeterministicMaps: true }),
     seed: 'rows',
-    schedules: 30,
+    schedules: caseCount(30),
   });
   expect([verdict, checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
 });

@@ -3,6 +3,7 @@
  * output of the sequential run. fast-check generates and shrinks all three together.
  */
 import { describe, expect } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { fc, test } from '@fast-check/vitest';
 import { bytes, keyValue, lines } from '@lisping/formats';
 import { exactSum, job, max, min, sum, type AnyJob } from '@lisping/core';
@@ -215,7 +216,7 @@ const faults: fc.Arbitrary<Fault[]> = fc.array(
 
 describe('a random job', () => {
   test.prop([jobChoices, files, fc.integer({ min: 1, max: 50 }), fc.nat(4), faults, fc.string()], {
-    numRuns: 150,
+    numRuns: caseCount(150),
   })(
     "produces the oracle's output for any input and faults",
     (choice, contents, splitBytes, reduces, faultList, seed) => {

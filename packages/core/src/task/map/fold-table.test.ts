@@ -1,6 +1,7 @@
 // Keys are equal if their encoded bytes are, for every codec and with or without a fold.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { runMap, runRecords } from '../../../test/support/run-records.ts';
 import { bytesCodec } from '../../codec/bytes.ts';
 import type { Codec } from '../../codec/codec.ts';
@@ -72,6 +73,7 @@ test.each(KINDS)('gives the same output as reduce alone with %s keys', (_name, k
       ).toEqual(expected);
       expect(lines.length).toBe(expected.size);
     }),
+    { numRuns: caseCount(100) },
   );
 });
 
@@ -199,6 +201,7 @@ test.each(Object.entries({ sum, min, max }))(
         );
         expect(builtIn).toEqual(custom);
       }),
+      { numRuns: caseCount(100) },
     );
   },
 );

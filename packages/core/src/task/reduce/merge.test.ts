@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { runRecords } from '../../../test/support/run-records.ts';
 import { sortableInt } from '../../codec/sortable-int.ts';
 import { count } from '../../fold/count.ts';
@@ -29,7 +30,7 @@ test('merges any number of segments of any length into sorted, distinct groups',
         .join('');
       expect(runRecords(counting, inputs).parts).toEqual([expected]);
     }),
-    { numRuns: 300 },
+    { numRuns: caseCount(300) },
   );
 });
 

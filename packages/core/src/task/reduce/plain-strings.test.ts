@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { runMap, taskConfigOf } from '../../../test/support/run-records.ts';
 import { decodeUtf8, type Decoder } from '../../bytes/utf8-decode.ts';
 import { json } from '../../codec/json.ts';
@@ -62,7 +63,7 @@ test.each([
       fc.property(inputs, (pairs) => {
         expect(reduceWith(one, pairs, decodeLatin1)).toEqual(reduceWith(one, pairs));
       }),
-      { numRuns: 50 },
+      { numRuns: caseCount(50) },
     );
     expect(calls).toBeGreaterThan(0);
   },

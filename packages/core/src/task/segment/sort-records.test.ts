@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { RecordStore } from './record-store.ts';
 import { sortRecords } from './sort-records.ts';
 
@@ -46,7 +47,7 @@ test('matches a stable sort by partition and key, including keys with long share
         .map(({ index }) => index);
       expect([...sortRecords(stored(list))]).toEqual(expected);
     }),
-    { numRuns: 300 },
+    { numRuns: caseCount(300) },
   );
 });
 
