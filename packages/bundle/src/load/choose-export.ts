@@ -26,7 +26,7 @@ export async function compileExport(
   const path = displayPath(file);
   if (typeof exported === 'function') {
     return await compile((context: unknown) => {
-      const program: unknown = exported(context);
+      const program: unknown = Reflect.apply(exported, undefined, [context]);
       if (isProgram(program)) return program;
       const message = `The function "${name}" of ${path} does not return a dataset`;
       throw new LispingError('LISPING_E_JOB_SHAPE', message, {

@@ -181,7 +181,7 @@ function relocate(error: LispingError, jobFile: string): LispingError {
 /** Unlike `inputsOf`, this takes only paths, since a cluster cannot read files or rows in memory. */
 function pathArguments(input: SubmitOptions['input'] = []): InputArgument[] {
   if (typeof input === 'string') return [input];
-  if (Array.isArray(input)) return input;
+  if (Symbol.iterator in input) return [...input];
   return Object.entries(input).flatMap(([name, paths]) =>
     [paths].flat().map((source) => ({ name, source })),
   );
