@@ -1,5 +1,5 @@
 // Finds the program that `lisping head` shows: an export of the job file, or a member of its `outputs()`.
-import { isInOutput, isProgram, LispingError, type AnyJob } from '@lisping/core';
+import { isInOutput, isLispingError, isProgram, LispingError, type AnyJob } from '@lisping/core';
 import { displayPath } from './display-path.ts';
 import { unwrapTranspiled } from './evaluate.ts';
 
@@ -25,14 +25,8 @@ export async function compileExport(
   // A function comes after the members, since it may be a step that has the name of its result.
   const path = displayPath(file);
   if (typeof exported === 'function') {
-    return await compile((context: unknown) => {
-      const program: unknown = Reflect.apply(exported, undefined, [context]);
-      if (isProgram(program)) return program;
-      const message = `The function "${name}" of ${path} does not return a dataset`;
-      throw new LispingError('LISPING_E_JOB_SHAPE', message, {
-        hint: `If it is a step, export its result, as in \`export const shown = ${name}(rows)\`, and pass that.`,
-      });
-    });
+    const call = (context: unknown): unknown => Reflect.apply(exported, undefined, [context]);
+    return await compileFunction(call, { name, path }, compile);
   }
 
   const inner = programsIn(membersOf(exported)).join(', ');
@@ -49,6 +43,26 @@ export async function compileExport(
         ? `Pass \`--export NAME\` with one of: ${[...names].join(', ')}.`
         : 'Export a dataset from the file, as in `export const totals = ...`.',
   });
+}
+
+/** The function gets the job's context. A step expects rows instead, so it throws or returns no dataset. */
+async function compileFunction(
+  call: (context: unknown) => unknown,
+  { name, path }: { readonly name: string; readonly path: string },
+  compile: Compile,
+): Promise<readonly AnyJob[]> {
+  const hint = `If "${name}" is a step, export its result, as in \`export const shown = ${name}(rows)\`, and pass that.`;
+  try {
+    return await compile((context: unknown) => {
+      const program = call(context);
+      if (isProgram(program)) return program;
+      const message = `The function "${name}" of ${path} does not return a dataset`;
+      throw new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
+    });
+  } catch (error) {
+    const hasThrown = isLispingError(error) && error.code === 'LISPING_E_JOB_LOAD';
+    throw hasThrown ? error.replacing({ hint }) : error;
+  }
 }
 
 function membersOf(value: unknown): Map<string, unknown> {

@@ -22,6 +22,7 @@ export default outputs({
 import { numbers } from './steps.ts';
 const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
 export const pair = numbers.tryMap(({ n }) => n);
+export const unique = (rows) => rows.distinct();
 export const step = (rows) => rows;
 export const weights = ({ parameter }) =>
   numbers.map(({ n }, context) => [decimal(parameter('each')).times(n), unit.get(context)]);`,
@@ -69,6 +70,7 @@ test.concurrent.for([
   ['units.ts --input numbers', 'units.ts has no default export'],
   ['units.ts --export pair --input numbers', 'export const { rows, rejected } = pair'],
   ['units.ts --export step --input numbers', 'of units.ts does not return a dataset'],
+  ['units.ts --export unique --input numbers', 'export const shown = unique(rows)'],
   ['steps.ts', 'is not bound'],
   ['numbers/a.csv --export numbers', 'Job file must end in'],
 ] as const)('%s fails', async ([flags, text]) => {
