@@ -1,6 +1,6 @@
 // Ends .ci/run: prints the slowest test files, then `N passed, N failed, N skipped`, and exits with 1
 // on any failure.
-// Arguments: vitest's JSON report, then the passed, failed and skipped counts of the other checks.
+// Arguments: the passed, failed and skipped counts of the checks, then vitest's JSON report if it ran.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
@@ -18,10 +18,10 @@ function printSlowest(files) {
   console.log();
 }
 
-const [report, ...counts] = process.argv.slice(2);
-let [passed, failed, skipped] = counts.map(Number);
+let [passed, failed, skipped] = process.argv.slice(2, 5).map(Number);
+const report = process.argv[5];
 
-try {
+function addTests() {
   const tests = JSON.parse(readFileSync(report, 'utf8'));
   passed += tests.numPassedTests;
   failed += tests.numFailedTests;
@@ -31,6 +31,10 @@ try {
     (file) => file.status === 'failed' && !file.assertionResults.some((t) => t.status === 'failed'),
   ).length;
   printSlowest(tests.testResults);
+}
+
+try {
+  if (report !== undefined) addTests();
 } catch (error) {
   console.log(`Cannot read the test report: ${error.message}`);
   failed += 1;

@@ -1,36 +1,53 @@
-# Runs .ci/run, which has all checks and tests.
+# Runs the stages of .ci/run side by side.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ci-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  ci:
+  static:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    # The script installs Debian packages as root; on the runner's Ubuntu, `chromium` is a snap.
-    container:
-      image: node:20-bookworm
-      # The tests kill process trees, whose orphans need an init, and mount a small tmpfs to fill it.
-      options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+    timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Cache the npm packages and Hadoop's jars
-        uses: actions/cache@v4
+      - uses: actions/setup-node@v5
         with:
-          path: |
-            ~/.npm
-            ~/.cache/lisping/hadoop-*
-          key: downloads-${{ hashFiles('package-lock.json', 'packages/test-support/hadoop/pom.xml') }}
-      - run: .ci/run
+          node-version: lts/*
+          cache: npm
+      - run: .ci/run static
+      - run: npm run site
+
+  short:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['20', 'lts/*']
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: .ci/run short
+
+  long:
+    uses: ./.github/workflows/debian.yml
+    with:
+      stage: long
+      minutes: 75
