@@ -13,6 +13,7 @@ updates:
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
       - { dependency-name: dependency-cruiser, update-types: ['version-update:semver-major'] }
       - { dependency-name: fast-check, update-types: ['version-update:semver-major'] }
+      - { dependency-name: knip, versions: ['>=6.56'] }
       - { dependency-name: string-width, update-types: ['version-update:semver-major'] }
       - { dependency-name: typescript, update-types: ['version-update:semver-major'] }
       - { dependency-name: vitest, update-types: ['version-update:semver-major'] }

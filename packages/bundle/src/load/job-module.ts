@@ -69,7 +69,7 @@ export async function toAsyncFactory(code: string, parameter: string): Promise<s
 
 async function loadLexer(): Promise<{ parse: typeof parse }> {
   const lexer = await import('es-module-lexer'); // on demand, since it compiles WebAssembly
-  await lexer.init;
+  await lexer.init();
   return lexer;
 }
 
@@ -82,23 +82,22 @@ function toFactory(
   [imports, [exported]]: ReturnType<typeof parse>,
   signature: string,
 ): string {
-  if (exported?.ln === undefined) throw new Error('The bundle has no default export');
+  if (exported?.type !== 'direct' || exported.localName === undefined)
+    throw new Error('The bundle has no default export');
   const blank = (start: number, end: number): string =>
     code.slice(start, end).replaceAll(/[^\n]/g, ' ');
   const hoisted: string[] = [];
   let body = '';
   let at = 0;
-  for (const { ss: start, se: end } of imports.filter(({ d }) => d === STATIC_IMPORT)) {
+  for (const { type, importStart: start, importEnd: end } of imports) {
+    if (type !== 'static') continue;
     hoisted.push(`${code.slice(start, end)};`);
     body += code.slice(at, start) + blank(start, end);
     at = end;
   }
-  const exportStart = code.lastIndexOf('export', code.lastIndexOf('{', exported.s));
-  const exportEnd = code.indexOf('}', exported.s) + 1;
+  const exportStart = code.lastIndexOf('export', code.lastIndexOf('{', exported.start));
+  const exportEnd = code.indexOf('}', exported.start) + 1;
   body += code.slice(at, exportStart) + blank(exportStart, exportEnd) + code.slice(exportEnd);
   // The first line is esbuild's banner, which has no source positions.
-  return `export default ${signature} => {${body}\nreturn ${exported.ln};\n};\n${hoisted.join('\n')}\n`;
+  return `export default ${signature} => {${body}\nreturn ${exported.localName};\n};\n${hoisted.join('\n')}\n`;
 }
-
-/** The lexer's `d` of an import statement, as opposed to `import()` or `import.meta`. */
-const STATIC_IMPORT = -1;
