@@ -25,7 +25,7 @@ const bundle =
 const instruments = '^packages/bundle/dist/(clock|default-locale|random|watchdog)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
-const npm = (...names) => `^node_modules/(@types/)?(${names.join('|')})/`;
+const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;
 
 /** The folders of packages/sim/src, each with the other folders that it may import. */
 const base = ['kernel', 'faults'];

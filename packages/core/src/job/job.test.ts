@@ -101,7 +101,7 @@ test('binds functions to the definition, and ignores undefined properties', () =
     combine: undefined,
     reduces: undefined,
   };
-  const loaded = job(definition as never) as ReturnType<typeof job>;
+  const loaded: ReturnType<typeof job> = job(definition as never);
   loaded.map('', () => {}, {} as never);
   expect(seen).toEqual([definition]);
 });
