@@ -46,8 +46,18 @@ export function contendersOf({ suite, name: program, format, coreutils }: Worklo
     return [duckDb, lisping('Lisping', program.replace('-', '/'), flags), spark];
   }
   if (suite === 'Logic in code') {
-    const inSql = python('DuckDB in pure SQL', 'duckdb', 'with_duckdb.py', 'sessions-in-sql "$@"');
-    return [duckDb, ...(program === 'sessions' ? [inSql] : []), lisping('Lisping', program), spark];
+    const inSql = [
+      python('DuckDB in pure SQL', 'duckdb', 'with_duckdb.py', 'sessions-in-sql "$@"'),
+      python('Spark in pure SQL', 'pyspark', 'with_spark.py', 'sessions-in-sql "$@"'),
+    ];
+    const plain = python('Python on one core', 'numpy', 'plain.py', args);
+    return [
+      duckDb,
+      lisping('Lisping', program),
+      spark,
+      plain,
+      ...(program === 'sessions' ? inSql : []),
+    ];
   }
   const sort = `SORT='sort -S 512M'`;
   return [

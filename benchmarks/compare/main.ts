@@ -130,7 +130,7 @@ if (options.redraw) {
   save(JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report);
 } else {
   const machine = `${availableParallelism()} cores, Node ${process.versions.node}`;
-  const caption = `Default settings on ${machine}. TPC-H at scale ${size.scale}. Medians of up to ${rounds} runs.`;
+  const caption = `Default settings on ${machine}. TPC-H at scale ${size.scale}. Medians of ${rounds} runs, or one run above ${SLOW_SECONDS} s.`;
   const comparisons: Comparison[] = [];
   for (const workload of WORKLOADS) {
     const name = `${workload.suite}, ${workload.name}`;

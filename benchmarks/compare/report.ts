@@ -39,9 +39,8 @@ function rowOf({ workload, bytes, results }: Comparison): Row {
     const add = (name: string, secondsOf: (run: Run) => number): void =>
       void times.set(name, problem ?? median(runs.map(secondsOf)));
     add(contender, ({ wall }) => wall);
-    if (contender !== 'Spark') continue;
-    add('Spark without start-up', ({ wall, startUp }) => wall - startUp);
-    add('Spark, running session', ({ repeat }) => repeat);
+    if (contender === 'Spark') add('Spark without start-up', ({ wall, startUp }) => wall - startUp);
+    if (contender.startsWith('Spark')) add(`${contender}, running session`, ({ repeat }) => repeat);
   }
   return { title: `${workload}, ${Math.round(bytes / 1e6)} MB`, times };
 }
@@ -96,7 +95,7 @@ export function formatTable(report: Report): string {
 }
 
 const COLUMNS = 2;
-const LABELS_WIDTH = 170;
+const LABELS_WIDTH = 230;
 const PANEL_WIDTH = 320;
 /** The longest bar leaves this much of its panel to its label. */
 const LABEL_SPACE = 170;

@@ -1,4 +1,4 @@
-"""The logic of jobs/sessions.ts and jobs/minhash.ts in Python, for DuckDB and Spark."""
+"""The logic of jobs/sessions.ts and jobs/minhash.ts in Python, for all Python peers."""
 import re
 from datetime import datetime
 from zlib import crc32

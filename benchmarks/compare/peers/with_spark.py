@@ -50,11 +50,29 @@ def sessions():
     return sorted((page, *sums) for page, sums in totals.collect())
 
 
+def sessions_in_sql():
+    from functions import LINE, TIMEOUT_SECONDS
+
+    spark.read.text(inputs[0]).createOrReplaceTempView("log")
+    host, stamp, page, size, agent = (f"regexp_extract(value, r'{LINE.pattern}', {group})" for group in range(1, 6))
+    return spark.sql(f"""
+        with requests as (
+            select {host} as host, {agent} as agent, unix_seconds(timestamp({stamp})) as at_time, {page} as page, bigint({size}) as bytes
+            from log where value rlike r'{LINE.pattern}'),
+        gaps as (select *, at_time - lag(at_time) over (partition by host, agent order by at_time, page) as gap from requests),
+        numbered as (
+            select *, count_if(gap > {TIMEOUT_SECONDS}) over (partition by host, agent order by at_time, page) as number from gaps),
+        sessions as (
+            select min(struct(at_time, page)).page as page, max(at_time) - min(at_time) as seconds, sum(bytes) as bytes
+            from numbered group by host, agent, number)
+        select page, count(*), sum(seconds), sum(bytes) from sessions group by page order by page""").collect()
+
+
 def minhash():
     import functions
     from pyspark.sql.functions import collect_list, explode, size, udf
 
-    buckets = udf(functions.buckets, "array<string>")
+    buckets = udf(functions.buckets, "array<string>", useArrow=True)
     pairs = udf(lambda ids: list(combinations(sorted(ids), 2)), "array<array<long>>")
     members = spark.read.json(inputs[0], "id long, text string").select("id", explode(buckets("text")).alias("bucket"))
     shared = members.groupBy("bucket").agg(collect_list("id").alias("ids")).where(size("ids") > 1)
@@ -65,7 +83,7 @@ local = {"spark.ui.enabled": "false", "spark.driver.host": "127.0.0.1", "spark.d
 spark = SparkSession.builder.master("local[*]").config(map=local).getOrCreate()
 spark.sparkContext.addPyFile(str(Path(__file__).with_name("functions.py")))
 print(f"\nstart-up seconds: {time.time() - began:.3f}", file=sys.stderr)
-run = {"sessions": sessions, "minhash": minhash}.get(workload, tpch)
+run = {"sessions": sessions, "sessions-in-sql": sessions_in_sql, "minhash": minhash}.get(workload, tpch)
 run()
 began = time.time()
 answer = run()
