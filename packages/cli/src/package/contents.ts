@@ -14,7 +14,16 @@ interface Package {
 type PackedFile = readonly [path: string, contents: Buffer];
 
 /** These lie at the root of the workspace, and next to `package.json` in the tarball. */
-const DOCUMENTS = ['CHANGELOG.md', 'LICENSE', 'README.md', 'docs'];
+const DOCUMENTS = [
+  'ARCHITECTURE.md',
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+  'LICENSE',
+  'README.md',
+  'SECURITY.md',
+  'benchmarks/results',
+  'docs',
+];
 
 /** Build output that esbuild writes from scratch. The rest of `dist` is the compiler's. */
 const BUNDLED = /^dist\/(assets|bundle)\//;
