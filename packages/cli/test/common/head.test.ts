@@ -9,6 +9,7 @@ const testdata = (name: string): Buffer =>
   readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
 
 const sandbox = createSandbox({
+  'array.json': '[\n{"a":1},\n{"a":2}\n]\n',
   'csv/year=2026/a.csv.gz': gzipSync(
     `zip;it's\\;__proto__;n;day\n007;1.5;true;;2026-03-02\n8;2;false;9007199254740993;2026-03-03\n`,
   ),
@@ -49,7 +50,7 @@ test.concurrent.for([
     /a guess from the first 2 rows/,
     String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02","year":2026}`,
   ],
-  ['delays.csv', { delay: 'int?', gate: 'string' }, /a guess/, '{"delay":null,"gate":"A"}'],
+  ['delays.csv', { delay: 'int?', gate: 'string?' }, /a guess/, '{"delay":null,"gate":"A"}'],
   ['regions.csv', { id: 'int', region: 'string' }, /a guess/, '{"id":1,"region":"NA"}'],
   ['bare.tsv', { column1: 'int', column2: 'string' }, /a guess/, '{"column1":1,"column2":"a"}'],
   [
@@ -122,6 +123,16 @@ test('gives a schema for JSON Lines of which a few are cut', async () => {
     format: 'jsonLines',
     options: { malformed: 'skip', schema: { id: 'int' } },
   });
+});
+
+test('shows a datetime without a zone, as a program reads it', async () => {
+  await duckdb(`COPY (SELECT TIMESTAMP '2001-01-01 00:01' AS t) TO '${sandbox.file('t.parquet')}'`);
+  const { rows } = parseJson(await sandbox.lisping('head', 't.parquet', '--json'));
+  expect(rows).toEqual([{ t: '2001-01-01T00:01:00.000000' }]);
+});
+
+test('says how to read a JSON array', async () => {
+  expect((await sandbox.lisping('head', 'array.json')).stdout).toContain('wholeFiles()');
 });
 
 test('refuses ORC', async () => {

@@ -199,7 +199,7 @@ export const ERRORS = {
   LISPING_E_INPUT_IS_DIRECTORY: {
     exit: 2,
     title: 'An input directory contains a subdirectory',
-    hint: 'Pass `--recursive` to read subdirectories too, or select files with a pattern such as `dir/**/*.csv`.',
+    hint: 'If each subdirectory is a table, name one of them. Otherwise pass `--recursive` to read them all, or select files with a pattern such as `dir/**/*.csv`.',
   },
   LISPING_E_INPUT_COMPRESSED: {
     exit: 2,

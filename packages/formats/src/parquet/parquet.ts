@@ -18,7 +18,7 @@ import { parquetOutput } from './writer.ts';
  *
  * With a `schema`, a row has those columns, with their types. A dataset needs one. A `job()` can read without: a
  * row has the file's columns, including nested ones, and then those of its `column=value` directories
- * as strings. No value is then rounded. See the table of types in the guide to Parquet.
+ * as strings. No value is then rounded.
  *
  * As output, it writes `part-NNNNN.parquet` with Snappy, and no file for a task without rows. A
  * result without any rows has one file with its schema, unless it is partitioned.

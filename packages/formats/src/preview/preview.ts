@@ -11,7 +11,7 @@ import {
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';
-import { jsonLines } from '../lines/json-lines.ts';
+import { JSON_ARRAY_HINT, jsonLines } from '../lines/json-lines.ts';
 import { parseExactly } from '../lines/json-numerals.ts';
 import { lines } from '../lines/lines.ts';
 import { parquetColumns } from '../parquet/describe.ts';
@@ -19,10 +19,12 @@ import { parquet } from '../parquet/parquet.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { partitionValue } from '../schema/read-row.ts';
 import { columnsOf, type Schema } from '../schema/schema.ts';
+import { convertValue } from '../schema/typed-values.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { AVRO, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
 import type { Declaration } from '../types/declaration.ts';
+import { DATETIME } from '../types/times.ts';
 import { firstRecords } from './first-records.ts';
 import {
   guessDelimiter,
@@ -127,7 +129,8 @@ function* readContent(
     if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;
     problem = error.message;
   }
-  const notes = [`The file is shown as lines, not as CSV or JSON Lines. ${problem}.`];
+  const reason = /^\s*\[\s*(\{|$)/.test(filled[0] ?? '') ? JSON_ARRAY_HINT : `${problem}.`;
+  const notes = [`The file is shown as lines, not as CSV or JSON Lines. ${reason}`];
   return { format: 'lines', options: {}, rows: texts.map((line) => ({ line })), notes };
 }
 
@@ -145,7 +148,18 @@ function tableContent(
     const values = rows.map((row) => row[name]);
     columns.set(name, column ? refine(column, values, { notes, isComplete }) : null);
   }
-  return { format, options: {}, columns, rows, notes: sentencesOf(format, notes) };
+  const shown = rows.map((row) => withoutZones(row, columns));
+  return { format, options: {}, columns, rows: shown, notes: sentencesOf(format, notes) };
+}
+
+/** Without a schema, a format reads a `datetime` as an instant, which the program will not see. */
+function withoutZones(row: Row, columns: Columns): Row {
+  const shown = Object.entries(row).map(([name, value]): [string, unknown] => {
+    const isDatetime =
+      value !== null && ['datetime', 'datetime?'].some((type) => type === columns.get(name));
+    return [name, isDatetime ? convertValue(DATETIME, value) : value];
+  });
+  return Object.fromEntries(shown);
 }
 
 function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] {
@@ -212,9 +226,12 @@ function* csvContent(firstLine: string, read: Read): Reading<Content> {
   const sample = header ? others : [first, ...others];
   const nulls = ['', ...guessNulls(sample)];
   const orNull = (field = ''): string | null => (nulls.includes(field) ? null : field);
-  const columns: Columns = new Map(
-    names.map((name, at) => [name, guessFromText(sample.map((fields) => orNull(fields[at])))]),
-  );
+  const typeAt = (at: number): Declaration => {
+    const type = guessFromText(sample.map((fields) => orNull(fields[at])));
+    // Any other type fails at a later `NA`, but a plain string would take it for text.
+    return type === 'string' && nulls.length > 1 ? 'string?' : type;
+  };
+  const columns: Columns = new Map(names.map((name, at) => [name, typeAt(at)]));
   const options = {
     header,
     ...(delimiter !== ',' && { delimiter }),
