@@ -12,9 +12,9 @@ test('adds up the revenue of each country, without canceled orders', async () =>
   for await (const row of await run(job, { input })) rows.push(JSON.stringify(row));
   expect(rows).toMatchInlineSnapshot(`
     [
-      "{"country":"SE","orders":4,"revenue":140.75}",
-      "{"country":"NG","orders":3,"revenue":124.75}",
-      "{"country":"FR","orders":3,"revenue":54}",
+      "{"country":"SE","orders":4,"revenue":"140.75"}",
+      "{"country":"NG","orders":3,"revenue":"124.75"}",
+      "{"country":"FR","orders":3,"revenue":"54"}",
     ]
   `);
 });

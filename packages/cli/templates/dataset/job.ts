@@ -5,7 +5,7 @@ import { csv, desc, read } from 'lisping';
 // columns to read. `lisping head FILE` prints one to start from.
 const orders = read(
   'orders',
-  csv({ header: true, schema: { customer: 'string', total: 'number', status: 'string' } }),
+  csv({ header: true, schema: { customer: 'string', total: 'decimal(9,2)', status: 'string' } }),
 );
 const customers = read(
   'customers',
