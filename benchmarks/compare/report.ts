@@ -84,10 +84,21 @@ export function formatTable(report: Report): string {
   };
   const tables = rowsBySuite(report).map(([suite, rows]) => {
     const names = contendersIn(rows);
-    const all = isTpch(suite) ? [...rows, geometricMean('geometric mean', rows)] : rows;
-    const body = all.map((row) => line([row.title, ...names.map((name) => cell(row, name))]));
-    const header = line(['workload', ...names]) + line(['---', ...names.map(() => '--:')]);
-    return `## ${suite}\n\n${header}${body.join('')}`;
+    const table = (header: readonly string[], body: readonly string[][]): string =>
+      `## ${suite}\n\n${[header, header.map((_, at) => (at === 0 ? '---' : '--:')), ...body].map(line).join('')}`;
+    if (isTpch(suite)) {
+      const all = [...rows, geometricMean('geometric mean', rows)];
+      return table(
+        ['query', ...names],
+        all.map((row) => [row.title, ...names.map((name) => cell(row, name))]),
+      );
+    }
+    // The other suites have more peers than workloads.
+    const titles = rows.map(({ title }) => title);
+    return table(
+      ['program', ...titles],
+      names.map((name) => [name, ...rows.map((row) => cell(row, name))]),
+    );
   });
   const legend =
     "Each figure is seconds of wall time, and then a multiple of Lisping's. It is bold where Lisping loses.";
