@@ -76,7 +76,7 @@ describe.each([
   });
 
   test.each<[object, RegExp]>([
-    [{ input: { lines: 'a' } }, /"input" must be a path, records/],
+    [{ input: { lines: 1 } }, /"input" must be a path, an array/],
     [{ input, env: { A: 'b' } }, /requires a job file/],
     [{}, /input/],
   ])('rejects the options %j', async (options, message) => {
