@@ -80,7 +80,8 @@ export function formatTable(report: Report): string {
     if (typeof time === 'string') return time;
     if (name === 'Lisping') return time.toFixed(1);
     const text = `${time.toFixed(1)} (${ratioOf(row, name).toFixed(2)})`;
-    return ratioOf(row, name) < 1 ? `**${text}**` : text;
+    const isLoss = ratioOf(row, name) < 1 && !name.startsWith('Lisping');
+    return isLoss ? `**${text}**` : text;
   };
   const tables = rowsBySuite(report).map(([suite, rows]) => {
     const names = contendersIn(rows);
