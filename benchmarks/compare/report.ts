@@ -107,7 +107,7 @@ export function formatTable(report: Report): string {
 }
 
 const COLUMNS = 2;
-const LABELS_WIDTH = 230;
+const LABELS_WIDTH = 260;
 const PANEL_WIDTH = 320;
 /** The longest bar leaves this much of its panel to its label. */
 const LABEL_SPACE = 170;
