@@ -1,7 +1,12 @@
 // Decides which of the paths that the user gave belong to which input of a program.
 import { LispingError, withSite, type PassOutline } from '@lisping/core';
 import { escapeName } from '@lisping/io';
-import { splitName, type InputRequest, type InputSource } from './input-request.ts';
+import {
+  splitName,
+  type InputArgument,
+  type InputRequest,
+  type InputSource,
+} from './input-request.ts';
 
 /** Returns the paths that match a glob. */
 type Expand = (glob: string) => Promise<string[]>;
@@ -43,6 +48,15 @@ export async function bindInputs(
   return bound;
 }
 
+function assertUnambiguous(given: InputArgument, names: readonly string[]): void {
+  const name = typeof given === 'object' && 'source' in given ? given.ambiguousWith : undefined;
+  if (name === undefined || !names.includes(name)) return;
+  throw usageError(
+    `Ambiguous option "input": { ${name} } is a file in memory, but the program also has an input called "${name}"`,
+    `For a path, write \`{ ${name}: [PATH] }\`. For a file in memory, write \`{ ${name}: { content: TEXT } }\`.`,
+  );
+}
+
 /** Binds the arguments whose input is known. The others are directories to search. */
 async function bindArguments(
   passes: readonly PassOutline[],
@@ -55,6 +69,7 @@ async function bindArguments(
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
   for (const given of inputs) {
+    assertUnambiguous(given, names);
     const [name, source] = splitName(given, names[0] !== '');
     if (name !== undefined && unused.includes(name)) continue;
     const bindsOnlyInput =

@@ -5,7 +5,14 @@ import type { FileRef } from '@lisping/io';
 export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
 
 /** A string may also name its input, as in `NAME=PATH`. */
-export type InputArgument = InputSource | { readonly name: string; readonly source: InputSource };
+export type InputArgument = InputSource | NamedSource;
+
+interface NamedSource {
+  readonly name: string;
+  readonly source: InputSource;
+  /** The argument could also mean a path for the input with this name, if the program has one. */
+  readonly ambiguousWith?: string;
+}
 
 export interface InputRequest {
   /** The command, for hints. */

@@ -71,7 +71,17 @@ export function inputsOf(
     return hasRows ? [createRowFile(name, data)] : files.map(toSource);
   };
   if (input === undefined || (isList(input) && input.length === 0)) return [];
-  if (isUnnamed(input, names)) return sourcesOf('input', input);
+  if (isUnnamed(input, names)) {
+    const sources = sourcesOf('input', input);
+    const mayBePath =
+      isInMemoryFile(input) &&
+      'content' in input &&
+      typeof input.content === 'string' &&
+      !input.name;
+    return mayBePath
+      ? sources.map((source) => ({ name: '', source, ambiguousWith: 'content' }))
+      : sources;
+  }
   return Object.entries(input).flatMap(([name, data]) =>
     sourcesOf(name, data).map((source) => ({ name, source })),
   );

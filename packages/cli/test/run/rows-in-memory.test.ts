@@ -154,3 +154,11 @@ test('an input may be called like the properties of a file in memory', async () 
   expect(await rowsOf(read('content', format), { content })).toEqual([{ id: 1 }]);
   expect(await rowsOf(read('lines', format), { lines: [{ id: 2 }] })).toEqual([{ id: 2 }]);
 });
+
+test('check() does not take the path of an input called content for its text', async () => {
+  const program = read('content', lines());
+  const content = sandbox.file('names.csv');
+  await expect(check(program, { input: { content } })).rejects.toThrow('Ambiguous option "input"');
+  const asList = await check(program, { input: { content: [content] } });
+  expect(asList).toMatchObject({ verdict: 'passed', sample: { records: 2 } });
+});
