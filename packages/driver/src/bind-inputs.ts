@@ -121,7 +121,7 @@ function entryGlob(directory: string, name: string): string {
 }
 
 /** Returns the names of the inputs that a program reads. */
-function inputNamesOf(passes: readonly PassOutline[]): string[] {
+export function inputNamesOf(passes: readonly PassOutline[]): string[] {
   return [
     ...new Set(passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []))),
   ];

@@ -14,7 +14,7 @@ export {
 } from './program.ts';
 export { ReadCache } from './read-cache.ts';
 export type { InputArgument } from './input-request.ts';
-export { validateInputs } from './bind-inputs.ts';
+export { inputNamesOf, validateInputs } from './bind-inputs.ts';
 export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs } from './inputs.ts';
 export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
 export { LocalCopies } from './local-copies.ts';

@@ -45,7 +45,7 @@ interface InputOptions {
   /** An array may list files in memory. [default: its objects are rows] */
   readonly listsFiles?: boolean;
   /** The names of the program's inputs, if they are known. One may be called `lines` or `content`. */
-  readonly names?: readonly (string | undefined)[];
+  readonly names?: readonly string[];
 }
 
 /** @throws `LISPING_E_RECORD` for a row that cannot be encoded. */
@@ -91,7 +91,7 @@ function isList(input: Input): input is Extract<InputData, readonly unknown[]> {
   return Array.isArray(input);
 }
 
-function isUnnamed(input: Input, names: readonly (string | undefined)[]): input is InputData {
+function isUnnamed(input: Input, names: readonly string[]): input is InputData {
   if (typeof input === 'string' || isList(input)) return true;
   return isInMemoryFile(input) && !Object.keys(input).some((key) => names.includes(key));
 }
