@@ -7,6 +7,16 @@ const NATIVE_MIN = 24; // for shorter strings, a call into native code costs mor
 const [QUOTE, BACKSLASH] = [0x22, 0x5c];
 const ONES = 0x0101_0101;
 
+/** A set of ASCII characters: those below `below`, the backslash, and `other`. */
+interface SpecialCharacters {
+  readonly below: number;
+  readonly other: number;
+}
+
+/** Includes TAB, LF and CR, but not the higher control characters, of which the keys of a dataset are full. */
+const SPECIAL_IN_TEXT: SpecialCharacters = { below: 0x0e, other: BACKSLASH };
+const SPECIAL_IN_JSON: SpecialCharacters = { below: 0x20, other: QUOTE };
+
 /**
  * Writes a string as UTF-8 at `at`, where three bytes per code unit are free, and returns the number
  * of bytes. A lone surrogate becomes U+FFFD.
@@ -45,7 +55,7 @@ export function writeUtf8(out: ByteWriter, text: string): void {
 
 /**
  * Like `writeUtf8`, but writes ASCII `c` as a backslash and `escapes[c]` if that is not 0. Returns
- * whether it escaped anything.
+ * whether it escaped anything. Only TAB, LF, CR and the backslash may have an entry in `escapes`.
  */
 export function writeEscapedUtf8(
   out: ByteWriter,
@@ -53,7 +63,7 @@ export function writeEscapedUtf8(
   escapes: Uint8Array,
   encode?: Encoder,
 ): boolean {
-  if (text.length >= NATIVE_MIN && writePlain(out, text, encode, escapes[QUOTE] === 0))
+  if (text.length >= NATIVE_MIN && writeUnlessSpecial(out, text, SPECIAL_IN_TEXT, encode))
     return false;
   out.reserve(text.length * 3);
   const { bytes } = out;
@@ -83,23 +93,27 @@ export function writeEscapedUtf8(
  * Appends a string that every codec writes unchanged: ASCII without a control character, quote or
  * backslash. For any other string, it appends nothing and returns false.
  */
-export function writePlain(
+export function writePlain(out: ByteWriter, text: string, encode?: Encoder): boolean {
+  return writeUnlessSpecial(out, text, SPECIAL_IN_JSON, encode);
+}
+
+function writeUnlessSpecial(
   out: ByteWriter,
   text: string,
-  encode?: Encoder,
-  allowsQuotes = false,
+  special: SpecialCharacters,
+  encode: Encoder | undefined,
 ): boolean {
   const { length } = text;
-  const quote = allowsQuotes ? BACKSLASH : QUOTE;
   out.reserve(length * 3);
   const { bytes, length: start } = out;
   if (encode !== undefined && length >= NATIVE_MIN) {
     if (encode(text, bytes, start) !== length) return false;
-    if (hasSpecialByte(out.view, start, start + length, quote)) return false;
+    if (hasSpecialByte(out.view, start, start + length, special)) return false;
   } else {
+    const { below, other } = special;
     for (let i = 0; i < length; i++) {
       const unit = text.charCodeAt(i);
-      if (unit < 0x20 || unit >= 0x80 || unit === quote || unit === BACKSLASH) return false;
+      if (unit < below || unit >= 0x80 || unit === other || unit === BACKSLASH) return false;
       bytes[start + i] = unit;
     }
   }
@@ -107,18 +121,24 @@ export function writePlain(
   return true;
 }
 
-/** Looks for a control character, quote or backslash in at least four ASCII bytes, a word at a time. */
-function hasSpecialByte(view: DataView, start: number, end: number, quote: number): boolean {
-  let found = specialBits(view.getInt32(end - 4, true), quote);
-  for (let at = start; at < end - 4; at += 4) found |= specialBits(view.getInt32(at, true), quote);
+/** Searches at least four ASCII bytes, a word at a time. */
+function hasSpecialByte(
+  view: DataView,
+  start: number,
+  end: number,
+  special: SpecialCharacters,
+): boolean {
+  const below = special.below * ONES;
+  const other = special.other * ONES;
+  let found = specialBits(view.getInt32(end - 4, true), below, other);
+  for (let at = start; at < end - 4; at += 4)
+    found |= specialBits(view.getInt32(at, true), below, other);
   return (found & 0x8080_8080) !== 0;
 }
 
 /** Subtracting from an ASCII byte sets its high bit only if it, or a byte before it, is too small. */
-function specialBits(word: number, quote: number): number {
-  return (
-    (word - 0x20 * ONES) | ((word ^ (quote * ONES)) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES)
-  );
+function specialBits(word: number, below: number, other: number): number {
+  return (word - below) | ((word ^ other) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);
 }
 
 /** Returns the code point at an index. Throws on a lone surrogate. */

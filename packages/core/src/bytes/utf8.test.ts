@@ -2,9 +2,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
+import { ESCAPES } from '../codec/escape.ts';
 import { LispingError } from '../errors/lisping-error.ts';
+import { ByteWriter } from './byte-writer.ts';
 import { decodeUtf8, isValidUtf8 } from './utf8-decode.ts';
-import { encodeUtf8 } from './utf8-encode.ts';
+import { encodeUtf8, writeEscapedUtf8, writePlain, type Encoder } from './utf8-encode.ts';
 
 const reference = new TextDecoder('utf-8', { ignoreBOM: true });
 const strict = new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
@@ -63,4 +65,20 @@ test('encodes well-formed text like TextEncoder, and rejects a lone surrogate', 
   );
   expect(() => encodeUtf8('a\ud800')).toThrow(/lone surrogate/);
   expect(() => encodeUtf8('\udc00')).toThrow(/lone surrogate/);
+});
+
+test('finds each special character at each position of a string that it encodes natively', () => {
+  const encode: Encoder = (text, target, at) =>
+    new TextEncoder().encodeInto(text, target.subarray(at)).written;
+  for (let code = 0; code <= 0x80; code++) {
+    for (let at = 0; at < 27; at++) {
+      const char = String.fromCharCode(code);
+      const text = char.padStart(at + 1, 'a').padEnd(27, 'a');
+      const escaped = '\t\n\r\\'.includes(char) ? JSON.stringify(text).slice(1, -1) : text;
+      const out = new ByteWriter();
+      writeEscapedUtf8(out, text, ESCAPES, encode);
+      expect(decodeUtf8(out.take())).toBe(escaped);
+      expect(writePlain(out, text, encode)).toBe(code < 0x80 && JSON.stringify(char).length === 3);
+    }
+  }
 });

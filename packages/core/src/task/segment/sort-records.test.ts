@@ -68,3 +68,12 @@ test('sorts enough pairs for 16-bit digits', () => {
   const expected = [...list.keys()].sort((a, b) => Buffer.compare(list[a]!.key, list[b]!.key));
   expect(sortRecords(stored(list)).join()).toBe(expected.join());
 });
+
+test('sorts more long keys than one batch holds', () => {
+  const list = Array.from({ length: 5000 }, (_, i) => ({
+    partition: 0,
+    key: Buffer.from(`${i % 700}`.padEnd(30, '_') + String((i * 7919) % 1009)),
+  }));
+  const expected = [...list.keys()].sort((a, b) => Buffer.compare(list[a]!.key, list[b]!.key));
+  expect(sortRecords(stored(list)).join()).toBe(expected.join());
+});
