@@ -132,14 +132,18 @@ test('normalizes -0 to 0, as encoding would', () => {
 /** A copy of a built-in fold is not recognized, and gets the table for any fold. */
 const copyOf = (fold: FoldDefinition<number>): FoldDefinition<number> => ({ ...fold });
 
+function tableOf<V, A>(fold: FoldDefinition<V, A>) {
+  const folding = job({ map() {}, combine: fold, reduce() {} });
+  const position = { input: 'in', offset: 0, text: () => '' };
+  const failures = new FailureTracker(position, undefined);
+  const encoder = new PairEncoder(folding, 1, failures);
+  return { table: createFoldTable(folding, fold, encoder, { failures, position }), encoder };
+}
+
 test.each([sum, copyOf(sum)])(
   'is full when its keys exceed the limit, until it is drained',
   (fold) => {
-    const counting = job({ map() {}, combine: fold, reduce() {} });
-    const position = { input: 'in', offset: 0, text: () => '' };
-    const failures = new FailureTracker(position, undefined);
-    const encoder = new PairEncoder(counting, 1, failures);
-    const table = createFoldTable(counting, fold, encoder, { failures, position });
+    const { table, encoder } = tableOf(fold);
     for (const key of ['a', 'a', 'a']) table.add(key, 1);
     expect(table.isFull(200)).toBe(false);
     table.add('b', 1);
@@ -150,6 +154,23 @@ test.each([sum, copyOf(sum)])(
     expect(table.isFull(200)).toBe(false);
   },
 );
+
+test('is full sooner if one key has all the values', () => {
+  const list: FoldDefinition<string, string[]> = {
+    start: () => [],
+    add: (all, value) => [...all, value.slice(0, 50)],
+    merge: (a, b) => [...a, ...b],
+  };
+  const isEverFull = (keys: number): boolean => {
+    const { table } = tableOf(list);
+    // The fold keeps a tenth of each value, so the table measures its accumulators well below the limit.
+    return Array.from({ length: 1000 }).some((_, at) => {
+      table.add(`${at % keys}`, 'x'.repeat(500));
+      return table.isFull(1_000_000);
+    });
+  };
+  expect([isEverFull(1), isEverFull(100)]).toEqual([true, false]);
+});
 
 /** Returns the segments of a map task, or its error. */
 function outcomeOf(one: AnyJob, records: readonly unknown[]): unknown {

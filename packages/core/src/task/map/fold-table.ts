@@ -19,6 +19,9 @@ import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
 
+/** An accumulator is encoded and decoded in one piece, which takes many times its size. So it gets only this share of a table. */
+const ACCUMULATOR_SHARE = 1 / 32;
+
 const BATCH = 128;
 
 /** Creates the table for a job's fold. All kinds give the same pairs and errors. */
@@ -207,7 +210,11 @@ class AccumulatorTable implements FoldTable {
     const overhead = count * KEY_BYTES + keyBytes;
     if (overhead + this.#valueBytes <= bytes) return false;
     this.#valueBytes = 0;
-    for (const accumulator of this.#accumulators) this.#valueBytes += estimateBytes(accumulator);
+    for (const accumulator of this.#accumulators) {
+      const size = estimateBytes(accumulator);
+      if (size > bytes * ACCUMULATOR_SHARE) return true;
+      this.#valueBytes += size;
+    }
     return overhead + this.#valueBytes > bytes / 2; // closer to the limit, it would measure too often
   }
 
