@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { withoutDeadLinks } from './links.ts';
 import { type Manifest, ownDependencies, withBundled, withoutDependencies } from './manifest.ts';
 
 interface Package {
@@ -37,12 +38,21 @@ export function packageContents(): PackedFile[] {
   const root = hasSources(main) ? join(main.directory, '../..') : main.directory;
   const manifests = bundled.map(({ manifest }) => manifest);
   return [
-    ...listFiles(root, DOCUMENTS).map((path): PackedFile => [path, readFileSync(join(root, path))]),
+    ...documentsIn(root),
     ...filesOf(main, withBundled(main.manifest, manifests), '.'),
     ...bundled.flatMap((each) =>
       filesOf(each, withoutDependencies(each.manifest), `node_modules/${each.manifest.name}`),
     ),
   ].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+function documentsIn(root: string): PackedFile[] {
+  const paths = listFiles(root, DOCUMENTS);
+  return paths.map((path) => {
+    const contents = readFileSync(join(root, path));
+    if (!path.endsWith('.md')) return [path, contents];
+    return [path, Buffer.from(withoutDeadLinks(path, contents.toString(), paths))];
+  });
 }
 
 /** Every package has its entry point directly in `dist`. */
