@@ -32,16 +32,19 @@ function anchorsOf(page: string): Set<string> {
   return anchors;
 }
 
+const withoutCode = (page: string): string => proseOf(page).replaceAll(/`[^`]*`/g, '');
+
+/** Returns the relative targets of `[text](target)` and of `[label]: target`. */
+function linksOf(page: string): string[] {
+  const links = withoutCode(page).matchAll(/(?<!\\)\]\(([^):]+)\)|^\[[^\]]+\]: ([^\s:]+)$/gm);
+  return Array.from(links, ([, inline, defined]) => inline ?? defined ?? '');
+}
+
 test('every relative link leads to a file, and to a heading if it has an anchor', () => {
   const pages = new Map(pagesIn('.').map((page) => [page, anchorsOf(page)]));
   expect([...pages.keys()]).toContain('docs/reference/commands.md');
   const broken = [...pages.keys()].flatMap((page) =>
-    Array.from(
-      proseOf(page)
-        .replaceAll(/`[^`]*`/g, '')
-        .matchAll(/(?<!\\)\]\(([^):]+)\)/g),
-      ([, link = '']) => link,
-    )
+    linksOf(page)
       .filter((link) => {
         const [file, anchor] = link.split('#');
         const target = file ? join(dirname(page), file) : page;
@@ -52,6 +55,15 @@ test('every relative link leads to a file, and to a heading if it has an anchor'
       .map((link) => `${page}: ${link}`),
   );
   expect(broken).toEqual([]);
+});
+
+test('a page with reference-style links defines the labels that it uses, and no others', () => {
+  for (const page of pagesIn('.')) {
+    const labelsOf = (pattern: RegExp): Set<string | undefined> =>
+      new Set(Array.from(withoutCode(page).matchAll(pattern), ([, label]) => label));
+    const defined = labelsOf(/^\[([^\]]+)\]: /gm);
+    if (defined.size > 0) expect(labelsOf(/(?<!\\)\[([^\]]+)\](?![(:[])/g), page).toEqual(defined);
+  }
 });
 
 test("the diagram has each package's dependencies, except those that a longer path implies", () => {
