@@ -10,6 +10,7 @@ import {
   plural,
   type AnyJob,
   type Invocation,
+  type LispingError,
   type Recompiled,
   type UserFunction,
 } from '@lisping/core';
@@ -46,13 +47,21 @@ interface Variant {
   readonly instanceOf?: () => Recompiled;
 }
 
+/** A run that has no output to compare. */
+interface Unfinished {
+  /** Follows "the program", as in "ran out of time". */
+  readonly cause: string;
+  readonly error?: LispingError;
+}
+
+type RunResult = Outcome | Unfinished;
+
 interface Comparison {
   readonly name: PropertyName;
   readonly labels: readonly [string, string];
   readonly message: string;
   readonly hint: string;
-  /** Returns null if there is no outcome to compare. */
-  readonly run: () => Promise<Outcome | null>;
+  readonly run: () => Promise<RunResult>;
   /** After a difference: looks for the function that has caused it. */
   readonly explain?: () => Promise<Partial<Finding>>;
   /** The results if the outputs agree, and if they could not be compared. [default: those of the audit stand] */
@@ -60,7 +69,7 @@ interface Comparison {
   readonly undecided?: (reason: string) => Finding;
 }
 
-type Run = (variant: Variant) => Promise<Outcome | null>;
+type Run = (variant: Variant) => Promise<RunResult>;
 type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate' | 'findings'>;
 
 /** Reports the results of the comparisons, up to the first difference. */
@@ -83,18 +92,22 @@ export async function compareRuns(context: Context, rows: number, budget: Budget
 
 async function decide(
   comparison: Comparison,
-  usual: Outcome | null,
+  usual: RunResult,
   sample: string,
 ): Promise<Finding | undefined> {
   const { labels, message, hint, run, explain, agreed, undecided } = comparison;
-  const other = usual && (await run());
-  if (usual === null || other === null)
-    return undecided?.(`the program threw or ran out of time on ${sample}`);
+  if ('cause' in usual) return undecided?.(reasonOf(usual, sample));
+  const other = await run();
+  if ('cause' in other) return undecided?.(reasonOf(other, sample));
   const kind = compare(usual, other);
   if (kind === null)
     return usual.lines.length > 0 ? agreed : undecided?.(`${sample} give no output`);
   const counterexample = { records: [], outputs: outputsOf(kind, labels, [usual, other]) };
   return { status: 'failed', message, hint, counterexample, ...(await explain?.()) };
+}
+
+function reasonOf({ cause, error }: Unfinished, sample: string): string {
+  return `the program ${cause} on ${sample}${error ? `: ${error.message}` : ''}`;
 }
 
 function comparisonsOf(context: Context, run: Run): Comparison[] {
@@ -119,7 +132,10 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       message: 'The output depends on variables that several functions or tasks share',
       hint: `${STATE_HINT} To look up the rows of one dataset in another, use join().`,
       // The first run fills the variables, whichever of the functions runs first.
-      run: async () => (await run({ instanceOf })) && (await run({ instanceOf })),
+      async run() {
+        const first = await run({ instanceOf });
+        return 'cause' in first ? first : await run({ instanceOf });
+      },
       explain: () => findReader(context, instanceOf(), run),
     });
   }
@@ -210,13 +226,13 @@ async function findReader(
   return found ?? {};
 }
 
-/** Returns null if the run fails or runs out of time. A function may well throw on a part of the input. */
+/** A failure is no finding, because a function may well throw on a part of the input. */
 async function runOnHead(
   { check, monitor, instantiate }: Context,
   { isPlain, change, instanceOf, adapt }: Variant,
   headRows: number,
   budget: Budget,
-): Promise<Outcome | null> {
+): Promise<RunResult> {
   const compile = (): Recompiled => instanceOf?.() ?? instantiate({ auditor: monitor, isPlain });
   const engine = new BudgetedEngine(check, {
     monitor,
@@ -236,16 +252,20 @@ async function runOnHead(
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
     const { outputs } = await runPasses(program, { ...check.request, endsLoop }, engine);
-    return outputs && readOutputs(outputs);
+    if (outputs !== null) return readOutputs(outputs);
+    return engine.failure
+      ? { cause: 'threw', error: engine.failure.error }
+      : { cause: 'ran out of time' };
   } catch (error) {
-    if (isLispingError(error)) return null;
+    if (isLispingError(error)) return { cause: 'threw', error };
     throw error;
   }
 }
 
-function readOutputs(outputs: readonly PassOutput[]): Outcome | null {
+function readOutputs(outputs: readonly PassOutput[]): RunResult {
   const files = outputs.flatMap(({ parts }) => parts.map(({ file }) => file));
-  if (files.reduce((sum, { size }) => sum + size, 0) > OUTPUT_BYTES_MAX) return null;
+  if (files.reduce((sum, { size }) => sum + size, 0) > OUTPUT_BYTES_MAX)
+    return { cause: 'wrote too much output to compare' };
   const lines = files.flatMap(({ location }) => linesOf(readFileSync(location)));
   return { lines, parts: [], counters: {}, error: null, usesTaskContext: false };
 }

@@ -226,6 +226,21 @@ test('a fold may collect a list that a later pass sorts', async () => {
   expect(await audit(program)).toMatchObject({ verdict: 'passed', warnings: [] });
 });
 
+test('a comparison that cannot run says what the program threw', async () => {
+  // The limit leaves the comparisons fewer rows than the audit has read.
+  const program = () =>
+    table()
+      .aggregate((a) => ({ rows: a.count() }))
+      .map(({ rows }) => {
+        if (rows < ROWS) throw new Error('rows are missing');
+        return rows;
+      });
+  const { properties } = await audit(program, { rows: 4 * ROWS });
+  expect(properties.find(({ name }) => name === 'optimizer')?.message).toMatch(
+    /^Not tested: the program threw on the first [\d,]+ rows of each input: .*rows are missing/,
+  );
+});
+
 test('a group that is too large to hold reaches its function whole', async () => {
   const result = await audit(() =>
     table()
