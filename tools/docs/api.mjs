@@ -74,7 +74,9 @@ function removeNoise(project) {
 function reachableFrom(roots) {
   const reached = new Set(roots);
   const visitor = makeRecursiveVisitor({
-    reference: ({ reflection }) => void (reflection && reached.add(reflection)),
+    reference({ reflection }) {
+      if (reflection) reached.add(reflection);
+    },
     reflection: ({ declaration }) => visit(declaration),
   });
   const visit = (reflection) => {

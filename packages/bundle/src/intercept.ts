@@ -16,6 +16,8 @@ export function intercept(
     apply: (target, self, args): unknown => (before(args), Reflect.apply(target, self, args)),
   });
   Reflect.set(owner, name, wrapper);
-  return () =>
-    void (isOwn ? Reflect.set(owner, name, original) : Reflect.deleteProperty(owner, name));
+  return () => {
+    if (isOwn) Reflect.set(owner, name, original);
+    else Reflect.deleteProperty(owner, name);
+  };
 }

@@ -124,7 +124,12 @@ describe('a join that rejects an order without a user', () => {
 describe('a job that does not run', () => {
   const record = { input: 'in', offset: 2, text: 'bad' };
   const failing = (fail: () => unknown): AnyJob =>
-    job({ map: (line: string, emit) => void (line === 'bad' ? fail() : emit(line)) });
+    job({
+      map(line: string, emit) {
+        if (line === 'bad') fail();
+        else emit(line);
+      },
+    });
 
   it('names the record on which it exits, even if it catches the exception', async () => {
     const exits = failing(() => {

@@ -79,7 +79,9 @@ describe('several numbers of reduces', () => {
       key: sortableInt(),
       map: (line: string, emit) => emit(-Number(line), 1),
       reduceSetup: () => void (seen = 0),
-      reduce: (n, _ones, emit: Emit<string, undefined>) => void (seen++ < 3 && emit(String(-n))),
+      reduce(n, _ones, emit: Emit<string, undefined>) {
+        if (seen++ < 3) emit(String(-n));
+      },
       ...(reduces && { reduces }),
     });
   };
@@ -128,7 +130,10 @@ describe('module state that no single task shows', () => {
   const distinct = (): AnyJob => {
     const seen = new Set<string>();
     return job({
-      map: (line: string, emit) => void (seen.has(line) || (seen.add(line), emit(line))),
+      map(line: string, emit) {
+        if (!seen.has(line)) emit(line);
+        seen.add(line);
+      },
     });
   };
   const cached = (): AnyJob => {

@@ -42,8 +42,9 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       }
     },
 
-    create: async (location, content) =>
-      void (await hdfs.create(pathOf(location), content, { overwrite: true })),
+    create: async (location, content) => {
+      await hdfs.create(pathOf(location), content, { overwrite: true });
+    },
 
     async createExclusive(location, bytes) {
       try {
@@ -56,7 +57,9 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
     },
 
     move: (source, target) => hdfs.rename(pathOf(source), pathOf(target)),
-    delete: async (location) => void (await hdfs.delete(pathOf(location), { recursive: true })),
+    delete: async (location) => {
+      await hdfs.delete(pathOf(location), { recursive: true });
+    },
 
     async deleteAtMostOnce(location) {
       // The client repeats a rename only while the source is still the same file.

@@ -11,7 +11,9 @@ const withHdfs: WithFileSystem = async (use) =>
   });
 
 describe.skipIf(skipReason() !== null)('HDFS', () => {
-  beforeAll(async () => void (await hadoopCluster()), STARTING_MS);
+  beforeAll(async () => {
+    await hadoopCluster();
+  }, STARTING_MS);
   describe('file system', () => testFileSystem(withHdfs));
   describe('committer', () => testCommitter(withHdfs));
 });

@@ -89,7 +89,9 @@ function trackListeners(emitter: EventEmitter): () => void {
 function trackHandles(): () => Promise<boolean> {
   const open = new Set<number>();
   const created = createHook({
-    init: (id, _type, _trigger, resource) => void ('hasRef' in resource && open.add(id)),
+    init(id, _type, _trigger, resource) {
+      if ('hasRef' in resource) open.add(id);
+    },
   }).enable();
   const destroyed = createHook({ destroy: (id) => void open.delete(id) }).enable();
   return async () => {

@@ -278,7 +278,9 @@ describe('a storage error', () => {
 
   test.each([listing, swallowing])('fails a map task, whatever the job does with it', (one) => {
     let writes = 0;
-    const write = (): void => void (writes++ === 1 && fail());
+    const write = (): void => {
+      if (writes++ === 1) fail();
+    };
     expect(() => boundedMap(one, LINES, { memoryBytes: 2000, write })).toThrow(failure);
   });
 
@@ -342,7 +344,7 @@ describe('runMapTask', () => {
   test('sets the job up once for all files of a split', () => {
     let setups = 0;
     const one = job({
-      mapSetup: () => void setups++,
+      mapSetup: () => void (setups += 1),
       map: (line, emit, { input }) => emit(`${input.file} ${line}`),
     });
     const { part } = runMapTask(start(one), filesOf({ a: ['1'], b: [], c: ['2'] }));

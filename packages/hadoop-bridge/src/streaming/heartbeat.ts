@@ -64,7 +64,9 @@ export function startHeartbeat({ timeoutMs, stuckAfterMs }: HeartbeatOptions): H
   worker.unref();
   worker.on('error', () => {}); // the task can still finish without a heartbeat
   return {
-    onProgress: () => void progress[0]!++,
+    onProgress() {
+      progress[0]!++;
+    },
     currentRecord: createRecordWriter(workerData.record),
     status: (text) => worker.postMessage(text),
   };

@@ -41,8 +41,9 @@ function adapt(client: PackageClient): Hdfs {
     open: (path, settings = {}) => read(client, toSafePath(path), settings),
     create: async (path, source, settings = {}) =>
       await create(client, toSafePath(path), source, settings),
-    mkdirs: async (path, permission = '0755') =>
-      void (await callPackage((done) => client.mkdir(toSafePath(path), permission, done))),
+    mkdirs: async (path, permission = '0755') => {
+      await callPackage((done) => client.mkdir(toSafePath(path), permission, done));
+    },
     rename: async (source, target, settings = {}) => {
       if (settings.overwrite === true) throw unsupported('renaming with overwrite');
       await rename(client, await statusOf(client, toSafePath(source)), toSafePath(target));

@@ -46,7 +46,7 @@ export function localStaging(files: FileSystem, path: string): StagingArea {
     // Not `recursive`, which loops forever on a file system that keeps returning ENOENT. A
     // concurrent run may have created a parent meanwhile.
     for (const each of [...missingParents, workspace, area.directory])
-      writing(() => void (existsSync(each) || mkdirSync(each)));
+      if (!existsSync(each)) writing(() => mkdirSync(each));
   } catch (error) {
     removeWorkspace();
     throw error;

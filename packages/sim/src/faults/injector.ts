@@ -251,7 +251,10 @@ export class FaultInjector<P extends InjectableProtocol> {
     const { world } = this.targets;
     const process = this.process(fault);
     this.disarm(fault);
-    if (!process.up) return void this.missed++;
+    if (!process.up) {
+      this.missed++;
+      return;
+    }
     this.activate(fault);
     this.kill(process, 'kept', fault.down === null);
     const restartAt = world.now + (fault.down ?? Infinity);

@@ -171,7 +171,7 @@ describe('simulateMachines', () => {
     const clock = (): Speaker => {
       const effects: Effect[] = [];
       const start = (): void => void effects.push({ kind: 'set-timer', timer: 'tick', after });
-      return { effects, start, timer: () => void after++ };
+      return { effects, start, timer: () => void (after += 1) };
     };
     const { failure } = simulateMachines({ nodes: { clock }, seed: 'timers', duration: 1_000 });
     expect(failure?.check).toBe('the run is deterministic');

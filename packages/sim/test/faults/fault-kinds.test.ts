@@ -202,7 +202,9 @@ test('a replica that corrupts its fetches loses its reduces to other replicas', 
       sent: (_now, from, _to, message) =>
         void (fetchFailures +=
           message.kind === 'fetch-failure' && from === replicaNode(REDUCER) ? 1 : 0),
-      executed: (_now, node, { kind }) => void (kind === 'reduce' && winners.add(node)),
+      executed: (_now, node, { kind }) => {
+        if (kind === 'reduce') winners.add(node);
+      },
     }),
   );
   expect(fetchFailures).toBeGreaterThan(1);

@@ -24,7 +24,9 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
   {
     name: 'the input is deleted before it is read',
     flags: ONE_ATTEMPT,
-    during: async ({ hdfs, input }) => void (await hdfs.delete(`${input}/text`)),
+    during: async ({ hdfs, input }) => {
+      await hdfs.delete(`${input}/text`);
+    },
     expected: {
       exit: 4,
       error: { code: 'LISPING_E_HDFS_MISSING' },
@@ -75,8 +77,9 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
   },
   {
     name: 'another client writes into the output directory',
-    during: async ({ hdfs, output }) =>
-      void (await hdfs.create(`${output}/part-00001`, Buffer.from('mine\n'))),
+    during: async ({ hdfs, output }) => {
+      await hdfs.create(`${output}/part-00001`, Buffer.from('mine\n'));
+    },
     expected: {
       exit: 4,
       error: { code: 'LISPING_E_INPUT_CHANGED' },

@@ -73,7 +73,7 @@ export async function startTcpProxy(fixture: Fixture, closeAfterSubmit = false):
   let requests = 0;
   const server = net.createServer((client) => {
     const upstream = net.connect(Number(port), hostname);
-    client.on('data', () => void requests++);
+    client.on('data', () => requests++);
     for (const [from, to] of [
       [client, upstream],
       [upstream, client],
@@ -88,7 +88,9 @@ export async function startTcpProxy(fixture: Fixture, closeAfterSubmit = false):
       (bytes: Buffer) => (isSubmitted ||= SUBMIT_REQUEST.test(bytes.toString('latin1'))),
     );
     // This listener runs after `pipe` has relayed the response.
-    upstream.on('data', () => void (closeAfterSubmit && isSubmitted && client.end(close)));
+    upstream.on('data', () => {
+      if (closeAfterSubmit && isSubmitted) client.end(close);
+    });
   });
   const destroySockets = (): void => {
     for (const socket of sockets) socket.destroy();
