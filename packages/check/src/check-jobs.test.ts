@@ -5,7 +5,7 @@ import { dirname, join as joinPath } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { job, pipeline, type AnyJob, type Emit, type InputBytes } from '@lisping/core';
 import { csv, keyValue, parquet } from '@lisping/formats';
-import { FileSystems } from '@lisping/io';
+import { MemoryFileSystem, type FileRef } from '@lisping/io';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { checkJobs } from './check-jobs.ts';
@@ -14,7 +14,13 @@ import { runs } from './properties/runs.ts';
 import { readRecords } from './sample/read.ts';
 import { samplePass } from './sample/sample.ts';
 
+const memory = new MemoryFileSystem();
+const { open } = memory;
+const stored = (...files: InputBytes[]): FileRef[] =>
+  files.map(({ path, bytes }) => memory.add(path, bytes));
+
 const OPTIONS = {
+  open,
   pass: 0,
   seed: 'a',
   reduces: 1,
@@ -42,7 +48,12 @@ describe('reading', () => {
   it('reads a small file whole, and a large one at several places with its header', () => {
     const rows = job({ input: csv({ header: true, quotedNewlines: false }), map: () => {} });
     const small = fileOf('small', 101, (i) => (i === 0 ? 'id,name' : `${i},y`));
-    const { records, isWhole } = readRecords({ job: rows }, [large, small], budget, () => {});
+    const { records, isWhole } = readRecords(
+      { job: rows, open },
+      stored(large, small),
+      budget,
+      () => {},
+    );
     const ids = (name: string): number[] =>
       records.filter(({ file }) => file === name).map(({ value }) => Number(Object(value).id));
     expect(isWhole).toBe(false);
@@ -60,8 +71,8 @@ describe('reading', () => {
       [parquet(), 'FORMAT parquet, ROW_GROUP_SIZE 2048'],
     ] as const) {
       await duckdb(`COPY (${table}) TO '${path}' (${options})`);
-      const file = { path, bytes: readFileSync(path) };
-      const reader = { job: job({ input, map: () => {} }) };
+      const file = memory.add(path, readFileSync(path));
+      const reader = { job: job({ input, map: () => {} }), open };
       const { records } = readRecords(reader, [file], budget, () => {});
       const ids = records.map(({ value }) => Number(Object(value).id));
       expect(new Set(ids.map((id) => Math.floor(id / 12_500)))).toEqual(new Set([0, 1, 2, 3]));
@@ -70,7 +81,6 @@ describe('reading', () => {
   });
 
   it('thins out and then stops in a compressed file and in an endless source', () => {
-    const { memory, open } = new FileSystems(() => expect.unreachable());
     const compressed = memory.add('large.gz', gzipSync(large.bytes));
     const endless = job({
       *source() {
@@ -80,7 +90,7 @@ describe('reading', () => {
     });
     for (const reading of [
       readRecords({ job: lines, open }, [compressed], budget, () => {}),
-      readRecords({ job: endless }, [], budget, () => {}),
+      readRecords({ job: endless, open }, [], budget, () => {}),
     ]) {
       expect(reading.records).toHaveLength(1000);
       expect(reading.records.at(-1)?.offset).toBeGreaterThan(7000);
@@ -103,7 +113,7 @@ describe('a join that rejects an order without a user', () => {
   const orphan = fileOf('orphan', 1, () => 'o-1');
 
   it('keeps both sides of every key in the sample', () => {
-    const { selected } = samplePass({ ...OPTIONS, job: join }, [users, orders], true);
+    const { selected } = samplePass({ ...OPTIONS, job: join }, stored(users, orders), true);
     const output = selected.run({ splits: [selected.records] }).lines;
     expect(output).toHaveLength(2500);
     expect(output.filter((line) => !line.endsWith('\tou'))).toEqual([]);
@@ -113,7 +123,10 @@ describe('a join that rejects an order without a user', () => {
     [true, 'failed'],
     [false, 'warning'],
   ])('with whole input %s, an orphan is reported as %s', (isWhole, status) => {
-    const inputs = [fileOf('users', 2, (i) => `u${i}`), orphan];
+    const inputs = stored(
+      fileOf('users', 2, (i) => `u${i}`),
+      orphan,
+    );
     expect(runs(samplePass({ ...OPTIONS, job: join }, inputs, isWhole))).toMatchObject({
       status,
       counterexample: { records: [{ text: 'o-1' }] },
@@ -228,7 +241,7 @@ describe('a pipeline', () => {
       },
     });
     for (const later of [total, second]) {
-      const input = [fileOf('part', 1, () => 'a\t2')];
+      const input = stored(fileOf('part', 1, () => 'a\t2'));
       const sample = samplePass({ ...OPTIONS, pass: 1, job: later }, input, isWhole);
       expect(runs(sample).status).toBe(status);
     }

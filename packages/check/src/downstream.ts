@@ -1,6 +1,7 @@
 // Follows the output of a job to the end of its pipeline. A difference that a later job removes, as
 // when it merges the top three of each reduce task, is no bug.
 import { isLispingError, partName } from '@lisping/core';
+import { MemoryFileSystem } from '@lisping/io';
 import { createSubject, type Outcome, type Subject } from './harness.ts';
 import { readRecords } from './sample/read.ts';
 
@@ -10,9 +11,10 @@ const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
 export function finalOutcome(subject: Subject, outcome: Outcome): Outcome {
   const [job, ...later] = subject.later ?? [];
   if (job === undefined || outcome.error !== null) return outcome;
-  const files = outcome.parts.map((bytes, task) => ({ path: partName(task), bytes }));
+  const memory = new MemoryFileSystem();
+  const files = outcome.parts.map((bytes, task) => memory.add(partName(task), bytes));
   try {
-    const { records } = readRecords({ job }, files, UNLIMITED, () => {});
+    const { records } = readRecords({ job, open: memory.open }, files, UNLIMITED, () => {});
     const reduces = job.reduces ?? 1;
     const history = { firstPairs: new Map() };
     const next = createSubject({ ...subject, job, later, records, reduces, history });

@@ -27,7 +27,7 @@ export {
   FileSystems,
   withoutS3Keys,
 } from './file-systems.ts';
-export { MEMORY } from './memory.ts';
+export { MEMORY, MemoryFileSystem } from './memory.ts';
 export { inParallel, requestAll } from './in-parallel.ts';
 export { findFiles, findPaths, InputFinder, reachesOutput } from './input/find-files.ts';
 export { escapeName } from './input/glob/name-pattern.ts';

@@ -3,8 +3,6 @@
 import {
   compressionOf,
   CounterSet,
-  HEADER_BYTES_MAX,
-  headerOf,
   readSource,
   recordText,
   feedParser,
@@ -15,15 +13,11 @@ import {
   type AnyJob,
   type Counters,
   type MapInput,
-  type InputBytes,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
-import { localFileSystem, readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
+import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { snapshot, type InputRecord } from '../records.ts';
-
-/** A file, or the input of a simulation, which is already decompressed. */
-export type SampledFile = FileRef | InputBytes;
 
 /** A job, and the way to open its files. */
 interface Reader {
@@ -58,40 +52,33 @@ const SCAN_BYTES_MAX = 2 ** 30;
 /** Records are dropped in blocks, because neighbors often share a key. */
 const BLOCK_RECORDS = 32;
 
-const LF = 0x0a;
-const CR = 0x0d;
-
 /** Stops a parser or a source. */
 const FULL = new Error('The budget is spent');
 
 /** Reads the job's `source` or its files. Errors are those of a real run. */
 export function readRecords(
-  {
-    job,
-    open = localFileSystem.open,
-  }: { readonly job: AnyJob; readonly open?: OpenFile | undefined },
-  files: readonly SampledFile[],
+  reader: Reader,
+  files: readonly FileRef[],
   budget: Budget & { readonly files: number },
   onShare: (share: number) => void,
 ): Reading {
+  const { job } = reader;
   if (job.source !== null)
-    return readFile({ job, open }, { path: SOURCE_FILE, bytes: new Uint8Array(0) }, budget);
+    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
+      readSource(job, onRecord),
+    );
   const bySize = spread(
-    files.toSorted((a, b) => fileSize(a) - fileSize(b)),
+    files.toSorted((a, b) => a.size - b.size),
     budget.files,
   );
-  const readings = new Map<SampledFile, Reading>();
+  const readings = new Map<FileRef, Reading>();
   divide(budget, bySize, (file, share) => {
     onShare(readings.size / bySize.length);
-    readings.set(file, readFile({ job, open }, file, share));
+    readings.set(file, readFile(reader, file, share));
     return readings.get(file)!;
   });
   const all = concatenate(files.flatMap((file) => readings.get(file) ?? []));
   return { ...all, isWhole: all.isWhole && bySize.length === files.length };
-}
-
-function fileSize(file: SampledFile): number {
-  return 'bytes' in file ? file.bytes.length : file.size;
 }
 
 /** Returns the approximate size of records in bytes. */
@@ -136,15 +123,10 @@ function concatenate(readings: readonly Reading[]): Reading {
   };
 }
 
-function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
-  const { job } = reader;
-  if (job.source !== null)
-    return collect(file, { ...share, strideMax: STRIDE_MAX }, (onRecord) =>
-      readSource(job, onRecord),
-    );
-  const size = fileSize(file);
+function readFile(reader: Reader, file: FileRef, share: Budget): Reading {
+  const { size } = file;
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  const format = inputFormatOf(job);
+  const format = inputFormatOf(reader.job);
   if ((!format.splittable && !format.csv?.scanSplits) || compressionOf(file.path) !== null)
     return sampleRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
   const head = sampleRange(reader, file, 0, size, share);
@@ -167,18 +149,14 @@ function readFile(reader: Reader, file: SampledFile, share: Budget): Reading {
 }
 
 /** Asks the format for up to about `count` offsets at which a parser can start. */
-function plannedStarts({ job, open }: Reader, file: SampledFile, count: number): number[] {
+function plannedStarts({ job, open }: Reader, file: FileRef, count: number): number[] {
   const format = inputFormatOf(job);
-  const size = format.planSplits ? fileSize(file) : Math.min(fileSize(file), SCAN_BYTES_MAX);
+  const size = format.planSplits ? file.size : Math.min(file.size, SCAN_BYTES_MAX);
   const [input, splitBytes] = [{ path: file.path, size }, Math.ceil(size / count)];
   const plan = format.planSplits?.(input, splitBytes) ?? format.csv!.scanSplits!(input, splitBytes);
   let step = runParser(file.path, () => plan.next());
   while (step.done !== true) {
-    const { start, length } = step.value;
-    const bytes =
-      'bytes' in file
-        ? file.bytes.subarray(start, start + length)
-        : readRange(open, file, step.value);
+    const bytes = readRange(open, file, step.value);
     step = runParser(file.path, () => plan.next(bytes));
   }
   return step.value.map(({ start }) => start);
@@ -186,53 +164,22 @@ function plannedStarts({ job, open }: Reader, file: SampledFile, count: number):
 
 function sampleRange(
   { job, open }: Reader,
-  file: SampledFile,
+  file: FileRef,
   start: number,
   end: number,
   quota: Quota,
 ): Reading {
   const { path } = file;
   const split = { start, length: end - start };
-  return collect(file, quota, (onRecord, counters) => {
+  return collect(path, quota, (onRecord, counters) => {
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
         count: (counter, n) => counters.add(counter, n),
         warn: (kind, describe) => counters.warn(kind, describe),
       });
-    if ('bytes' in file) parse(lineByLine(job, file, start, end));
-    else readSplit({ format: inputFormatOf(job), open, file, split }, parse);
+    readSplit({ format: inputFormatOf(job), open, file, split }, parse);
   });
-}
-
-/** Feeds the parser one line at a time, as the simulator's oracle does. */
-function lineByLine(
-  job: AnyJob,
-  { path, basePath, bytes }: InputBytes,
-  start: number,
-  end: number,
-): MapInput {
-  const format = inputFormatOf(job);
-  const split = { file: path, fileSize: bytes.length, start, length: end - start };
-  const head = bytes.subarray(0, HEADER_BYTES_MAX);
-  let at = start;
-  return {
-    start,
-    basePath,
-    open: (onRecord, context) =>
-      format.open(split, onRecord, {
-        ...context,
-        header: start > 0 ? headerOf(format, path, head) : undefined,
-      }),
-    read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
-    next() {
-      if (at >= bytes.length) return null;
-      const from = at;
-      while (at < bytes.length && bytes[at] !== LF && bytes[at] !== CR) at++;
-      at = Math.min(at + 1, bytes.length);
-      return bytes.subarray(from, at);
-    },
-  };
 }
 
 /**
@@ -240,7 +187,7 @@ function lineByLine(
  * block in `strideMax`, it then drops every other block and continues.
  */
 function collect(
-  { path: file }: SampledFile,
+  file: string,
   quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
 ): Reading {

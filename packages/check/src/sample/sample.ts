@@ -1,7 +1,7 @@
 // Samples the input of a pass in two steps. It scans a bounded part of the input, on which the job
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
-import type { OpenFile } from '@lisping/io';
+import type { FileRef, OpenFile } from '@lisping/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { isFromReduce } from '../error-origin.ts';
 import {
@@ -11,7 +11,7 @@ import {
   type Subject,
   type SubjectOptions,
 } from '../harness.ts';
-import { readRecords, spread, type Reading, type SampledFile } from './read.ts';
+import { readRecords, spread, type Reading } from './read.ts';
 import { RECORDS_MIN, select, survey, type Survey } from './select.ts';
 
 const scanLimits = (scale: number) => ({
@@ -37,8 +37,8 @@ export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
   readonly scale?: number;
   /** The time for the pass. A slow job gets a smaller sample. [default: no limit] */
   readonly budget?: Budget | undefined;
-  /** Opens the input files. [default: on the local disk] */
-  readonly open?: OpenFile;
+  /** Opens the input files. */
+  readonly open: OpenFile;
 }
 
 export interface Sample {
@@ -69,7 +69,7 @@ interface Scan {
 /** `isInputWhole` is false if the files are the output of a pass that ran on part of its input. */
 export function samplePass(
   options: SampleOptions,
-  files: readonly SampledFile[],
+  files: readonly FileRef[],
   isInputWhole: boolean,
 ): Sample {
   const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
