@@ -200,7 +200,7 @@ describe('the state of a node', () => {
     const half = Math.floor(last / 2);
     for (const event of events.slice(0, half + 1)) observed(event);
     const { scoreboard } = states.after(nodeOf('primary'), half);
-    expect(new Map([...scoreboard].map(([name, { state }]) => [name, state]))).toEqual(scoreboards);
+    expect(scoreboard).toEqual(scoreboards);
     expect([...scoreboards.values()].length).toBe(6);
   });
 });

@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareBytes } from './compare.ts';
+import { compareRanges } from './compare.ts';
 import { encodeUtf8 } from './utf8-encode.ts';
+
+const compareBytes = (a: Uint8Array, b: Uint8Array): number =>
+  compareRanges(a, 0, a.length, b, 0, b.length);
 
 test('sorts keys in the order recorded on Hadoop', () => {
   const sorted = ['B', 'a', 'z', '\x80', 'é', '\uFF61', '\u{10000}'].map(encodeUtf8);

@@ -1,17 +1,7 @@
 // Key order: lexicographic by unsigned byte, as on Hadoop. JavaScript's `<` on strings compares
 // UTF-16 code units and gives a different order.
 
-/**
- * Returns a negative number if `a` sorts before `b`, zero if they are equal, else a positive one.
- *
- * @example
- * compareBytes(encodeUtf8('a'), encodeUtf8('ab')) < 0; // true
- */
-export function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  return compareRanges(a, 0, a.length, b, 0, b.length);
-}
-
-/** Like {@link compareBytes}, for ranges of two arrays. Allocates nothing. */
+/** Returns a negative number if the range of `a` sorts before that of `b`, zero if they are equal, else a positive one. */
 export function compareRanges(
   a: Uint8Array,
   aStart: number,

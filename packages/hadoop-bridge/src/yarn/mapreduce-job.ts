@@ -8,7 +8,6 @@ import { request, errorText, parseResponse, type RestResponse, type Service } fr
 
 /** Completed and total task counts. */
 export interface JobProgress {
-  readonly state: string;
   readonly maps: TaskProgress;
   readonly reduces: TaskProgress;
 }
@@ -72,9 +71,8 @@ export async function pollHistory<T>(fetchResult: () => Promise<T | null>): Prom
 export async function fetchProgress(source: JobSource, job: string): Promise<JobProgress | null> {
   const found = parseResponse(JOB, await requestJob(source, job, ''));
   if (found === null) return null;
-  const { state, mapsCompleted, mapsTotal, reducesCompleted, reducesTotal } = found.job;
+  const { mapsCompleted, mapsTotal, reducesCompleted, reducesTotal } = found.job;
   return {
-    state,
     maps: { done: mapsCompleted, total: mapsTotal },
     reduces: { done: reducesCompleted, total: reducesTotal },
   };

@@ -54,7 +54,6 @@ export interface CreateOptions {
   readonly overwrite?: boolean;
   /** Octal digits. Default: the server's. */
   readonly permission?: string;
-  readonly replication?: number;
   readonly blockSize?: number;
   /**
    * Write directly to the final path if it is free, instead of renaming at the end. This saves four
@@ -108,11 +107,7 @@ export interface Hdfs {
   /** Returns false if the path did not exist. A non-empty directory requires `recursive`. */
   delete(path: string, options?: { readonly recursive?: boolean }): Promise<boolean>;
   blockLocations(path: string, range?: ByteRange): Promise<BlockLocation[]>;
-  /** An omitted time is left unchanged. */
-  setTimes(
-    path: string,
-    times: { readonly modificationTimeMs?: number; readonly accessTimeMs?: number },
-  ): Promise<void>;
+  setTimes(path: string, times: { readonly modificationTimeMs: number }): Promise<void>;
   /** Closes the connections, and cancels the delegation token that HDFS issued for transfers. */
   close(): Promise<void>;
 }

@@ -155,7 +155,7 @@ async function create(
   client: PackageClient,
   path: string,
   source: ByteSource,
-  { overwrite, inPlace, permission = '0644', replication, blockSize }: CreateOptions,
+  { overwrite, inPlace, permission = '0644', blockSize }: CreateOptions,
 ): Promise<FileStatus> {
   const existing = await statusOrNull(client, path);
   if (existing !== null && overwrite !== true) {
@@ -166,7 +166,6 @@ async function create(
   const first = inPlace === true ? path : childOf(parentOf(path), name);
   const more = {
     permission,
-    ...(replication === undefined ? {} : { replication }),
     ...(blockSize === undefined ? {} : { blocksize: blockSize }),
   };
   try {

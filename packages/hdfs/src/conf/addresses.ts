@@ -83,7 +83,7 @@ export function defaultAuthority(configuration: Configuration | null): string | 
  * the authority is null. Empty if the configuration does not list them.
  *
  * @example
- * nameNodesIn(configuration, 'prod'); // ['http://nn1:9870', 'http://nn2:9870']
+ * nameNodeUrls(configuration, 'prod'); // ['http://nn1:9870', 'http://nn2:9870']
  */
 export function nameNodeUrls(
   configuration: Configuration | null,

@@ -54,10 +54,6 @@ export class LocalMapOutputs {
     jobOutputs.entries = withItem(jobOutputs.entries, { output, element, acknowledged: false });
   }
 
-  holds(attempt: AttemptId): boolean {
-    return this.find(attempt) !== undefined;
-  }
-
   acknowledge(attempt: AttemptId): void {
     const entry = this.find(attempt);
     if (entry === undefined || entry.acknowledged) return;

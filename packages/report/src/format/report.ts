@@ -157,7 +157,6 @@ export interface ReportedFault {
   readonly node: number | null;
   /** The two ends of a link. An empty list means every node. */
   readonly link: readonly [from: readonly number[], to: readonly number[]] | null;
-  readonly both: boolean;
 }
 
 /** The outcomes of an attempt, in the order of their codes in `barRows`. */

@@ -47,11 +47,11 @@ function keyOf(fault: Fault): string {
 }
 
 /** Parses a link such as `replica-7<->*`. Returns `null` for a fault that targets a node. */
-export function linkOf({ target }: Fault): { from: string; to: string; both: boolean } | null {
-  const match = /^(.+?)(<->|->)(.+)$/.exec(target);
+export function linkOf({ target }: Fault): { from: string; to: string } | null {
+  const match = /^(.+?)(?:<->|->)(.+)$/.exec(target);
   if (match === null) return null;
-  const [, from = '', arrow, to = ''] = match;
-  return { from, to, both: arrow === '<->' };
+  const [, from = '', to = ''] = match;
+  return { from, to };
 }
 
 /** Formats a fault's parameters, such as `disk wiped` or `factor 10`. */

@@ -10,12 +10,6 @@ interface Running {
   readonly since: number;
 }
 
-interface ScoreboardRow {
-  readonly state: string;
-  readonly running: number;
-  readonly held: number;
-}
-
 /** The state of one node. Which fields apply depends on the node's role. */
 export interface NodeState {
   up: boolean;
@@ -30,7 +24,7 @@ export interface NodeState {
   leaseUntil: number | null;
   readonly heartbeats: Map<string, number>;
   /** Primary: its scoreboard and journal. */
-  readonly scoreboard: Map<string, ScoreboardRow>;
+  readonly scoreboard: Map<string, string>;
   readonly committedMaps: Set<string>;
   readonly committedParts: Set<string>;
   journaled: number;
@@ -150,12 +144,9 @@ export class NodeStates {
       case 'journal':
         for (const entry of detail.split(', ')) this.#journal(entry);
         return;
-      case 'scoreboard': {
-        const [running = 0, held = 0] = detail.split(' ').map(Number);
-        const replica = nodeName(run, run.peer[record]);
-        state.scoreboard.set(replica, { state: what, running, held });
+      case 'scoreboard':
+        state.scoreboard.set(nodeName(run, run.peer[record]), what);
         return;
-      }
       case 'job-completed':
         state.result = detail;
         return;

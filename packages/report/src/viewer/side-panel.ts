@@ -138,7 +138,7 @@ function registrationText({ member, epoch, leaseUntil }: NodeState, at: number):
 
 function primaryRows(state: NodeState): HTMLElement[] {
   const counts = new Map<string, number>();
-  for (const { state: what } of state.scoreboard.values()) {
+  for (const what of state.scoreboard.values()) {
     counts.set(what, (counts.get(what) ?? 0) + 1);
   }
   const replicas = [...counts].map(([what, count]) =>

@@ -199,6 +199,5 @@ function reportedFault({ fault, at, until }: FaultSpan, names: Names): ReportedF
     until,
     node: link === null ? names.node(target) : null,
     link: link === null ? null : [names.ends(link.from), names.ends(link.to)],
-    both: link?.both ?? false,
   };
 }

@@ -110,7 +110,6 @@ export interface WorldView {
   readonly slots: number;
   readonly now: Microseconds;
   readonly store: StoreView;
-  readonly journal: JournalView;
   /** Node ids are consecutive from 0. */
   process(node: NodeId): ProcessView;
   /** A replica's disk and running attempts. */
@@ -175,11 +174,4 @@ export interface StoredPart {
   readonly content: PartContent;
   /** False if the upload was interrupted and only some of the bytes were stored. */
   readonly whole: boolean;
-}
-
-export interface JournalView {
-  /** The epochs that have a marker, in ascending order. */
-  epochs(): readonly Epoch[];
-  /** The durable entries of the epoch's file. */
-  entries(epoch: Epoch): readonly JournalEntry[];
 }

@@ -64,9 +64,9 @@ export async function locationsOf(
 export async function setTimes(
   client: Client,
   path: string,
-  { modificationTimeMs, accessTimeMs }: Parameters<Hdfs['setTimes']>[1],
+  { modificationTimeMs }: Parameters<Hdfs['setTimes']>[1],
 ): Promise<void> {
-  const parameters = { modificationtime: modificationTimeMs, accesstime: accessTimeMs };
+  const parameters = { modificationtime: modificationTimeMs };
   const operation: Operation = {
     method: 'PUT',
     op: 'SETTIMES',

@@ -86,7 +86,7 @@ async function writeAndVerify(
   client: Client,
   { nextPath, idempotent }: { readonly nextPath: () => string; readonly idempotent: boolean },
   source: ByteSource,
-  { permission, replication, blockSize }: CreateOptions,
+  { permission, blockSize }: CreateOptions,
 ): Promise<FileStatus> {
   const creating = (): Operation => ({
     method: 'PUT',
@@ -97,7 +97,6 @@ async function writeAndVerify(
       overwrite: false,
       createparent: false,
       permission,
-      replication,
       blocksize: blockSize,
     },
     idempotent,

@@ -27,7 +27,7 @@ export class MissingTasks {
     this.lastAssignment = lastAssignment;
   }
 
-  /** `hasWinner` tells whether a task has committed its part. */
+  /** `hasCommitted` tells whether a task has committed its part. */
   explain(hasCommitted: (task: number) => boolean): string {
     const { maps, reduces } = this.shape;
     const kind = reduces === 0 ? 'map' : 'reduce';

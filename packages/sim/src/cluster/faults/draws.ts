@@ -5,7 +5,7 @@ import type { Draws } from '@lisping/bundle/random';
 import { DEFAULT_CLUSTER_CONFIG } from '../config.ts';
 import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';
-import { isAssignmentOf, type InjectionPoint } from './injection-point.ts';
+import type { InjectionPoint } from './injection-point.ts';
 
 /** `FaultGeneratorOptions` with the defaults filled in. */
 export interface SwarmOptions {
@@ -49,10 +49,9 @@ export class FaultDraws extends BaseFaultDraws {
     return written === undefined ? this.at() : written.at + after;
   }
 
-  /** A task assignment of the fault-free run, optionally of one kind of task. */
-  assignment(kind?: 'map' | 'reduce'): InjectionPoint | undefined {
-    const assignment = this.options.injectionPoints([]).filter((point) => point.kind === 'assign');
-    return this.among(kind === undefined ? assignment : assignment.filter(isAssignmentOf(kind)));
+  /** A task assignment of the fault-free run. */
+  assignment(): InjectionPoint | undefined {
+    return this.among(this.options.injectionPoints([]).filter(({ kind }) => kind === 'assign'));
   }
 
   duration(): Microseconds {

@@ -19,11 +19,6 @@ export interface InjectionPoint {
   readonly task: string | null;
 }
 
-/** Returns a predicate that matches the assignment of a task of this kind. */
-export function isAssignmentOf(kind: 'map' | 'reduce'): (point: InjectionPoint) => boolean {
-  return (point) => point.kind === 'assign' && taskKindOf(point.task) === kind;
-}
-
 /** Returns `map` or `reduce` for a task name. */
 export function taskKindOf(task: string | null): string | undefined {
   return task?.split('-')[0];

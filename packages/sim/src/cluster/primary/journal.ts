@@ -6,7 +6,7 @@
  */
 import type { Epoch, JournalEntry, NodeId } from '@lisping/protocol';
 import { PackedEntries } from './packed-entries.ts';
-import type { AdoptedPrefix, JournalView } from '../observer.ts';
+import type { AdoptedPrefix } from '../observer.ts';
 
 /** A write that has been issued and not yet synced. */
 export interface PendingWrite {
@@ -28,7 +28,7 @@ interface JournalFile {
   torn: boolean;
 }
 
-export class Journal implements JournalView {
+export class Journal {
   private readonly files = new Map<Epoch, JournalFile>();
   /** Sorted. Replaced instead of mutated, so that {@link epochs} need not copy it. */
   private markers: readonly Epoch[] = [];
