@@ -23,12 +23,8 @@ export function mixKey(key: number, field: number): number {
   return ((h ^ (h >>> 15)) + 0x7f4a7c15) | 0;
 }
 
-/** Hashes a string to 32 bits (FNV-1a, then a final mix) for use as a field of a key. */
-export function textKey(text: string): number {
-  let h = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return mix32(h);
-}
+/** Makes a field of a key from a string. */
+export { hashText } from '@lisping/core';
 
 type Words = readonly [number, number];
 

@@ -21,6 +21,7 @@ export { LocalCopies } from './local-copies.ts';
 export type { JoinSummary } from './join-chooser.ts';
 export { type EndsLoop, stepsMax } from './pass-cursor.ts';
 export { isSource, reducesOf } from './plan.ts';
+export { bytesOf } from './splits.ts';
 export { assertPartsApply, OutputSizer } from './sizes.ts';
 export {
   type Engine,

@@ -3,15 +3,13 @@
  * integer. A digest is the sum of its elements' hashes modulo 2^32, so adding or removing an
  * element takes constant time.
  */
-import { mix32 } from '@lisping/core';
+import { hashText, mix32 } from '@lisping/core';
 import type { AttemptId, ContentChecksum, JobId } from './ids.ts';
 import type { PartIdentity } from './plan.ts';
 
-/** Hashes a job id to 32 bits: FNV-1a followed by {@link mix32}. */
+/** Hashes a job id to 32 bits. */
 export function jobHash(job: JobId): number {
-  let h = 0x811c9dc5;
-  for (let i = 0; i < job.length; i++) h = Math.imul(h ^ job.charCodeAt(i), 0x01000193);
-  return mix32(h);
+  return hashText(job);
 }
 
 /** Hashes an attempt for a digest of attempts. `hash` is the {@link jobHash} of its job. */

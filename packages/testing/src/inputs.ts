@@ -14,6 +14,7 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import {
+  bytesOf,
   resolveInputs,
   type ResolvedInputs,
   type InputArgument,
@@ -32,13 +33,7 @@ import type { SimulationOptions } from '@lisping/sim';
 import { contentHash } from './files/content-hash.ts';
 import { isRegularFile } from './files/regular-file.ts';
 import type { SimRequest } from './messages.ts';
-import {
-  bytesOf,
-  formatOfInput,
-  readStart,
-  readWithinBudget,
-  type ReadFile,
-} from './partial-input.ts';
+import { formatOfInput, readStart, readWithinBudget, type ReadFile } from './partial-input.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { embedsInput, replayOf, type Replay } from './subject.ts';
 

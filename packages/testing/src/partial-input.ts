@@ -10,7 +10,7 @@ import {
   type InputFormat,
   type Warning,
 } from '@lisping/core';
-import { runReading, type PassPlan, type ResolvedInputs } from '@lisping/driver';
+import { bytesOf, runReading, type PassPlan, type ResolvedInputs } from '@lisping/driver';
 import { inputFormatOf } from '@lisping/formats';
 import { readFileStart, type FileStart } from '@lisping/formats/file-start';
 import type { FileRef, FileSystems } from '@lisping/io';
@@ -72,10 +72,6 @@ export function formatOfInput(jobs: readonly AnyJob[], name: string): InputForma
   throw new LispingError('LISPING_E_REPLAY_MISMATCH', `The program has no input "${name}"`, {
     hint: 'Restore the job file.',
   });
-}
-
-export function bytesOf(files: readonly FileRef[]): number {
-  return files.reduce((sum, { size }) => sum + size, 0);
 }
 
 /** Whether an error of a pass would also occur on the whole input: it needs only one row of a file. */

@@ -1,5 +1,5 @@
 // Calls a function of the user's apart from the run, and describes what it gave.
-import { mixKey, textKey } from '@lisping/bundle/random';
+import { mixKey, hashText } from '@lisping/bundle/random';
 import {
   encodeRow,
   errorMessage,
@@ -35,7 +35,7 @@ export function runProbe(
   try {
     probe(invocation, (result) => {
       onResult();
-      hash = mixKey(hash, textKey(fingerprintOf(result)));
+      hash = mixKey(hash, hashText(fingerprintOf(result)));
       if (lines.length < LINES_MAX) lines.push(show(result));
     });
     return { hash, lines, hasThrown: false };

@@ -1,6 +1,6 @@
 // Selects the records on which properties are tested. It selects by key, because records that are
 // drawn independently seldom meet in a reducer: a join would find no matches.
-import { Draws, textKey } from '@lisping/bundle/random';
+import { Draws, hashText } from '@lisping/bundle/random';
 import { recordText, type LispingError } from '@lisping/core';
 import { byFile, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
@@ -43,7 +43,7 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
     pairs++;
     current.pairs++;
     if (reduces === 0 || current.pairs > KEYS_MAX) return;
-    const hash = draws.bits(textKey(recordText(key)));
+    const hash = draws.bits(hashText(recordText(key)));
     current.hash = current.pairs === 1 ? hash : Math.min(current.hash, hash);
   };
   const { error } = run({

@@ -10,12 +10,11 @@ import {
   overwriteFlags,
   recursiveFlag,
   toTaskOptions,
+  CLUSTER,
 } from '../flags/common.ts';
 import { integerFlag, memoryFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
-
-const CLUSTER = { helpGroup: 'CLUSTER' } as const;
 
 export class RunCommand extends BaseCommand {
   static override summary = 'Run a job on this machine or on a cluster';

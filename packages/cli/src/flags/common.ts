@@ -95,7 +95,7 @@ const NAMENODE = {
 
 export const namenodeFlag = nonEmptyFlag(NAMENODE);
 
-const CLUSTER = { helpGroup: 'CLUSTER' } as const;
+export const CLUSTER = { helpGroup: 'CLUSTER' } as const;
 
 /** The flags that select a Hadoop cluster and the way to submit to it. */
 export const clusterFlags = {

@@ -9,7 +9,7 @@ import {
   InvalidValueError,
   isDecimal,
   isPlainObject,
-  mix32,
+  hashText,
   ORDERED_END,
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
@@ -144,10 +144,7 @@ export function compareUtf8(a: string, b: string): number {
   return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
 }
 
-/** FNV-1a with MurmurHash3's finalizer. */
+/** Returns an unsigned 32-bit hash. */
 export function hashOf(text: string): number {
-  let hash = 0x811c_9dc5;
-  for (let at = 0; at < text.length; at++)
-    hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
-  return mix32(hash) >>> 0;
+  return hashText(text) >>> 0;
 }

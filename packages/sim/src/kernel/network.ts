@@ -5,7 +5,7 @@
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
  */
 import type { Microseconds } from '@lisping/protocol';
-import { Draws, mixKey, textKey } from '@lisping/bundle/random';
+import { Draws, mixKey, hashText } from '@lisping/bundle/random';
 import type { LinkFault } from './link-faults.ts';
 import type { Protocol } from './machine.ts';
 import type { QueuedEvent } from './event-queue.ts';
@@ -59,7 +59,7 @@ export class Network<P extends Protocol> {
 
   /** Activates a fault in one direction. Either end may be {@link ANY_NODE}. */
   addFault(fault: LinkFault, from: number, to: number): void {
-    const key = mixKey(mixKey(mixKey(fault.at, textKey(fault.kind)), from), to);
+    const key = mixKey(mixKey(mixKey(fault.at, hashText(fault.kind)), from), to);
     const otherDirection = this.rules.find((rule) => rule.fault === fault);
     this.rules = [
       ...this.rules,

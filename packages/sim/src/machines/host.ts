@@ -4,7 +4,7 @@
  */
 import { assert, requireInteger } from '@lisping/core';
 import type { EffectId, Microseconds, NodeId } from '@lisping/protocol';
-import { mixKey, textKey, type Draws } from '@lisping/bundle/random';
+import { mixKey, hashText, type Draws } from '@lisping/bundle/random';
 import type { DiskAfterCrash, Host, Process } from '../kernel/process.ts';
 import { Operation } from '../kernel/operation.ts';
 import type { StateMachine } from '../kernel/machine.ts';
@@ -64,7 +64,7 @@ export class MachineHost implements Host<UserProtocol> {
 
   private contextOf({ name, node, incarnation }: Process<UserProtocol>): NodeContext {
     let drawn = 0;
-    const key = mixKey(mixKey(textKey(name), node), incarnation);
+    const key = mixKey(mixKey(hashText(name), node), incarnation);
     return {
       name,
       incarnation,
@@ -101,7 +101,7 @@ export class MachineHost implements Host<UserProtocol> {
     request: UserRequest,
     onDisk: boolean,
   ): UserOperation {
-    const name = mixKey(textKey(request.kind), process.incarnation);
+    const name = mixKey(hashText(request.kind), process.incarnation);
     const key = mixKey(name, this.context.world.occurrence(name, process.node));
     return new Operation<UserProtocol>(request, process, mixKey(key, process.node), now, onDisk);
   }

@@ -3,7 +3,7 @@
  * from sharing an object, as serialization would. The digests feed keyed draws and the trace hash.
  */
 import { LispingError } from '@lisping/core';
-import { mixKey, textKey } from '@lisping/bundle/random';
+import { mixKey, hashText } from '@lisping/bundle/random';
 
 /** @throws LISPING_E_USAGE if the value is not plain data. */
 export function deepCopy<T>(value: T): T {
@@ -32,9 +32,9 @@ export function digestOf(value: unknown): number {
     case 'number':
       return numberDigest(value);
     case 'string':
-      return mixKey(2, textKey(value));
+      return mixKey(2, hashText(value));
     case 'bigint':
-      return mixKey(3, textKey(String(value)));
+      return mixKey(3, hashText(String(value)));
     case 'boolean':
       return value ? 4 : 5;
     case 'undefined':
@@ -77,7 +77,7 @@ function objectDigest(value: object): number {
   if (value instanceof Set) return sequenceDigest(12, value);
   let sum = 13;
   for (const [name, field] of Object.entries(requirePlain(value))) {
-    sum = (sum + mixKey(textKey(name), digestOf(field))) | 0;
+    sum = (sum + mixKey(hashText(name), digestOf(field))) | 0;
   }
   return sum;
 }

@@ -17,7 +17,7 @@ import {
   type NodeId,
   type Plan,
 } from '@lisping/protocol';
-import { mixKey, textKey } from '@lisping/bundle/random';
+import { mixKey, hashText } from '@lisping/bundle/random';
 import {
   ClusterOperation,
   type ClusterProcess,
@@ -141,7 +141,7 @@ export class PrimaryHost implements Host<MapReduce> {
     request: Request,
     onDisk: boolean,
   ): ClusterOperation {
-    const name = mixKey(textKey(request.kind), process.incarnation);
+    const name = mixKey(hashText(request.kind), process.incarnation);
     const key = mixKey(name, this.context.world.occurrence(name, process.node));
     return new ClusterOperation(request, process, key, now, onDisk);
   }

@@ -6,7 +6,7 @@ import type { Microseconds, Store, StoreOperation } from '@lisping/protocol';
 import { dataTransferTime } from '../config.ts';
 import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';
-import { mixKey, textKey } from '@lisping/bundle/random';
+import { mixKey, hashText } from '@lisping/bundle/random';
 import type { HostContext } from '../context.ts';
 import { ClusterOperation, type ClusterProcess, type Payload } from '../protocol.ts';
 import { sizeOfPart, type PartContent } from '../task-result.ts';
@@ -38,7 +38,7 @@ export function storeTimedOut(operation: ClusterOperation): void {
 }
 
 function operationKey(operation: StoreOperation): number {
-  const kind = textKey(operation.kind);
+  const kind = hashText(operation.kind);
   switch (operation.kind) {
     case 'upload':
     case 'publish':
@@ -48,6 +48,6 @@ function operationKey(operation: StoreOperation): number {
     case 'make-success':
     case 'delete-temporary':
     case 'delete-output':
-      return mixKey(kind, textKey(operation.job));
+      return mixKey(kind, hashText(operation.job));
   }
 }
