@@ -91,6 +91,11 @@ function inputName(index: number | undefined): string {
 
 export const SIDE_FILE_PREFIX = 'file:';
 
+/** An input that holds a side file, for a pass that runs `alone`. */
+function isSideFile(input: InputArgument): input is { name: string; source: InputBytes } {
+  return typeof input === 'object' && 'name' in input && input.name.startsWith(SIDE_FILE_PREFIX);
+}
+
 export async function loadInputs(
   request: SimRequest,
   jobs: readonly AnyJob[],
@@ -99,42 +104,16 @@ export async function loadInputs(
   onNotice?: OnNotice,
 ): Promise<LoadedInputs> {
   const replay = replayOf(request.subject);
-  if (request.inputs.length > 0 && embedsInput(request.subject) && !replay?.anyway) {
-    const message = 'The replay id already contains its minimized input';
-    throw new LispingError('LISPING_E_USAGE', message, { hint: 'Omit --input.' });
-  }
-  for (const [name, path] of Object.entries(request.files ?? {})) {
-    if (replay === undefined || !isUrl(path) || Object.hasOwn(replay.files, name)) continue;
-    const message = `The replay id names the remote side file ${JSON.stringify(path)}`;
-    throw new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
-      hint: `If it is your file, pass it with \`--file ${name}=URL\`.`,
-    });
-  }
+  if (replay !== undefined) assertReplayable(request, replay);
   const recorded = request.inputs.length === 0 ? replay?.record.inputs : undefined;
-  const isSideFile = (input: InputArgument): boolean =>
-    typeof input === 'object' && 'name' in input && input.name.startsWith(SIDE_FILE_PREFIX);
-  const given = {
-    ...request,
-    command: 'sim',
-    onNotice,
-    inputs: request.inputs.filter((input) => !isSideFile(input)),
-  };
-  // A pass that runs alone may have inputs for other strategies of its joins, which get no files.
-  const withGivenInputs = (pass: PassOutline): PassOutline => {
-    const names = given.inputs.map(
-      (input) => typeof input === 'object' && 'name' in input && input.name,
-    );
-    if (request.pass === undefined || !names.some(Boolean)) return pass;
-    return {
-      ...pass,
-      inputs: pass.inputs.filter(({ origin }) => names.includes(origin?.input ?? '')),
-    };
-  };
+  const given = request.inputs.filter((input) => !isSideFile(input));
+  const passes =
+    request.pass === undefined
+      ? program.passes
+      : program.passes.map((pass) => withGivenInputs(pass, given));
   const resolved = await resolveInputs(
-    recorded === undefined
-      ? { ...program, passes: program.passes.map(withGivenInputs) }
-      : { passes: [] },
-    given,
+    recorded === undefined ? { ...program, passes } : { passes: [] },
+    { ...request, command: 'sim', onNotice, inputs: given },
     fileSystems,
   );
   const isLimited = request.sample !== 'all' && program.passes.some(({ facts }) => facts.hasRows);
@@ -144,43 +123,79 @@ export async function loadInputs(
     fileSystems,
   );
   for (const input of recorded ?? []) inputs.push(await recordedInput(input, jobs, fileSystems));
+  // A shrunk failure may have no input left.
+  if (replay === undefined && inputs.length === 0) assertNeedsNoFiles(resolved);
+  for (const { name, source } of request.inputs.filter(isSideFile))
+    inputs.push({ ...source, name, isEmbedded: true });
+  const sideFiles = await hashSideFiles(request, resolved, fileSystems);
   const share = recorded === undefined ? readShare : (replay?.record.share ?? 1);
-  // Without input nothing would be tested. A shrunk failure may have none left.
-  const isInputMissing =
-    inputs.length === 0 && resolved.files.size > 0 && !resolved.skipped?.length;
-  if (replay === undefined && isInputMissing) {
-    const paths = [...resolved.bound.values()].flat().filter((path) => typeof path === 'string');
-    throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
-      hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
+  if (request.withOutput && share < 1) throw partialOutputError();
+  const wholeInput = wholeInputOf(resolved, fileSystems);
+  return { inputs, share, wholeInput, sideFiles, inputWarnings: resolved.warnings };
+}
+
+/** Refuses an input that the id already has, and a remote side file that only the id names. */
+function assertReplayable({ inputs, files = {}, subject }: SimRequest, replay: Replay): void {
+  if (inputs.length > 0 && embedsInput(subject) && !replay.anyway) {
+    const message = 'The replay id already contains its minimized input';
+    throw new LispingError('LISPING_E_USAGE', message, { hint: 'Omit --input.' });
+  }
+  for (const [name, path] of Object.entries(files)) {
+    if (!isUrl(path) || Object.hasOwn(replay.files, name)) continue;
+    const message = `The replay id names the remote side file ${JSON.stringify(path)}`;
+    throw new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
+      hint: `If it is your file, pass it with \`--file ${name}=URL\`.`,
     });
   }
-  for (const input of request.inputs.filter(isSideFile) as { name: string; source: InputBytes }[])
-    inputs.push({ ...input.source, name: input.name, isEmbedded: true });
+}
+
+/** A pass that runs alone may have inputs for other strategies of its joins, which get no files. */
+function withGivenInputs(pass: PassOutline, given: readonly InputArgument[]): PassOutline {
+  const names = given.map((input) => typeof input === 'object' && 'name' in input && input.name);
+  if (!names.some(Boolean)) return pass;
+  const inputs = pass.inputs.filter(({ origin }) => names.includes(origin?.input ?? ''));
+  return { ...pass, inputs };
+}
+
+/** Without input nothing would be tested, unless the program has none or has skipped its partitions. */
+function assertNeedsNoFiles({ files, skipped, bound }: ResolvedInputs): void {
+  if (files.size === 0 || skipped?.length) return;
+  const paths = [...bound.values()].flat().filter((path) => typeof path === 'string');
+  throw new LispingError('LISPING_E_USAGE', `No input files in ${paths.join(', ')}`, {
+    hint: 'Check the --input paths. Names that start with "." or "_" are ignored.',
+  });
+}
+
+async function hashSideFiles(
+  request: SimRequest,
+  resolved: ResolvedInputs,
+  fileSystems: FileSystems,
+): Promise<LoadedInputs['sideFiles']> {
+  const replay = replayOf(request.subject);
   const sideFiles: Record<string, HashedFile & { file: FileRef }> = {};
   for (const [name, file] of Object.entries(resolved.sideFiles)) {
-    sideFiles[name] = {
-      path: request.files![name]!,
-      hash: contentHash(await readAll(fileSystems, file)),
-      file,
-    };
+    const hash = contentHash(await readAll(fileSystems, file));
+    sideFiles[name] = { path: request.files![name]!, hash, file };
     if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
   }
-  if (request.withOutput && share < 1) {
-    throw new LispingError(
-      'LISPING_E_USAGE',
-      'Cannot use --output: the input is too large, so only a part of it would be simulated',
-      {
-        hint: 'Add `--sample all` to simulate all of it in memory, or write the output with `lisping run`.',
-      },
-    );
-  }
-  const wholeInput = [...resolved.files].flatMap(([name, files]) => {
+  return sideFiles;
+}
+
+function partialOutputError(): LispingError {
+  const message =
+    'Cannot use --output: the input is too large, so only a part of it would be simulated';
+  return new LispingError('LISPING_E_USAGE', message, {
+    hint: 'Add `--sample all` to simulate all of it in memory, or write the output with `lisping run`.',
+  });
+}
+
+function wholeInputOf(resolved: ResolvedInputs, fileSystems: FileSystems): InputArgument[] {
+  return [...resolved.files].flatMap(([name, files]) => {
     const found = files.map((file) => asChecked(file, fileSystems));
     // An input without files must still be bound.
     const sources = found.length > 0 ? found : (resolved.bound.get(name) ?? []);
     return sources.map((source) => ({ name, source }));
   });
-  return { inputs, share, wholeInput, sideFiles, inputWarnings: resolved.warnings };
 }
 
 /** Reads the input files. With `jobs`, it reads no more of them than fits in memory. */

@@ -9,6 +9,7 @@ import {
   type EffectResult,
   type JobSpec,
   type StepDown,
+  type Timing,
 } from '@lisping/protocol';
 import { withWriteErrors } from '@lisping/io';
 import * as v from 'valibot';
@@ -141,12 +142,7 @@ async function serve(
     if (machine.epoch === 0) setImmediate(() => machine.epoch > 0 && onOpened());
     return result;
   };
-  const timing = timingForLease(options.leaseMs * 1000);
-  const shuffleTimeout =
-    options.shuffleTimeoutMs === undefined
-      ? timing.shuffleTimeout
-      : options.shuffleTimeoutMs * 1000;
-  const machineOptions = { self: PRIMARY, timing: { ...timing, shuffleTimeout } };
+  const machineOptions = { self: PRIMARY, timing: timingOf(options) };
   const machine = createPrimary(machineOptions);
   const attempts = new AttemptLog(machine);
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
@@ -201,12 +197,26 @@ async function serve(
 
   const { address } = server;
   logListening(log, address, secret, { cluster, epoch: machine.epoch, version });
+  logHowToJoin(options, address, isNewSecret);
+  return { address, stopped, stop: () => finish() };
+}
+
+function timingOf({ leaseMs, shuffleTimeoutMs }: PrimaryOptions): Timing {
+  const timing = timingForLease(leaseMs * 1000);
+  if (shuffleTimeoutMs === undefined) return timing;
+  return { ...timing, shuffleTimeout: shuffleTimeoutMs * 1000 };
+}
+
+function logHowToJoin(
+  { log, secretFile }: PrimaryOptions,
+  address: Daemon['address'],
+  isNewSecret: boolean,
+): void {
   if (isNewSecret) {
     log.info({ event: 'secret-created' }, `Created ${secretFile}. Copy it to every machine`);
   }
   const command = `lisping replica --join ${reachableEndpoint(address)} --secret-file ${shellQuote(secretFile)} --data-dir replica`;
   log.info({ event: 'join-command' }, `To add a replica, run: ${command}`);
-  return { address, stopped, stop: () => finish() };
 }
 
 function isJournalEffect(effect: HostEffect): effect is Parameters<JournalFiles['perform']>[0] {

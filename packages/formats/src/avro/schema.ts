@@ -40,81 +40,109 @@ function boolean(cursor: Cursor): boolean {
   return byte === 1;
 }
 
+type Schema = Readonly<Record<string, unknown>>;
+/** The primitive types, and the named types that have been defined so far. */
+type Names = Map<string, AvroType>;
+
 /** Throws a plain `Error` if the schema is invalid. */
 export function compileSchema(root: unknown): AvroType {
-  const named = new Map(PRIMITIVES.map((type) => [type.name, type]));
-  const invalid = (part: unknown): never => {
-    throw new Error(`its schema is invalid at ${String(JSON.stringify(part)).slice(0, 100)}`);
-  };
-  const listOf = (list: unknown): unknown[] => (Array.isArray(list) ? list : invalid(list));
-  const textOf = (text: unknown): string => (typeof text === 'string' ? text : invalid(text));
+  return compile(root, '', new Map(PRIMITIVES.map((type) => [type.name, type])));
+}
 
-  const compile = (schema: unknown, namespace: string): AvroType => {
-    if (typeof schema === 'string')
-      return named.get(`${namespace}.${schema}`) ?? named.get(schema) ?? invalid(schema);
-    if (Array.isArray(schema)) return union(schema.map((each) => compile(each, namespace)));
-    if (!isRow(schema)) return invalid(schema);
-    const { type } = schema;
-    if (type === 'array' || type === 'map') {
-      const { read, describe } = compile(schema[type === 'map' ? 'values' : 'items'], namespace);
-      const item = type === 'map' ? (decoder: Decoder) => [string(decoder), read(decoder)] : read;
-      return {
-        name: type,
-        read: (decoder) => items(decoder, item),
-        describe(path, notes) {
-          const inner = describe(type === 'map' ? `${path}.value` : `${path}[]`, notes);
-          return inner && (type === 'map' ? mapOf('string', inner) : [inner]);
-        },
-      };
-    }
-    if (type !== 'record' && type !== 'error' && type !== 'enum' && type !== 'fixed')
-      return logicalType(compile(type, namespace), schema);
-    const [given, space] = [textOf(schema['name']), textOf(schema['namespace'] ?? namespace)];
-    const name = given.includes('.') || space === '' ? given : `${space}.${given}`;
-    // A record can refer to itself before it is complete.
-    named.set(name, {
-      name,
-      read: (decoder) => compiled.read(decoder),
-      describe: unsupported('it contains itself'),
-    });
-    const compiled = compileNamed(schema, name);
-    named.set(name, compiled);
-    return compiled;
-  };
+function compile(schema: unknown, namespace: string, named: Names): AvroType {
+  const inner = (part: unknown): AvroType => compile(part, namespace, named);
+  if (typeof schema === 'string')
+    return named.get(`${namespace}.${schema}`) ?? named.get(schema) ?? invalid(schema);
+  if (Array.isArray(schema)) return union(schema.map(inner));
+  if (!isRow(schema)) return invalid(schema);
+  switch (schema['type']) {
+    case 'array':
+      return array(inner(schema['items']));
+    case 'map':
+      return map(inner(schema['values']));
+    case 'enum':
+      return define(schema, namespace, named, enumeration);
+    case 'fixed':
+      return define(schema, namespace, named, fixed);
+    case 'record':
+    case 'error':
+      return define(schema, namespace, named, record);
+    default:
+      return logicalType(inner(schema['type']), schema);
+  }
+}
 
-  const compileNamed = (schema: Readonly<Record<string, unknown>>, name: string): AvroType => {
-    const { type, size } = schema;
-    if (type === 'enum') {
-      const symbols = listOf(schema['symbols']).map(textOf);
-      return {
-        name,
-        read: (cursor) => choose(cursor, symbols),
-        describe: widened('enum', 'string'),
-      };
-    }
-    if (type === 'fixed') {
-      const length = Number.isInteger(size) ? Number(size) : invalid(schema);
-      const read = (cursor: Cursor): Uint8Array => new Uint8Array(cursor.take(length));
-      return logicalType({ name, read, describe: widened('fixed', 'bytes') }, schema);
-    }
-    const namespace = name.slice(0, Math.max(0, name.lastIndexOf('.')));
-    const fields = listOf(schema['fields']).map((field) =>
-      isRow(field)
-        ? ([textOf(field['name']), compile(field['type'], namespace)] as const)
-        : invalid(field),
-    );
-    const names = fields.map(([field]) => field);
-    if (new Set(names).size < names.length) invalid(names);
-    const toObject = createToObject<unknown>(names);
-    const readers = fields.map(([, { read }]) => read);
-    return {
-      name,
-      fields,
-      read: (decoder) => toObject(readers.map((read) => read(decoder))),
-      describe: structOf(fields.map(([field, { describe }]) => [field, describe])),
-    };
+/** Compiles a named type, and adds it to `named`. */
+function define(
+  schema: Schema,
+  namespace: string,
+  named: Names,
+  create: (schema: Schema, name: string, named: Names) => AvroType,
+): AvroType {
+  const [given, space] = [textOf(schema['name']), textOf(schema['namespace'] ?? namespace)];
+  const name = given.includes('.') || space === '' ? given : `${space}.${given}`;
+  // A record can refer to itself before it is complete.
+  named.set(name, {
+    name,
+    read: (decoder) => compiled.read(decoder),
+    describe: unsupported('it contains itself'),
+  });
+  const compiled = create(schema, name, named);
+  named.set(name, compiled);
+  return compiled;
+}
+
+function array({ read, describe }: AvroType): AvroType {
+  return {
+    name: 'array',
+    read: (decoder) => items(decoder, read),
+    describe(path, notes) {
+      const item = describe(`${path}[]`, notes);
+      return item && [item];
+    },
   };
-  return compile(root, '');
+}
+
+function map({ read, describe }: AvroType): AvroType {
+  const entry = (decoder: Decoder): unknown[] => [string(decoder), read(decoder)];
+  return {
+    name: 'map',
+    read: (decoder) => items(decoder, entry),
+    describe(path, notes) {
+      const value = describe(`${path}.value`, notes);
+      return value && mapOf('string', value);
+    },
+  };
+}
+
+function enumeration(schema: Schema, name: string): AvroType {
+  const symbols = listOf(schema['symbols']).map(textOf);
+  return { name, read: (cursor) => choose(cursor, symbols), describe: widened('enum', 'string') };
+}
+
+function fixed(schema: Schema, name: string): AvroType {
+  const length = Number.isInteger(schema['size']) ? Number(schema['size']) : invalid(schema);
+  const read = (cursor: Cursor): Uint8Array => new Uint8Array(cursor.take(length));
+  return logicalType({ name, read, describe: widened('fixed', 'bytes') }, schema);
+}
+
+function record(schema: Schema, name: string, named: Names): AvroType {
+  const namespace = name.slice(0, Math.max(0, name.lastIndexOf('.')));
+  const fields = listOf(schema['fields']).map((field) =>
+    isRow(field)
+      ? ([textOf(field['name']), compile(field['type'], namespace, named)] as const)
+      : invalid(field),
+  );
+  const names = fields.map(([field]) => field);
+  if (new Set(names).size < names.length) invalid(names);
+  const toObject = createToObject<unknown>(names);
+  const readers = fields.map(([, { read }]) => read);
+  return {
+    name,
+    fields,
+    read: (decoder) => toObject(readers.map((read) => read(decoder))),
+    describe: structOf(fields.map(([field, { describe }]) => [field, describe])),
+  };
 }
 
 /** If several branches are not null, a value names its branch, as in Avro's JSON encoding. */
@@ -137,4 +165,16 @@ function union(branches: readonly AvroType[]): AvroType {
       return declared && orNull(declared, others.length < branches.length);
     },
   };
+}
+
+function listOf(list: unknown): unknown[] {
+  return Array.isArray(list) ? list : invalid(list);
+}
+
+function textOf(text: unknown): string {
+  return typeof text === 'string' ? text : invalid(text);
+}
+
+function invalid(part: unknown): never {
+  throw new Error(`its schema is invalid at ${String(JSON.stringify(part)).slice(0, 100)}`);
 }

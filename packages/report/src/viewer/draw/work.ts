@@ -56,32 +56,11 @@ function drawBars(scene: Scene): void {
     const right = Math.min(span.width, xOf(span, end));
     const outcome = outcomeOf(bars, bar);
     const isReduce = bars.isReduce[bar] === 1;
-    const color = isReduce ? palette.reduce : palette.map;
     const width = Math.max(1, right - x - 0.5);
+    const shape: Bar = { x, y, width, height, middle, right, isReduce, outcome };
     const isSolid = outcome === 'committed' || outcome === 'running' || outcome === 'duplicate';
-    if (isSolid) {
-      if (isReduce) {
-        context.fillStyle = palette.shuffle;
-        context.fillRect(x, y, Math.max(1, middle - x), height);
-      }
-      context.fillStyle = color;
-      context.globalAlpha = outcome === 'committed' ? 1 : 0.55;
-      if (right > middle) context.fillRect(middle, y, Math.max(1, right - middle - 1), height);
-      context.globalAlpha = 1;
-    } else {
-      context.fillStyle = outcome === 'failed' ? palette.fault : color;
-      context.globalAlpha = 0.22;
-      context.fillRect(x, y, width, height);
-      context.globalAlpha = 1;
-      context.strokeStyle = outcome === 'superseded' ? color : palette.fault;
-      context.lineWidth = 1;
-      context.setLineDash(outcome === 'killed' ? [3, 2] : []);
-      if (width > 2) context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
-      context.setLineDash([]);
-      if ((outcome === 'lost' || outcome === 'failed') && width > 8) {
-        cross(context, right - 4, y + height / 2, 2.5, palette.fault);
-      }
-    }
+    if (isSolid) fillBar(scene, shape);
+    else outlineBar(scene, shape);
     if (bar === selected) {
       context.strokeStyle = palette.text;
       context.lineWidth = 2;
@@ -89,13 +68,58 @@ function drawBars(scene: Scene): void {
     }
     if (width > 34 && height >= 9) {
       context.fillStyle = isSolid && middle - x < 34 ? '#ffffff' : palette.text;
-      const room = width - 6;
-      const [name, job] = shortName(textOf(run, bars.attempt[bar]));
-      const full = job === '' ? name : `${name} ${job}`;
-      const text = context.measureText(full).width <= room ? full : name;
-      context.fillText(text, x + 4, y + height / 2 + 0.5, room);
+      labelBar(scene, shape, textOf(run, bars.attempt[bar]));
     }
   }
+}
+
+/** An attempt, in pixels. A reduce shuffles from `x` to `middle`. */
+interface Bar {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+  readonly middle: number;
+  readonly right: number;
+  readonly isReduce: boolean;
+  readonly outcome: ReturnType<typeof outcomeOf>;
+}
+
+function fillBar({ context, palette }: Scene, bar: Bar): void {
+  const { x, y, height, middle, right, isReduce, outcome } = bar;
+  if (isReduce) {
+    context.fillStyle = palette.shuffle;
+    context.fillRect(x, y, Math.max(1, middle - x), height);
+  }
+  context.fillStyle = isReduce ? palette.reduce : palette.map;
+  context.globalAlpha = outcome === 'committed' ? 1 : 0.55;
+  if (right > middle) context.fillRect(middle, y, Math.max(1, right - middle - 1), height);
+  context.globalAlpha = 1;
+}
+
+/** Draws an attempt whose work was wasted. */
+function outlineBar({ context, palette }: Scene, bar: Bar): void {
+  const { x, y, width, height, right, isReduce, outcome } = bar;
+  const color = isReduce ? palette.reduce : palette.map;
+  context.fillStyle = outcome === 'failed' ? palette.fault : color;
+  context.globalAlpha = 0.22;
+  context.fillRect(x, y, width, height);
+  context.globalAlpha = 1;
+  context.strokeStyle = outcome === 'superseded' ? color : palette.fault;
+  context.lineWidth = 1;
+  context.setLineDash(outcome === 'killed' ? [3, 2] : []);
+  if (width > 2) context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
+  context.setLineDash([]);
+  if ((outcome === 'lost' || outcome === 'failed') && width > 8)
+    cross(context, right - 4, y + height / 2, 2.5, palette.fault);
+}
+
+function labelBar({ context }: Scene, { x, y, width, height }: Bar, attempt: string): void {
+  const room = width - 6;
+  const [name, job] = shortName(attempt);
+  const full = job === '' ? name : `${name} ${job}`;
+  const text = context.measureText(full).width <= room ? full : name;
+  context.fillText(text, x + 4, y + height / 2 + 0.5, room);
 }
 
 /** Returns the label (`map-3`, or `map-3 #1` for a later attempt) and the job name, if any. */
