@@ -16,7 +16,7 @@ test.each([
   ['[An\nexample](../examples/x.md#run)', 'An\nexample (`examples/x.md` in the repository)'],
   ['[`tools`](../tools)', '`tools` in the repository'],
   ['[a prefix](gui)', 'a prefix (`docs/gui` in the repository)'],
-  ['See [c].\n\n[c]: ../c.txt\n', 'See c (`c.txt` in the repository).\n\n'],
+  ['See [c].\n\n[c]: ../c.txt\n', 'See `c.txt` in the repository.\n\n'],
 ])('turns the link in %j into text', (markdown, expected) => {
   expect(packed(markdown)).toBe(expected);
 });

@@ -27,8 +27,8 @@ export function withoutDeadLinks(
     .replace(DEFINITION, (line, _label, target: string) => (missingPathOf(target) ? '' : line))
     .replace(CODE_OR_LINK, (match, text: string | undefined, target: string | undefined) => {
       const path = missingPathOf(target ?? definitions.get(text));
-      if (path === undefined) return match;
+      if (path === undefined || text === undefined) return match;
       const place = `\`${path}\` in the repository`;
-      return text === `\`${path}\`` ? place : `${text} (${place})`;
+      return path.includes(text.replaceAll('`', '')) ? place : `${text} (${place})`;
     });
 }
