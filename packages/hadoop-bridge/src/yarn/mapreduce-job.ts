@@ -112,7 +112,6 @@ async function requestJob(
 
 const JOB = v.object({
   job: v.object({
-    state: v.string(),
     mapsCompleted: v.number(),
     mapsTotal: v.number(),
     reducesCompleted: v.number(),

@@ -23,7 +23,7 @@ export interface NodeState {
   member: boolean;
   leaseUntil: number | null;
   readonly heartbeats: Map<string, number>;
-  /** Primary: its scoreboard and journal. */
+  /** Primary: the state of each replica, and the journal. */
   readonly scoreboard: Map<string, string>;
   readonly committedMaps: Set<string>;
   readonly committedParts: Set<string>;
