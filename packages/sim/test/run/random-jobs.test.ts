@@ -2,9 +2,9 @@
  * A property test: any job from a small grammar, over any input and under any faults, produces the
  * output of the sequential run. fast-check generates and shrinks all three together.
  */
-import { describe, expect } from 'vitest';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
-import { fc, test } from '@fast-check/vitest';
 import { bytes, keyValue, lines } from '@lisping/formats';
 import { exactSum, job, max, min, sum, type AnyJob } from '@lisping/core';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -215,29 +215,38 @@ const faults: fc.Arbitrary<Fault[]> = fc.array(
 );
 
 describe('a random job', () => {
-  test.prop([jobChoices, files, fc.integer({ min: 1, max: 50 }), fc.nat(4), faults, fc.string()], {
-    numRuns: caseCount(150),
-  })(
-    "produces the oracle's output for any input and faults",
-    (choice, contents, splitBytes, reduces, faultList, seed) => {
-      const result = simulate({
-        job: makeJob(choice),
-        jobName: 'random',
-        inputs: contents.map((content, i) => ({ path: `in-${i}`, bytes: content })),
-        replicas: REPLICAS,
-        slots: 2,
-        failRate: 0,
-        reduces: reduces + 1,
-        splitBytes,
-        seed,
-        schedules: 1,
-        keepGoing: false,
-        faults: faultList,
-        parameters: {},
-        memo: false,
-        taskTimeoutMs: Infinity,
-      });
-      expect([result.verdict, result.checks.filter((check) => !check.ok)]).toEqual(['passed', []]);
-    },
-  );
+  test("produces the oracle's output for any input and faults", () => {
+    const property = fc.property(
+      jobChoices,
+      files,
+      fc.integer({ min: 1, max: 50 }),
+      fc.nat(4),
+      faults,
+      fc.string(),
+      (choice, contents, splitBytes, reduces, faultList, seed) => {
+        const result = simulate({
+          job: makeJob(choice),
+          jobName: 'random',
+          inputs: contents.map((content, i) => ({ path: `in-${i}`, bytes: content })),
+          replicas: REPLICAS,
+          slots: 2,
+          failRate: 0,
+          reduces: reduces + 1,
+          splitBytes,
+          seed,
+          schedules: 1,
+          keepGoing: false,
+          faults: faultList,
+          parameters: {},
+          memo: false,
+          taskTimeoutMs: Infinity,
+        });
+        expect([result.verdict, result.checks.filter((check) => !check.ok)]).toEqual([
+          'passed',
+          [],
+        ]);
+      },
+    );
+    fc.assert(property, { numRuns: caseCount(150) });
+  });
 });

@@ -1,5 +1,5 @@
-import { fc, test } from '@fast-check/vitest';
-import { expect } from 'vitest';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
 import { ddmin } from './ddmin.ts';
 
 const list = fc.uniqueArray(fc.nat(), { maxLength: 60 });
@@ -9,14 +9,17 @@ const causes = fc.array(fc.uniqueArray(fc.nat(59), { maxLength: 5 }), {
   maxLength: 4,
 });
 
-test.prop([list, causes])('the result fails and is 1-minimal', (items, groups) => {
-  const needed = groups.map((group) => group.flatMap((place) => items.slice(place, place + 1)));
-  const fails = (some: readonly number[]): boolean =>
-    needed.some((group) => group.every((item) => some.includes(item)));
-  const kept = ddmin(items, fails);
-  expect(fails(kept)).toBe(true);
-  for (const item of kept) expect(fails(kept.filter((other) => other !== item))).toBe(false);
-  expect(items.filter((item) => kept.includes(item))).toEqual(kept);
+test('the result fails and is 1-minimal', () => {
+  const property = fc.property(list, causes, (items, groups) => {
+    const needed = groups.map((group) => group.flatMap((place) => items.slice(place, place + 1)));
+    const fails = (some: readonly number[]): boolean =>
+      needed.some((group) => group.every((item) => some.includes(item)));
+    const kept = ddmin(items, fails);
+    expect(fails(kept)).toBe(true);
+    for (const item of kept) expect(fails(kept.filter((other) => other !== item))).toBe(false);
+    expect(items.filter((item) => kept.includes(item))).toEqual(kept);
+  });
+  fc.assert(property);
 });
 
 test('finds one item among 1,000 in fewer than 40 runs', () => {
