@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ZipFile } from 'yazl';
-import { findChromium, newStrictPage } from '@lisping/test-support/chromium';
+import { findChromium, launchChromium, newStrictPage } from '@lisping/test-support/chromium';
 import { ROOT } from '@lisping/test-support/cli';
 import { FILES } from './feed.ts';
 import { generateFeed } from './generate.ts';
@@ -99,7 +99,7 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     });
     const [line] = await once(createInterface(server.stdout!), 'line');
     url = /http:\S+/.exec(line)![0];
-    browser = await chromium.launch({ executablePath: executablePath! });
+    browser = await launchChromium();
   }, 300_000);
   afterAll(async () => {
     if (server.stdout?.closed === false) process.kill(-server.pid!, 'SIGKILL');

@@ -16,6 +16,12 @@ export function findChromium(): string | undefined {
     .find((path) => existsSync(path));
 }
 
+/** Starts the Chromium of {@link findChromium}. Playwright loads slowly, so only a test that runs loads it. */
+export async function launchChromium(): Promise<Browser> {
+  const { chromium } = await import('playwright-core');
+  return await chromium.launch({ executablePath: findChromium() ?? '' });
+}
+
 /**
  * Creates a page for the current test. The test fails if the page throws, requests anything outside
  * `url`, or logs a message that does not contain `allowedLog`.

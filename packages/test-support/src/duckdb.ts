@@ -1,12 +1,18 @@
 // DuckDB, with which tests write files for Lisping to read, and read what Lisping has written.
 import { DuckDBInstance } from '@duckdb/node-api';
 
+/** Creating an instance takes longer than most queries. It caches no files, since tests replace them. */
+const instance = DuckDBInstance.create(':memory:', {
+  threads: '1',
+  enable_external_file_cache: 'false',
+});
+
 /** Runs SQL statements, and returns the rows of the last one. Integers and dates are strings. */
 export async function duckdb(sql: string): Promise<unknown[][]> {
-  const instance = await DuckDBInstance.create(':memory:', { threads: '1' });
+  const connection = await (await instance).connect();
   try {
-    return (await (await instance.connect()).runAndReadAll(sql)).getRowsJson();
+    return (await connection.runAndReadAll(sql)).getRowsJson();
   } finally {
-    instance.closeSync();
+    connection.closeSync();
   }
 }

@@ -2,9 +2,9 @@
 // @module-tag long
 import { get } from 'node:http';
 import type { ClusterSnapshot } from '@lisping/report';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { findChromium, newStrictPage } from '@lisping/test-support/chromium';
+import { findChromium, launchChromium, newStrictPage } from '@lisping/test-support/chromium';
 import { serveStatus } from '../../src/handlers/status/web.ts';
 import { busyCluster } from '../support/cluster-view.ts';
 
@@ -67,7 +67,7 @@ const executablePath = findChromium();
 describe.skipIf(executablePath === undefined)('the page', () => {
   let browser: Browser;
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: executablePath ?? '' });
+    browser = await launchChromium();
   }, 180_000);
   afterAll(() => browser?.close());
 

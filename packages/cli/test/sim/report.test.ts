@@ -2,9 +2,9 @@
 // @module-tag long
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findChromium, newStrictPage } from '@lisping/test-support/chromium';
+import { findChromium, launchChromium, newStrictPage } from '@lisping/test-support/chromium';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
 
@@ -83,7 +83,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       sim('count.ts --input in --replicas 2 --param typo=1 --report warned.html'),
     ]);
     printed = failed.stdout;
-    browser = await chromium.launch({ executablePath: executablePath ?? '' });
+    browser = await launchChromium();
   }, 180_000);
 
   afterAll(async () => {
