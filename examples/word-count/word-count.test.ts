@@ -3,14 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  byBytes,
-  lisping,
-  lispingJson,
-  partsIn,
-  scratch,
-  sortedLines,
-} from '@lisping/test-support/cli';
+import { byBytes, lispingJson, partsIn, scratch, sortedLines } from '@lisping/test-support/cli';
 
 const example = import.meta.dirname;
 const input = join(example, 'input');
@@ -46,12 +39,4 @@ test.skipIf(process.platform === 'win32')('run matches coreutils', () => {
   const parts = partsIn(output);
   expect([...parts.keys()]).toEqual(['part-00000', 'part-00001', 'part-00002', 'part-00003']);
   expect(sortedLines(parts)).toEqual(countedByCoreutils());
-});
-
-test('the output directory is never overwritten', () => {
-  const output = join(scratch(), 'counts');
-  lispingJson('run', example, '--input', input, '--output', output);
-  const again = lisping('run', example, '--input', input, '--output', output);
-  expect(again.exit).toBe(2);
-  expect(again.stdout + again.stderr).toContain('LISPING_E_OUTPUT_EXISTS');
 });

@@ -90,14 +90,15 @@ test('a run succeeds if the cache directory cannot be created', async () => {
   await expectRunToSucceed();
 });
 
-test('a run succeeds, and leaves no temporary file, if the entries cannot be written', async () => {
-  await expectRunToSucceed();
+test('a command succeeds, and leaves no temporary file, if its entry cannot be written', () => {
+  const expected = version();
   const paths = entries();
+  expect(paths).toHaveLength(1);
   for (const path of paths) {
     rmSync(path);
     mkdirSync(path);
   }
-  await expectRunToSucceed();
+  expect(version()).toBe(expected);
   expect(entries()).toEqual(paths);
 });
 

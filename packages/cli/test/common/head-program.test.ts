@@ -63,9 +63,13 @@ test.concurrent.for<[string, string, unknown[]]>([
   expect((await json(flags))['rows']).toEqual(rows);
 });
 
+test.concurrent('fails on a row that it cannot read', async () => {
+  const { error } = await json('steps.ts --export numbers --input broken');
+  expect(JSON.stringify(error)).toContain('not a number');
+});
+
 // prettier-ignore
 test.concurrent.for([
-  ['steps.ts --export numbers --input broken', 'not a number'],
   ['steps.ts --export even --input numbers', 'with one of: default, numbers, sorted, tried, total, odd.'],
   ['units.ts --input numbers', 'units.ts has no default export'],
   ['units.ts --export pair --input numbers', 'export const { rows, rejected } = pair'],
@@ -73,6 +77,6 @@ test.concurrent.for([
   ['units.ts --export unique --input numbers', 'export const shown = unique(rows)'],
   ['steps.ts', 'is not bound'],
   ['numbers/a.csv --export numbers', 'Job file must end in'],
-] as const)('%s fails', async ([flags, text]) => {
+] as const)('%s fails', { tags: 'long' }, async ([flags, text]) => {
   expect(JSON.stringify((await json(flags))['error'])).toContain(text);
 });

@@ -1,9 +1,17 @@
 // `lisping head`, and that the call it prints reads the file.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { runInThisContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
+import type * as Lisping from 'lisping';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
+import { head } from '../../src/handlers/head.ts';
+import { PLAIN } from '../../src/render/terminal/output.ts';
+import { NO_PROGRESS } from '../../src/render/terminal/progress.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
+
+const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const testdata = (name: string): Buffer =>
   readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
@@ -36,7 +44,25 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox.remove());
 
-test.concurrent.for([
+/** Calls the command's handler, which needs no process. */
+async function show(path: string) {
+  const { json, text } = await head(
+    { input: sandbox.file(path), rows: 10, nameNode: undefined, recursive: false },
+    {
+      json: false,
+      stdout: PLAIN,
+      stderr: PLAIN,
+      progress: NO_PROGRESS,
+      jobOutput: process.stderr,
+      onInterrupt() {},
+      useJsonLines() {},
+    },
+  );
+  const fields: Record<string, unknown> = JSON.parse(JSON.stringify(json));
+  return { fields, text };
+}
+
+test.for([
   [
     'csv',
     {
@@ -73,34 +99,24 @@ test.concurrent.for([
   ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],
   ['server.log', undefined, /shown as lines/, '"started"'],
-] as const)(
-  'the call for %s reads it',
-  async ([path, schema, notes, firstRow], { expect: check }) => {
-    const shown = parseJson(await sandbox.lisping('head', path, '--json'));
-    check((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
-    check((shown['notes'] as string[]).join(' ')).toMatch(notes);
-    const name = path.replace(/\W/g, '');
-    const program = `import { nullable, read, ${String(shown['format'])} } from 'lisping';\nexport default ${String(shown['call'])};`;
-    writeFileSync(sandbox.file(`${name}.ts`), program);
-    const ran = await sandbox.lisping(
-      'run',
-      `${name}.ts`,
-      '--input',
-      path,
-      '--output',
-      `${name}-out`,
-      '--strict',
-      '--quiet',
-    );
-    check(ran.stderr).toBe('');
-    check(
-      Object.values(sandbox.readDirectory(`${name}-out`))
-        .map((part) => Buffer.from(part, 'latin1').toString())
-        .join('')
-        .split('\n')[0],
-    ).toBe(firstRow);
-  },
-);
+] as const)('the call for %s reads it', async ([path, schema, notes, firstRow]) => {
+  const shown = (await show(path)).fields;
+  expect((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
+  expect((shown['notes'] as string[]).join(' ')).toMatch(notes);
+  const source = `({ nullable, read, ${String(shown['format'])} }) => ${String(shown['call'])}`;
+  const rows: Lisping.Dataset<unknown> = runInThisContext(source)(lisping);
+  const output = `${path.replace(/\W/g, '')}-out`;
+  await lisping.run(rows, {
+    input: sandbox.file(path),
+    output: sandbox.file(output),
+    strict: true,
+  });
+  const text = Buffer.from(
+    Object.values(sandbox.readDirectory(output)).join(''),
+    'latin1',
+  ).toString();
+  expect(text.split('\n')[0]).toBe(firstRow);
+});
 
 test('prints N rows as a table', async () => {
   const { stdout } = await sandbox.lisping('head', 'avro', '-n', '2');
@@ -119,7 +135,7 @@ test('reads only the start of a file', async () => {
 });
 
 test('gives a schema for JSON Lines of which a few are cut', async () => {
-  expect(parseJson(await sandbox.lisping('head', 'cut.jsonl', '--json'))).toMatchObject({
+  expect((await show('cut.jsonl')).fields).toMatchObject({
     format: 'jsonLines',
     options: { malformed: 'skip', schema: { id: 'int' } },
   });
@@ -127,12 +143,12 @@ test('gives a schema for JSON Lines of which a few are cut', async () => {
 
 test('shows a datetime without a zone, as a program reads it', async () => {
   await duckdb(`COPY (SELECT TIMESTAMP '2001-01-01 00:01' AS t) TO '${sandbox.file('t.parquet')}'`);
-  const { rows } = parseJson(await sandbox.lisping('head', 't.parquet', '--json'));
+  const { rows } = (await show('t.parquet')).fields;
   expect(rows).toEqual([{ t: '2001-01-01T00:01:00.000000' }]);
 });
 
 test('says how to read a JSON array', async () => {
-  expect((await sandbox.lisping('head', 'array.json')).stdout).toContain('wholeFiles()');
+  expect((await show('array.json')).text).toContain('wholeFiles()');
 });
 
 test('refuses ORC', async () => {

@@ -35,7 +35,7 @@ test.each([
   ['help run --json', 'help'],
   ['sim --help --json', 'help'],
   ['-v --json', 'version'],
-])('%s prints one object with "%s"', async (line, field) => {
+])('%s prints one object with "%s"', { tags: 'long' }, async (line, field) => {
   const result = await sandbox.lisping(...line.split(' '));
   expect(result.code).toBe(0);
   expect(parseJson(result)).toHaveProperty(field);

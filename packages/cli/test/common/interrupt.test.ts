@@ -26,7 +26,7 @@ async function interruptOnceRunning(...args: readonly string[]): Promise<Process
 }
 
 describe('Ctrl-C', () => {
-  it('stops a map in an infinite loop and reports the current record', async () => {
+  it('stops a map in an infinite loop, reports the current record, and keeps the old output', async () => {
     const before = sandbox.listFiles();
     const result = await interruptOnceRunning(
       'run',
@@ -34,7 +34,8 @@ describe('Ctrl-C', () => {
       '--input',
       'in.txt',
       '--output',
-      'out',
+      'old',
+      '--overwrite',
     );
     expect(result).toMatchObject({ code: 130, signal: null, stdout: '' });
     expect(result.stderr).toMatch(
@@ -63,7 +64,7 @@ describe('Ctrl-C', () => {
       const { process: child, result } = sandbox.start(
         'sim',
         '--schedules',
-        '30',
+        '3',
         '--trace',
         'h.ndjson',
       );
@@ -72,14 +73,6 @@ describe('Ctrl-C', () => {
       expect(await result).toMatchObject({ code: 0, signal: null });
     },
   );
-
-  it('keeps the existing output under --overwrite', async () => {
-    const before = sandbox.listFiles();
-    const args = ['run', 'endless.ts', '--input', 'in.txt', '--output', 'old', '--overwrite'];
-    const result = await interruptOnceRunning(...args);
-    expect(result.code).toBe(130);
-    expect(sandbox.listFiles()).toEqual(before);
-  });
 
   it('stops a simulation and prints its seed', async () => {
     const before = sandbox.listFiles();

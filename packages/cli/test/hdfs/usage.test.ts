@@ -1,7 +1,12 @@
 // Argument parsing for `lisping hdfs`.
 import { Parser } from '@oclif/core';
 import { afterAll, expect, test } from 'vitest';
+import { CatCommand } from '../../src/commands/hdfs/cat.ts';
+import { GetCommand } from '../../src/commands/hdfs/get.ts';
+import { LsCommand } from '../../src/commands/hdfs/ls.ts';
+import { MkdirCommand } from '../../src/commands/hdfs/mkdir.ts';
 import { PutCommand } from '../../src/commands/hdfs/put.ts';
+import { RmCommand } from '../../src/commands/hdfs/rm.ts';
 import { parseJson, createSandbox } from '../support/lisping.ts';
 
 const sandbox = createSandbox({ a: 'a\n' });
@@ -18,18 +23,21 @@ test.each([
 });
 
 // An unset shell variable gives an empty path, which must not resolve to the home directory.
-test.each([
-  ['rm', '', '--recursive'],
-  ['rm', 'a', ''],
-  ['ls', ''],
-  ['cat', ''],
-  ['mkdir', ''],
-  ['put', 'a', ''],
-  ['get', '', 'b'],
-])('%s %j %s rejects the empty path', async (...args) => {
+test.each<[string, () => Promise<unknown>]>([
+  ['rm', () => Parser.parse(['a', ''], RmCommand)],
+  ['ls', () => Parser.parse([''], LsCommand)],
+  ['cat', () => Parser.parse([''], CatCommand)],
+  ['mkdir', () => Parser.parse([''], MkdirCommand)],
+  ['put', () => Parser.parse(['a', ''], PutCommand)],
+  ['get', () => Parser.parse(['', 'b'], GetCommand)],
+])('%s rejects the empty path', async (_, parse) => {
+  await expect(parse()).rejects.toThrow('A path argument is empty');
+});
+
+test('an empty path is a usage error, before any request', async () => {
   // Any request to this address would fail with LISPING_E_NETWORK instead.
   const nowhere = { LISPING_NAMENODE: 'http://127.0.0.1:1' };
-  const result = await sandbox.lispingWithEnv(nowhere, 'hdfs', ...args, '--json');
+  const result = await sandbox.lispingWithEnv(nowhere, 'hdfs', 'rm', '', '--recursive', '--json');
   expect(result.code).toBe(2);
   expect(parseJson(result)['error']).toMatchObject({
     code: 'LISPING_E_USAGE',

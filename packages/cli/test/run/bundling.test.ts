@@ -2,9 +2,9 @@
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { afterAll, expect, test } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { createSandbox, parseJson } from '../support/lisping.ts';
 
-const { check, run, simulate } = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { check, simulate } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const HEAD = `import fs from 'node:fs'; import { createRequire } from 'node:module';
 import { job, lines, read } from 'lisping'; import library from 'library';
@@ -65,42 +65,48 @@ exports.wasm = () => require('fs').readFileSync(__dirname + '/add.wasm');`,
 afterAll(() => sandbox.remove());
 const input = sandbox.file('in');
 
-async function runJob(name: string, files = {}) {
-  const result = await run(sandbox.file(`${name}.mjs`), { input, files });
-  const pairs: unknown[] = [];
-  for await (const pair of result) pairs.push(pair);
-  return { pairs, warnings: result.warnings };
+/** Returns the command's JSON, and the text of its output. */
+async function runJob(name: string, ...flags: string[]): Promise<object> {
+  const args = [`${name}.mjs`, '--input=in', `--output=out/${name}`, '--json', ...flags];
+  const result = await sandbox.lisping('run', ...args);
+  const output = result.code === 0 && sandbox.readDirectory(`out/${name}`)['part-00000'];
+  return { ...parseJson(result), output };
 }
 
 test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, message) => {
-  const { warnings } = await runJob(name);
-  expect(warnings).toMatchObject([{ code, message: expect.stringMatching(message), count: 1 }]);
+  expect(await runJob(name)).toMatchObject({
+    warnings: [{ code, message: expect.stringMatching(message), count: 1 }],
+  });
 });
 
 test('adds the module to the error that the job throws instead', async () => {
-  await expect(runJob('throws')).rejects.toMatchObject({
-    message: expect.stringContaining('No locale'),
-    hint: expect.stringContaining(`requires "./locale/de", which is not in the job's bundle`),
+  expect(await runJob('throws')).toMatchObject({
+    error: {
+      message: expect.stringContaining('No locale'),
+      hint: expect.stringContaining(`requires "./locale/de", which is not in the job's bundle`),
+    },
   });
 });
 
 test('a package that resolves one of its files loads, with a warning that names it', async () => {
   expect(await runJob('resolves')).toMatchObject({
-    pairs: [['41', expect.stringMatching(/library\/locale\/de\.js$/)]],
+    output: expect.stringMatching(/^41\t.*library\/locale\/de\.js\n$/),
     warnings: [{ code, hint: expect.stringContaining('library cannot be bundled') }],
   });
 });
 
-const files = { t: sandbox.file('table.json') };
-
 test('does not report imports, side files, or what is the same on every host', async () => {
-  expect(await runJob('correct', files)).toEqual({ pairs: [['41', '42,/,[7]']], warnings: [] });
+  expect(await runJob('correct', '--file=t=table.json')).toMatchObject({
+    output: '41\t42,/,[7]\n',
+    warnings: [],
+  });
 });
 
 test.each([
   ['sim', (job: string, more?: object) => simulate(job, { input, schedules: 1, ...more })],
   ['check', (job: string, more?: object) => check(job, { input, ...more })],
 ])('%s reports the same', { tags: ['long'] }, async (_, command) => {
+  const files = { t: sandbox.file('table.json') };
   for (const [name] of [CASES[0], CASES[4]])
     expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);
   expect((await command(sandbox.file('correct.mjs'), { files })).warnings).toEqual([]);

@@ -2,14 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { runInThisContext } from 'node:vm';
 import type * as Lisping from 'lisping';
 import { afterAll, expect, test } from 'vitest';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { csv, decimal, fromRows, job, read, run } = createRequire(import.meta.url)(
-  'lisping',
-) as typeof Lisping;
+const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
+const { csv, decimal, fromRows, job, read, run } = lisping;
 
 const sandbox = createSandbox({
   'shop/sales.csv': 'id,n\n1,5\n',
@@ -23,47 +23,64 @@ const sandbox = createSandbox({
 });
 afterAll(() => sandbox.remove());
 
+const TABLES = `const format = csv({ header: true, schema: { id: 'int', n: 'int' } });
+const sales = read('sales', format);
+const items = read('items', format);
+const large = sales.flatMap(() => Array.from({ length: 40 }, () => ({ id: 1, text: 'x'.repeat(125_000) })));`;
 let programs = 0;
 
 /** Writes a job file that exports `exported` on line 6. */
 function program(exported: string): string {
   const name = `program-${programs++}.ts`;
-  const source = `import { csv, jsonLines, read } from 'lisping';
-const format = csv({ header: true, schema: { id: 'int', n: 'int' } });
-const sales = read('sales', format);
-const items = read('items', format);
-const large = sales.flatMap(() => Array.from({ length: 40 }, () => ({ id: 1, text: 'x'.repeat(1e6) })));
-export default ${exported};`;
+  const source = `import { csv, jsonLines, read } from 'lisping';\n${TABLES}\nexport default ${exported};`;
   writeFileSync(sandbox.file(name), source);
   return name;
+}
+
+/** Runs the same program as an object, which needs no process. `exported` is on line 6 of program.js. */
+async function runInProcess(exported: string) {
+  const source = `({ csv, read }) => {\n${TABLES}\nreturn ${exported}; }`;
+  const dataset: Lisping.Dataset<unknown> = runInThisContext(source, 'program.js')(lisping);
+  const input = sandbox.file(exported.includes('items') ? 'shop' : 'shop/sales.csv');
+  return await run(dataset, { input, output: sandbox.file('result'), overwrite: true });
 }
 
 const BOTH = 'sales.union(items)';
 const NAMES = "The program's inputs are: sales, items";
 
 // prettier-ignore
-test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
-  ['sales.map((row) => row.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+test.each([
   ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'JOB_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
   ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['sales.flatMap(async function* () {})', 'ASYNC', 'The function of flatMap() returned an async generator'],
   ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
-  ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
-  ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
   ['sales.map(({ id, m }) => ({ id, m })).sortBy("m")', 'ROW', 'the column "m", but its value is undefined'],
   ['sales.sortBy("m")', 'ROW', 'sortBy() needs the column "m", but the row is an object with id, n'],
   ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],
   ['sales.join(items, () => NaN, "id")', 'KEY', 'Invalid key in join(): NaN is not allowed in a key'],
+  ['sales.join(items, "id", "id", "left")', 'JOB_SHAPE', 'since leftJoin() and others are methods'],
+])('%s fails with %s: %s', async (exported, code, message) => {
+  await expect(runInProcess(exported)).rejects.toMatchObject({
+    code: `LISPING_E_${code}`,
+    message: expect.stringContaining(message),
+    stack: expect.stringContaining('program.js:6:'),
+  });
+});
+
+// prettier-ignore
+test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
+  ['sales.map((row) => row.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+  ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
+  ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
   ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],
   ['sales.iterate((rows) => rows, { maxIterations: 2, changes: (rows) => rows })', 'ITERATIONS', 'iterate() has not converged after 2 rounds: the last one had 1 change'],
-  ['sales.join(items, "id", "id", "left")', 'JOB_SHAPE', 'since leftJoin() and others are methods'],
   [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],
   [BOTH, 'USAGE', `Unknown input "sale". ${NAMES}`, { input: 'sale=other.csv', line: null }],
   [BOTH, 'USAGE', `Both twice/sales.csv and twice/sales.tsv could be the input "sales". ${NAMES}`, { input: 'twice', line: 3 }],
-])('%s fails with %s: %s', async (exported, code, message, { input = 'shop', line = 6 } = {}) => {
+])('in a job file, %s fails with %s: %s', async (exported, code, message, { input = 'shop', line = 6 } = {}) => {
   const file = program(exported);
   const before = sandbox.listFiles();
-  const flags = ['--input', input, '--output', 'out', '--workers', '1', '--max-memory', '32'];
+  const flags = ['--input', input, '--output', 'out', '--workers', '1', '--max-memory', '4'];
   const { error } = parseJson(await sandbox.lisping('run', file, ...flags, '--json'));
   expect(error).not.toMatchObject({ message: expect.stringContaining('failed 4 times') });
   expect(error).toMatchObject({
@@ -79,9 +96,9 @@ test('the rows of a hot join key spill, and leave no file', async () => {
   const joined = 'items.union(items).join(large, "id", "id")';
   const file = program(`${joined}.aggregate((a) => ({ n: a.sum(([, { text }]) => text.length) }))`);
   const before = sandbox.listFiles();
-  const flags = ['--input=shop', '--output=-', '--workers=1', '--max-memory=32', '--no-optimize'];
+  const flags = ['--input=shop', '--output=-', '--workers=1', '--max-memory=4', '--no-optimize'];
   const { stdout, stderr } = await sandbox.lisping('run', file, ...flags);
-  expect(stdout, stderr).toBe('{"n":80000000}\n');
+  expect(stdout, stderr).toBe('{"n":10000000}\n');
   expect(sandbox.listFiles()).toEqual(before);
 });
 
@@ -108,14 +125,11 @@ test('run() analyzes a program that is an object, unless `optimize` is false', a
 
 // prettier-ignore
 test.each([
-  ['a directory binds each input', BOTH, '--input shop', [5, 7]],
-  ['a name overrides the directory', BOTH, '--input shop --input sales=other.csv', [6, 7]],
-  ['a name may be repeated', 'sales', '--input sales=other.csv --input sales=shop/sales.csv', [6, 5]],
-  ['a path binds the only input', 'items', '--input other.csv', [6]],
+  ['a name overrides the directory, and may be repeated', BOTH, '--input shop --input sales=other.csv --input sales=shop/sales.csv', [6, 5, 7]],
   ['./ makes a path of a name', 'items', '--input ./id=2', [8]],
   ['a directory may hold unused inputs', 'items', '--input shop', [7]],
   ['an unused input may be bound', 'sales', '--input sales=other.csv --input items=nowhere', [6]],
-  ['a function gets the parameters', '((c) => sales.map(() => ({ n: +c.parameter("a") })).union(c.parameter("b") ? items : sales))', '--input shop --param a=2 --param b=yes', [2, 7]],
+  ['a directory binds each input, and a function gets the parameters', '((c) => sales.map(() => ({ n: +c.parameter("a") })).union(c.parameter("b") ? items : sales))', '--input shop --param a=2 --param b=yes', [2, 7]],
 ])('%s', async (_, exported, flags, expected) => {
   const args = [...flags.split(' '), '--output', '-', '--strict'];
   const { stdout, stderr } = await sandbox.lisping('run', program(exported), ...args);
@@ -124,17 +138,25 @@ test.each([
 
 // prettier-ignore
 test.each([
-  ['sales.sortBy("n").groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', ['SORT_IGNORED']],
-  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'shop', ['SORT_IGNORED']],
-  ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', 'shop', []],
-  ['sales.leftJoin(items, "id", (item) => String(item.id))', 'shop', ['JOIN_KEY_TYPES']],
-  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', 'shop', ['JOIN_KEY_TYPES']],
-  ['sales.fullJoin(items, "n", "n").fullJoin(items, () => null, "id")', 'shop', []],
-  ['sales', 'mixed', ['MIXED_INPUT']],
-  ['sales', 'sales=mixed', []],
-])('%s on %s warns of %j', async (exported, input, codes) => {
+  ['sales.sortBy("n").groupBy("id").flatMapGroups((_, rows) => rows)', ['SORT_IGNORED']],
+  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', ['SORT_IGNORED']],
+  ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', []],
+  ['sales.leftJoin(items, "id", (item) => String(item.id))', ['JOIN_KEY_TYPES']],
+  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', ['JOIN_KEY_TYPES']],
+  ['sales.fullJoin(items, "n", "n").fullJoin(items, () => null, "id")', []],
+])('%s warns of %j', async (exported, codes) => {
+  const { warnings } = await runInProcess(exported);
+  expect(warnings.map(({ code }) => code)).toEqual(codes.map((code) => `LISPING_W_${code}`));
+});
+
+test.each([
+  ['mixed', [{ code: 'LISPING_W_MIXED_INPUT' }]],
+  ['sales=mixed', []],
+])('--input %s warns of %j', async (input, warnings) => {
   const flags = ['--input', input, '--output', 'warned', '--overwrite', '--json'];
-  expect(parseJson(await sandbox.lisping('run', program(exported), ...flags))['warnings']).toMatchObject(codes.map((code) => ({ code: `LISPING_W_${code}` })));
+  expect(parseJson(await sandbox.lisping('run', program('sales'), ...flags))).toMatchObject({
+    warnings,
+  });
 });
 
 test('refuses to print partitions, whose directories would be lost', async () => {

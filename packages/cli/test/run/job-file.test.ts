@@ -15,35 +15,18 @@ async function outputOf(files: Readonly<Record<string, string>>): Promise<string
   return readFileSync(sandbox.file('out/part-00000'), 'utf8');
 }
 
-test('import.meta refers to the original location of each module', async () => {
-  const asks = `import { readFileSync } from 'node:fs';
-export const said = readFileSync(new URL('./said.txt', import.meta.url), 'utf8');
-export const where = () => [import.meta.dirname, import.meta.filename, new Error().stack];`;
+test('import.meta refers to the original location of each module, in every form', async () => {
   const output = await outputOf({
     'job.ts': jobFile(
-      `source: [said, ...where().slice(0, 2), import.meta.dirname], map(text, emit) { emit(text); },`,
-      `import { said, where } from './lib/said.ts';`,
+      `source: [said, ...where(), import.meta.dirname, globalThis.side, dirname, beside, found], map(text, emit) { emit(text); },`,
+      `import { said, where } from './lib/said.ts'; import './lib/side.ts'; import { beside, dirname, found } from './lib/apart.ts';`,
     ),
     'said.txt': 'beside the job',
-    'lib/said.ts': asks,
     'lib/said.txt': 'beside the library',
-  });
-  const lib = sandbox.file('lib');
-  expect(output.split('\n')).toEqual([
-    'beside the library',
-    lib,
-    `${lib}/said.ts`,
-    sandbox.path,
-    '',
-  ]);
-});
-
-test('import.meta works when destructured, and in a module without imports or exports', async () => {
-  const output = await outputOf({
-    'job.ts': jobFile(
-      `source: [globalThis.side, dirname, beside, found], map(text, emit) { emit(text); },`,
-      `import './lib/side.ts'; import { beside, dirname, found } from './lib/apart.ts';`,
-    ),
+    'lib/said.ts': `import { readFileSync } from 'node:fs';
+export const said = readFileSync(new URL('./said.txt', import.meta.url), 'utf8');
+export const where = () => [import.meta.dirname, import.meta.filename];`,
+    // This module has no imports or exports.
     'lib/side.ts': `globalThis.side = import.meta.url;`,
     'lib/apart.ts': `export const { dirname } = import.meta;
 import text from './side.ts' with { type: 'text' };
@@ -52,9 +35,18 @@ if (!text.startsWith('globalThis')) throw new Error('it is a text, too');
 export const beside = import.meta.resolve('./a b.txt');
 export const found = import.meta.resolve('node:path');`,
   });
-  const lib = `file://${sandbox.file('lib')}`;
-  const wanted = [`${lib}/side.ts`, sandbox.file('lib'), `${lib}/a%20b.txt`, 'node:path', ''];
-  expect(output.split('\n')).toEqual(wanted);
+  const lib = sandbox.file('lib');
+  expect(output.split('\n')).toEqual([
+    'beside the library',
+    lib,
+    `${lib}/said.ts`,
+    sandbox.path,
+    `file://${lib}/side.ts`,
+    lib,
+    `file://${lib}/a%20b.txt`,
+    'node:path',
+    '',
+  ]);
 });
 
 test('a file can be imported with and without import attributes', async () => {

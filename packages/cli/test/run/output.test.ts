@@ -1,9 +1,13 @@
 // The output of `lisping run`: the names, order and contents of its parts, and its JSON result.
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type * as Lisping from 'lisping';
 import { afterEach, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+
+const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 let sandbox: Sandbox;
 afterEach(() => sandbox.remove());
@@ -20,7 +24,7 @@ async function run(...args: readonly string[]): Promise<Record<string, unknown>>
 }
 
 describe('lisping run', () => {
-  it("sorts by bytes, partitions by Hadoop's hash, and writes empty parts", async () => {
+  it("sorts by bytes, partitions by Hadoop's hash, writes empty parts, and reports each part", async () => {
     sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': 'the é a\nhello the 世界 𝒳\n' });
     const json = await run('wc.ts', '--input', 'in.txt', '--reduces', '7');
     // A real Hadoop assigned these partitions: a 2, the 0, hello 5, é 0, 世界 4, 𝒳 3.
@@ -41,12 +45,8 @@ describe('lisping run', () => {
       'lisping.map_input_records': 2,
       'lisping.map_output_records': 7,
     });
-  });
-
-  it('reports the size, record count and SHA-256 of each part', async () => {
-    sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': 'a b c d e f a\n' });
-    const json = await run('wc.ts', '--input', 'in.txt', '--reduces', '2');
-    const expected = ['part-00000', 'part-00001'].map((name) => {
+    const expected = [0, 1, 2, 3, 4, 5, 6].map((number) => {
+      const name = `part-0000${number}`;
       const bytes = readFileSync(sandbox.file(`out/${name}`));
       const records = bytes.toString().split('\n').length - 1;
       return {
@@ -60,43 +60,39 @@ describe('lisping run', () => {
   });
 
   it('separates key and value by a tab, and omits the tab if there is no value', async () => {
-    const reduce = `reduce(key, values, emit) { emit(key); emit(key, ''); emit(key, [1, 'x']); },`;
-    sandbox = createSandbox({
-      'job.ts': jobFile(`map(line, emit) { emit(line, 1); }, ${reduce}`),
-      'in.txt': 'k\n',
+    sandbox = createSandbox({ 'in.txt': 'k\n' });
+    const job = lisping.job({
+      map: (line, emit) => emit(line, 1),
+      reduce(key, _, emit: Lisping.Emit<unknown, unknown>) {
+        emit(key, undefined);
+        emit(key, '');
+        emit(key, [1, 'x']);
+      },
     });
-    await run('job.ts', '--input', 'in.txt');
+    await lisping.run(job, { input: sandbox.file('in.txt'), output: sandbox.file('out') });
     expect(part(0)).toBe('k\nk\t\nk\t[1,"x"]\n');
   });
 
   it('gives a map-only job one part per split, numbered longest split first', async () => {
-    sandbox = createSandbox({
-      'job.ts': jobFile(`map(line, emit) { emit(line); },`),
-      'short.txt': 'short\n',
-      'long.txt': 'a longer file\n',
-    });
-    await run('job.ts', '--input', 'short.txt', '--input', 'long.txt');
+    sandbox = createSandbox({ 'short.txt': 'short\n', 'long.txt': 'a longer file\n' });
+    const job = lisping.job({ map: (line, emit) => emit(line) });
+    const input = [sandbox.file('short.txt'), sandbox.file('long.txt')];
+    await lisping.run(job, { input, output: sandbox.file('out') });
     expect([part(0), part(1)]).toEqual(['a longer file\n', 'short\n']);
   });
 
   it('produces the same output for any split size', async () => {
     const text = Array.from({ length: 50 }, (_, i) => `w${i % 7} w${i % 11}\r\nx${i}`).join('\r');
-    sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': text });
-    const whole = await run('wc.ts', '--input', 'in.txt');
-    const cut = parseJson(
-      await sandbox.lisping(
-        'run',
-        'wc.ts',
-        '--input',
-        'in.txt',
-        '--output',
-        'cut',
-        '--split-bytes',
-        '13',
-        '--json',
-      ),
-    );
-    expect(cut['parts']).toEqual(whole['parts']);
+    sandbox = createSandbox({ 'in.txt': text });
+    const job = lisping.job({
+      map: (line, emit) => emit(line, 1),
+      reduce: (line, ones, emit) => emit(line, [...ones].length),
+    });
+    const input = sandbox.file('in.txt');
+    await lisping.run(job, { input, output: sandbox.file('out') });
+    await lisping.run(job, { input, output: sandbox.file('cut'), splitBytes: 13 });
+    expect(part(0)).toContain('x49\t1\n');
+    expect(part(0, 'cut')).toBe(part(0));
   });
 
   it('reads inputs in argument order, skips hidden files, and keeps duplicates', async () => {
@@ -117,24 +113,15 @@ describe('lisping run', () => {
     ]);
   });
 
-  it('replaces invalid UTF-8 by U+FFFD and counts the affected lines', async () => {
-    const broken = new Uint8Array([0x61, 0xff, 0x62, 0x0a, 0x63, 0x0a]);
-    sandbox = createSandbox({
-      'job.ts': jobFile(`map(line, emit) { emit(line); },`),
-      'in.txt': broken,
-    });
-    const json = await run('job.ts', '--input', 'in.txt');
-    expect(part(0)).toBe('a\uFFFDb\nc\n');
-    expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 1 });
-  });
-
-  it('warns about invalid UTF-8 in the input and in an imported file', async () => {
+  it('replaces and reports invalid UTF-8 in the input and in an imported file', async () => {
     sandbox = createSandbox({
       'job.ts': `import names from './names.txt';\n${jobFile('map(line, emit) { emit(line, names); },')}`,
       'names.txt': Buffer.from('Müller', 'latin1'),
       'in.txt': Buffer.from('a\nö\nä\n', 'latin1'),
     });
     const json = await run('job.ts', '--input', 'in.txt');
+    expect(part(0)).toBe('a\tM\uFFFDller\n' + '\uFFFD\tM\uFFFDller\n'.repeat(2));
+    expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 2 });
     expect(json['warnings']).toMatchObject([
       { count: 1, message: 'Invalid UTF-8 in names.txt at byte 1 was replaced by U+FFFD' },
       { count: 2, message: 'Invalid UTF-8 in in.txt at byte 2 was replaced by U+FFFD' },
@@ -219,6 +206,14 @@ describe('lisping run', () => {
     );
     expect(parseJson(result)).toMatchObject({ job: 'job' });
     expect(result.stderr).toBe('said a\n');
+  });
+
+  it('refuses an output that exists', async () => {
+    sandbox = createSandbox({ 'out/part-00000': 'old\n' });
+    await expect(
+      lisping.run(lisping.fromRows([1]), { output: sandbox.file('out') }),
+    ).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_EXISTS' });
+    expect(part(0)).toBe('old\n');
   });
 
   it('replaces existing output with --overwrite only if the job succeeds', async () => {

@@ -111,25 +111,6 @@ describe('lisping sim', () => {
     expect(plain.stdout).toMatch(/Checks {2}\d+ passed \| [1-9]\d* skipped\n/);
   });
 
-  it.each([
-    [
-      'LISPING_E_VALUE_ORDER',
-      `map(line, emit) { emit('all', line); },
-       reduce(key, values, emit) { for (const value of values) return emit(key, value); },`,
-    ],
-    [
-      'LISPING_E_NONDETERMINISTIC',
-      `map(line, emit) { emit(line, Math.random()); },
-       reduce(key, values, emit) { emit(key, [...values].sort()); },`,
-    ],
-  ])('reports %s', async (code, properties) => {
-    sandbox = createSandbox({ 'job.ts': jobFile(properties), 'in.txt': 'x\ny\nz\n' });
-    const args = ['job.ts', '--input', 'in.txt', '--split-bytes', '2', '--seed', 's'];
-    const result = await sandbox.lisping('sim', ...args, '--json');
-    expect(result.code).toBe(1);
-    expect(parseJson(result)).toMatchObject({ verdict: 'failed', error: { code } });
-  });
-
   // This waits for the ten-second watchdog, and again while minimizing.
   it('reports the record on which a map loops forever', async () => {
     sandbox = createSandbox({

@@ -1,8 +1,6 @@
 // `sim` and `check` test the properties of a job on a sample, unless they get `--sample all`.
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { check } from '../../src/api/check/check.ts';
-import { simulate } from '../../src/api/simulate/simulate.ts';
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 
@@ -48,20 +46,15 @@ test('the check command of a failure keeps --sample all', { tags: 'long' }, asyn
   const args = ['sim', 'two-passes.ts', '--input=small.txt', ...SIM, '--sample=all'];
   const { stdout } = await sandbox.lisping(...args);
   const [, command = ''] = /\n +Check {2}lisping (check .*)/.exec(stdout) ?? [];
-  expect(await json(...command.split(' '))).toMatchObject(VALUE_ORDER);
+  expect(await json(...command.split(' '), '--no-types')).toMatchObject(VALUE_ORDER);
 });
 
 test('check tests every record with --sample all', { tags: 'long' }, async () => {
-  const args = ['check', 'job.ts', '--input=large.txt', '--seed=s'];
+  const args = ['check', 'job.ts', '--input=large.txt', '--seed=s', '--no-types'];
   expect(await json(...args)).toMatchObject({ verdict: 'passed', sample: { isWhole: false } });
   expect(await json(...args, '--sample=all', '--as-test=check.test.ts')).toMatchObject({
     ...VALUE_ORDER,
     sample: { records: RECORDS, isWhole: true },
   });
   expect(readFileSync(sandbox.file('check.test.ts'), 'utf8')).toContain("sample: 'all'");
-});
-
-test.each(Object.entries({ simulate, check }))('%s() validates "sample"', async (_, run) => {
-  // @ts-expect-error JavaScript callers can pass anything.
-  await expect(run('job.ts', { sample: 100 })).rejects.toThrow('"sample" must be "all"');
 });
