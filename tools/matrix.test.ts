@@ -36,6 +36,7 @@ function expectPass(options: Cell & Partial<SimulationOptions>): SimulationResul
     faults: null,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     ...options,
   });
   expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);

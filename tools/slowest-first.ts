@@ -2,9 +2,13 @@
 // only from its cache, which CI does not have.
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Parts of paths, in starting order. The second needs no Hadoop, so it runs while that starts. */
+/**
+ * Parts of paths, in starting order. The second and third need no Hadoop, so they run while that
+ * starts. The analyzer uses the inspector, which is slow once a worker has loaded many modules.
+ */
 const SLOWEST = [
   'test/submit/failures',
+  'bundle/src/analysis/',
   'tools/snippets',
   'tools/tutorial',
   'tools/package',

@@ -13,7 +13,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { blocksIn } from './markdown.ts';
@@ -55,10 +54,11 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
   const env = { PATH: searchPath(bin) };
-  testPage(path, { home: homeOf(path), env, tags: path === 'README.md' ? [] : ['long'] });
+  testPage(path, { home: homeOf(path), env, tags: ['long'] });
 });
 
-test('every TypeScript file of the pages type-checks', { tags: 'long' }, () => {
+test('every TypeScript file of the pages type-checks', { tags: 'long' }, async () => {
+  const { default: ts } = await import('typescript');
   const files = pages.flatMap(({ path, blocks }) =>
     blocks
       .filter(({ language, info }) => language === 'ts' && info.has('file'))

@@ -87,6 +87,7 @@ describe.each(READERS)('%s with the schema %j', (name, schema) => {
   const file = fileOf(FORMATS[name](IN_FILE), [1, 2]);
   const table = Object.fromEntries(DIRECTORIES.map((directory) => [`${directory}/f`, file]));
   const rows = readRows(FORMATS[name](schema));
+  const tags = name === 'csv' ? [] : ['long'];
 
   test.each<[string, Rows | Rows[], string[]]>([
     ['a partition column', rows.filter(isFirstDay), BUT_DAY_1],
@@ -121,7 +122,7 @@ describe.each(READERS)('%s with the schema %j', (name, schema) => {
       rows.filter((r) => r.day === 'none').aggregate((a) => ({ n: a.count() })),
       ['day=1', ...BUT_DAY_1],
     ],
-  ])('%s', async (_, results, skipped) => {
+  ])('%s', { tags }, async (_, results, skipped) => {
     expect((await skippedBy(results, table)).sort()).toEqual(skipped);
   });
 

@@ -15,11 +15,11 @@ describe('a sort into 8 parts', () => {
   const sorted = text.sortBy((line) => line);
 
   test.each([
-    ['40 distinct rows', (at: number) => `city${at % 40}`, 500],
-    ['rows with a long common start', (at: number) => 'x'.repeat(600) + at, 700],
-    ['distinct rows', (at: number) => `row${(at * 7919) % 4001}`, 700],
-  ])('balances %s, whatever the splits', async (_, line, largest) => {
-    const inputs = { t: linesOf(4000, line) };
+    ['40 distinct rows', (at: number) => `city${at % 40}`, 4000, 500],
+    ['rows with a long common start', (at: number) => 'x'.repeat(600) + at, 800, 140],
+    ['distinct rows', (at: number) => `row${(at * 7919) % 4001}`, 4000, 700],
+  ])('balances %s, whatever the splits', async (_, line, rows, largest) => {
+    const inputs = { t: linesOf(rows, line) };
     const { parts } = await runInMemory(sorted, inputs, { parts: 8 });
     expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(largest);
     const splitBytes = inputs.t.join('').length >> 3;

@@ -492,7 +492,7 @@ describe('in a process of its own', () => {
     expect(stdout).toBe(line.repeat(110));
   });
 
-  test('a dropped parser is freed before the task yields', () => {
+  test('a dropped parser is freed before the task yields', { tags: 'long' }, () => {
     const retained = run(
       '--expose-gc',
       `const block = '5" disk\\n' + ('x'.repeat(99) + '\\n').repeat(30);
@@ -510,7 +510,7 @@ describe('in a process of its own', () => {
     ['csv()', 'a-field-that-is-sliced,b'],
     ['csv({ quotedNewlines: false })', 'a-field-that-is-sliced,b'],
     ['jsonLines()', '{"0":"a-field-that-is-sliced"}'],
-  ])('a field of %s does not retain its chunk', (format, line) => {
+  ])('a field of %s does not retain its chunk', { tags: 'long' }, (format, line) => {
     const retained = run(
       '--expose-gc',
       `const text = '${line}\\n'.repeat(2000);

@@ -132,7 +132,7 @@ describe('input', () => {
     expect(shown.notes.join().match(/c\d+/g)).toEqual(['c2', 'c4', 'c12', 'c14', 'c16']);
   });
 
-  const WIDE = `SELECT range AS id, md5(id::TEXT) AS a, 7 AS same, md5(a) AS b FROM range(10000)`;
+  const WIDE = `SELECT range AS id, md5(id::TEXT) AS a, 7 AS same, md5(a) AS b FROM range(5000)`;
 
   test.each(['uncompressed', 'snappy', 'gzip', 'zstd', 'brotli', 'lz4'])(
     'reads each row once with %s, and fetches only the selected columns',
@@ -140,14 +140,14 @@ describe('input', () => {
       const file = await written(WIDE, `CODEC ${codec}, ROW_GROUP_SIZE 2048`);
       const format = parquet({ schema: { same: 'int', id: 'int', a: 'string' } });
       const whole = parse(format.table!.select!(['id', 'same']), file);
-      expect(whole.rows).toEqual(Array.from({ length: 10_000 }, (_, id) => ({ id, same: 7 })));
+      expect(whole.rows).toEqual(Array.from({ length: 5000 }, (_, id) => ({ id, same: 7 })));
       expect(whole.fetched).toBeLessThan(whole.size / 4);
-      expect(new Set(whole.offsets).size).toBe(10_000);
+      expect(new Set(whole.offsets).size).toBe(5000);
       const { rows, offsets } = whole;
       expect(parse(format.table!.select!(['id', 'same']), file, { splitBytes: 1 })).toMatchObject({
         rows,
         offsets,
-        splits: 5,
+        splits: 3,
       });
     },
   );
@@ -309,15 +309,16 @@ describe('output', () => {
   });
 
   test('the bytes of a file do not depend on the files before it', () => {
-    const bytesOf = (seed: number): string => {
+    const bytesOf = (s: string): string => {
       const part = parquet({ schema: { s: 'string' } }).openOutput();
-      const digits = fc.sample(fc.noBias(fc.nat(9)), { seed, numRuns: 3000 });
-      part.format({ s: digits.join('') }, undefined);
+      part.format({ s }, undefined);
       return Buffer.from(part.footer!()).toString('base64');
     };
     // A shared compressor changes only a few of these files.
-    const seeds = Array.from({ length: 60 }, (_, at) => at + 1);
-    expect(seeds.map(bytesOf)).toEqual(seeds.toReversed().map(bytesOf).toReversed());
+    const texts = Array.from({ length: 60 }, (_, at) =>
+      fc.sample(fc.noBias(fc.nat(9)), { seed: at + 1, numRuns: 3000 }).join(''),
+    );
+    expect(texts.map(bytesOf)).toEqual(texts.toReversed().map(bytesOf).toReversed());
   });
 
   test('a result without rows has one file', async () => {

@@ -149,24 +149,31 @@ test('reports progress again after a failover', async () => {
   ]);
 });
 
-test.each([
+for (const given of [
   { isSaved: true, isAnswered: false, isRecoverable: true, submissions: [0] },
   { isSaved: false, isAnswered: false, isRecoverable: true, submissions: [0, 1] },
   { isSaved: false, isAnswered: true, isRecoverable: true, submissions: [0, 1] },
   { isSaved: false, isAnswered: true, isRecoverable: false, submissions: [0] },
-])('a failover during the submission: %j', async (given) => {
+]) {
   const { isSaved, isAnswered, isRecoverable, submissions } = given;
-  const pair = await startPair();
-  pair.onWrite = (index) => {
-    if (index === 1 || isSaved) pair.state = 'ACCEPTED';
-    if (index === 0 && !isAnswered) pair.crash(0, 1);
-    pair.active = 1;
-  };
-  const options = { isRecoverable, isKilled: () => false, onReceived: () => Promise.resolve() };
-  const outcome = await submitApplication(await track(pair.urls), {}, options);
-  expect(outcome).toMatchObject(isRecoverable ? { state: 'ACCEPTED' } : { code: 'LISPING_E_YARN' });
-  expect(pair.submissions).toEqual(submissions);
-});
+  // Without an answer, the client waits 3 s for the application to appear.
+  const tags = isSaved || isAnswered ? [] : ['long'];
+
+  test(`a failover during the submission: ${JSON.stringify(given)}`, { tags }, async () => {
+    const pair = await startPair();
+    pair.onWrite = (index) => {
+      if (index === 1 || isSaved) pair.state = 'ACCEPTED';
+      if (index === 0 && !isAnswered) pair.crash(0, 1);
+      pair.active = 1;
+    };
+    const options = { isRecoverable, isKilled: () => false, onReceived: () => Promise.resolve() };
+    const outcome = await submitApplication(await track(pair.urls), {}, options);
+    expect(outcome).toMatchObject(
+      isRecoverable ? { state: 'ACCEPTED' } : { code: 'LISPING_E_YARN' },
+    );
+    expect(pair.submissions).toEqual(submissions);
+  });
+}
 
 test('repeats a kill that was accepted but lost in a failover', async () => {
   const pair = await startPair();

@@ -203,7 +203,7 @@ test.each<[string, PlantedFault]>([
         location.endsWith('/backed-up') ? undefined : await files.delete(location),
     }),
   ],
-])('finds the planted fault: %s', async (_name, planted) => {
+])('finds the planted fault: %s', { tags: 'long' }, async (_name, planted) => {
   const details = await fc.check(property(planted), { seed: 1, numRuns: 5000, endOnFailure: true });
   expect(details.errorInstance).toMatchObject({ name: 'AssertionError' });
 });

@@ -52,19 +52,23 @@ test('the primary, its journal and a replica stay flat over 1,000 jobs and 200 r
   });
 });
 
-test('a primary restarts with a checkpoint of more entries than a call can take as arguments', () => {
-  const world = new World(DEFAULT_TIMING, perform);
-  runCommand(world, 'cluster replicas=0');
-  runCommand(world, 'submit big maps=150000 reduces=0');
-  world.run(10_000);
-  world.crash(PRIMARY);
-  const { epoch } = world.primary!;
-  const job = jobId('big');
-  const commits = Array.from({ length: 149_999 }, (_, task): JournalEntry => {
-    const attempt = { job, kind: 'map', task, epoch, number: 0 } as const;
-    return { kind: 'part-committed', attempt, part: { length: 1, checksum: 1 }, counters: {} };
-  });
-  world.journal.append(epoch, commits);
-  world.startPrimary(PRIMARY);
-  world.runUntil('journals in epoch 2 checkpoint of 150000 entries');
-});
+test(
+  'a primary restarts with a checkpoint of more entries than a call can take as arguments',
+  { tags: 'long' },
+  () => {
+    const world = new World(DEFAULT_TIMING, perform);
+    runCommand(world, 'cluster replicas=0');
+    runCommand(world, 'submit big maps=150000 reduces=0');
+    world.run(10_000);
+    world.crash(PRIMARY);
+    const { epoch } = world.primary!;
+    const job = jobId('big');
+    const commits = Array.from({ length: 149_999 }, (_, task): JournalEntry => {
+      const attempt = { job, kind: 'map', task, epoch, number: 0 } as const;
+      return { kind: 'part-committed', attempt, part: { length: 1, checksum: 1 }, counters: {} };
+    });
+    world.journal.append(epoch, commits);
+    world.startPrimary(PRIMARY);
+    world.runUntil('journals in epoch 2 checkpoint of 150000 entries');
+  },
+);

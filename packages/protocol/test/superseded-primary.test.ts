@@ -83,12 +83,13 @@ function outcome(world: World): unknown {
 }
 
 describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
+  const tags = scenario === 'a job that succeeds' ? [] : ['long'];
   const pauses = appendsOf(scenario)
     .flatMap((entry) => POINTS.map((point) => ({ entry, point })))
     // Acting on a checkpoint decides nothing, but can change the order of registrations.
     .filter(({ entry, point }) => !(point === 'after-check' && entry.startsWith('checkpoint')));
 
-  test.each(pauses)('is unaffected by a primary paused $point of $entry', (pause) => {
+  test.each(pauses)('is unaffected by a primary paused $point of $entry', { tags }, (pause) => {
     const dead = takeOver({ scenario, ...pause });
     dead.crash(PRIMARY);
     dead.run(RUN_DURATION);
@@ -105,6 +106,7 @@ describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
 
   test.each(pauses)(
     'is unaffected in a third epoch by a primary paused $point of $entry',
+    { tags },
     (pause) => {
       const [dead, resumed] = [takeOver({ scenario, ...pause }), takeOver({ scenario, ...pause })];
       dead.crash(PRIMARY);

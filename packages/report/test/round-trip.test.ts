@@ -168,8 +168,9 @@ describe('the state of a node', () => {
     const stepped = new NodeStates(run, 3 * second);
     for (let record = 0; record < last; record += 50) {
       stepped.after(node, record);
+      if (record % 1000 !== 0) continue;
       const jumped = new NodeStates(run, 3 * second).after(node, record);
-      if (record % 1000 === 0) expect(stepped.after(node, record)).toEqual(jumped);
+      expect(stepped.after(node, record)).toEqual(jumped);
     }
   });
 

@@ -3,7 +3,7 @@ import { job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { SimulationResult } from '@lisping/sim';
-import { assert, expect, test } from 'vitest';
+import { assert, beforeAll, expect, test } from 'vitest';
 import { simulatePasses, type PassesResult } from './engine.ts';
 import type { LoadedSimulation } from './load.ts';
 import { sumResults } from './totals.ts';
@@ -57,26 +57,28 @@ function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
       keepGoing: false,
       parameters: {},
       memo: true,
+      taskTimeoutMs: Infinity,
     },
   });
 }
 
-test('a schedule ends with the first pass that has no output', async () => {
-  const run = await simulateSwarm('s', 30);
+let whole: PassesResult;
+beforeAll(async () => void (whole = await simulateSwarm('s', 30)));
+
+test('a schedule ends with the first pass that has no output', () => {
   const ended = ({ cancelled, failedJobs }: SimulationResult): number => cancelled + failedJobs;
-  const [first, second] = run.passes.map(({ result }) => result);
+  const [first, second] = whole.passes.map(({ result }) => result);
   assert(first !== undefined && second !== undefined);
   expect(ended(first)).toBeGreaterThan(0);
   expect(second.schedules).toBe(30 - ended(first));
-  expect(sumResults(run)).toMatchObject({ verdict: 'passed', schedules: 30 });
+  expect(sumResults(whole)).toMatchObject({ verdict: 'passed', schedules: 30 });
 });
 
 test('every pass reports the same schedule, even if a later one has ended in the first pass', async () => {
-  const { passes } = await simulateSwarm('s', 30);
-  const [lastToEnd] = [...(passes[1]?.options.skipped ?? [])].slice(-1);
-  assert(lastToEnd !== undefined);
-  const run = await simulateSwarm('s', lastToEnd + 1);
-  expect(run.schedule).toBeLessThan(lastToEnd);
+  const ended = [...(whole.passes[1]?.options.skipped ?? [])].find((schedule) => schedule > 0);
+  assert(ended !== undefined);
+  const run = await simulateSwarm('s', ended + 1);
+  expect(run.schedule).toBeLessThan(ended);
   const hashesOf = (each: PassesResult): string[] =>
     each.passes.map(({ reported }) => reported.resolved.traceHash);
   expect(hashesOf(run)).toEqual(hashesOf(await simulateSwarm(run.last.result.resolved.seed, 1)));

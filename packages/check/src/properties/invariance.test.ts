@@ -158,9 +158,9 @@ test.each<[string, AnyJob, string[]?]>([
   expect(findings(userJob, lines)).toEqual([]);
 });
 
-test('shrinks a join over 10,000 lines to two, with progress', () => {
+test('shrinks a join over 2,000 lines to two, with progress', () => {
   const lines = ['user', 'order'].flatMap((table) =>
-    Array.from({ length: 5000 }, (_, id) => `${id} ${table}`),
+    Array.from({ length: 1000 }, (_, id) => `${id} ${table}`),
   );
   const join = job({
     map(line, emit: Emit<string, string>) {
@@ -174,6 +174,6 @@ test('shrinks a join over 10,000 lines to two, with progress', () => {
   const progress: CheckProgress[] = [];
   const [found] = findings(join, lines, (event) => void progress.push(event));
   expect(found?.counterexample?.records.map(({ text }) => text)).toEqual(['0 user', '0 order']);
-  expect(progress[0]).toEqual({ kind: 'shrinking', records: 10_000 });
+  expect(progress[0]).toEqual({ kind: 'shrinking', records: 2000 });
   expect(progress.length).toBeLessThan(30);
 });

@@ -33,8 +33,10 @@ test('is identical when rebuilt, also from another directory', async () => {
   const first = await bundleForHadoop({ file: here, jobApi });
   const again = await bundleForHadoop({ file: here, jobApi });
   const elsewhere = await bundleForHadoop({ file: writeJob('else/where/deep'), jobApi });
-  expect(again).toEqual(first);
-  expect(elsewhere).toEqual(first);
+  // `toEqual` takes seconds for a megabyte.
+  for (const { code, hash } of [again, elsewhere]) {
+    expect([Buffer.compare(code, first.code), hash]).toEqual([0, first.hash]);
+  }
 });
 
 test('contains no local paths', async () => {

@@ -1,9 +1,9 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
 import { jobEnvironment, NODE_MAJOR } from '@lisping/bundle/environment';
 import { job, splitWarnings } from '@lisping/core';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
-import { prepareJob } from '../support/children.ts';
+import { prepareJob, type PreparedJob } from '../support/children.ts';
 
 const SOURCE = `import { job } from 'lisping';
 const { CITY, NEEDLE } = process.env;
@@ -11,10 +11,14 @@ export default job({
   map: (_line, emit) => emit([CITY, NEEDLE, new Date(0).getHours(), (0.5).toLocaleString()].join('|')),
 });`;
 
-test('passes variables, and reports the first description and the total count', async () => {
+let prepared: PreparedJob;
+beforeAll(async () => {
   const environment = jobEnvironment({ CITY: 'Tokyo', TZ: 'Asia/Tokyo' }, { NEEDLE: 'oak' });
-  const prepared = await prepareJob(SOURCE, job({ map() {} }), { environment });
-  onTestFinished(() => prepared.remove());
+  prepared = await prepareJob(SOURCE, job({ map() {} }), { environment });
+});
+afterAll(() => prepared.remove());
+
+test('passes variables, and reports the first description and the total count', () => {
   const [first = [], second = []] = ['0', '1'].map((task) => {
     const { out, log } = prepared.map('0\ta\n', {
       mapreduce_task_partition: task,
@@ -36,14 +40,12 @@ test('passes variables, and reports the first description and the total count', 
   ]);
 });
 
-test('a task on another major version of Node than its client warns', async () => {
-  const prepared = await prepareJob(SOURCE, job({ map() {} }));
-  onTestFinished(() => prepared.remove());
+test('a task on another major version of Node than its client warns', () => {
   const preload = "Object.defineProperty(process.versions, 'node', { value: '99.1.0' })";
   const { log } = prepared.map('0\ta\n', {
     NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
   });
-  expect(log.at(-1)).toContain(
+  expect(log.join('\n')).toContain(
     `LISPING_W_NODE_VERSION: Tasks ran on Node 99, but this command runs on Node ${NODE_MAJOR}.`,
   );
 });
@@ -54,9 +56,9 @@ import { job } from 'lisping';
 const found = existsSync(new URL('../blocked.txt', import.meta.url));
 for (const name of ['optional', './de']) try { require(name); } catch {}
 export default job({ map: (_line, emit) => emit(String(found)) });`;
-  const prepared = await prepareJob(source, job({ map() {} }));
-  onTestFinished(() => prepared.remove());
-  const { log } = prepared.map('0\ta\n');
+  const own = await prepareJob(source, job({ map() {} }));
+  onTestFinished(() => own.remove());
+  const { log } = own.map('0\ta\n');
   expect(log.filter((line) => line.startsWith('lisping:warning'))).toEqual([
     expect.stringMatching(/UNBUNDLED: .*:3 looks for blocked\.txt/),
     expect.stringMatching(/UNBUNDLED: .*:4 requires "\.\/de"/),

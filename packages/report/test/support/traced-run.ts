@@ -12,11 +12,15 @@ export interface Traced {
   readonly result: SimulationResult;
 }
 
-/** Runs the reference workload, by default on eight replicas with two slots each. */
+/** Runs the start of the reference workload in 60 maps and 4 reduces, by default on eight replicas with two slots each. */
 export function tracedRun(options: Partial<SimulationOptions>): Traced {
   const events: TraceEvent[] = [];
+  const { job, inputs, splitBytes } = referenceWorkload();
   const result = simulate({
-    ...referenceWorkload(),
+    job,
+    inputs: inputs.map(({ path, bytes }) => ({ path, bytes: bytes.subarray(0, 60 * splitBytes) })),
+    splitBytes,
+    reduces: 4,
     jobName: 'word-count',
     replicas: 8,
     slots: 2,
@@ -27,6 +31,7 @@ export function tracedRun(options: Partial<SimulationOptions>): Traced {
     faults: null,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     trace: (event) => events.push(event),
     ...options,
   });

@@ -44,6 +44,7 @@ test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => 
     knobs: swarmKnobs,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
   });
   const fired = result.checks.filter((check) => !check.ok);
   expect({ fired, faults: result.failing?.faults }).toEqual({ fired: [], faults: undefined });

@@ -1,5 +1,5 @@
 import { job, sum, type AnyJob } from '@lisping/core';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { swarmKnobs } from '../search/swarm/swarm-knobs.ts';
 import { swarmFaults } from '../search/swarm/swarm.ts';
 import type { SimulationOptions } from './options.ts';
@@ -63,20 +63,20 @@ const failsOnRetry = job({
   reduce: (key, values: Iterable<number>, emit) => emit(key, sum(values)),
 });
 
-describe.each([false, true])('with keepGoing %s', (keepGoing) => {
-  test.each([
-    ['a correct job', count, 'passed'],
-    ['a job that depends on the order of values', orderDependent, 'passed'],
-    ['a job that fails in a later schedule', failsOnRetry, 'failed'],
-  ])('1, 2 and 7 threads agree on %s', (_name, subject, verdict) => {
-    const options = optionsFor(subject, { keepGoing });
-    const alone = simulate(options);
-    expect(alone.verdict).toBe(verdict);
-    for (const threads of [2, 7]) {
-      const pool = poolOf(threads, () => runAhead(options));
-      expect(simulate(options, pool)).toEqual(alone);
-    }
-  });
+// `keepGoing` matters only after a failure.
+test.each([
+  ['a correct job', count, 'passed', false],
+  ['a job that depends on the order of values', orderDependent, 'passed', true],
+  ['a job that fails in a later schedule', failsOnRetry, 'failed', false],
+  ['a job that fails in a later schedule, with keepGoing', failsOnRetry, 'failed', true],
+])('1, 2 and 7 threads agree on %s', (_name, subject, verdict, keepGoing) => {
+  const options = optionsFor(subject, { keepGoing });
+  const alone = simulate(options);
+  expect(alone.verdict).toBe(verdict);
+  for (const threads of [2, 7]) {
+    const pool = poolOf(threads, () => runAhead(options));
+    expect(simulate(options, pool)).toEqual(alone);
+  }
 });
 
 test('the loop runs only the schedules that fill the memo or are reported', () => {

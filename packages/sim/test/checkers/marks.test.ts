@@ -37,6 +37,7 @@ test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () =>
     faults: swarmFaults,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     observe: () => [new Marks(counts)],
     onSchedule: () => missing().length > 0,
   });

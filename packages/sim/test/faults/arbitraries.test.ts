@@ -33,6 +33,7 @@ test(
           faults: () => faults,
           parameters: {},
           memo: true,
+          taskTimeoutMs: Infinity,
         });
         expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);
       }),

@@ -34,6 +34,7 @@ function run(faults: readonly Fault[], observer: Observer = {}): SimulationResul
     faults,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     observe: () => [observer],
   });
 }

@@ -58,6 +58,7 @@ function delaysUnder(seed: string, faults: readonly Fault[]): Map<string, Micros
     faults,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     makespan: 20_000_000,
     observe: () => [delays],
   });

@@ -39,6 +39,7 @@ test('a script produces a valid fault schedule', () => {
     faults,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
   });
   expect(result).toMatchObject({
     verdict: 'passed',

@@ -131,7 +131,7 @@ test('a primary with nothing to journal resumes its store operations after a pau
 });
 
 // The late heartbeat still listed the attempt. The primary forced a resync and lost its assignments.
-test('a report that overtakes a heartbeat costs no attempt', () => {
+test('a report that overtakes a heartbeat costs no attempt', { tags: 'long' }, () => {
   const { tasks } = runSchedule(referenceOptions(), {
     seed: '12c4817525373a17',
     knobs: { jitter: 60_000 },

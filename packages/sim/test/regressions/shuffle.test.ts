@@ -76,37 +76,41 @@ test('maps run again if their output is corrupt on every disk', () => {
 });
 
 // The reduce moved from replica to replica, and each move identified only one corrupt disk.
-test('a reader that also fetches intact segments is not blamed for many corrupt disks', () => {
-  const corruptions: [at: number, replica: number, partition: number][] = [
-    [29_342_381, 6, 0],
-    [29_494_484, 2, 54],
-    [29_799_082, 0, 41],
-    [30_379_715, 5, 52],
-    [30_400_559, 4, 26],
-    [30_655_753, 7, 25],
-    [30_886_062, 3, 30],
-    [31_951_636, 1, 8],
-    [32_518_325, 5, 6],
-    [32_908_881, 0, 56],
-    [36_105_971, 1, 25],
-    [39_336_810, 3, 58],
-    [39_519_572, 7, 42],
-    [39_568_209, 2, 43],
-    [39_662_396, 4, 4],
-    [41_870_653, 6, 24],
-  ];
-  const { tasks } = runSchedule(referenceOptions(), {
-    seed: 'b7e00ebbd27e7447',
-    faults: corruptions.map(([at, replica, partition]) => ({
-      at,
-      kind: 'corruption',
-      target: `replica-${replica}`,
-      partition,
-    })),
-    knobs: { page: 1, slots: 1, latency: 300, jitter: 60_000 },
-  });
-  expect(tasks.reduce.attempts).toBeLessThan(24);
-});
+test(
+  'a reader that also fetches intact segments is not blamed for many corrupt disks',
+  { tags: 'long' },
+  () => {
+    const corruptions: [at: number, replica: number, partition: number][] = [
+      [29_342_381, 6, 0],
+      [29_494_484, 2, 54],
+      [29_799_082, 0, 41],
+      [30_379_715, 5, 52],
+      [30_400_559, 4, 26],
+      [30_655_753, 7, 25],
+      [30_886_062, 3, 30],
+      [31_951_636, 1, 8],
+      [32_518_325, 5, 6],
+      [32_908_881, 0, 56],
+      [36_105_971, 1, 25],
+      [39_336_810, 3, 58],
+      [39_519_572, 7, 42],
+      [39_568_209, 2, 43],
+      [39_662_396, 4, 4],
+      [41_870_653, 6, 24],
+    ];
+    const { tasks } = runSchedule(referenceOptions(), {
+      seed: 'b7e00ebbd27e7447',
+      faults: corruptions.map(([at, replica, partition]) => ({
+        at,
+        kind: 'corruption',
+        target: `replica-${replica}`,
+        partition,
+      })),
+      knobs: { page: 1, slots: 1, latency: 300, jitter: 60_000 },
+    });
+    expect(tasks.reduce.attempts).toBeLessThan(24);
+  },
+);
 
 test('failed fetches from an earlier incarnation do not invalidate the restarted replica', () => {
   const run = runSchedule('default', {
@@ -139,7 +143,7 @@ test('a reduce reads all pages of locations before it starts', () => {
 });
 
 // Each duplicate of a page triggered a request for the next one: two million messages in 0.2 s.
-test('duplicate pages of locations do not multiply', () => {
+test('duplicate pages of locations do not multiply', { tags: 'long' }, () => {
   const { events } = runSchedule(referenceOptions(), {
     seed: 'doubled',
     faults: [

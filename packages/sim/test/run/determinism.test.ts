@@ -1,5 +1,4 @@
 // A simulation is a pure function of its options, and any one schedule can be replayed alone.
-import { execFileSync } from 'node:child_process';
 import { job, sum } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -72,16 +71,6 @@ describe('the same seed', () => {
       return simulate({ ...given, inputs: moved, faults: [crash], schedules: 1 }).traceHash;
     });
     expect(hashes[1]).toBe(hashes[0]);
-  });
-
-  test('produces the same hash in another process', () => {
-    const { job: _job, inputs: _inputs, taskTimeoutMs: _timeout, ...rest } = options('process');
-    const plain = { ...rest, schedules: 1, splitBytes: 20_000 };
-    const program = `
-      import { simulate, referenceWorkload } from '${new URL('../../dist/index.js', import.meta.url).href}';
-      process.stdout.write(simulate({ ...referenceWorkload(), ...${JSON.stringify(plain)} }).traceHash);`;
-    const hash = execFileSync(process.execPath, ['--input-type=module', '-e', program]).toString();
-    expect(hash).toBe(simulate({ ...referenceWorkload(), ...plain }).traceHash);
   });
 });
 

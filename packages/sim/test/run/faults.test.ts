@@ -2,6 +2,7 @@
 import type { Microseconds, NodeId, StoreOperation } from '@lisping/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { PRIMARY, SUCCESSOR } from '../../src/cluster/nodes.ts';
 import type { Observer } from '../../src/cluster/protocol.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
@@ -89,7 +90,8 @@ class SupersededPrimary implements Observer {
 }
 
 test('a primary that is superseded while paused steps down without using the store', () => {
-  for (let at = 1_000_000; at < 22_000_000; at += 1_477_001) {
+  const step = Math.ceil(21_000_000 / caseCount(15)) + 77_001;
+  for (let at = 1_000_000; at < 22_000_000; at += step) {
     const resumesAt = at + 6_000_000;
     const primary = new SupersededPrimary();
     const { verdict } = simulate({

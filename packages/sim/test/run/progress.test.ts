@@ -31,6 +31,7 @@ test('reports progress from zero to all tasks, in the fault-free run and in each
     faults: null,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
     onTasks: (tasks) => updates.push(tasks),
   });
   expect(result.verdict).toBe('passed');

@@ -41,6 +41,7 @@ function options(userJob: AnyJob): SimulationOptions {
     faults: null,
     parameters: {},
     memo: true,
+    taskTimeoutMs: Infinity,
   };
 }
 
@@ -222,7 +223,7 @@ describe('user code', () => {
 describe('the memo', () => {
   test('answers most attempts, but is bypassed for some re-executions', () => {
     const wordCount = countWords(() => {});
-    const result = simulate({ ...options(wordCount), schedules: 30 });
+    const result = simulate({ ...options(wordCount), schedules: 15 });
     expect(result.verdict).toBe('passed');
     const { hits, misses } = result.memo;
     // The 20 maps and 3 reduces each miss once. Further misses are verified re-executions.

@@ -41,6 +41,7 @@ const BASE_OPTIONS = {
   faults: null,
   parameters: {},
   memo: true,
+  taskTimeoutMs: Infinity,
 };
 
 const text = Array.from({ length: 40 }, (_, i) => `word ${i % 7} and ${i % 5} again`).join('\n');

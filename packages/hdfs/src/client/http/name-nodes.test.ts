@@ -9,10 +9,11 @@ import { parseServer, type Server } from './server.ts';
 import { webHdfs } from '../webhdfs.ts';
 
 test('waits for the standby to become active when the other NameNode is dead', async () => {
-  const begins = performance.now() + 1500;
+  // The standby refuses more requests than the default `maxAttempts`.
+  let refusals = 3 * DEFAULT_RETRY_CONFIG.maxAttempts;
   const exception = { exception: 'StandbyException', message: 'not supported in state standby' };
   const server = http.createServer((_request, response) => {
-    const isActive = performance.now() > begins;
+    const isActive = refusals-- <= 0;
     const body = isActive ? { boolean: true } : { RemoteException: exception };
     response
       .writeHead(isActive ? 200 : 403, { 'Content-Type': 'application/json' })
@@ -22,7 +23,7 @@ test('waits for the standby to become active when the other NameNode is dead', a
   // The cast is safe: a TCP server always has an AddressInfo.
   const { port } = server.address() as AddressInfo;
   const nameNodes = ['http://127.0.0.1:1', `http://127.0.0.1:${port}`];
-  const hdfs = webHdfs({ nameNodes, user: 'ann', retry: { backoffMs: 10, maxBackoffMs: 100 } });
+  const hdfs = webHdfs({ nameNodes, user: 'ann', retry: { backoffMs: 1, maxBackoffMs: 5 } });
   try {
     expect(await hdfs.delete('/a')).toBe(true);
   } finally {
