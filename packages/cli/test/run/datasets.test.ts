@@ -51,7 +51,6 @@ const NAMES = "The program's inputs are: sales, items";
 // prettier-ignore
 test.each([
   ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'JOB_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
-  ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['sales.flatMap(async function* () {})', 'ASYNC', 'The function of flatMap() returned an async generator'],
   ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
   ['sales.map(({ id, m }) => ({ id, m })).sortBy("m")', 'ROW', 'the column "m", but its value is undefined'],
@@ -70,6 +69,7 @@ test.each([
 // prettier-ignore
 test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
   ['sales.map((row) => row.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+  ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
   ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
   ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],

@@ -138,6 +138,7 @@ export function startThread(
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
 export function inCallingThread(jobs: Promise<readonly AnyJob[]>, files: FileSystems): TaskWorker {
+  jobs.catch(() => undefined); // the first request reports it
   const factory = {
     instantiate: () => jobs,
     locator: { find: () => undefined },
