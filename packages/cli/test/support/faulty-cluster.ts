@@ -77,8 +77,6 @@ export class FaultyCluster {
       case 'kill':
       case 'wipe':
         expect(await daemon.kill()).toMatchObject({ signal: 'SIGKILL' });
-        // Another run may take the port meanwhile. The proxies follow the new one.
-        daemon.address = '127.0.0.1:0';
         if (kind === 'wipe') rmSync(daemon.dataDir, { recursive: true, maxRetries: 10 });
         return { hasEffect: () => true, heal: () => daemon.start() };
       case 'pause':

@@ -1,6 +1,7 @@
 // Starts, kills and restarts a primary and its replicas as real processes on the loopback interface.
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { freePorts } from '@lisping/test-support/hadoop';
 import { createSandbox, type ProcessResult, type Sandbox } from './lisping.ts';
 
 /** A line that a daemon printed under `--json`. */
@@ -17,7 +18,8 @@ export class Daemon {
   readonly dataDir: string;
   /** What all its processes have logged so far. */
   readonly events: DaemonEvent[] = [];
-  address = '127.0.0.1:0';
+  /** It is chosen at the first start. With port 0, any connection could take it between two starts. */
+  address = '';
   readonly #spawn: () => ReturnType<Sandbox['start']>;
   #running: ReturnType<Sandbox['start']> | null = null;
 
@@ -36,18 +38,17 @@ export class Daemon {
   }
 
   /** Starts the process, and resolves once it listens. */
-  start(): Promise<void> {
+  async start(): Promise<void> {
+    this.address ||= `127.0.0.1:${(await freePorts(1)).join()}`;
     if (this.#running !== null) throw new Error(`${this.dataDir} is already running`);
     const { process, result } = (this.#running = this.#spawn());
-    return new Promise((resolve, reject) => {
+    await new Promise<void>((resolve, reject) => {
       createInterface({ input: process.stdout! }).on('line', (line) => {
         // An error at startup is printed over several lines, and is reported below.
         if (!/^\{.*\}$/.test(line)) return;
         const event = JSON.parse(line) as DaemonEvent;
         this.events.push(event);
-        if (event['event'] !== 'listening') return;
-        this.address = String(event['address']);
-        resolve();
+        if (event['event'] === 'listening') resolve();
       });
       result.then(({ stdout, stderr }) => reject(new Error(`Exited: ${stdout}${stderr}`)), reject);
     });

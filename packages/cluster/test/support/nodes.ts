@@ -17,6 +17,7 @@ import { HttpClient } from '../../src/transport/http.ts';
 import { PrimaryApi } from '../../src/transport/primary-api.ts';
 import { readSecret } from '../../src/transport/secret.ts';
 import { clientTlsOptions } from '../../src/transport/tls.ts';
+import { freePorts } from '@lisping/test-support/hadoop';
 import { temporaryDirectory, VERSION } from './fixtures.ts';
 
 /** The options of `expect.poll`. The timeout only catches hangs. */
@@ -33,8 +34,10 @@ export async function startNodes() {
     onTestFinished(() => (daemon.stop(), daemon.stopped));
     return daemon;
   };
+  const [port] = await freePorts(1); // no connection can take it during a restart
   const options = {
     ...common,
+    listen: `127.0.0.1:${port}`,
     dataDir: join(root, 'primary'),
     leaseMs: 60_000,
     retentionMs: 3_600_000,
@@ -58,7 +61,7 @@ export async function startNodes() {
     async restartPrimary(change: Partial<PrimaryOptions>): Promise<void> {
       primary.stop();
       await primary.stopped;
-      untilTestEnds(await startPrimary({ ...options, ...change, listen: address }));
+      untilTestEnds(await startPrimary({ ...options, ...change }));
     },
     /** Resolves once the replica has registered. */
     async addReplica(): Promise<Daemon> {

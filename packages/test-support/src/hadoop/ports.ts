@@ -6,14 +6,19 @@ import { createServer } from 'node:net';
 const FIRST = 11_000; // above 10080, which fetch blocks
 const BEYOND = 30_000;
 
-/** Returns `count` distinct ports that are currently free on 127.0.0.1. */
+/** A daemon may not listen on its port yet, or may be between two starts. */
+const given = new Set<number>();
+
+/** Returns `count` ports that are currently free on 127.0.0.1, and that no earlier call has returned. */
 export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  while (ports.size < count) {
+  const ports: number[] = [];
+  while (ports.length < count) {
     const port = randomInt(FIRST, BEYOND);
-    if (!ports.has(port) && (await isFree(port))) ports.add(port);
+    if (given.has(port)) continue;
+    given.add(port);
+    if (await isFree(port)) ports.push(port);
   }
-  return [...ports];
+  return ports;
 }
 
 function isFree(port: number): Promise<boolean> {
