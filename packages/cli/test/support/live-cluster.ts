@@ -18,7 +18,7 @@ export class Daemon {
   readonly dataDir: string;
   /** What all its processes have logged so far. */
   readonly events: DaemonEvent[] = [];
-  /** It is chosen at the first start. With port 0, any connection could take it between two starts. */
+  /** Chosen at the first start. Its port is not ephemeral, so no outgoing connection can take it during a restart. */
   address = '';
   readonly #spawn: () => ReturnType<Sandbox['start']>;
   #running: ReturnType<Sandbox['start']> | null = null;
@@ -39,7 +39,10 @@ export class Daemon {
 
   /** Starts the process, and resolves once it listens. */
   async start(): Promise<void> {
-    this.address ||= `127.0.0.1:${(await freePorts(1)).join()}`;
+    if (this.address === '') {
+      const [port] = await freePorts(1);
+      this.address = `127.0.0.1:${port}`;
+    }
     if (this.#running !== null) throw new Error(`${this.dataDir} is already running`);
     const { process, result } = (this.#running = this.#spawn());
     await new Promise<void>((resolve, reject) => {

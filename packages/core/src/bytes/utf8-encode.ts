@@ -13,7 +13,7 @@ interface SpecialCharacters {
   readonly other: number;
 }
 
-/** Includes TAB, LF and CR, but not the higher control characters, of which the keys of a dataset are full. */
+/** Includes TAB, LF and CR. It excludes the higher control characters, which a dataset's keys use as separators. */
 const SPECIAL_IN_TEXT: SpecialCharacters = { below: 0x0e, other: BACKSLASH };
 const SPECIAL_IN_JSON: SpecialCharacters = { below: 0x20, other: QUOTE };
 

@@ -6,16 +6,16 @@ import { createServer } from 'node:net';
 const FIRST = 11_000; // above 10080, which fetch blocks
 const BEYOND = 30_000;
 
-/** A daemon may not listen on its port yet, or may be between two starts. */
-const given = new Set<number>();
+/** A returned port looks free until its daemon listens, and during a restart, so no port is tried twice. */
+const tried = new Set<number>();
 
 /** Returns `count` ports that are currently free on 127.0.0.1, and that no earlier call has returned. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
     const port = randomInt(FIRST, BEYOND);
-    if (given.has(port)) continue;
-    given.add(port);
+    if (tried.has(port)) continue;
+    tried.add(port);
     if (await isFree(port)) ports.push(port);
   }
   return ports;
