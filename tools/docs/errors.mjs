@@ -1,6 +1,6 @@
 // Formats the list of error and warning codes.
 import { ERRORS } from '../../packages/core/dist/errors/codes.js';
-import { WARNINGS } from '../../packages/core/dist/errors/warnings.js';
+import { isAdvisory, WARNINGS } from '../../packages/core/dist/errors/warnings.js';
 import { escapeMarkdown } from './escape.mjs';
 
 /** The meaning of each exit code but 0. */
@@ -40,14 +40,16 @@ function formatSection([exit, heading]) {
   return `\n## Exit code ${exit}: ${heading}\n\n${entries.join('\n')}`;
 }
 
+const ADVISORY_NOTE = ' The output is right, so `--strict` accepts this warning.';
+
 const warnings = Object.entries(WARNINGS).map(
   ([code, { summary, hint }]) =>
-    `\n### ${code}\n\n**${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}\n`,
+    `\n### ${code}\n\n**${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}${isAdvisory(code) ? ADVISORY_NOTE : ''}\n`,
 );
 
 export const errorsPage = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).join('')}
 ## Warnings
 
-A warning does not stop a job, but its output may be wrong. With \`--json\`, \`warnings\` lists the
-\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns warnings into an error.
+A warning does not stop a job, but says that its output may be wrong or that it is slow. With \`--json\`, \`warnings\` lists the
+\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns a warning of the first kind into an error.
 ${warnings.join('')}`;

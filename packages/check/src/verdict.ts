@@ -14,9 +14,10 @@ export function verdictOf(
 export function propertyWarnings(properties: readonly PropertyResult[]): Warning[] {
   return properties
     .filter(({ status }) => status === 'warning')
-    .map(({ name, message, hint }) =>
-      createWarning('LISPING_W_PROPERTY', `${name}: ${message}`, hint),
-    );
+    .map(({ name, message, hint }) => {
+      const code = name === 'group-memory' ? 'LISPING_W_GROUP_MEMORY' : 'LISPING_W_PROPERTY';
+      return createWarning(code, `${name}: ${message}`, hint);
+    });
 }
 
 export function noRecordsError(

@@ -29,7 +29,7 @@ import { assertPartsApply, OutputSizer } from './sizes.ts';
 import { undividedCsvWarning } from './undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
-  /** Makes any warning an error. */
+  /** Makes a warning an error if it says that the output may be wrong. */
   readonly strict: boolean;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
@@ -72,7 +72,7 @@ export interface RunSummary {
   readonly joins: readonly JoinSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
-  /** Problems that may have made the output wrong, one per code and pass. */
+  /** Problems that may have made the output wrong or the run slow, one per code and pass. */
   readonly warnings: readonly Warning[];
 }
 
@@ -259,7 +259,6 @@ class Run {
     if (this.#engine.parallelism === 1 || this.planWarnings.length > 0) return;
     const warning = undividedCsvWarning(plan, this.#request.splitBytes);
     if (warning === null) return;
-    if (this.#request.strict) rejectWarnings([warning]);
     this.planWarnings.push(warning);
     this.#request.onWarning?.(warning);
   }

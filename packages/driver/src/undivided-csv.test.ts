@@ -36,7 +36,6 @@ async function warningsOf(given: Case) {
     {
       parallelism,
       async runPass() {
-        expect(strict).toBe(false);
         return { parts: [], counters: { 'lisping.map_output_records': 1 } };
       },
     },
@@ -73,6 +72,6 @@ test.each<[string, Case]>([
   expect(await warningsOf(given)).toEqual([]);
 });
 
-test('a strict run fails before the pass', async () => {
-  await expect(warningsOf({ strict: true })).rejects.toMatchObject({ code: 'LISPING_E_STRICT' });
+test('a strict run reports the warning, and succeeds', async () => {
+  expect(await warningsOf({ strict: true })).toMatchObject([{ code: 'LISPING_W_UNDIVIDED_CSV' }]);
 });

@@ -1,7 +1,7 @@
 // Calls `check` for the properties that say that a program has one output, however a cluster divides
 // and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
 import { checkJobs, SIM_ROW_LIMIT, type CheckResult, type PropertyName } from '@lisping/check';
-import { errorCode, mainPassesOf, type AnyJob } from '@lisping/core';
+import { errorCode, isAboutProperty, mainPassesOf, type AnyJob } from '@lisping/core';
 import type { Check } from '@lisping/sim';
 import type { LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest } from './messages.ts';
@@ -72,7 +72,7 @@ export function withProperties(
     ]),
   );
   const warnings = checked.warnings.filter(
-    ({ code, message }) => code === 'LISPING_W_PROPERTY' && !message.startsWith('runs:'),
+    ({ code, message }) => isAboutProperty(code) && !message.startsWith('runs:'),
   );
   const tested = {
     ...reply,

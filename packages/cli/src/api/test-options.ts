@@ -29,7 +29,7 @@ export interface TestOptions<Progress> {
   readonly nameNode?: string | undefined;
   /** `all` tests the job's properties on the whole input, in memory. [default: a sample by key] */
   readonly sample?: 'all' | undefined;
-  /** Rejects with `LISPING_E_STRICT` if the job passes with warnings. [default: false] */
+  /** Rejects with `LISPING_E_STRICT` if the job passes, but a warning says that its output may be wrong. [default: false] */
   readonly strict?: boolean | undefined;
   /** Any string. The same seed gives the same result. [default: random] */
   readonly seed?: string | undefined;

@@ -17,7 +17,7 @@ export const checkFlags = {
   }),
   sample: sampleFlag({ summary: 'Test the whole input, without a time limit' }),
   'no-types': Flags.boolean({ summary: 'Do not run the TypeScript compiler on the job file' }),
-  strict: Flags.boolean({ summary: 'Fail if there are warnings' }),
+  strict: Flags.boolean({ summary: 'Fail if a warning says that the output may be wrong' }),
   seed: Flags.string({
     helpValue: 'S',
     summary:

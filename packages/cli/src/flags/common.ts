@@ -84,7 +84,7 @@ export const jobFlags = {
     summary:
       'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
   }),
-  strict: Flags.boolean({ summary: 'Fail, and write no output, if there are warnings' }),
+  strict: Flags.boolean({ summary: 'Fail, and write no output, if a warning says that the output may be wrong' }),
 };
 
 const NAMENODE = {

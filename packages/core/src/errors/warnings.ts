@@ -32,6 +32,10 @@ export const WARNINGS = {
     summary: 'The job read an environment variable that was not passed',
     hint: 'Pass it with `--env NAME=VALUE`.',
   },
+  LISPING_W_GROUP_MEMORY: {
+    summary: 'reduce() holds all values of a key in memory',
+    hint: 'Read the values in one loop, and keep only what the result needs.',
+  },
   LISPING_W_HEADER_MISMATCH: {
     summary: 'The CSV files of one input have different columns',
     hint: 'Correct the header, or list the columns that files may lack in `optional` of csv().',
@@ -145,6 +149,20 @@ export const WARNINGS = {
 /** A key of {@link WARNINGS}. */
 export type WarningCode = keyof typeof WARNINGS;
 
+/** The warnings about speed, memory or diagnostics. Any other says that the output may be wrong. */
+const ADVISORY: readonly WarningCode[] = [
+  'LISPING_W_GROUP_MEMORY',
+  'LISPING_W_LOGS_INCOMPLETE',
+  'LISPING_W_NOT_MINIMIZED',
+  'LISPING_W_REDUCES_IGNORED',
+  'LISPING_W_UNDIVIDED_CSV',
+];
+
+/** Returns whether a warning leaves the output right, so that `--strict` accepts it. */
+export function isAdvisory(code: WarningCode): boolean {
+  return ADVISORY.includes(code);
+}
+
 /** Problems that share a code. Counters keep one description per kind, so each needs its own kind. */
 const VARIANTS = {
   'LISPING_W_MISSING_COLUMN.read': {
@@ -201,6 +219,11 @@ export function isAboutWholeRun(code: WarningCode): boolean {
     code === 'LISPING_W_NODE_VERSION' ||
     code === 'LISPING_W_UNBUNDLED'
   );
+}
+
+/** Returns whether a warning reports a property that `check` has tested. */
+export function isAboutProperty(code: WarningCode): boolean {
+  return code === 'LISPING_W_PROPERTY' || code === 'LISPING_W_GROUP_MEMORY';
 }
 
 /** A problem that did not stop the job, but may have made its output wrong or the run much slower. */

@@ -2,6 +2,7 @@
 import { describePass, LispingError } from '../errors/lisping-error.ts';
 import {
   isAboutWholeRun,
+  isAdvisory,
   warningEntry,
   type Warning,
   type WarningKind,
@@ -135,9 +136,10 @@ export function nodeVersionWarnings(tasks: number, client: number): Warning[] {
 /**
  * Implements `--strict`.
  *
- * @throws `LISPING_E_STRICT` if there is a warning.
+ * @throws `LISPING_E_STRICT` if a warning says that the output may be wrong.
  */
-export function rejectWarnings(warnings: readonly Warning[]): void {
+export function rejectWarnings(all: readonly Warning[]): void {
+  const warnings = all.filter(({ code }) => !isAdvisory(code));
   if (warnings.length === 0) return;
   const messages = warnings.map(
     ({ code, message, count, pass }) =>

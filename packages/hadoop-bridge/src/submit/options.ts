@@ -39,7 +39,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly files?: Readonly<Record<string, string>>;
   /** Environment variables for the tasks. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Fails, and removes the output, if there are warnings. */
+  /** Fails, and removes the output, if a warning says that the output may be wrong. */
   readonly strict?: boolean;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;

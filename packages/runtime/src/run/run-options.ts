@@ -35,7 +35,7 @@ export interface RunOptions extends OverwriteOptions {
    * the calling process. [default: `{ TZ: 'UTC' }`]
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Fails with `LISPING_E_STRICT`, and leaves no output, if there are warnings. [default: false] */
+  /** Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong. [default: false] */
   readonly strict?: boolean | undefined;
   /** The number of threads for a job file. [default: the available cores] */
   readonly workers?: number | undefined;

@@ -2,6 +2,7 @@
 // where, the smallest input, the two outputs, and the fix.
 import type { Counterexample, PropertyResult } from '@lisping/check';
 import {
+  isAboutProperty,
   describePass,
   plural,
   quoteRecord,
@@ -103,7 +104,7 @@ export function propertyFailure(property: PropertyResult, inPipeline: boolean): 
 
 /** Omits the warnings of properties, which are shown with their counterexamples. */
 export function otherWarnings(warnings: readonly Warning[]): Warning[] {
-  return warnings.filter(({ code }) => code !== 'LISPING_W_PROPERTY');
+  return warnings.filter(({ code }) => !isAboutProperty(code));
 }
 
 /** Joins groups of lines, with a blank line between those that are not empty. */
