@@ -15,9 +15,20 @@ test.each([
   [null, 'p=__HIVE_DEFAULT_PARTITION__'],
   ['__HIVE_DEFAULT_PARTITION__', 'p=%5F_HIVE_DEFAULT_PARTITION__'],
   [new Date('2026-03-02T00:00Z'), 'p=2026-03-02'],
-  [new Date('2026-03-02T00:00+01:00'), 'p=2026-03-01T23%3A00%3A00.000Z'],
+  [new Date('2026-03-02T00:00+01:00'), 'p=2026-03-01 23%3A00%3A00'],
 ])('the value %j goes to %s', async (value, directory) => {
   expect((await partitioned(value)).parts).toEqual({ [`${directory}/part-00000`]: '{"n":1}\n' });
+});
+
+test.each([
+  ['timestamp', '2026-03-01T00:00:00.000000Z', 'p=2026-03-01 00%3A00%3A00'],
+  ['timestamp', '2026-03-01T08:00:10.250000Z', 'p=2026-03-01 08%3A00%3A10.25'],
+  ['datetime', '2026-03-01T08:00:00.000001', 'p=2026-03-01 08%3A00%3A00.000001'],
+] as const)('the %s %s is spelled as in Hive', async (type, p, directory) => {
+  const format = jsonLines({ schema: { p: type, n: 'int' } });
+  const rows = fromRows([{ p, n: 1 }]);
+  const { parts } = await runInMemory(rows.write(format, { partitionBy: ['p'] }));
+  expect(Object.keys(parts)).toEqual([`${directory}/part-00000`]);
 });
 
 test.each([

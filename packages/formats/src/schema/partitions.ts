@@ -11,7 +11,7 @@ import { isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { parseScalar } from '../types/declaration.ts';
 import { BIGINT, NUMBER } from '../types/numbers.ts';
 import { checkWellFormed, STRING } from '../types/strings.ts';
-import { DATE } from '../types/times.ts';
+import { DATE, DATETIME, TIMESTAMP } from '../types/times.ts';
 import { createFieldWriter } from './write-row.ts';
 
 const NULL = '__HIVE_DEFAULT_PARTITION__';
@@ -155,7 +155,9 @@ function nameOf(column: string, text: string | null): string {
 
 /** As in a key, -0 is 0. */
 function typedText(type: ScalarType, value: unknown, path: string): string {
-  return isDate(value) ? dateText(value) : type.toText(value === 0 ? 0 : value, path);
+  if (isDate(value)) return dateText(value);
+  const text = type.toText(value === 0 ? 0 : value, path);
+  return type === TIMESTAMP || type === DATETIME ? hiveTime(text) : text;
 }
 
 function untypedText(value: unknown): string | null {
@@ -170,8 +172,17 @@ function untypedText(value: unknown): string | null {
   );
 }
 
+/** A Date at midnight names a day. */
 function dateText(date: Date): string {
-  return date.toISOString().replace('T00:00:00.000Z', '');
+  return hiveTime(date.toISOString()).replace(/ 00:00:00$/, '');
+}
+
+/**
+ * Spells a time of ISO 8601 as Hive and Spark do in a path: `2026-03-01 08:00:00.25`. Spark reads a
+ * partition column as text if one of its values has another form.
+ */
+function hiveTime(iso: string): string {
+  return iso.replace('T', ' ').replace(/\.?0*Z?$/, '');
 }
 
 function escape(text: string): string {

@@ -41,7 +41,7 @@ describe('the mode `written`', () => {
     ['string', 'x=Caf%C3%A9%20Bar', 'x=Café Bar', 1],
     ['int', 'x=03', 'x=3', 1],
     ['number', 'x=3.0', 'x=3', 1],
-    ['date', 'x=2026-03-01 08%3A30%3A00', 'x=2026-03-01T08%3A30%3A00.000Z', 1],
+    ['date', 'x=2026-03-01T08%3A30%3A00.000Z', 'x=2026-03-01 08%3A30%3A00', 1],
     ['string', 'x=03', 'x=3', 0],
   ])('for a column of type %s, compares %s and %s by value', async (type, theirs, ours, count) => {
     await createTree(files, OUT, treeWith(`${theirs}/data`));
